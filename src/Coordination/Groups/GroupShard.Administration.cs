@@ -11,12 +11,12 @@ internal sealed partial class GroupShard
     // From this version on a group that does not exist is an error with a text; before, it was described as dead.
     private const short GroupNotFoundErrorVersion = 6;
 
-    public static readonly Decision<GroupShard, ListGroupsRequest, ListGroupsResponse> ListDecision = new(
+    public static readonly Query<GroupShard, ListGroupsRequest, ListGroupsResponse> ListDecision = new(
         "list-groups",
         static (shard, request, _) => shard.List(request),
         static (_, error) => new ListGroupsResponse { ErrorCode = error });
 
-    public static readonly Decision<GroupShard, GroupCall<List<string>>, List<DescribeGroupsResponse.DescribedGroup>> DescribeDecision = new(
+    public static readonly Query<GroupShard, GroupCall<List<string>>, List<DescribeGroupsResponse.DescribedGroup>> DescribeDecision = new(
         "describe-groups",
         static (shard, call, _) => call.Request.ConvertAll(groupId => shard.Describe(groupId, call.Context.ApiVersion)),
         static (call, error) => call.Request.ConvertAll(groupId => new DescribeGroupsResponse.DescribedGroup { GroupId = groupId, ErrorCode = error }));
@@ -35,7 +35,7 @@ internal sealed partial class GroupShard
         },
         static (topics, _) => topics);
 
-    public static readonly Decision<GroupShard, object?, GroupCoordinatorSnapshot> SnapshotDecision = new(
+    public static readonly Query<GroupShard, object?, GroupCoordinatorSnapshot> SnapshotDecision = new(
         "snapshot",
         static (shard, _, _) => shard.Snapshot(),
         static (_, _) => new GroupCoordinatorSnapshot([], []));

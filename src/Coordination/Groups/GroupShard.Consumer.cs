@@ -17,7 +17,7 @@ internal sealed partial class GroupShard
         // A member ends for good when it is told UNKNOWN_SERVER_ERROR. Whatever failed here is loaded again, and then it may go on.
         static (_, error) => ConsumerGroup.Refuse(new ApiError(error == ErrorCode.UnknownServerError ? ErrorCode.CoordinatorLoadInProgress : error)));
 
-    public static readonly Decision<GroupShard, List<string>, List<ConsumerGroupDescribeResponse.DescribedGroup>> ConsumerDescribeDecision = new(
+    public static readonly Query<GroupShard, List<string>, List<ConsumerGroupDescribeResponse.DescribedGroup>> ConsumerDescribeDecision = new(
         "consumer-group-describe",
         static (shard, groupIds, _) => groupIds.ConvertAll(shard.DescribeConsumerGroup),
         static (groupIds, error) => groupIds.ConvertAll(groupId => new ConsumerGroupDescribeResponse.DescribedGroup { GroupId = groupId, ErrorCode = error }));

@@ -23,7 +23,7 @@ internal sealed partial class GroupShard
         static (shard, call, turn) => shard.CommitInTransaction(call, turn),
         static (call, error) => CommitError(call.Request, error));
 
-    public static readonly Decision<GroupShard, OffsetFetchCall, OffsetFetchResponse.OffsetFetchResponseGroup> FetchDecision = new(
+    public static readonly Query<GroupShard, OffsetFetchCall, OffsetFetchResponse.OffsetFetchResponseGroup> FetchDecision = new(
         "fetch-offsets",
         static (shard, call, _) => shard.Fetch(call),
 

@@ -18,12 +18,12 @@ internal sealed partial class GroupShard
         // A member ends for good when it is told UNKNOWN_SERVER_ERROR. Whatever failed here is loaded again, and then it may go on.
         static (_, error) => ShareGroup.Refuse(new ApiError(error == ErrorCode.UnknownServerError ? ErrorCode.CoordinatorLoadInProgress : error)));
 
-    public static readonly Decision<GroupShard, List<string>, List<ShareGroupDescribeResponse.DescribedGroup>> ShareDescribeDecision = new(
+    public static readonly Query<GroupShard, List<string>, List<ShareGroupDescribeResponse.DescribedGroup>> ShareDescribeDecision = new(
         "share-group-describe",
         static (shard, groupIds, _) => groupIds.ConvertAll(shard.DescribeShareGroup),
         static (groupIds, error) => groupIds.ConvertAll(groupId => new ShareGroupDescribeResponse.DescribedGroup { GroupId = groupId, ErrorCode = error }));
 
-    public static readonly Decision<GroupShard, string, SharePartitionsAnswer> SharePartitionsDecision = new(
+    public static readonly Query<GroupShard, string, SharePartitionsAnswer> SharePartitionsDecision = new(
         "share-group-partitions", static (shard, groupId, _) => shard.PartitionsOf(groupId), static (_, error) => new SharePartitionsAnswer(new ApiError(error)));
 
     public static readonly Decision<GroupShard, ShareOffsetsCall, SharePartitionsAnswer> ShareOffsetsDecision = new(

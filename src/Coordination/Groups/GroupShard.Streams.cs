@@ -17,7 +17,7 @@ internal sealed partial class GroupShard
         // A member ends for good when it is told UNKNOWN_SERVER_ERROR. Whatever failed here is loaded again, and then it may go on.
         static (_, error) => StreamsHeartbeat.Refuse(new ApiError(error == ErrorCode.UnknownServerError ? ErrorCode.CoordinatorLoadInProgress : error)));
 
-    public static readonly Decision<GroupShard, List<string>, List<StreamsGroupDescribeResponse.DescribedGroup>> StreamsDescribeDecision = new(
+    public static readonly Query<GroupShard, List<string>, List<StreamsGroupDescribeResponse.DescribedGroup>> StreamsDescribeDecision = new(
         "streams-group-describe",
         static (shard, groupIds, _) => groupIds.ConvertAll(shard.DescribeStreamsGroup),
         static (groupIds, error) => groupIds.ConvertAll(groupId => new StreamsGroupDescribeResponse.DescribedGroup { GroupId = groupId, ErrorCode = error }));

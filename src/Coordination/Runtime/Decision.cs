@@ -9,7 +9,7 @@ namespace Compat.Coordination.Runtime;
 /// <param name="name">What log messages call it.</param>
 /// <param name="decide">The decision.</param>
 /// <param name="fail">The response that tells an error.</param>
-internal sealed class Decision<TShard, TRequest, TReply>(
+internal class Decision<TShard, TRequest, TReply>(
     string name, Func<TShard, TRequest, Turn, TReply> decide, Func<TRequest, ErrorCode, TReply> fail)
     where TReply : class
 {
@@ -19,6 +19,13 @@ internal sealed class Decision<TShard, TRequest, TReply>(
 
     public TReply Fail(TRequest request, ErrorCode error) => fail(request, error);
 }
+
+/// <summary>A decision that changes nothing, so it can be answered while the log accepts no records.</summary>
+/// <inheritdoc cref="Decision{TShard, TRequest, TReply}"/>
+internal sealed class Query<TShard, TRequest, TReply>(
+    string name, Func<TShard, TRequest, Turn, TReply> decide, Func<TRequest, ErrorCode, TReply> fail)
+    : Decision<TShard, TRequest, TReply>(name, decide, fail)
+    where TReply : class;
 
 /// <summary>A kind of turn whose answer may be left to a later turn.</summary>
 /// <typeparam name="TShard">The shard.</typeparam>

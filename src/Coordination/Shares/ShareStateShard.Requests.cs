@@ -13,7 +13,7 @@ internal sealed partial class ShareStateShard
     public static readonly Decision<ShareStateShard, ShareStateRead, ShareStateAnswer> ReadDecision =
         new("read-share-state", static (shard, call, turn) => shard.Read(call, turn), static (_, error) => ShareStateAnswer.Refused(error));
 
-    public static readonly Decision<ShareStateShard, SharePartitionId, ShareStateAnswer> SummarizeDecision =
+    public static readonly Query<ShareStateShard, SharePartitionId, ShareStateAnswer> SummarizeDecision =
         new("summarize-share-state", static (shard, id, _) => shard.Summarize(id), static (_, error) => ShareStateAnswer.Refused(error));
 
     public static readonly Decision<ShareStateShard, ShareStateWrite, ShareStateAnswer> WriteDecision =

@@ -8,17 +8,17 @@ namespace Compat.Coordination.Transactions;
 /// <summary>DescribeTransactions and ListTransactions.</summary>
 internal sealed partial class TransactionShard
 {
-    public static readonly Decision<TransactionShard, string, DescribeTransactionsResponse.TransactionStateData> DescribeDecision = new(
+    public static readonly Query<TransactionShard, string, DescribeTransactionsResponse.TransactionStateData> DescribeDecision = new(
         "describe-transaction",
         static (shard, transactionalId, _) => shard.Describe(transactionalId),
         static (transactionalId, error) => new() { TransactionalId = transactionalId, ErrorCode = error });
 
-    public static readonly Decision<TransactionShard, ListCall, ListTransactionsResponse> ListDecision = new(
+    public static readonly Query<TransactionShard, ListCall, ListTransactionsResponse> ListDecision = new(
         "list-transactions",
         static (shard, call, turn) => shard.List(call, turn),
         static (_, error) => new ListTransactionsResponse { ErrorCode = error });
 
-    public static readonly Decision<TransactionShard, object?, Dictionary<TransactionStatus, int>> CountDecision = new(
+    public static readonly Query<TransactionShard, object?, Dictionary<TransactionStatus, int>> CountDecision = new(
         "count-transactions",
         static (shard, _, _) => new(shard._counts),
         static (_, _) => []);
