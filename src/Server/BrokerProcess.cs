@@ -59,7 +59,7 @@ internal static class BrokerProcess
     {
         try
         {
-            error.WriteLine($"compat: {message}");
+            error.WriteLine($"compat: {LogText.Escape(message)}");
         }
         catch (IOException)
         {
@@ -83,7 +83,11 @@ internal static class BrokerProcess
             await (secure?.PrepareAsync(loaded) ?? Task.CompletedTask);
             return loaded;
         });
-        using IHost host = Build(configs, temporary is not null, output, onMachine, secure);
+
+        // The host does not dispose of a provider that it is given, and only disposal waits for the last lines.
+        var levels = new LoggerLevels(LogLevel.Information);
+        using var log = new LineLoggerProvider(output, HostMachine.Time, levels);
+        using IHost host = Build(configs, temporary is not null, log, levels, onMachine, secure);
         await configs;
         BrokerService service = host.Services.GetServices<IHostedService>().OfType<BrokerService>().Single();
         try
@@ -126,14 +130,15 @@ internal static class BrokerProcess
     private static SecureStart? SecureOf(CommandLine line) => line.Users.Count == 0 ? null
         : new SecureStart(line.Users, HostMachine.DetectProfile(HostMachine.ReadEnvironment()), new SettingFiles(), HostMachine.Time);
 
-    private static IHost Build(Task<IReadOnlyList<BrokerConfig>> loading, bool isEphemeral, TextWriter output, Func<BrokerOptions, BrokerOptions> onMachine, SecureStart? secure)
+    private static IHost Build(
+        Task<IReadOnlyList<BrokerConfig>> loading, bool isEphemeral, LineLoggerProvider log, LoggerLevels levels, Func<BrokerOptions, BrokerOptions> onMachine, SecureStart? secure)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
-        var levels = new LoggerLevels(LogLevel.Information);
         builder.Logging.SetMinimumLevel(LogLevel.Trace);
         // A failed start is one line of the process's own; the host would add its stack.
         builder.Logging.AddFilter("Microsoft.Extensions.Hosting", LogLevel.None);
-        builder.Logging.AddProvider(new LineLoggerProvider(output, HostMachine.Time, levels));
+        builder.Logging.AddProvider(log);
+        builder.Services.AddSingleton(log);
         builder.Services.AddSingleton<SignalLifetime>();
         builder.Services.AddSingleton<IHostLifetime>(services => services.GetRequiredService<SignalLifetime>());
         builder.Services.AddSingleton<IReadOnlyList<Broker>>(services =>

@@ -14,11 +14,18 @@ internal sealed partial class BrokerService : IHostedService
     private readonly IReadOnlyList<Broker> _brokers;
     private readonly IHostApplicationLifetime _lifetime;
     private readonly ILogger<BrokerService> _logger;
+    private readonly LineLoggerProvider _log;
     private readonly SecureStart? _secure;
 
     public BrokerService(
-        IReadOnlyList<Broker> brokers, IHostApplicationLifetime lifetime, SignalLifetime signals, ILogger<BrokerService> logger, SecureStart? secure = null)
+        IReadOnlyList<Broker> brokers,
+        IHostApplicationLifetime lifetime,
+        SignalLifetime signals,
+        ILogger<BrokerService> logger,
+        LineLoggerProvider log,
+        SecureStart? secure = null)
     {
+        _log = log;
         _secure = secure;
         _brokers = brokers;
         _lifetime = lifetime;
@@ -57,7 +64,7 @@ internal sealed partial class BrokerService : IHostedService
 
         foreach (string client in _secure?.Describe(_brokers[0].BootstrapServers) ?? [])
         {
-            LogClient(client);
+            _log.WriteBlock(client);
         }
     }
 
@@ -94,9 +101,6 @@ internal sealed partial class BrokerService : IHostedService
 
     [LoggerMessage(1, LogLevel.Information, "{Line}")]
     private partial void LogReady(string line);
-
-    [LoggerMessage(7, LogLevel.Information, "{Client}")]
-    private partial void LogClient(string client);
 
     [LoggerMessage(3, LogLevel.Critical, "The broker cannot go on and stops")]
     private partial void LogFatal(Exception exception);

@@ -1,13 +1,12 @@
 using System.Globalization;
-using System.Text;
 using Compat.Brokers.Platform;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Server;
 
 /// <summary>
-/// Writes one line an event, as time, level, message and exception. It is all that a broker's log needs, and it starts
-/// in no time; what wants more can be put beside it.
+/// Writes one line for each event: time, level and message. An exception follows on further lines. <see cref="LogText"/> keeps
+/// the text of a message from forging a line.
 /// </summary>
 internal sealed class LineLoggerProvider : ILoggerProvider
 {
@@ -31,17 +30,11 @@ internal sealed class LineLoggerProvider : ILoggerProvider
 
     public void Dispose() => _output.Dispose();
 
-    private void Write(LogLevel level, string message, Exception? exception)
-    {
-        string time = _time.GetLocalNow().ToString("yyyy-MM-dd HH:mm:ss.fff", CultureInfo.InvariantCulture);
-        var line = new StringBuilder().Append(time).Append(' ').Append(NameOf(level)).Append(' ').Append(message);
-        if (exception is not null)
-        {
-            line.AppendLine().Append(exception);
-        }
+    /// <summary>Logs a text of the program's own that has several lines, such as a file for the user to paste.</summary>
+    public void WriteBlock(string text) => Write(LogLevel.Information, string.Join(Environment.NewLine, text.Split('\n').Select(LogText.Escape)));
 
-        _output.Write(line.ToString());
-    }
+    private void Write(LogLevel level, string text) =>
+        _output.Write($"{_time.GetLocalNow().ToString("yyyy-MM-dd HH:mm:ss.fff", CultureInfo.InvariantCulture)} {NameOf(level)} {text}");
 
     private static string NameOf(LogLevel level) => level switch
     {
@@ -73,7 +66,7 @@ internal sealed class LineLoggerProvider : ILoggerProvider
         {
             if (IsEnabled(logLevel))
             {
-                _provider.Write(logLevel, formatter(state, exception), exception);
+                _provider.Write(logLevel, LogText.Format(formatter(state, exception), exception));
             }
         }
     }

@@ -11,7 +11,8 @@ internal sealed class LineWriter(TextWriter output) : IDisposable
     /// <summary>The most lines that wait. What comes then is counted and left out.</summary>
     internal const int MaxWaiting = 10_000;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    // Long enough for an overloaded machine, and well below the 10 s after which Docker kills a container.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     private readonly Queue<string> _waiting = new();
     private readonly Lock _lock = new();
@@ -41,7 +42,7 @@ internal sealed class LineWriter(TextWriter output) : IDisposable
         ThreadPool.UnsafeQueueUserWorkItem(static writer => writer.WriteWaiting(), this, preferLocal: false);
     }
 
-    /// <summary>Waits until everything is written, unless nobody takes it.</summary>
+    /// <summary>Waits until all lines are written, unless the reader has stopped.</summary>
     public void Dispose() => _isIdle.Wait(Patience);
 
     private void WriteWaiting()

@@ -1,8 +1,9 @@
+using Compat.Brokers.Platform;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Testing.Cluster;
 
-/// <summary>Where one process of a broker logs. Once killed it says nothing.</summary>
+/// <summary>Where one process of a broker logs, with each message on one line. A killed process logs nothing.</summary>
 internal sealed class ProcessLoggers(ILoggerFactory loggers) : ILoggerFactory
 {
     private volatile bool _isEnded;
@@ -30,7 +31,7 @@ internal sealed class ProcessLoggers(ILoggerFactory loggers) : ILoggerFactory
         {
             if (!process._isEnded)
             {
-                logger.Log(logLevel, eventId, state, exception, formatter);
+                logger.Log(logLevel, eventId, state, exception, (values, failure) => LogText.Escape(formatter(values, failure)));
             }
         }
     }

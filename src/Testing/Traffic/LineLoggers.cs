@@ -1,3 +1,4 @@
+using Compat.Brokers.Platform;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Testing.Traffic;
@@ -23,7 +24,7 @@ internal sealed class LineLoggers(Action<string> write, TimeProvider time) : ILo
 
         try
         {
-            write($"{time.GetUtcNow():HH:mm:ss.fff} {logLevel} {formatter(state, exception)}{(exception is null ? "" : $"\n{exception}")}");
+            write($"{time.GetUtcNow():HH:mm:ss.fff} {logLevel} {LogText.Format(formatter(state, exception), exception)}");
         }
         catch (InvalidOperationException)
         {
