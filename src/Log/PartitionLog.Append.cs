@@ -157,7 +157,8 @@ public sealed partial class PartitionLog
             if (batch.HasProducerId)
             {
                 ErrorCode code = _producers.Check(batch, origin, transactionVersion, out duplicate);
-                if (code is ErrorCode.None or ErrorCode.OutOfOrderSequenceNumber && batch is { IsTransactional: true, IsControl: false }
+                if (code is ErrorCode.None or ErrorCode.OutOfOrderSequenceNumber or ErrorCode.UnknownProducerId
+                    && batch is { IsTransactional: true, IsControl: false }
                     && origin is AppendOrigin.Client or AppendOrigin.Coordinator
                     && !IsPartOfTransaction(batch.ProducerId, batch.ProducerEpoch))
                 {
@@ -265,6 +266,8 @@ public sealed partial class PartitionLog
                 $"Producer {batch.ProducerId} sent epoch {batch.ProducerEpoch}, the latest is {state?.Epoch}.",
             ErrorCode.InvalidTxnState =>
                 $"Producer {batch.ProducerId} sent a batch outside of its open transaction.",
+            ErrorCode.UnknownProducerId =>
+                $"Producer {batch.ProducerId} reused sequence number {batch.BaseSequence} of an ended transaction. Abort the transaction and get a new epoch.",
             ErrorCode.DuplicateSequenceNumber =>
                 $"Producer {batch.ProducerId} sent sequence number {batch.BaseSequence} again; its offset is not known any more.",
             _ => $"Producer {batch.ProducerId} may not append: {code}.",

@@ -27,7 +27,10 @@ public readonly record struct ProducerBatch(int LastSequence, long LastOffset, i
     /// <summary>Whether a batch with these sequence numbers repeats it.</summary>
     internal bool IsRepeatedBy(int firstSequence, int lastSequence) => IsExact
         ? FirstSequence == firstSequence && LastSequence == lastSequence
-        : ((LastSequence - lastSequence) & int.MaxValue) < int.MaxValue / 2;
+        : IsAtOrBefore(lastSequence, LastSequence);
+
+    /// <summary>Compares sequence numbers, which wrap: the nearer half of the range counts as earlier.</summary>
+    internal static bool IsAtOrBefore(int sequence, int other) => ((other - sequence) & int.MaxValue) < int.MaxValue / 2;
 
     /// <summary>The offset of its first record.</summary>
     public long FirstOffset => LastOffset - OffsetDelta;

@@ -93,6 +93,13 @@ internal sealed class ProducerState(long producerId)
         return count > 0 ? Batch(count - 1).LastSequence : RecordBatch.NoSequence;
     }
 
+    /// <summary>Whether a transaction that has ended used this sequence number in this epoch.</summary>
+    public bool IsOfEndedTransaction(short epoch, int sequence)
+    {
+        int lastEnded = IsInTransaction ? LastSequenceBefore(TransactionFirstOffset) : LastSequence;
+        return epoch == Epoch && lastEnded != RecordBatch.NoSequence && ProducerBatch.IsAtOrBefore(sequence, lastEnded);
+    }
+
     /// <summary>The remembered batch of exactly these sequence numbers, if the epoch is the current one.</summary>
     public bool TryFindDuplicate(short epoch, int firstSequence, int lastSequence, out ProducerBatch duplicate)
     {

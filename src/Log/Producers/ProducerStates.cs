@@ -59,10 +59,19 @@ internal sealed class ProducerStates
                 : ErrorCode.None;
         }
 
-        if (origin == AppendOrigin.Client && state is not null
-            && state.TryFindDuplicate(batch.ProducerEpoch, batch.BaseSequence, batch.LastSequence, out duplicate))
+        if (origin == AppendOrigin.Client && state is not null)
         {
-            return ErrorCode.DuplicateSequenceNumber;
+            // A client that missed the response to a write and aborted may reuse the sequence number for other records. Treating them
+            // as a duplicate would lose them. After this error clients abort and continue with a new epoch (KIP-360).
+            if (batch.IsTransactional && state.IsOfEndedTransaction(batch.ProducerEpoch, batch.BaseSequence))
+            {
+                return ErrorCode.UnknownProducerId;
+            }
+
+            if (state.TryFindDuplicate(batch.ProducerEpoch, batch.BaseSequence, batch.LastSequence, out duplicate))
+            {
+                return ErrorCode.DuplicateSequenceNumber;
+            }
         }
 
         return ProducerCheck.CheckData(state, batch.Header, origin);

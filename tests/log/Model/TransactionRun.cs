@@ -173,8 +173,14 @@ internal sealed class TransactionRun
         int known = Math.Max(1, producer.Sent.Count(each => each.Offset >= _adoptedFrom));
         Sent sent = producer.Sent[^_random.Next(1, Math.Min(known, 5) + 1)];
         AppendResult result = Append(producer, sent.Sequence, sent.Count);
+        bool isRefused = result.ErrorCode == ErrorCode.UnknownProducerId;
+        bool isRecognized = result.ErrorCode == ErrorCode.DuplicateSequenceNumber || (result is { ErrorCode: ErrorCode.None, IsDuplicate: true } && result.FirstOffset == sent.Offset);
+
+        // A new replica may not know that a transaction is open if its records were deleted. It must then refuse the batch.
         Assert.True(
-            result.ErrorCode == ErrorCode.DuplicateSequenceNumber || (result is { ErrorCode: ErrorCode.None, IsDuplicate: true } && result.FirstOffset == sent.Offset),
+            !producer.IsTransactional ? isRecognized
+                : _written[sent.Offset].Transaction != producer.Transaction ? isRefused
+                : isRecognized || (isRefused && sent.Offset < _adoptedFrom),
             $"{producer} repeats {sent} and is answered {result.ErrorCode} {result.ErrorMessage} at {result.FirstOffset}");
     }
 
