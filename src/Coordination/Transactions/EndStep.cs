@@ -5,14 +5,17 @@ namespace Compat.Coordination.Transactions;
 
 /// <summary>What EndTxn means in a state.</summary>
 /// <param name="Error">Why it is refused; CONCURRENT_TRANSACTIONS while the same end is under way.</param>
-/// <param name="IsDone">Whether the transaction has ended like that before, so that this is a repetition.</param>
+/// <param name="IsDone">Whether there is nothing to end: the request is a repetition, or an abort without an open transaction.</param>
 internal readonly record struct EndStep(ErrorCode Error, bool IsDone = false)
 {
     private static readonly EndStep Done = new(ErrorCode.None, IsDone: true);
     private static readonly EndStep Due = new(ErrorCode.None);
     private static readonly EndStep Contradiction = new(ErrorCode.InvalidTxnState);
 
-    /// <summary>The protocol before version 2: the epoch stays, so a repetition looks like the request itself.</summary>
+    /// <summary>
+    /// The protocol before version 2: the epoch stays, so a repetition looks like the request itself. An abort succeeds when nothing is open,
+    /// because the client does not know whether the first request of its transaction arrived. Kafka's INVALID_TXN_STATE is fatal to it.
+    /// </summary>
     public static EndStep WithSameEpoch(TransactionState state, EndTxnRequest request)
     {
         if (state.ProducerId != request.ProducerId)
@@ -28,8 +31,7 @@ internal readonly record struct EndStep(ErrorCode Error, bool IsDone = false)
         return state.Status switch
         {
             TransactionStatus.Ongoing => Due,
-            TransactionStatus.Empty => Contradiction,
-            _ when IsCommit(state) != request.Committed => Contradiction,
+            _ when request.Committed && !IsCommit(state) => Contradiction,
             _ => state.IsEnding ? new EndStep(ErrorCode.ConcurrentTransactions) : Done,
         };
     }

@@ -1,5 +1,6 @@
 using Compat.Coordination.Runtime;
 using Compat.Replication.Partitions;
+using Compat.Wire;
 
 namespace Compat.Coordination.Transactions;
 
@@ -8,8 +9,18 @@ internal sealed class MarkersToWrite(
     TransactionShard shard, TransactionEntry entry, Leadership leadership, TransactionEnvironment environment) : PostCommitWork
 {
     private readonly TransactionState _state = entry.State;
+    private readonly List<TopicPartition> _written = [];
 
     public override string Name => "write transaction markers";
+
+    /// <summary>The partitions that do not have their marker yet.</summary>
+    public TopicPartition[] Remaining()
+    {
+        lock (_written)
+        {
+            return [.. _state.Partitions.Except(_written)];
+        }
+    }
 
     public override async Task RunAsync(CancellationToken stopped)
     {
@@ -27,8 +38,16 @@ internal sealed class MarkersToWrite(
 
         var end = new TransactionEnd(
             _state.ProducerId, _state.ProducerEpoch, leadership.Epoch, _state.Status == TransactionStatus.PrepareCommit, _state.ClientVersion);
-        await environment.Markers.WriteAsync(end, _state.Partitions, stopped).ConfigureAwait(false);
+        await environment.Markers.WriteAsync(end, _state.Partitions, OnWritten, stopped).ConfigureAwait(false);
     }
 
     public override void Finish(Turn turn) => shard.Complete(entry, _state, turn);
+
+    private void OnWritten(TopicPartition partition)
+    {
+        lock (_written)
+        {
+            _written.Add(partition);
+        }
+    }
 }

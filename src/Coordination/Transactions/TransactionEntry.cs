@@ -11,6 +11,9 @@ internal sealed class TransactionEntry(TransactionShard shard, string transactio
 
     public TransactionState State { get; set; } = state;
 
+    /// <summary>The markers of the transaction that is ending; null if none is.</summary>
+    public MarkersToWrite? Markers { get; set; }
+
     /// <summary>The replies to requests that wait for the transaction to end.</summary>
     public IEnumerable<Reply> Waiting => _waiting.Select(request => request.Reply);
 

@@ -53,12 +53,13 @@ public sealed partial class TransactionMarkers : ITransactionMarkers
     public int WithoutLeader => Volatile.Read(ref _withoutLeader);
 
     /// <inheritdoc/>
-    public async Task WriteAsync(TransactionEnd end, IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
+    public async Task WriteAsync(
+        TransactionEnd end, IReadOnlyCollection<TopicPartition> partitions, Action<TopicPartition> onWritten, CancellationToken cancellation)
     {
         IReadOnlyCollection<TopicPartition> left = partitions;
         for (int attempt = 0; ; attempt++)
         {
-            left = await TryWriteAsync(end, left, attempt, cancellation).ConfigureAwait(false);
+            left = await TryWriteAsync(end, left, attempt, onWritten, cancellation).ConfigureAwait(false);
             if (left.Count == 0)
             {
                 return;
@@ -80,11 +81,11 @@ public sealed partial class TransactionMarkers : ITransactionMarkers
 
     /// <summary>Writes a marker to each partition that has a leader, and says which partitions do not have it yet.</summary>
     private async Task<IReadOnlyCollection<TopicPartition>> TryWriteAsync(
-        TransactionEnd end, IReadOnlyCollection<TopicPartition> partitions, int attempt, CancellationToken cancellation)
+        TransactionEnd end, IReadOnlyCollection<TopicPartition> partitions, int attempt, Action<TopicPartition> onWritten, CancellationToken cancellation)
     {
         TopicsImage topics = _metadata.Image.Topics;
         var left = new List<TopicPartition>();
-        var asked = new List<(TopicPartition[] Partitions, Task<ErrorCode[]> Results)>();
+        var asked = new List<Task<List<TopicPartition>>>();
 
         // A partition that is not in the image was deleted.
         foreach (IGrouping<int, TopicPartition> leader in partitions
@@ -98,22 +99,35 @@ public sealed partial class TransactionMarkers : ITransactionMarkers
             }
 
             TopicPartition[] led = [.. leader];
-            asked.Add((led, leader.Key == _nodeId ? AppendAsync(end, led, cancellation) : _requests.SendAsync(leader.Key, (end, led))));
+            asked.Add(RefusedOfAsync(led, leader.Key == _nodeId ? AppendAsync(end, led, cancellation) : _requests.SendAsync(leader.Key, (end, led))));
         }
 
-        foreach ((TopicPartition[] led, Task<ErrorCode[]> results) in asked)
+        foreach (Task<List<TopicPartition>> refused in asked)
         {
-            ErrorCode[] errors = await results.WaitAsync(cancellation).ConfigureAwait(false);
-            for (int i = 0; i < led.Length; i++)
-            {
-                if (!IsWritten(errors[i], end, led[i], attempt))
-                {
-                    left.Add(led[i]);
-                }
-            }
+            left.AddRange(await refused.WaitAsync(cancellation).ConfigureAwait(false));
         }
 
         return left;
+
+        // One task a leader, so that a leader that hangs does not hide the progress of the others.
+        async Task<List<TopicPartition>> RefusedOfAsync(TopicPartition[] led, Task<ErrorCode[]> results)
+        {
+            ErrorCode[] errors = await results.ConfigureAwait(false);
+            var refused = new List<TopicPartition>();
+            for (int i = 0; i < led.Length; i++)
+            {
+                if (IsWritten(errors[i], end, led[i], attempt))
+                {
+                    onWritten(led[i]);
+                }
+                else
+                {
+                    refused.Add(led[i]);
+                }
+            }
+
+            return refused;
+        }
     }
 
     private bool IsWritten(ErrorCode error, in TransactionEnd end, TopicPartition partition, int attempt)

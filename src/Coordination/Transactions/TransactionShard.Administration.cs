@@ -31,6 +31,7 @@ internal sealed partial class TransactionShard
         }
 
         TransactionState state = entry.State;
+        TopicPartition[] partitions = entry.Markers?.Remaining() ?? [.. state.Partitions];
         return new()
         {
             TransactionalId = transactionalId,
@@ -41,7 +42,7 @@ internal sealed partial class TransactionShard
             ProducerEpoch = state.ProducerEpoch,
             Topics =
             [
-                .. state.Partitions.GroupBy(partition => partition.Topic, partition => partition.Partition)
+                .. partitions.GroupBy(partition => partition.Topic, partition => partition.Partition)
                     .Select(topic => new DescribeTransactionsResponse.TopicData { Topic = topic.Key, Partitions = [.. topic] }),
             ],
         };

@@ -78,6 +78,7 @@ internal sealed partial class TransactionShard : ICoordinatorShard
     {
         if (ReferenceEquals(entry.State, ended))
         {
+            entry.Markers = null;
             Change(entry.TransactionalId, ended.Complete(turn.NowMs), turn);
             entry.Resume(turn);
         }
@@ -92,8 +93,11 @@ internal sealed partial class TransactionShard : ICoordinatorShard
         }
     }
 
-    private void WriteMarkers(TransactionEntry entry, Turn turn) =>
-        turn.AfterCommit(new MarkersToWrite(this, entry, turn.Leadership, _environment));
+    private void WriteMarkers(TransactionEntry entry, Turn turn)
+    {
+        entry.Markers = new MarkersToWrite(this, entry, turn.Leadership, _environment);
+        turn.AfterCommit(entry.Markers);
+    }
 
     /// <summary>Ends a transaction, or notes that it has ended: what <see cref="TryChange"/> let begin has room for that.</summary>
     private void Change(string transactionalId, TransactionState state, Turn turn) => turn.Append(RecordOf(transactionalId, state));

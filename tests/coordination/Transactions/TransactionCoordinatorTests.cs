@@ -37,11 +37,10 @@ public sealed class TransactionCoordinatorTests : IDisposable
     }
 
     [Fact]
-    public async Task The_old_protocol_takes_the_same_end_again_and_no_other()
+    public async Task The_old_protocol_accepts_a_repeated_commit_and_no_commit_of_nothing()
     {
         InitProducerIdResponse producer = await _fixture.Init();
         Assert.Equal(ErrorCode.InvalidTxnState, (await _fixture.End(producer, true, OldProtocol)).ErrorCode);
-        Assert.Equal(ErrorCode.InvalidTxnState, (await _fixture.End(producer, false, OldProtocol)).ErrorCode);
         Assert.Equal(ErrorCode.InvalidProducerIdMapping, (await _fixture.End(producer.ProducerId + 1, 0, true, OldProtocol)).ErrorCode);
         Assert.Equal(ErrorCode.ProducerFenced, (await _fixture.End(producer.ProducerId, 1, true, OldProtocol)).ErrorCode);
         Assert.Equal(ErrorCode.InvalidProducerEpoch, (await _fixture.End(producer.ProducerId, 1, true, 1)).ErrorCode);
@@ -49,8 +48,44 @@ public sealed class TransactionCoordinatorTests : IDisposable
         await _fixture.Add(producer, 0);
         Assert.Equal(ErrorCode.None, (await _fixture.End(producer, true, OldProtocol)).ErrorCode);
         Assert.Equal(ErrorCode.None, (await _fixture.End(producer, true, OldProtocol)).ErrorCode);
-        Assert.Equal(ErrorCode.InvalidTxnState, (await _fixture.End(producer, false, OldProtocol)).ErrorCode);
         Assert.Single(_fixture.Markers.Written);
+
+        await _fixture.Add(producer, 0);
+        Assert.Equal(ErrorCode.None, (await _fixture.End(producer, false, OldProtocol)).ErrorCode);
+        Assert.Equal(ErrorCode.InvalidTxnState, (await _fixture.End(producer, true, OldProtocol)).ErrorCode);
+    }
+
+    [Fact]
+    public async Task The_old_protocol_accepts_an_abort_whose_transaction_never_reached_the_coordinator()
+    {
+        InitProducerIdResponse producer = await _fixture.Init();
+        Assert.Equal(ErrorCode.None, (await _fixture.End(producer, false, OldProtocol)).ErrorCode);
+        Assert.Empty(_fixture.Markers.Written);
+
+        await _fixture.Add(producer, 0);
+        await _fixture.End(producer, true, OldProtocol);
+        Assert.Equal(ErrorCode.None, (await _fixture.End(producer, false, OldProtocol)).ErrorCode);
+        Assert.Equal("CompleteCommit", (await _fixture.Describe()).TransactionState);
+        Assert.True(Assert.Single(_fixture.Markers.Written).End.IsCommitted);
+        Assert.Equal(ErrorCode.ProducerFenced, (await _fixture.End(producer.ProducerId, 1, false, OldProtocol)).ErrorCode);
+    }
+
+    [Fact]
+    public async Task An_ending_transaction_is_described_with_the_partitions_that_lack_their_marker()
+    {
+        var reached = new TaskCompletionSource();
+        (_fixture.Markers.Reached, _fixture.Markers.IsReachedAtOnce) = (reached.Task, partition => partition.Partition != 1);
+        InitProducerIdResponse producer = await _fixture.Init();
+        await _fixture.Add(producer, 0, 1, 2);
+        await _fixture.End(producer, true, OldProtocol);
+        await Eventually.True(() => _fixture.Markers.Written.Count == 1);
+
+        Assert.Equal([1], Assert.Single((await _fixture.Describe()).Topics).Partitions);
+
+        reached.SetResult();
+        await _fixture.UntilStateAsync("CompleteCommit");
+        await _fixture.Add(producer, 2);
+        Assert.Equal([2], Assert.Single((await _fixture.Describe()).Topics).Partitions);
     }
 
     [Fact]

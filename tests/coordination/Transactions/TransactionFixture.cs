@@ -131,6 +131,9 @@ internal sealed class TestMarkers : ITransactionMarkers
     /// <summary>What every marker waits for.</summary>
     public Task Reached { get; set; } = Task.CompletedTask;
 
+    /// <summary>The partitions that get their marker before <see cref="Reached"/>.</summary>
+    public Func<TopicPartition, bool> IsReachedAtOnce { get; set; } = _ => false;
+
     public IReadOnlyList<(TransactionEnd End, TopicPartition[] Partitions)> Written
     {
         get
@@ -142,8 +145,13 @@ internal sealed class TestMarkers : ITransactionMarkers
         }
     }
 
-    public Task WriteAsync(TransactionEnd end, IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
+    public Task WriteAsync(TransactionEnd end, IReadOnlyCollection<TopicPartition> partitions, Action<TopicPartition> onWritten, CancellationToken cancellation)
     {
+        foreach (TopicPartition partition in partitions.Where(IsReachedAtOnce))
+        {
+            onWritten(partition);
+        }
+
         lock (_lock)
         {
             _written.Add((end, [.. partitions.OrderBy(partition => partition.Partition)]));

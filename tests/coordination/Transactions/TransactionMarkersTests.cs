@@ -23,7 +23,7 @@ public class TransactionMarkersTests
         var markers = new TransactionMarkers(
             2, metadata.Loader, (_, _, _) => throw new InvalidOperationException("broker 1 leads"), brokers, TimeSpan.FromSeconds(30), TimeProvider.System, NullLogger.Instance);
         var end = new TransactionEnd(7, 0, 3, IsCommitted: true, TransactionVersion: 0);
-        Task[] written = [.. Enumerable.Range(0, 3).Select(_ => markers.WriteAsync(end, [new("orders", 0)], CancellationToken.None))];
+        Task[] written = [.. Enumerable.Range(0, 3).Select(_ => markers.WriteAsync(end, [new("orders", 0)], _ => { }, CancellationToken.None))];
         peer.Answers.SetResult();
         await Task.WhenAll(written).WaitAsync(TimeSpan.FromSeconds(30));
         Assert.Equal([1, 2], peer.Markers);
@@ -40,9 +40,10 @@ public class TransactionMarkersTests
         var peer = new Leader();
         await using var brokers = new BrokerChannels(peer, _ => peer.Endpoint);
         var written = new ConcurrentQueue<TopicPartition>();
+        var reported = new ConcurrentQueue<TopicPartition>();
         var markers = new TransactionMarkers(2, metadata.Loader, WriteAsync, brokers, TimeSpan.FromSeconds(30), time, NullLogger.Instance);
         Task all = markers.WriteAsync(
-            new TransactionEnd(7, 0, 3, IsCommitted: true, TransactionVersion: 0), [new("orders", 0), new("waits", 0), new("goes", 0)], CancellationToken.None);
+            new TransactionEnd(7, 0, 3, IsCommitted: true, TransactionVersion: 0), [new("orders", 0), new("waits", 0), new("goes", 0)], reported.Enqueue, CancellationToken.None);
 
         // The first attempt finds the device full.
         await Eventually.True(() => written.Count == 2, time, TimeSpan.FromSeconds(1));
@@ -50,6 +51,7 @@ public class TransactionMarkersTests
         metadata.Delete(new Uuid(3, 3));
         await Eventually.True(() => markers.WithoutLeader == 1, time, TimeSpan.FromSeconds(1));
         Assert.False(all.IsCompleted);
+        Assert.Equal("orders", Assert.Single(reported).Topic);
         metadata.Set("waits", new Uuid(2, 2), 1, leaderEpoch: 1, leader: 2);
         await Eventually.True(() => all.IsCompleted, time, TimeSpan.FromSeconds(1));
         Assert.Equal(["orders", "orders", "waits"], written.Select(partition => partition.Topic));

@@ -13,6 +13,9 @@ public class RecordingTests
         ("franz-go-tv2/commit", "apiKeys[].maxVersion", "the recorded broker offered versions that are not stable"),
         ("produce-v1", "transactional id empty", "the same, after a refused batch"),
         ("produce-v1", "batch not transactional", "the same"),
+        ("end-txn-v4", "abort, nothing ever opened", "an abort succeeds when nothing is open; Kafka's error is fatal to the client"),
+        ("end-txn-v4", "abort after commit with the same epoch", "the same"),
+        ("produce-v1", "abort what may be open", "the same"),
     ];
 
     /// <summary>Two brokers; a version of InitProducerId that is not stable; logs that the recording does not show.</summary>
