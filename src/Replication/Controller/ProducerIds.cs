@@ -16,9 +16,14 @@ public readonly record struct ProducerIdBlock(long First, int Count)
 /// <summary>Decides AllocateProducerIds (KIP-730): blocks of producer ids never overlap.</summary>
 internal static class ProducerIds
 {
+    // Ids stay far below 2^53, so that JavaScript clients can hold them in a number.
+    private const int FirstBlocks = 1_000_000_000;
+
     public static Decision<AllocateProducerIdsResponse> Decide(ControllerTurn turn, AllocateProducerIdsRequest request)
     {
-        long first = turn.Image.NextProducerId;
+        // A cluster starts at a random block, where Kafka starts at 0. A producer may outlive the previous cluster at the same address, as
+        // with --ephemeral. If a new producer got its id, their sequence numbers would collide and records would be dropped as duplicates.
+        long first = turn.Image.NextProducerId > 0 ? turn.Image.NextProducerId : (long)turn.Random.Next(1, FirstBlocks) * ProducerIdBlock.Size;
         ErrorCode error =
             !turn.Image.Cluster.TryGetBroker(request.BrokerId, out BrokerRegistration? broker) || broker.Epoch != request.BrokerEpoch
                 ? ErrorCode.StaleBrokerEpoch

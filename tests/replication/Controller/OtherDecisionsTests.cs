@@ -14,9 +14,23 @@ public class OtherDecisionsTests
         var given = Given.OneBroker();
         AllocateProducerIdsResponse first = given.Then(ProducerIds.Decide(given.Turn, new() { BrokerId = 1, BrokerEpoch = 10 }));
         AllocateProducerIdsResponse second = given.Then(ProducerIds.Decide(given.Turn, new() { BrokerId = 1, BrokerEpoch = 10 }));
-        Assert.Equal((0, 1000), (first.ProducerIdStart, first.ProducerIdLen));
-        Assert.Equal((1000, 1000), (second.ProducerIdStart, second.ProducerIdLen));
-        Assert.Equal(2000, given.Image.NextProducerId);
+        Assert.Equal((1000, 1000), (first.ProducerIdLen, second.ProducerIdLen));
+        Assert.Equal(first.ProducerIdStart + 1000, second.ProducerIdStart);
+        Assert.Equal(first.ProducerIdStart + 2000, given.Image.NextProducerId);
+    }
+
+    [Fact]
+    public void New_clusters_start_at_different_producer_ids_and_an_existing_one_continues()
+    {
+        var given = Given.OneBroker();
+        long[] starts = [.. Enumerable.Range(0, 100).Select(seed => FirstId(given.Turn with { Random = new Random(seed) }))];
+        Assert.Equal(100, starts.Distinct().Count());
+        Assert.All(starts, start => Assert.InRange(start, 1, 1L << 40));
+
+        given.Happened(Of(new ProducerIdsRecord { BrokerId = 1, BrokerEpoch = 10, NextProducerId = 3_000 }));
+        Assert.Equal(3_000, FirstId(given.Turn));
+
+        static long FirstId(ControllerTurn turn) => ProducerIds.Decide(turn, new() { BrokerId = 1, BrokerEpoch = 10 }).Response.ProducerIdStart;
     }
 
     [Theory]
