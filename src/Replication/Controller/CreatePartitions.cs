@@ -57,7 +57,7 @@ internal sealed class CreatePartitions
         }
         ApiError error = request.Assignments is { } assignments
             ? Assigned(topic, request.Count - present, assignments, out IReadOnlyList<PartitionRegistration> added)
-            : new TopicPartitionPlan(_turn).Place(
+            : new TopicPartitionPlan(_turn, topic.Name).Place(
                 request.Count - present, (short)topic.Partitions[0].Replicas.Length, topic.Partitions[0].TargetReplicationFactor, out added);
         if (!error.IsError && !_turn.MayChangePartitions(added.Count))
         {
@@ -92,7 +92,7 @@ internal sealed class CreatePartitions
             {
                 return new ApiError(ErrorCode.InvalidReplicaAssignment, problem);
             }
-            if (PartitionAssignments.Register(_turn, assignment.BrokerIds, MissingReplicas.TargetOfChoice(topic.Name)) is not { } registration)
+            if (PartitionAssignments.Register(_turn, topic.Name, assignment.BrokerIds, MissingReplicas.TargetOfChoice(topic.Name)) is not { } registration)
             {
                 return new ApiError(
                     ErrorCode.InvalidReplicaAssignment,

@@ -83,7 +83,7 @@ internal sealed class CreateTopics
         {
             return Failed(topic.Name, error);
         }
-        error = new TopicPartitionPlan(_turn).Plan(topic, out IReadOnlyList<PartitionRegistration> partitions);
+        error = new TopicPartitionPlan(_turn, topic.Name).Plan(topic, out IReadOnlyList<PartitionRegistration> partitions);
         if (!error.IsError && !_turn.MayChangePartitions(partitions.Count))
         {
             error = new ApiError(ErrorCode.ThrottlingQuotaExceeded);

@@ -8,8 +8,9 @@ namespace Compat.Replication.Controller;
 internal sealed class TopicPartitionPlan
 {
     private readonly ControllerTurn _turn;
+    private readonly string _topic;
 
-    public TopicPartitionPlan(ControllerTurn turn) => _turn = turn;
+    public TopicPartitionPlan(ControllerTurn turn, string topic) => (_turn, _topic) = (turn, topic);
 
     /// <summary>Plans by the client's assignments if there are any, else by numbers.</summary>
     public ApiError Plan(CreateTopicsRequest.CreatableTopic topic, out IReadOnlyList<PartitionRegistration> partitions) =>
@@ -70,7 +71,7 @@ internal sealed class TopicPartitionPlan
         {
             return new ApiError(ErrorCode.InvalidReplicaAssignment, problem);
         }
-        if (PartitionAssignments.Register(_turn, assignment.BrokerIds, target) is not { } registration)
+        if (PartitionAssignments.Register(_turn, _topic, assignment.BrokerIds, target) is not { } registration)
         {
             return new ApiError(ErrorCode.InvalidReplicaAssignment, PartitionAssignments.AllInactive(index));
         }
@@ -116,7 +117,7 @@ internal sealed class TopicPartitionPlan
         var registrations = new List<PartitionRegistration>(assignments.Count);
         foreach (int[] replicas in assignments)
         {
-            if (PartitionAssignments.Register(_turn, replicas, targetReplicationFactor) is { } registration)
+            if (PartitionAssignments.Register(_turn, _topic, replicas, targetReplicationFactor) is { } registration)
             {
                 registrations.Add(registration);
             }

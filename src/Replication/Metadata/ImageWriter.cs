@@ -15,7 +15,8 @@ internal sealed class ImageWriter
     }
 
     public IEnumerable<MetadataRecord> Records() =>
-        Features().Concat(Cluster()).Concat(Topics()).Concat(Configs()).Concat(ProducerIds()).Concat(Retained());
+        Features().Concat(Cluster()).Concat(Topics()).Concat(Configs()).Concat(ProducerIds()).Concat(Retained())
+            .Concat(_image.FirstLeaderEpochs.ToRecords());
 
     private IEnumerable<MetadataRecord> Features()
     {

@@ -14,6 +14,7 @@ public sealed class MetadataDelta
     private ClusterImage _cluster;
     private RetainedRecordsImage _retained;
     private AccessRulesImage _accessRules;
+    private FirstLeaderEpochs _firstLeaderEpochs;
     private long _nextProducerId;
 
     /// <summary>Starts without a difference.</summary>
@@ -24,6 +25,7 @@ public sealed class MetadataDelta
         _cluster = before.Cluster;
         _retained = before.Retained;
         _accessRules = before.AccessRules;
+        _firstLeaderEpochs = before.FirstLeaderEpochs;
         _nextProducerId = before.NextProducerId;
     }
 
@@ -57,7 +59,10 @@ public sealed class MetadataDelta
             case ProducerIdsRecord producerIds:
                 _nextProducerId = producerIds.NextProducerId;
                 break;
-            case NoOpRecord or ZkMigrationStateRecord or BeginTransactionRecord or EndTransactionRecord or AbortTransactionRecord:
+            case NoOpRecord noOp:
+                _firstLeaderEpochs = _firstLeaderEpochs.Apply(noOp);
+                break;
+            case ZkMigrationStateRecord or BeginTransactionRecord or EndTransactionRecord or AbortTransactionRecord:
                 break;
             default:
                 _cluster = ClusterDelta.Apply(_cluster, record.Message);
@@ -76,6 +81,7 @@ public sealed class MetadataDelta
         Cluster = _cluster,
         Topics = _topics?.Apply() ?? Before.Topics,
         Configs = _configs?.Apply() ?? Before.Configs,
+        FirstLeaderEpochs = _firstLeaderEpochs,
         NextProducerId = _nextProducerId,
         Retained = _retained,
         AccessRules = _accessRules,
@@ -90,6 +96,7 @@ public sealed class MetadataDelta
             _cluster = after.Cluster,
             _retained = after.Retained,
             _accessRules = after.AccessRules,
+            _firstLeaderEpochs = after.FirstLeaderEpochs,
             _nextProducerId = after.NextProducerId,
         };
         delta.TopicsDelta.ReplayDifference(after.Topics);
@@ -115,7 +122,9 @@ public sealed class MetadataDelta
                 TopicsDelta.Replay(change);
                 break;
             case RemoveTopicRecord remove:
-                ConfigsDelta.Remove(ConfigResource.Topic(TopicsDelta.NameOf(remove.TopicId)));
+                TopicDelta removed = TopicsDelta.Touch(remove.TopicId);
+                ConfigsDelta.Remove(ConfigResource.Topic(removed.Name));
+                _firstLeaderEpochs = _firstLeaderEpochs.AfterDeletion(removed.Name, removed.HighestLeaderEpoch);
                 TopicsDelta.Replay(remove);
                 break;
             case ClearElrRecord clear:

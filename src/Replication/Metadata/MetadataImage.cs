@@ -21,6 +21,9 @@ public sealed record MetadataImage
     /// <summary>Topics and partitions.</summary>
     public TopicsImage Topics { get; init; } = TopicsImage.Empty;
 
+    /// <summary>The leader epochs at which new partitions start.</summary>
+    public FirstLeaderEpochs FirstLeaderEpochs { get; init; } = FirstLeaderEpochs.None;
+
     /// <summary>Configurations.</summary>
     public ConfigurationsImage Configs { get; init; } = ConfigurationsImage.Empty;
 

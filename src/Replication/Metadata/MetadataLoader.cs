@@ -63,7 +63,7 @@ public sealed class MetadataLoader(Action<LeaderAndEpoch> onLeaderChange, Action
     /// <inheritdoc/>
     public void OnSnapshot(MetadataSnapshot snapshot)
     {
-        _delta = new MetadataDelta(MetadataImage.Empty);
+        _delta = new MetadataDelta(MetadataImage.Empty with { FirstLeaderEpochs = FirstLeaderEpochs.UnknownBefore(snapshot.Id.Offset) });
         foreach (MetadataRecord record in snapshot.Records)
         {
             _delta.Replay(record);

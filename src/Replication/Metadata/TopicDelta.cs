@@ -38,6 +38,9 @@ public sealed class TopicDelta
         }
     }
 
+    /// <summary>The highest leader epoch of its partitions; -1 without any.</summary>
+    internal int HighestLeaderEpoch => _changed.Values.Concat(Before?.Partitions ?? []).Select(partition => partition.LeaderEpoch).Append(-1).Max();
+
     internal void Replay(PartitionRecord record) => _changed[record.PartitionId] = PartitionRegistration.From(record);
 
     internal void Replay(PartitionChangeRecord record)

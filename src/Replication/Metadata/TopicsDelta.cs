@@ -38,9 +38,6 @@ public sealed class TopicsDelta
         }
     }
 
-    /// <summary>Returns the name of the removed topic, so that its configurations go with it.</summary>
-    internal string NameOf(Uuid topicId) => Touch(topicId).Name;
-
     internal void ClearEligibleLeaderReplicas(ClearElrRecord record)
     {
         foreach (Uuid id in _changed.Keys.Union(_before.ById.Keys).Where(id => !_deleted.ContainsKey(id)).ToArray())
@@ -122,7 +119,8 @@ public sealed class TopicsDelta
         return new TopicsImage(byName.ToImmutable(), byId.ToImmutable(), byUnifiedName.ToImmutable(), partitionCount);
     }
 
-    private TopicDelta Touch(Uuid topicId)
+    /// <summary>The topic as it is now.</summary>
+    internal TopicDelta Touch(Uuid topicId)
     {
         if (_changed.TryGetValue(topicId, out TopicDelta? delta))
         {

@@ -16,7 +16,7 @@ public class CreatePartitionsTests
         var partitions = _given.Image.Topics.ByName.GetValueOrDefault("t")!.Partitions;
         Assert.Equal(5, partitions.Length);
         Assert.Single(partitions[4].Replicas);
-        Assert.True(partitions[4].LeaderEpoch > partitions[0].LeaderEpoch);
+        Assert.Equal(0, partitions[4].LeaderEpoch);
     }
 
     [Theory]

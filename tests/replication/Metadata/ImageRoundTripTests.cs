@@ -67,7 +67,7 @@ public class ImageRoundTripTests
         MetadataImage image = MetadataImage.Empty.Apply(
             [Feature("metadata.version", 7), Broker(1), .. TopicOf("t", Id(1), 1, 1)]);
 
-        Assert.Equal([0, 1, 0, 0], image.ToRecords().Select(record => (int)record.Version));
+        Assert.Equal([0, 1, 0, 0, 0], image.ToRecords().Select(record => (int)record.Version));
         Assert.All(image.ToRecords(), record => MetadataDeltaTests.Text(record));
     }
 
