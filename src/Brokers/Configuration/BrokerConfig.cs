@@ -14,7 +14,11 @@ public sealed class BrokerConfig
 {
     private readonly StaticSettings _static;
 
-    private BrokerConfig(StaticSettings settings, IReadOnlyDictionary<string, string> dynamicDefaults, IReadOnlyDictionary<string, string> dynamicOwn)
+    private BrokerConfig(
+        StaticSettings settings,
+        IReadOnlyDictionary<string, string> dynamicDefaults,
+        IReadOnlyDictionary<string, string> dynamicOwn,
+        Func<BrokerConfig, (string Host, int Port), bool> isOwnAddress)
     {
         _static = settings;
         DynamicDefaults = dynamicDefaults;
@@ -22,7 +26,7 @@ public sealed class BrokerConfig
         Values = new ConfigValues(Overlay(), settings.Profile.Where(IsStatic).ToHashSet(StringComparer.Ordinal));
         Node = NodeConfig.From(Values);
         Listeners = ListenerConfig.From(Values, Node);
-        Quorum = QuorumConfig.From(Values, Node, Listeners);
+        Quorum = QuorumConfig.From(Values, Node, server => isOwnAddress(this, server));
         Quorum.Check(Node, Values);
         ListenerRules.CheckHosts(Listeners, Quorum.HasOthers);
         Security = SecurityConfig.From(Values, Listeners, Quorum);
@@ -131,7 +135,8 @@ public sealed class BrokerConfig
         StaticSettings settings = StaticSettings.From(inputs);
         try
         {
-            return new BrokerConfig(settings, Empty, Empty);
+            return new BrokerConfig(
+                settings, Empty, Empty, (config, server) => OwnController.IsAt(server.Host, server.Port, config.Node, config.Listeners, inputs.Host.Names));
         }
         catch (ConfigException e)
         {
@@ -143,7 +148,9 @@ public sealed class BrokerConfig
     /// <param name="defaults">What the cluster sets for all brokers.</param>
     /// <param name="own">What the cluster sets for this broker; it wins.</param>
     /// <exception cref="ConfigException">A value is not valid, or contradicts another.</exception>
-    public BrokerConfig WithDynamic(IReadOnlyDictionary<string, string> defaults, IReadOnlyDictionary<string, string> own) => new(_static, defaults, own);
+    public BrokerConfig WithDynamic(IReadOnlyDictionary<string, string> defaults, IReadOnlyDictionary<string, string> own) =>
+        // The name service is asked once, at the start: its answer may change, and the node's place in the quorum must not.
+        new(_static, defaults, own, (_, _) => !Quorum.HasUnknownVoters);
 
     private static Dictionary<string, string> Empty => [];
 

@@ -7,6 +7,9 @@ public sealed record HostProfile(bool IsContainer, string DataDirectory)
 {
     private const string DockerMark = "/.dockerenv";
 
+    /// <summary>Resolves the hosts that the settings name.</summary>
+    public IHostNames Names { get; init; } = new MachineHostNames();
+
     /// <summary>Looks at the environment.</summary>
     /// <param name="variables">The environment variables.</param>
     /// <param name="fileExists">Whether a file exists.</param>

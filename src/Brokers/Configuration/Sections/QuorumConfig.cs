@@ -1,5 +1,4 @@
 using System.Globalization;
-using Compat.Brokers.Configuration.Listeners;
 using Compat.Log.Configuration;
 
 namespace Compat.Brokers.Configuration;
@@ -49,11 +48,12 @@ public sealed record QuorumConfig
     /// <summary>True if the settings name other controllers.</summary>
     public required bool HasOthers { get; init; }
 
-    internal static QuorumConfig From(ConfigValues values, NodeConfig node, ListenerConfig listeners)
+    internal static QuorumConfig From(ConfigValues values, NodeConfig node, Func<(string Host, int Port), bool> isOwnAddress)
     {
         (int NodeId, string Host, int Port)[] voters = Array.ConvertAll(values.List("controller.quorum.voters"), ParseVoter);
         (string Host, int Port)[] servers = Array.ConvertAll(values.List("controller.quorum.bootstrap.servers"), ParseServer);
-        bool hasUnknownVoters = node.IsController && voters.Length == 0 && servers.Length > 0 && NamesOthers(servers, listeners);
+        bool hasUnknownVoters = node.IsController && voters.Length == 0 && servers.Length > 0
+            && (servers.Distinct().Count() > 1 || !isOwnAddress(servers[0]));
         return new QuorumConfig
         {
             Voters = voters,
@@ -96,10 +96,6 @@ public sealed record QuorumConfig
                 "a node that is no controller needs controller.quorum.voters or controller.quorum.bootstrap.servers to find one");
         }
     }
-
-    // A standalone controller names itself, as in the configuration that comes with Apache Kafka.
-    private static bool NamesOthers(IEnumerable<(string Host, int Port)> servers, ListenerConfig listeners) =>
-        servers.Distinct().Count() > 1 || servers.Any(server => listeners.ControllerListeners.All(listener => listener.Port != server.Port));
 
     // Both forms were checked when the setting was read.
     private static (int NodeId, string Host, int Port) ParseVoter(string text)

@@ -1,0 +1,37 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Compat.Brokers.Platform;
+
+/// <summary>The real name service and network interfaces.</summary>
+internal sealed class MachineHostNames : IHostNames
+{
+    /// <inheritdoc/>
+    public IReadOnlyList<IPAddress> Resolve(string host)
+    {
+        try
+        {
+            return Dns.GetHostAddresses(host);
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException)
+        {
+            return [];
+        }
+    }
+
+    /// <inheritdoc/>
+    public bool IsLocal(IPAddress address)
+    {
+        try
+        {
+            // Only a local address can be bound. Nothing is sent.
+            using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            socket.Bind(new IPEndPoint(address, 0));
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
+}
