@@ -28,9 +28,11 @@ public sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceResponse>
 
     private readonly PartitionLookup _partitions;
     private readonly TransactionalProduce _transactions;
+    private readonly TimestampWarnings _timestamps;
 
-    internal ProduceHandler(PartitionLookup partitions, TransactionGate transactions)
+    internal ProduceHandler(PartitionLookup partitions, TransactionGate transactions, TimestampWarnings timestamps)
     {
+        _timestamps = timestamps;
         _partitions = partitions;
         _transactions = new TransactionalProduce(partitions, transactions);
     }
@@ -142,6 +144,11 @@ public sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceResponse>
         if (result.ErrorCode == ErrorCode.NotLeaderOrFollower)
         {
             return append.NotLeader(topic.Name, topic.TopicId, data.Index);
+        }
+
+        if (result.ErrorCode == ErrorCode.InvalidTimestamp)
+        {
+            _timestamps.Log(context, partition.TopicPartition.Topic, result.ErrorMessage);
         }
 
         if (result.ErrorCode == ErrorCode.None && request.Acks != 0)

@@ -77,7 +77,8 @@ internal static class ApiHandlerList
         GroupProtocolSwitch streamsProtocol = new("streams", config.StreamsGroups.IsOffered, FeatureCatalog.StreamsVersion, () => parts.Image);
         ApiHandler[] all =
         [
-            new ProduceHandler(parts.Lookup, parts.Coordination.TransactionGate).Metered(parts.Quotas),
+            new ProduceHandler(parts.Lookup, parts.Coordination.TransactionGate, new(parts.Options.Time, parts.Options.Loggers.CreateLogger(typeof(ProduceHandler).FullName!)))
+                .Metered(parts.Quotas),
             new ListOffsetsHandler(parts.Lookup),
             new MetadataHandler(cluster, config.Topics.AutoCreateEnable ? parts.TopicCreator : null, parts.Replication.Vanished, parts.Quotas),
             new OffsetCommitHandler(parts.Groups, () => parts.Image),

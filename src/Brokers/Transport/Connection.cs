@@ -184,7 +184,7 @@ internal sealed partial class Connection : IRequestOwner
             await CarryOutReceivedAsync();
             if (_reader.RefusedBytes is int refused)
             {
-                Close(ForeignProtocol.Describe(refused, Info.Protocol) ?? $"a request of {refused} bytes was announced, 1 to {MaxFrameBytes} are allowed");
+                Close(ForeignProtocol.Describe(refused, Info.Protocol) ?? $"a request of {refused} bytes was announced, 1 to {MaxFrameBytes} are allowed by socket.request.max.bytes");
             }
 
             // Requests that are in the buffer already come before what is received next.

@@ -52,7 +52,10 @@ internal sealed class DataFixture : IAsyncDisposable
         _server = new TestServer(
             Time,
             limits ?? new ConnectionLimits(),
-            new ProduceHandler(lookup, new TransactionGate(Participation, Time, () => true, TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(100))),
+            new ProduceHandler(
+                lookup,
+                new TransactionGate(Participation, Time, () => true, TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(100)),
+                new TimestampWarnings(Time, NullLogger.Instance)),
             new FetchHandler(lookup, new PreferredReplicas(() => _image.Cluster), Sessions, _deadlines, new BurstWork(), maxBytes: 55 * 1024 * 1024),
             new ListOffsetsHandler(lookup),
             new DeleteRecordsHandler(lookup),

@@ -221,7 +221,7 @@ public class ConnectionTests
         using TestClient client = await server.ConnectAsync();
         await client.SendAsync(new JoinGroupRequest(), 4);
         await client.SendAsync([0x7f, 0xff, 0xff, 0xff]);
-        Eventually.Holds(() => server.Log.Lines.Any(line => line.Contains("bytes was announced", StringComparison.Ordinal)));
+        Eventually.Holds(() => server.Log.Lines.Any(line => line.Contains("are allowed by socket.request.max.bytes", StringComparison.Ordinal)));
 
         joins.CompleteAll();
 

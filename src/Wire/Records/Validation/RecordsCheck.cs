@@ -84,6 +84,9 @@ internal ref struct RecordsCheck
         }
     }
 
+    private readonly string DescribeTimestamp(long timestamp, string direction, string setting, long limitMs) =>
+        $"Timestamp {timestamp} is {Int128.Abs((Int128)timestamp - _nowMs)} ms {direction} the broker's clock, and {setting} allows {limitMs}.";
+
     /// <summary>Notes the first thing that is wrong with a record.</summary>
     private void Refuse(scoped in RecordSkimmer record, int index, long timestamp)
     {
@@ -99,9 +102,9 @@ internal ref struct RecordsCheck
         else
         {
             _hasTimestampError = true;
-            message = _checksTimestamps && timestamp != RecordBatch.NoTimestamp
-                ? $"Timestamp {timestamp} is not between {_earliest} and {_latest}."
-                : "A producer cannot set the append time.";
+            message = !_checksTimestamps || timestamp == RecordBatch.NoTimestamp ? "A producer cannot set the append time."
+                : timestamp > _latest ? DescribeTimestamp(timestamp, "ahead of", "message.timestamp.after.max.ms", _rules.TimestampAfterMaxMs)
+                : DescribeTimestamp(timestamp, "behind", "message.timestamp.before.max.ms", _rules.TimestampBeforeMaxMs);
         }
 
         _errors ??= [];
