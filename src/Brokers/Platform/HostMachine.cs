@@ -28,11 +28,24 @@ public static class HostMachine
 
     /// <summary>The content of the file that <c>--config</c> names, which may be a pipe.</summary>
     /// <exception cref="IOException">It cannot be read; the message is one line for the user.</exception>
-    public static ReadOnlySpan<byte> ReadConfigFile(string path)
+    public static ReadOnlySpan<byte> ReadConfigFile(string path) => ReadFile("--config", path);
+
+    /// <summary>The content of a small file or pipe that an option names.</summary>
+    /// <exception cref="IOException">It cannot be read; the message is one line for the user.</exception>
+    public static byte[] ReadFile(string option, string path) => Read(option, path, () => File.OpenRead(Paths.Exists(path) ? path : Paths.Expand(path)));
+
+    /// <summary>Standard input up to its end, for an option that names <c>-</c> as its file.</summary>
+    /// <exception cref="IOException">It cannot be read; the message is one line for the user.</exception>
+    public static byte[] ReadStandardInput(string option) => Read(option, "-", Console.OpenStandardInput);
+
+    /// <summary>The home directory and the files of this machine, for paths that users type.</summary>
+    public static UserPaths Paths => new(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify), Path.Exists);
+
+    private static byte[] Read(string option, string path, Func<Stream> open)
     {
         try
         {
-            using FileStream file = File.OpenRead(path);
+            using Stream file = open();
             using MemoryStream content = new();
             byte[] part = new byte[4096];
             while (file.Read(part) is > 0 and var length)
@@ -52,7 +65,7 @@ public static class HostMachine
                 : e is FileNotFoundException or DirectoryNotFoundException ? "there is no such file"
                 : e is UnauthorizedAccessException ? "this process may not read it"
                 : e.Message;
-            throw new IOException($"--config {path}: {reason}", e);
+            throw new IOException($"{option} {path}: {reason}", e);
         }
     }
 

@@ -24,6 +24,12 @@ public static class SavedText
             }
         }
 
+        // UTF-16 without a mark: the first character of such a file is ASCII, so one of its two bytes is 0.
+        if (content is [0, not 0, ..] or [not 0, 0, ..])
+        {
+            return (content[0] == 0 ? Encoding.BigEndianUnicode : Encoding.Unicode).GetString(content);
+        }
+
         try
         {
             return StrictUtf8.GetString(content);

@@ -35,6 +35,12 @@ public static class ConfigText
         return trimmed.Length == 0 ? [] : trimmed.Split(',', StringSplitOptions.TrimEntries);
     }
 
+    /// <summary>Splits a list or map that may end with commas, as scripts leave them.</summary>
+    public static string[] SplitLoosely(string text) => SplitList(WithoutTrailingCommas(text));
+
+    /// <summary>A list or map without the commas and white space at its end.</summary>
+    public static string WithoutTrailingCommas(string text) => text.TrimEnd(',', ' ', '\t', '\r', '\n');
+
     private static object? ParseTrimmed(ConfigType type, string text) => type switch
     {
         ConfigType.Boolean => text.Equals("true", StringComparison.OrdinalIgnoreCase) ? true

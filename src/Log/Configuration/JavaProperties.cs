@@ -66,7 +66,8 @@ public static class JavaProperties
     private static bool IsContinued(string line) => (line.Length - line.TrimEnd('\\').Length) % 2 == 1;
 
     // A second backslash says that they are escaped.
-    private static bool IsTypedPath(string value) => value is [_, ':', '\\', ..] && char.IsAsciiLetter(value[0]) && value is not [_, _, _, '\\', ..];
+    private static bool IsTypedPath(string value) =>
+        value.TrimStart('"', '\'') is [var drive, ':', '\\', ..] and not [_, _, _, '\\', ..] && char.IsAsciiLetter(drive);
 
     private static (string Name, string Value) Split(string line)
     {

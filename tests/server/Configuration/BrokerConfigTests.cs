@@ -45,7 +45,7 @@ public class BrokerConfigTests
     public void An_unknown_name_is_one_warning_that_says_where_it_stands()
     {
         BrokerConfig config = TestConfig.LoadFile("num.partitions=2\nnum.partition=3");
-        Assert.Equal(["Unknown configuration num.partition (line 2 of server.properties) is ignored"], config.Warnings);
+        Assert.Equal(["Unknown configuration num.partition (line 2 of server.properties) is ignored; did you mean num.partitions?"], config.Warnings);
         Assert.Equal(2, config.Topics.NumPartitions);
     }
 

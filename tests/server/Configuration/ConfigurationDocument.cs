@@ -20,7 +20,7 @@ internal static class ConfigurationDocument
            `_` is a point, `__` an underscore, `___` a hyphen. `CLUSTER_ID` is `cluster.id`;
         3. on the command line: `--override log.retention.ms=1000`.
 
-        A name that no setting has is one warning. A value that a setting cannot have, or that contradicts another, is one
+        Names work in any letter case, and an unknown name is one warning. A value that a setting cannot have, or that contradicts another, is one
         line that names the setting, the value and where it was given, and the process ends with an exit code that is not 0.
 
         The column *effect* says what a setting does here. *yes*: what it says. *none*: it is checked, kept and shown, and

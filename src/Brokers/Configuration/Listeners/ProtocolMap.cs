@@ -31,7 +31,7 @@ internal static class ProtocolMap
     private static Dictionary<string, SecurityProtocol> Parse(string text)
     {
         Dictionary<string, SecurityProtocol> map = new(StringComparer.Ordinal);
-        foreach (string entry in ConfigText.SplitList(text))
+        foreach (string entry in ConfigText.SplitLoosely(text))
         {
             int colon = entry.LastIndexOf(':');
             if (colon <= 0 || !SecurityProtocols.TryParse(entry[(colon + 1)..], out SecurityProtocol protocol))

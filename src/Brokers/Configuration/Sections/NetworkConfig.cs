@@ -94,7 +94,7 @@ public sealed record NetworkConfig
         const string Setting = "max.connections.per.ip.overrides";
         string text = values.Required<string>(Setting);
         Dictionary<IPAddress, int> limits = [];
-        foreach (string entry in ConfigText.SplitList(text))
+        foreach (string entry in ConfigText.SplitLoosely(text))
         {
             int colon = entry.LastIndexOf(':');
             if (colon <= 0

@@ -16,4 +16,13 @@ public sealed record ConfigInputs
 
     /// <summary>The assignments of the command line.</summary>
     public IReadOnlyList<ConfigAssignment> Overrides { get; init; } = [];
+
+    /// <summary>Expands quotes and <c>~</c> in settings that are paths; null takes them literally.</summary>
+    public UserPaths? Paths { get; init; }
+
+    /// <summary>The assignments of all sources, the weakest first.</summary>
+    internal IEnumerable<ConfigAssignment> All => File.Concat(Environment).Concat(Overrides);
+
+    /// <summary>The strongest assignment of a setting, with its value as the broker reads it; null if there is none.</summary>
+    public ConfigAssignment? Find(string name) => All.LastOrDefault(assignment => assignment.Name == name) is { } found ? SettingValues.Interpret(found, Paths) : null;
 }

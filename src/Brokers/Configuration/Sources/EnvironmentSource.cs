@@ -7,7 +7,6 @@ namespace Compat.Brokers.Configuration.Sources;
 public static class EnvironmentSource
 {
     private const string Prefix = "KAFKA_";
-    private const string AdvertisedListeners = "KAFKA_ADVERTISED_LISTENERS";
 
     // System properties of Java that are settings here.
     private static readonly string[] SystemProperties = ["java.security.auth.login.config", OAuthConfig.AllowedUrls, OAuthConfig.AllowedFiles];
@@ -42,9 +41,7 @@ public static class EnvironmentSource
             }
             else if (IsSetting(variable))
             {
-                // Kafka took a comma at the end until 4.1, and Testcontainers' module for .NET still writes one.
-                string text = variable == AdvertisedListeners ? value.TrimEnd(',') : value;
-                assignments.Add(new ConfigAssignment(NameOf(variable), text, OriginOf(variable)));
+                assignments.Add(new ConfigAssignment(NameOf(variable), value, OriginOf(variable)));
             }
         }
 

@@ -6,20 +6,19 @@ namespace Compat.Brokers.Configuration.Sources;
 /// <param name="Values">What was set, over this broker's own defaults.</param>
 /// <param name="Profile">The names that only have this broker's own default.</param>
 /// <param name="Origins">Where they were given.</param>
-/// <param name="Warnings">One line for each name that no setting has.</param>
+/// <param name="Warnings">One line for each unknown name, and for each path that is taken literally.</param>
 internal sealed record StaticSettings(
     IReadOnlyDictionary<string, string> Values, IReadOnlySet<string> Profile, SettingOrigins Origins, IReadOnlyList<string> Warnings)
 {
-    private const string ListenerPrefix = "listener.name.";
-
     /// <summary>Lays the sources over each other: file, then environment, then command line.</summary>
     /// <exception cref="ConfigException">A value is not one the setting can have.</exception>
     public static StaticSettings From(ConfigInputs inputs)
     {
         Dictionary<string, ConfigAssignment> given = new(StringComparer.Ordinal);
-        foreach (ConfigAssignment assignment in inputs.File.Concat(inputs.Environment).Concat(inputs.Overrides))
+        List<string> warnings = [];
+        foreach (ConfigAssignment assignment in inputs.All)
         {
-            given[assignment.Name] = assignment;
+            given[assignment.Name] = SettingValues.Interpret(assignment, inputs.Paths, warnings);
         }
 
         Dictionary<string, string> values = new(StringComparer.Ordinal);
@@ -33,7 +32,6 @@ internal sealed record StaticSettings(
             }
         }
 
-        List<string> warnings = [];
         foreach (ConfigAssignment assignment in given.Values)
         {
             Check(assignment, warnings);
@@ -47,9 +45,10 @@ internal sealed record StaticSettings(
 
     private static void Check(ConfigAssignment assignment, List<string> warnings)
     {
-        if (!BrokerConfigs.Catalog.TryGet(BaseNameOf(assignment.Name), out ConfigDefinition? definition))
+        if (SettingNames.Find(assignment.Name) is not { } definition)
         {
-            warnings.Add($"Unknown configuration {assignment.Name} ({assignment.Origin}) is ignored");
+            string hint = SettingNames.Suggest(assignment.Name) is { } meant ? $"; did you mean {meant}?" : "";
+            warnings.Add($"Unknown configuration {assignment.Name} ({assignment.Origin}) is ignored{hint}");
             return;
         }
 
@@ -66,16 +65,14 @@ internal sealed record StaticSettings(
     /// </summary>
     internal static string BaseNameOf(string name)
     {
-        if (!name.StartsWith(ListenerPrefix, StringComparison.Ordinal))
+        if (!name.StartsWith(SettingNames.ListenerPrefix, StringComparison.Ordinal))
         {
             return name;
         }
 
-        string baseName = AfterPoint(name[ListenerPrefix.Length..]);
-        return BrokerConfigs.Catalog.Contains(baseName) ? baseName : AfterPoint(baseName);
+        string baseName = SettingNames.AfterPoint(name[SettingNames.ListenerPrefix.Length..]);
+        return BrokerConfigs.Catalog.Contains(baseName) ? baseName : SettingNames.AfterPoint(baseName);
     }
-
-    private static string AfterPoint(string text) => text[(text.IndexOf('.', StringComparison.Ordinal) + 1)..];
 
     /// <summary>broker.id alone names the node, as it did before KRaft, and otherwise is the same as node.id.</summary>
     private static void AddNodeId(Dictionary<string, ConfigAssignment> given, Dictionary<string, string> values, HashSet<string> profile)

@@ -1,0 +1,63 @@
+using Compat.Log.Configuration;
+
+namespace Compat.Brokers.Configuration.Sources;
+
+/// <summary>Matches the names that users type with the names of broker settings.</summary>
+internal static class SettingNames
+{
+    /// <summary>What the name of a setting for one listener begins with.</summary>
+    public const string ListenerPrefix = "listener.name.";
+
+    /// <summary>The name in lower case if that is a setting, or else as it was typed.</summary>
+    public static string Canonical(string name) => name.Any(char.IsAsciiLetterUpper) && name.ToLowerInvariant() is var lower && Find(lower) is not null ? lower : name;
+
+    /// <summary>The definition behind a name, which may have the prefix of a listener; null if there is none.</summary>
+    public static ConfigDefinition? Find(string name) =>
+        BrokerConfigs.Catalog.TryGet(StaticSettings.BaseNameOf(name), out ConfigDefinition? definition) ? definition : null;
+
+    /// <summary>The setting that an unknown name probably means; null if none is close.</summary>
+    public static string? Suggest(string unknown)
+    {
+        string typed = unknown.ToLowerInvariant();
+        if (typed.StartsWith(ListenerPrefix, StringComparison.Ordinal))
+        {
+            string setting = AfterPoint(typed[ListenerPrefix.Length..]);
+            string? meant = Nearest(setting) ?? Nearest(setting = AfterPoint(setting));
+            return meant is null ? null : typed[..^setting.Length] + meant;
+        }
+
+        // Users also write the name of an environment variable, or that of the topic setting.
+        typed = typed.Replace('_', '.').Replace('-', '.');
+        typed = typed.StartsWith("kafka.", StringComparison.Ordinal) && Nearest(typed) is null ? AfterPoint(typed) : typed;
+        return TopicConfigs.Catalog.TryGet(typed, out ConfigDefinition? topic) && topic.Synonyms is [var synonym, ..] ? synonym.Name : Nearest(typed);
+    }
+
+    private static string? Nearest(string typed)
+    {
+        int mostEdits = Math.Min(typed.Length / 5, 3);
+        IEnumerable<string> names = BrokerConfigs.Catalog.Public.Select(definition => definition.Name);
+        return names.Where(name => Math.Abs(name.Length - typed.Length) <= mostEdits && Distance(typed, name) <= mostEdits).MinBy(name => Distance(typed, name))
+            ?? names.FirstOrDefault(name => name.LastIndexOf('.') == typed.Length && name.StartsWith(typed, StringComparison.Ordinal));
+    }
+
+    /// <summary>The Levenshtein distance.</summary>
+    private static int Distance(string one, string other)
+    {
+        int[] row = [.. Enumerable.Range(0, other.Length + 1)];
+        foreach (char character in one)
+        {
+            int diagonal = row[0]++;
+            for (int i = 1; i < row.Length; i++)
+            {
+                int replaced = diagonal + (character == other[i - 1] ? 0 : 1);
+                diagonal = row[i];
+                row[i] = Math.Min(replaced, Math.Min(row[i], row[i - 1]) + 1);
+            }
+        }
+
+        return row[^1];
+    }
+
+    /// <summary>A name without its first part.</summary>
+    public static string AfterPoint(string text) => text[(text.IndexOf('.', StringComparison.Ordinal) + 1)..];
+}
