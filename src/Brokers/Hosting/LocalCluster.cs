@@ -101,10 +101,13 @@ public sealed class LocalCluster
             yield return ("metrics.port", Text(port + index));
         }
 
-        // Known here before all of them are there.
-        if (!_first.Values.IsSet("offsets.topic.replication.factor"))
+        // Topics that clients create on demand must survive the loss of a broker, like the committed offsets.
+        foreach (string factor in (string[])["default.replication.factor", "offsets.topic.replication.factor"])
         {
-            yield return ("offsets.topic.replication.factor", Text(Math.Min(_brokers, 3)));
+            if (!_first.Values.IsSet(factor))
+            {
+                yield return (factor, Text(Math.Min(_brokers, 3)));
+            }
         }
     }
 

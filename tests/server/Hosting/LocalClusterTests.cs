@@ -29,7 +29,7 @@ public sealed class LocalClusterTests : IDisposable
         Assert.Equal(["/data/1", "/data/2", "/data/3"], brokers.Select(broker => broker.Storage.LogDirs.Single()));
         Assert.All(brokers, broker => Assert.Equal([(1, "localhost", 9095), (2, "localhost", 9096), (3, "localhost", 9097)], broker.Quorum.Voters));
         Assert.Single(brokers.Select(broker => broker.Node.ClusterId).Distinct());
-        Assert.All(brokers, broker => Assert.Equal(3, broker.Groups.OffsetsTopicReplicationFactor));
+        Assert.All(brokers, broker => Assert.Equal((3, 3), ((int)broker.Groups.OffsetsTopicReplicationFactor, broker.Topics.ReplicationFactor)));
     }
 
     [Fact]
