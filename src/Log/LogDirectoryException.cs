@@ -11,4 +11,7 @@ public sealed class LogDirectoryException : Exception
         : base(message, inner)
     {
     }
+
+    /// <summary>Whether another broker holds the directory's lock.</summary>
+    public bool IsLocked { get; init; }
 }

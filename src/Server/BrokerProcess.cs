@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Health;
@@ -5,6 +6,7 @@ using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
 using Compat.Brokers.Redriving;
 using Compat.Brokers.Transport;
+using Compat.Log;
 using Compat.Log.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -98,37 +100,51 @@ internal static class BrokerProcess
         {
             // Told to stop before it had started, as while it waited for other controllers.
         }
+        catch (BrokerStartException e) when (IsTakenByAnother(e))
+        {
+            int other = line.Port == PortOption.Suggested ? PortOption.Suggested + 100 : PortOption.Suggested;
+            throw new BrokerStartException($"{e.Message.TrimEnd('.')}. To run a second broker, use --port {other}: each port has its own data directory unless log.dirs is set", e);
+        }
 
         return service.Failure is null ? Success : Failure;
     }
 
+    private static bool IsTakenByAnother(BrokerStartException failure) => failure.GetBaseException() switch
+    {
+        LogDirectoryException directory => directory.IsLocked,
+        SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse } => failure.Message.StartsWith("listeners", StringComparison.Ordinal),
+        _ => false,
+    };
+
     /// <summary>The configurations of the brokers of this process, one in most.</summary>
     private static IReadOnlyList<BrokerConfig> LoadConfigs(CommandLine line, string? temporary, SecureStart? secure)
     {
+        IReadOnlyList<ConfigAssignment> overrides = OverrideSource.Parse(line.Overrides);
+        if (line.Users.Count > 0 || overrides.Any(assignment => assignment.IsSecret))
+        {
+            ProcessArguments.HideSecrets();
+        }
+
         IReadOnlyDictionary<string, string> environment = HostMachine.ReadEnvironment();
         HostProfile host = HostMachine.DetectProfile(environment);
         string? file = line.ConfigFile ?? ImageSecrets.FindSettings(host, new SettingFiles());
         IReadOnlyList<ConfigAssignment> inFile = file is null ? [] : PropertiesText.Parse(SavedText.Decode(HostMachine.ReadConfigFile(file)), file);
         IReadOnlyList<ConfigAssignment> variables = EnvironmentSource.Read(ImageSecrets.Resolve(environment, new SettingFiles().ReadText));
-        IReadOnlyList<ConfigAssignment> overrides = OverrideSource.Parse(line.Overrides);
         IEnumerable<string> directories = temporary is null ? [] : ["log.dirs", "metadata.log.dir"];
-        var inputs = new ConfigInputs
-        {
-            Host = host,
-            File = inFile,
-            Environment = variables,
-            Overrides = [.. secure?.Protect(inFile.Concat(variables), overrides) ?? overrides, .. directories.Select(name => new ConfigAssignment(name, temporary!, "--ephemeral"))],
-        };
+        var inputs = new ConfigInputs { Host = host, Paths = HostMachine.Paths, File = inFile, Environment = variables, Overrides = overrides };
+        inputs = secure?.Protect(inputs) ?? inputs;
+        inputs = inputs with { Overrides = [.. inputs.Overrides, .. directories.Select(name => new ConfigAssignment(name, temporary!, "--ephemeral"))] };
+        inputs = line.Port is { } port ? PortOption.Apply(inputs, port) : inputs;
         IReadOnlyList<BrokerConfig> configs = line.Brokers == 1
             ? [BrokerConfig.Load(inputs)]
             : LocalCluster.Configure(inputs, line.Brokers, HostMachine.CreateStorage(), HostMachine.CreateRandom());
         return secure is not null && configs[0].Listeners.Listeners.FirstOrDefault(listener => listener.Protocol == SecurityProtocol.Plaintext) is { } open
-            ? throw new ConfigException("listeners", open.ToString(), "with --secure no listener may be PLAINTEXT")
+            ? throw new ConfigException("listeners", open.ToString(), $"with --secure no listener may be PLAINTEXT; write {open.Name}:SASL_SSL in listener.security.protocol.map")
             : configs;
     }
 
-    private static SecureStart? SecureOf(CommandLine line) => line.Users.Count == 0 ? null
-        : new SecureStart(line.Users, HostMachine.DetectProfile(HostMachine.ReadEnvironment()), new SettingFiles(), HostMachine.Time);
+    private static SecureStart? SecureOf(CommandLine line) =>
+        SecureUsers.Read(line, HostMachine.ReadEnvironment()) is { Count: > 0 } users ? new SecureStart(users, new SettingFiles(), HostMachine.Time) : null;
 
     private static IHost Build(
         Task<IReadOnlyList<BrokerConfig>> loading, bool isEphemeral, LineLoggerProvider log, LoggerLevels levels, Func<BrokerOptions, BrokerOptions> onMachine, SecureStart? secure)

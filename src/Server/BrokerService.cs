@@ -39,6 +39,11 @@ internal sealed partial class BrokerService : IHostedService
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         _brokers[0].WarnOfUnknownSettings();
+        if (_secure?.Warning is { } warning)
+        {
+            LogWarning(warning);
+        }
+
         if (OpenFiles.Limit is < FewOpenFiles and var limit)
         {
             LogFewOpenFiles(limit);
@@ -62,6 +67,12 @@ internal sealed partial class BrokerService : IHostedService
             throw;
         }
 
+        // Only now can a topic get a replica on each broker, and scripts create topics as soon as they see the first line.
+        foreach (Broker broker in _brokers)
+        {
+            LogReady(broker.DescribeStart(HostMachine.ProcessAge));
+        }
+
         foreach (string client in _secure?.Describe(_brokers[0].BootstrapServers) ?? [])
         {
             _log.WriteBlock(client);
@@ -77,7 +88,6 @@ internal sealed partial class BrokerService : IHostedService
     private async Task StartAsync(Broker broker, CancellationToken cancellationToken)
     {
         await broker.StartAsync(cancellationToken);
-        LogReady(broker.DescribeStart(HostMachine.ProcessAge));
         _ = WatchAsync(broker.Fatal);
     }
 
@@ -101,6 +111,9 @@ internal sealed partial class BrokerService : IHostedService
 
     [LoggerMessage(1, LogLevel.Information, "{Line}")]
     private partial void LogReady(string line);
+
+    [LoggerMessage(7, LogLevel.Warning, "{Line}")]
+    private partial void LogWarning(string line);
 
     [LoggerMessage(3, LogLevel.Critical, "The broker cannot go on and stops")]
     private partial void LogFatal(Exception exception);

@@ -16,7 +16,7 @@ internal sealed class ClientInstructions(string bootstrapServers, string authori
     private const string Password = "PASSWORD";
 
     /// <summary>One text for each kind of client.</summary>
-    public IEnumerable<string> All => [Java, Librdkafka, Python];
+    public IEnumerable<string> All => [Java, Librdkafka, Python, CSharp, JavaScript, Go];
 
     private string Java => string.Join('\n',
     [
@@ -36,6 +36,30 @@ internal sealed class ClientInstructions(string bootstrapServers, string authori
     private string Python =>
         $"Python: KafkaProducer(bootstrap_servers='{bootstrapServers}', security_protocol='SASL_SSL', sasl_mechanism='PLAIN', "
         + $"ssl_cafile='{WithBackslashes(authority, '\'')}', sasl_plain_username='{WithBackslashes(user, '\'')}', sasl_plain_password='{Password}')";
+
+    private string CSharp =>
+        $"C#, Confluent.Kafka: new ClientConfig {{ BootstrapServers = {Quoted(bootstrapServers)}, SecurityProtocol = SecurityProtocol.SaslSsl, SaslMechanism = SaslMechanism.Plain, "
+        + $"SslCaLocation = {Quoted(authority)}, SaslUsername = {Quoted(user)}, SaslPassword = {Quoted(Password)} }}";
+
+    private string JavaScript =>
+        $"JavaScript, KafkaJS: new Kafka({{ brokers: [{QuotedServers}], ssl: {{ ca: [fs.readFileSync({Quoted(authority)})] }}, "
+        + $"sasl: {{ mechanism: \"plain\", username: {Quoted(user)}, password: {Quoted(Password)} }} }})";
+
+    private string Go => $$"""
+        Go, sarama:
+        pem, _ := os.ReadFile({{Quoted(authority)}})
+        roots := x509.NewCertPool()
+        roots.AppendCertsFromPEM(pem)
+        config := sarama.NewConfig()
+        config.Net.TLS.Enable, config.Net.TLS.Config = true, &tls.Config{RootCAs: roots}
+        config.Net.SASL.Enable, config.Net.SASL.User, config.Net.SASL.Password = true, {{Quoted(user)}}, {{Quoted(Password)}}
+        client, err := sarama.NewClient([]string{{{QuotedServers}}}, config)
+        """.ReplaceLineEndings("\n");
+
+    private string QuotedServers => string.Join(", ", bootstrapServers.Split(',').Select(Quoted));
+
+    /// <summary>A string literal of C#, JavaScript and Go.</summary>
+    private static string Quoted(string text) => $"\"{WithBackslashes(text, '"')}\"";
 
     private static string WithBackslashes(string text, char quote) =>
         text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace($"{quote}", $"\\{quote}", StringComparison.Ordinal);

@@ -31,20 +31,32 @@ internal enum Command
 /// <param name="IsEphemeral">--ephemeral: keep the data in a temporary directory that is gone at exit.</param>
 internal sealed record CommandLine(Command Command, string? ConfigFile, IReadOnlyList<string> Overrides, int Brokers, bool IsEphemeral)
 {
-    /// <summary>--user: who is let in with --secure; none without it.</summary>
+    /// <summary>--port: the port of the first client listener; null leaves it to the settings.</summary>
+    public int? Port { get; private init; }
+
+    /// <summary>--secure: encrypt, and admit only the given users.</summary>
+    public bool IsSecure { get; private init; }
+
+    /// <summary>--user: users of --secure.</summary>
     public IReadOnlyList<(string Name, string Password)> Users { get; private init; } = [];
+
+    /// <summary>--users-file: files with more users, where <c>-</c> is standard input.</summary>
+    public IReadOnlyList<string> UserFiles { get; private init; } = [];
 
     /// <summary>What --help prints.</summary>
     public const string Help = """
         compat: a broker that speaks the Kafka protocol
 
+          --port PORT            listen on PORT instead of 9092, with a data directory of its own unless log.dirs is set
           --config FILE          read settings from FILE, in the form of server.properties
           --override NAME=VALUE  set one setting; wins over the file and over KAFKA_* environment variables
           --brokers N            run a cluster of N brokers in this process: ports and node ids follow each other, and each
                                  broker has a directory of its own under the data directory
           --ephemeral            keep the data in a temporary directory that is removed at exit
-          --secure               encrypt by TLS, with certificates that are made and kept, and let in only those that --user names
-          --user NAME:PASSWORD   a user for --secure; may be given several times
+          --secure               encrypt by TLS, with certificates that are made and kept, and admit only the given users
+          --users-file FILE      users for --secure, one NAME:PASSWORD on each line; - is standard input, and the
+                                 environment variable COMPAT_USERS takes the same text
+          --user NAME:PASSWORD   a user for --secure; may be repeated, and may show in the process list
           --health               exit with 0 if the broker of this configuration is ready, with 1 if not
           --version              print the version
           --help                 print this
@@ -70,6 +82,8 @@ internal sealed record CommandLine(Command Command, string? ConfigFile, IReadOnl
         string? configFile = null;
         var overrides = new List<string>();
         int brokers = 1;
+        int? port = null;
+        List<string> userFiles = [];
         bool isEphemeral = false;
         bool isSecure = false;
         List<(string Name, string Password)> users = [];
@@ -79,15 +93,19 @@ internal sealed record CommandLine(Command Command, string? ConfigFile, IReadOnl
             switch (name)
             {
                 case "--config":
-                    configFile = value ?? Next(arguments, ref i);
-                    // A variable of a script that is not set.
-                    configFile = configFile.Length > 0 ? configFile : throw new FormatException($"{name} needs a value");
+                    configFile = ParseFile(name, value ?? Next(arguments, ref i));
+                    break;
+                case "--users-file":
+                    userFiles.Add(ParseFile(name, value ?? Next(arguments, ref i)));
+                    break;
+                case "--port":
+                    port = ParseNumber(name, value ?? Next(arguments, ref i), 0, ushort.MaxValue);
                     break;
                 case "--override":
                     overrides.Add(value ?? Next(arguments, ref i));
                     break;
                 case "--brokers":
-                    brokers = ParseBrokers(value ?? Next(arguments, ref i));
+                    brokers = ParseNumber(name, value ?? Next(arguments, ref i), 1, LocalCluster.MaxBrokers);
                     break;
                 case "--ephemeral" when value is null:
                     isEphemeral = true;
@@ -96,7 +114,7 @@ internal sealed record CommandLine(Command Command, string? ConfigFile, IReadOnl
                     isSecure = true;
                     break;
                 case "--user":
-                    users.Add(ParseUser(value ?? Next(arguments, ref i)));
+                    users.Add(SecureUsers.Parse(value ?? Next(arguments, ref i), name));
                     break;
                 case "--health" when value is null:
                     command = Command.CheckHealth;
@@ -115,20 +133,18 @@ internal sealed record CommandLine(Command Command, string? ConfigFile, IReadOnl
             }
         }
 
-        return isSecure == users.Count > 0
-            ? new CommandLine(command, configFile, overrides, brokers, isEphemeral) { Users = users }
-            : throw new FormatException(isSecure ? "--secure needs --user NAME:PASSWORD, or nobody could log in" : "--user needs --secure");
+        return isSecure || users.Count + userFiles.Count == 0
+            ? new CommandLine(command, configFile, overrides, brokers, isEphemeral) { Port = port, IsSecure = isSecure, Users = users, UserFiles = userFiles }
+            : throw new FormatException($"{(users.Count > 0 ? "--user" : "--users-file")} needs --secure");
     }
 
-    // What is wrong with a password is not repeated.
-    private static (string Name, string Password) ParseUser(string text) => text.IndexOf(':', StringComparison.Ordinal) is > 0 and var colon && colon < text.Length - 1
-        ? (text[..colon], text[(colon + 1)..])
-        : throw new FormatException("--user is NAME:PASSWORD");
+    // An empty name comes from a variable that a script has not set.
+    private static string ParseFile(string option, string text) => text.Length > 0 ? text : throw new FormatException($"{option} needs a value");
 
-    private static int ParseBrokers(string text) =>
-        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int brokers) && brokers is >= 1 and <= LocalCluster.MaxBrokers
-            ? brokers
-            : throw new FormatException($"--brokers is a number from 1 to {LocalCluster.MaxBrokers} and not {text}");
+    private static int ParseNumber(string option, string text, int least, int most) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number >= least && number <= most
+            ? number
+            : throw new FormatException($"{option} is a number from {least} to {most} and not {text}");
 
     internal static (string Name, string? Value) Split(string argument)
     {

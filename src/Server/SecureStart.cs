@@ -23,34 +23,33 @@ internal sealed class SecureStart
     private const string NodeUser = "compat-node";
 
     private readonly IReadOnlyList<(string Name, string Password)> _users;
-    private readonly HostProfile _host;
     private readonly SettingFiles _files;
     private readonly TimeProvider _time;
     private OwnAuthority? _authority;
 
-    public SecureStart(IReadOnlyList<(string Name, string Password)> users, HostProfile host, SettingFiles files, TimeProvider time)
+    public SecureStart(IReadOnlyList<(string Name, string Password)> users, SettingFiles files, TimeProvider time)
     {
         _users = users;
-        _host = host;
         _files = files;
         _time = time;
     }
 
+    /// <summary>Says which listeners of the file or the environment were replaced; null if none were.</summary>
+    public string? Warning { get; private set; }
+
     private OwnAuthority Authority => _authority ?? throw new InvalidOperationException("There are no settings yet.");
 
     /// <summary>Adds settings to those of the command line. The certificates that they name are made by <see cref="PrepareAsync"/>.</summary>
-    /// <param name="elsewhere">What the file and the environment set.</param>
-    /// <param name="overrides">What the command line sets.</param>
-    public IReadOnlyList<ConfigAssignment> Protect(IEnumerable<ConfigAssignment> elsewhere, IReadOnlyList<ConfigAssignment> overrides)
+    /// <exception cref="ConfigException">A listener would be without protection.</exception>
+    public ConfigInputs Protect(ConfigInputs inputs)
     {
-        ConfigAssignment[] given = [.. elsewhere, .. overrides];
-        _authority = new OwnAuthority(_files, DirectoryOf(given), _time);
+        _authority = new OwnAuthority(_files, DirectoryOf(inputs), _time);
         string nodePassword = Convert.ToHexString(RandomNumberGenerator.GetBytes(32));
         string users = string.Concat(_users.Append((Name: NodeUser, Password: nodePassword)).Select(user => $" \"user_{Escape(user.Name)}\"=\"{Escape(user.Password)}\""));
         string own = $"username=\"{NodeUser}\" password=\"{nodePassword}\"";
         (string Name, string Value)[] settings =
         [
-            ("listeners", _host.IsContainer ? $"{Listener}://:9092" : $"{Listener}://localhost:9092"),
+            ("listeners", inputs.Host.IsContainer ? $"{Listener}://:9092" : $"{Listener}://localhost:9092"),
             ("listener.security.protocol.map", $"{Listener}:{Listener},CONTROLLER:{Listener}"),
             ("inter.broker.listener.name", Listener),
             ("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512"),
@@ -63,22 +62,19 @@ internal sealed class SecureStart
             ("ssl.truststore.location", _authority.AuthorityFile),
         ];
 
-        if (given.LastOrDefault(assignment => assignment.Name == "advertised.listeners") is { } advertised
-            && ConfigText.SplitList(advertised.Value).FirstOrDefault(entry => entry.StartsWith("PLAINTEXT://", StringComparison.OrdinalIgnoreCase)) is { } open)
+        bool keepsListeners = CheckListeners(inputs);
+        string superUsers = inputs.Find("super.users") is { Value.Length: > 0 } given ? $"{given.Value};" : "";
+        return inputs with
         {
-            throw new ConfigException(advertised.Name, advertised.Value, $"with --secure it has to be {Listener}{open[open.IndexOf(':', StringComparison.Ordinal)..]}", advertised.Origin);
-        }
+            Overrides =
+            [
+                .. settings.Where(setting => !keepsListeners || setting.Name != "listeners").Select(setting => new ConfigAssignment(setting.Name, setting.Value, Origin)),
+                .. inputs.Overrides,
 
-        // Listeners that are protected already stay, with their ports.
-        bool hasOwn = ValueOf(given, "listeners")?.Contains($"{Listener}://", StringComparison.OrdinalIgnoreCase) ?? false;
-        return
-        [
-            .. settings.Where(setting => !hasOwn || setting.Name != "listeners").Select(setting => new ConfigAssignment(setting.Name, setting.Value, Origin)),
-            .. overrides,
-
-            // Access rules are for clients.
-            new ConfigAssignment("super.users", string.Join(';', [.. ValueOf(given, "super.users") is { Length: > 0 } super ? [super] : Array.Empty<string>(), $"User:{NodeUser}"]), Origin),
-        ];
+                // Access rules are for clients.
+                new ConfigAssignment("super.users", $"{superUsers}User:{NodeUser}", Origin),
+            ],
+        };
     }
 
     /// <summary>Makes certificates, if there are none yet, for this machine and for whatever else clients are told to connect to.</summary>
@@ -105,12 +101,54 @@ internal sealed class SecureStart
     /// Beside the data of this user's brokers. A container goes with all that is not on a volume, so there it is the log directory, where Apache Kafka minds
     /// files less than directories.
     /// </summary>
-    private string DirectoryOf(IReadOnlyList<ConfigAssignment> given) =>
-        _host.IsContainer && ConfigText.SplitList(ValueOf(given, "log.dirs") ?? ValueOf(given, "log.dir") ?? "") is [var volume, ..]
+    private static string DirectoryOf(ConfigInputs inputs) =>
+        inputs.Host.IsContainer && ConfigText.SplitList((inputs.Find("log.dirs") ?? inputs.Find("log.dir"))?.Value ?? "") is [var volume, ..]
             ? volume
-            : Path.Combine(Path.GetDirectoryName(_host.DataDirectory)!, "certificates");
+            : Path.Combine(Path.GetDirectoryName(inputs.Host.DataDirectory)!, "certificates");
 
-    private static string? ValueOf(IReadOnlyList<ConfigAssignment> given, string name) => given.LastOrDefault(assignment => assignment.Name == name)?.Value;
+    /// <summary>Checks the names of the listeners, and returns whether the given listeners stay.</summary>
+    private bool CheckListeners(ConfigInputs inputs)
+    {
+        bool IsOverridden(string name) => inputs.Overrides.Any(assignment => assignment.Name == name);
+
+        ConfigAssignment? listeners = inputs.Find("listeners");
+        bool keeps = listeners is not null && (IsOverridden("listeners") || listeners.Value.Contains($"{Listener}://", StringComparison.OrdinalIgnoreCase));
+
+        // A user's own map may give any name a protocol, so only the loaded configuration can be checked.
+        if (!IsOverridden("listener.security.protocol.map"))
+        {
+            foreach (ConfigAssignment? given in (ConfigAssignment?[])[keeps ? listeners : null, inputs.Find("advertised.listeners")])
+            {
+                if (given is not null && Corrected(given) is { } corrected)
+                {
+                    throw new ConfigException(given.Name, given.Value, $"with --secure it has to be {corrected}", given.Origin);
+                }
+            }
+        }
+
+        if (!keeps && listeners is not null && Corrected(listeners) is { } meant)
+        {
+            Warning = $"--secure ignores listeners={listeners.Value} ({listeners.Origin}); write {meant} to listen there";
+        }
+
+        return keeps;
+    }
+
+    /// <summary>The listeners as they have to be written: one for clients and those of controllers. Null if they are right.</summary>
+    private static string? Corrected(ConfigAssignment listeners)
+    {
+        static bool IsNamed(string entry, string name) => entry.StartsWith($"{name}://", StringComparison.OrdinalIgnoreCase);
+
+        string[] entries = [.. ConfigText.SplitList(listeners.Value).Where(entry => entry.Contains("://", StringComparison.Ordinal))];
+        string[] clients = [.. entries.Where(entry => !IsNamed(entry, "CONTROLLER"))];
+        if (clients.All(entry => IsNamed(entry, Listener)))
+        {
+            return null;
+        }
+
+        string client = clients.FirstOrDefault(entry => IsNamed(entry, Listener)) ?? clients[0];
+        return string.Join(',', entries.Except(clients).Prepend(Listener + client[client.IndexOf("://", StringComparison.Ordinal)..]));
+    }
 
     private static string Escape(string text) => text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
 }

@@ -201,7 +201,7 @@ public sealed partial class LogDirectory : IDisposable
         }
 
         _lock = Storage.TryLock(PathOf(LockName))
-            ?? throw new LogDirectoryException($"The log directory {Path} is in use by another broker: its .lock file is locked.");
+            ?? throw new LogDirectoryException($"The log directory {Path} is in use by another broker: its .lock file is locked.") { IsLocked = true };
         _lockIdentity = Storage.IdentityOf(PathOf(LockName));
         CheckOwner(options);
         DetectCaseInsensitivity();

@@ -23,7 +23,7 @@ public sealed class CommandTests : IDisposable
     {
         (int code, string output, string error) = await RunAsync(argument);
         Assert.Equal((0, ""), (code, error));
-        Assert.All(["--config", "--override", "--brokers", "--ephemeral", "--health", "--version", "--help"], each => Assert.Contains(each, output, StringComparison.Ordinal));
+        Assert.All(["--port", "--users-file", "--config", "--override", "--brokers", "--ephemeral", "--health", "--version", "--help"], each => Assert.Contains(each, output, StringComparison.Ordinal));
     }
 
     [Theory]
@@ -36,6 +36,8 @@ public sealed class CommandTests : IDisposable
     [InlineData("--brokers", "--brokers needs a value")]
     [InlineData("--brokers=none", "--brokers is a number from 1 to 32 and not none")]
     [InlineData("--brokers=33", "--brokers is a number from 1 to 32 and not 33")]
+    [InlineData("--port=65536", "--port is a number from 0 to 65535 and not 65536")]
+    [InlineData("--users-file=users", "--users-file needs --secure")]
     [InlineData("--config=", "--config needs a value")]
     [InlineData("--config=/no/such.properties", "--config /no/such.properties: there is no such file")]
     [InlineData("--config=/", "--config /: it is a directory and not a file")]
@@ -99,6 +101,7 @@ public sealed class CommandTests : IDisposable
         string said = await AssertRefusedAsync(
             $"{name} (--override): ", [.. others, "--override", $"log.dirs={_directory.Path}", "--override", setting.Replace("{0}", port, StringComparison.Ordinal)]);
         Assert.Contains(port, said, StringComparison.Ordinal);
+        Assert.Equal(name == "listeners", said.Contains("--port 9192", StringComparison.Ordinal));
         Assert.Empty(Directory.GetFileSystemEntries(_directory.Path));
     }
 

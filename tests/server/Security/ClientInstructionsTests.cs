@@ -44,6 +44,9 @@ public class ClientInstructionsTests
         Assert.Contains(all, text => text.EndsWith(@"ssl.truststore.location=C:\\Users\\Ann Lee\\ca.pem", StringComparison.Ordinal));
         Assert.Contains(all, text => text.Contains(@" -X ""ssl.ca.location=C:\Users\Ann Lee\ca.pem"" ", StringComparison.Ordinal));
         Assert.Contains(all, text => text.Contains(@"ssl_cafile='C:\\Users\\Ann Lee\\ca.pem'", StringComparison.Ordinal));
+        Assert.All(
+            ["C#", "JavaScript", "Go"],
+            language => Assert.Contains(@"""C:\\Users\\Ann Lee\\ca.pem""", all.Single(text => text.StartsWith(language, StringComparison.Ordinal)), StringComparison.Ordinal));
     }
 
     private static string Find(string beginning, string user) =>

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Compat.Brokers.Platform;
 using Compat.Brokers.Security.Tls;
 using Compat.Server.Tests.Hosting;
@@ -36,6 +37,42 @@ public sealed class SecureStartTests : IDisposable
             UnixFileMode others = file == authority ? UnixFileMode.GroupRead | UnixFileMode.OtherRead : UnixFileMode.None;
             Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(file) == (UnixFileMode.UserRead | UnixFileMode.UserWrite | others), file);
         }
+    }
+
+    [Fact]
+    public async Task Users_come_from_a_file_and_a_variable_and_no_password_stays_in_the_process_list()
+    {
+        string file = Path.Combine(_directory.FullName, "users");
+        await File.WriteAllTextAsync(file, "# users\r\n\r\nalice:from-file \r\n", Encoding.Unicode, TestContext.Current.CancellationToken);
+        Dictionary<string, string> environment = new()
+        {
+            ["XDG_DATA_HOME"] = _directory.FullName,
+            ["COMPAT_USERS"] = "bob:from-variable",
+            ["KAFKA_LISTENERS"] = "PLAINTEXT://localhost:1",
+        };
+        string[] secrets = ["--user", "carol:sécret", "--user=dan:secret", "--override", "delegation.token.secret.key=se=cret"];
+        using ServerProcess process = ServerProcess.Start(["--secure", "--users-file", file, .. secrets, "--ephemeral", "--port", "0"], environment);
+        await process.UntilAsync(() => process.Output.Any(line => line.Contains("librdkafka: ", StringComparison.Ordinal)), "a line for librdkafka");
+
+        Assert.Contains(process.Output, line => line.EndsWith("write SASL_SSL://localhost:1 to listen there", StringComparison.Ordinal));
+        Assert.Contains("security.protocol=SASL_SSL", process.Output);
+        string authority = Assert.Single(Directory.GetFiles(_directory.FullName, "ca.pem", SearchOption.AllDirectories));
+        await AssertRedriveAsync("there is no topic nowhere", process.Port, authority, "from-file");
+        await AssertRedriveAsync("there is no topic nowhere", process.Port, authority, "from-variable", "bob");
+        await AssertRedriveAsync("there is no topic nowhere", process.Port, authority, "secret", "dan");
+        if (OperatingSystem.IsLinux())
+        {
+            string shown = (await File.ReadAllTextAsync($"/proc/{process.Id}/cmdline", TestContext.Current.CancellationToken)).Replace('\0', ' ');
+            Assert.EndsWith("--user carol:******* --user=dan:****** --override delegation.token.secret.key=******* --ephemeral --port 0 ", shown, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public void A_malformed_line_of_a_users_file_is_named_and_not_repeated()
+    {
+        Assert.Equal([("a", "b:c #d"), ("e", "f")], SecureUsers.ParseLines(" a : b:c #d\t\r\n\n#x\re:f", "users"));
+        FormatException refusal = Assert.Throws<FormatException>(() => SecureUsers.ParseLines("a:b\r\n\r\nalice=secret", "users").ToList());
+        Assert.Equal("line 3 of users is malformed; a user is NAME:PASSWORD", refusal.Message);
     }
 
     /// <summary>A container goes, and its volume stays. Other containers reach it by the name that it advertises.</summary>
@@ -102,6 +139,8 @@ public sealed class SecureStartTests : IDisposable
     [InlineData("--user NAME:PASSWORD", "--secure", "alice:secret")]
     [InlineData("--usr=... is not an argument", "--usr=alice:secret", "--secure")]
     [InlineData("with --secure it has to be SASL_SSL://kafka:9092", "--secure", "--user", "alice:secret", "--override", "advertised.listeners=PLAINTEXT://kafka:9092")]
+    [InlineData("it has to be SASL_SSL://localhost:9192", "--secure", "--user", "alice:secret", "--override", "LISTENERS=PLAINTEXT://localhost:9192")]
+    [InlineData("it has to be SASL_SSL://:1,CONTROLLER://:2", "--secure", "--user", "alice:secret", "--override", "listeners=CONTROLLER://:2,OUTSIDE://:1,")]
     [InlineData("--secure", "--user", "alice:secret")]
     [InlineData("PLAINTEXT", "--secure", "--user", "alice:secret", "--ephemeral", "--override", "listeners=PLAINTEXT://localhost:0", "--override", "inter.broker.listener.name=PLAINTEXT")]
     public async Task What_would_leave_it_open_or_shut_to_all_ends_the_start(string expected, params string[] arguments)
@@ -137,7 +176,7 @@ public sealed class SecureStartTests : IDisposable
     }
 
     /// <summary>Its client takes the settings that Kafka's tools take.</summary>
-    private async Task AssertRedriveAsync(string expected, int port, string authority, string password)
+    private async Task AssertRedriveAsync(string expected, int port, string authority, string password, string user = "alice")
     {
         string file = Path.Combine(_directory.FullName, "client.properties");
         await File.WriteAllTextAsync(file, $"""
@@ -145,7 +184,7 @@ public sealed class SecureStartTests : IDisposable
             ssl.truststore.type=PEM
             ssl.truststore.location={authority}
             sasl.mechanism=PLAIN
-            sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="alice" password="{password}";
+            sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="{user}" password="{password}";
             """);
         var said = new StringWriter();
         Assert.Equal(1, await BrokerProcess.RunAsync(["redrive", "nowhere", "--bootstrap-server", $"localhost:{port}", "--command-config", file], said, said));

@@ -1,0 +1,38 @@
+using System.Globalization;
+using Compat.Brokers.Configuration;
+using Compat.Brokers.Configuration.Listeners;
+using Compat.Brokers.Configuration.Sources;
+
+namespace Compat.Server;
+
+/// <summary><c>--port</c>: moves the first client listener, and gives each port a default data directory of its own, so that brokers can run side by side.</summary>
+internal static class PortOption
+{
+    /// <summary>The port that messages suggest for a second broker.</summary>
+    public const int Suggested = 9192;
+
+    // The data directory of this port has no suffix.
+    private const int Default = 9092;
+
+    private const string Origin = "--port";
+
+    /// <summary>The inputs of the same broker on another port.</summary>
+    /// <exception cref="FormatException">The node has no client listener.</exception>
+    public static ConfigInputs Apply(ConfigInputs inputs, int port)
+    {
+        ListenerConfig listeners = BrokerConfig.Load(inputs).Listeners;
+        ListenerEndpoint first = listeners.Listeners is [var client, ..] ? client : throw new FormatException($"{Origin} is for a broker; set a controller's port in listeners");
+        List<ConfigAssignment> overrides = [.. inputs.Overrides, Moved("listeners", [.. listeners.Listeners, .. listeners.ControllerListeners])];
+        if (listeners.Advertised.Count > 0)
+        {
+            overrides.Add(Moved("advertised.listeners", [.. listeners.Advertised.Values, .. listeners.AdvertisedControllers.Values]));
+        }
+
+        string suffix = port == Default ? "" : string.Create(CultureInfo.InvariantCulture, $"-{port}");
+        return inputs with { Host = inputs.Host with { DataDirectory = inputs.Host.DataDirectory + suffix }, Overrides = overrides };
+
+        // An advertised port that differs from the listener's belongs to a port mapping and stays.
+        ConfigAssignment Moved(string setting, ListenerEndpoint[] endpoints) => new(
+            setting, string.Join(',', endpoints.Select(endpoint => endpoint.Name == first.Name && endpoint.Port == first.Port ? endpoint with { Port = port } : endpoint)), Origin);
+    }
+}
