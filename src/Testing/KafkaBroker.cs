@@ -23,7 +23,7 @@ public sealed class KafkaBroker
         _kafka = kafka;
         _config = config;
         _machine = new Machine(device);
-        Faults = new KafkaFaults(kafka.Faults.List, Id);
+        Faults = new KafkaFaults(kafka.Faults.List, kafka.Faults.Unfinished, Id);
     }
 
     /// <summary>The id by which Kafka's tools and clients name it.</summary>

@@ -16,6 +16,7 @@ public sealed class KafkaClock : TimeProvider
     private readonly Lock _lock = new();
     private readonly HashSet<Timer> _running = [];
     private long _aheadTicks;
+    private long _lastJump = long.MinValue;
 
     /// <summary>Makes a clock that goes with the machine's.</summary>
     public KafkaClock()
@@ -39,9 +40,14 @@ public sealed class KafkaClock : TimeProvider
     /// <inheritdoc/>
     public override TimeZoneInfo LocalTimeZone => _machine.LocalTimeZone;
 
+    /// <summary>The timestamp at which the last jump ended.</summary>
+    internal long LastJump => Interlocked.Read(ref _lastJump);
+
     private TimeSpan Now => _machine.GetElapsedTime(_begin) + Ahead;
 
-    /// <summary>Lets time pass at once. Timers that become due run on the thread pool, the earliest first.</summary>
+    /// <summary>
+    /// Lets time pass at once. Timers that become due run on the thread pool, the earliest first. Group members that still send heartbeats keep their sessions.
+    /// </summary>
     /// <param name="by">How much time passes.</param>
     /// <exception cref="ArgumentOutOfRangeException">Time does not go back.</exception>
     public void Advance(TimeSpan by)
@@ -51,6 +57,7 @@ public sealed class KafkaClock : TimeProvider
         lock (_lock)
         {
             Interlocked.Add(ref _aheadTicks, by.Ticks);
+            Interlocked.Exchange(ref _lastJump, GetTimestamp());
             running = [.. _running.OrderBy(timer => timer.Due)];
         }
 

@@ -25,6 +25,7 @@ public sealed partial class TestKafka : IAsyncDisposable
         Clock = new KafkaClock(options.Time ?? HostMachine.Time);
         IReadOnlyList<BrokerConfig> configs = ClusterConfigs.Create(options);
         Brokers = [.. configs.Select(config => new KafkaBroker(this, config, ClusterConfigs.StorageOf(options, Clock)))];
+        DefaultPartitions = configs[0].Topics.NumPartitions;
         Client = new ClusterClient(this);
         Loggers = options.Log is { } write ? new LineLoggers(write, Clock) : options.Loggers;
     }
@@ -48,6 +49,9 @@ public sealed partial class TestKafka : IAsyncDisposable
     /// The last requests of clients, 10,000 at most, in the order in which they ended: <c>kafka.Traffic.Where(request => request.Api == Api.Fetch)</c>.
     /// </summary>
     public IReadOnlyList<KafkaRequest> Traffic => TrafficLog.All;
+
+    /// <summary>num.partitions: the partitions of a topic that is created on demand.</summary>
+    internal int DefaultPartitions { get; }
 
     /// <summary>Where the brokers log.</summary>
     internal ILoggerFactory Loggers { get; }
@@ -111,10 +115,12 @@ public sealed partial class TestKafka : IAsyncDisposable
     public KafkaScope Isolate() => new(this, Uuid.Create(HostMachine.CreateRandom()));
 
     /// <summary>Stops all brokers. Data in memory is gone.</summary>
+    /// <exception cref="InvalidOperationException">The test called <see cref="KafkaFaults.On"/> without an action, so it ran without that fault.</exception>
     public async ValueTask DisposeAsync()
     {
         await Client.DisposeAsync();
         await Task.WhenAll(Brokers.Select(broker => broker.EndAsync(isForgotten: _options.DataDirectory is null)));
+        Faults.Unfinished.ThrowIfAny();
     }
 
     internal BrokerProcess CreateProcess(BrokerConfig config, Machine machine) => new(config, machine, this, _options);

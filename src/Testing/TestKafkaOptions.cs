@@ -15,7 +15,10 @@ public sealed record TestKafkaOptions
     /// </summary>
     public IReadOnlyList<string> Racks { get; init; } = [];
 
-    /// <summary>Settings of every broker by Kafka's names, for example <c>num.partitions</c>; they win over those that <see cref="TestKafka"/> chooses.</summary>
+    /// <summary>
+    /// Settings of every broker by Kafka's names, for example <c>num.partitions</c>; they win over those that <see cref="TestKafka"/> chooses. A misspelt name
+    /// fails the start.
+    /// </summary>
     public IReadOnlyDictionary<string, string> Settings { get; init; } = new Dictionary<string, string>();
 
     /// <summary>

@@ -311,9 +311,9 @@ public class AssertionTests
     {
         var lines = new ConcurrentQueue<string>();
         await using (TestKafka kafka = await TestKafka.StartAsync(
-            new TestKafkaOptions { Log = lines.Enqueue, Settings = new Dictionary<string, string> { ["num.partitons"] = "3" } }))
+            new TestKafkaOptions { Log = lines.Enqueue, Settings = new Dictionary<string, string> { ["my.plugin\nsize"] = "3" } }))
         {
-            Assert.Contains(lines, line => line.Contains("Warning Unknown configuration num.partitons", StringComparison.Ordinal));
+            Assert.Contains(lines, line => line.Contains(@"Warning Unknown configuration my.plugin\nsize", StringComparison.Ordinal));
         }
 
         await using TestKafka late = await TestKafka.StartAsync(

@@ -107,6 +107,29 @@ public class ClockTests
         kafka.Faults.Clear();
     }
 
+    [Theory]
+    [InlineData(GroupProtocol.Classic)]
+    [InlineData(GroupProtocol.Consumer)]
+    public async Task A_live_member_keeps_its_session_through_a_jump(GroupProtocol protocol)
+    {
+        var settings = new Dictionary<string, string> { ["group.consumer.min.heartbeat.interval.ms"] = "500", ["group.consumer.heartbeat.interval.ms"] = "500" };
+        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Settings = settings });
+        await kafka.ProduceAsync("orders", "1", "hello");
+        using IConsumer<string, string> consumer = kafka.CreateConsumer(
+            "app", config => (config.GroupProtocol, config.HeartbeatIntervalMs) = (protocol, protocol == GroupProtocol.Classic ? 500 : null));
+        consumer.Subscribe("orders");
+        ConsumeResult<string, string> first = consumer.Take();
+
+        kafka.Clock.Advance(Hour);
+        DateTimeOffset jumped = kafka.Clock.GetUtcNow();
+        consumer.Commit(first);
+        IEnumerable<KafkaRequest> Heartbeats() => kafka.Traffic.Where(request => request.Time >= jumped && request.Api is Api.Heartbeat or Api.ConsumerGroupHeartbeat);
+        await Eventually.True(() => Heartbeats().Count() >= 2);
+
+        Assert.All(Heartbeats(), heartbeat => Assert.Empty(heartbeat.Errors));
+        consumer.Commit(first);
+    }
+
     [Fact]
     public async Task A_cluster_stands_a_jump()
     {

@@ -19,7 +19,7 @@ public class CompactionTests
         Assert.Equal(["9", "19"], await ValuesAsync(kafka));
 
         // Little of it is dirty now.
-        await kafka.Topic("prices").ProduceAsync("0", "last");
+        await kafka.Topic("prices").ProduceAsync("0", "last", partition: 0);
         await kafka.Topic("prices").CompactAsync();
         await kafka.LeaderOf("prices").KillAsync();
         await kafka.Topic("prices").ShouldReceiveAsync(value: "last");

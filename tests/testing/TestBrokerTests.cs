@@ -87,9 +87,9 @@ public class TestBrokerTests
     {
         using var warnings = new Warnings();
         await using TestBroker broker = await TestBroker.StartAsync(
-            new TestBrokerOptions { Settings = new Dictionary<string, string> { ["num.partitons"] = "3" }, Loggers = warnings });
+            new TestBrokerOptions { Settings = new Dictionary<string, string> { ["my.plugin.size"] = "3" }, Loggers = warnings });
 
-        Assert.Equal("Unknown configuration num.partitons (TestBrokerOptions.Settings) is ignored", Assert.Single(warnings.Lines));
+        Assert.Equal("Unknown configuration my.plugin.size (TestBrokerOptions.Settings) is ignored", Assert.Single(warnings.Lines));
     }
 
     private static async Task CreateTopicAsync(TestBroker broker, string name)

@@ -49,6 +49,9 @@ public sealed record BrokerOptions
     /// <summary>Puts something in front of what finds faults.</summary>
     internal Func<IRequestInterceptor, IRequestInterceptor> Intercept { get; init; } = static faults => faults;
 
+    /// <summary>The clock of the group coordinator, whose timers a test may delay; null for <see cref="Time"/>.</summary>
+    internal TimeProvider? GroupTime { get; init; }
+
     /// <summary>Makes a second observer of clients' requests beside the metrics; null for none.</summary>
     internal Func<BrokerParts, IRequestObserver>? ObserveRequests { get; init; }
 

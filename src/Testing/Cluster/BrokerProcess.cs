@@ -22,11 +22,13 @@ internal sealed class BrokerProcess
         _disk = new ProcessDisk(machine.Device, machine.Disk);
         _loggers = new ProcessLoggers(kafka.Loggers);
         var time = new ProcessClock(kafka.Clock, _gate);
+        var members = new LiveMembers(kafka.Clock);
         Broker = new Broker(new BrokerOptions
         {
             Config = config,
             Storage = _disk,
             Time = time,
+            GroupTime = new ProcessClock(kafka.Clock, _gate, members.IsAnyBehind),
             CreateRandom = HostMachine.CreateRandom,
             Loggers = _loggers,
             IsEphemeral = options.DataDirectory is null,
@@ -34,9 +36,9 @@ internal sealed class BrokerProcess
             FindMachineName = static () => "localhost",
             OpenNetwork = _ => _network,
             Faults = kafka.Faults.List,
-            Intercept = faults => options.Release is { } release ? new ReleaseInterceptor(release, faults) : faults,
+            Intercept = faults => options.Release is { } release ? new ReleaseInterceptor(release, members.Watch(faults)) : members.Watch(faults),
             ObserveRequests = parts => new TrafficRecorder(
-                kafka.TrafficLog, config.Node.NodeId, id => parts.Image.Topics.TryGet(id, out TopicImage? topic) ? topic.Name : null, time),
+                kafka.TrafficLog, members, config.Node.NodeId, id => parts.Image.Topics.TryGet(id, out TopicImage? topic) ? topic.Name : null, time),
         });
     }
 

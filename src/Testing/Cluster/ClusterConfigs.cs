@@ -3,6 +3,7 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
+using Compat.Log.Configuration;
 using Compat.Log.Storage;
 
 namespace Compat.Testing.Cluster;
@@ -34,8 +35,6 @@ internal static class ClusterConfigs
         {
             ["listeners"] = options.Brokers == 1 ? clients : $"{clients},CONTROLLER://localhost:{ClusterNetwork.FirstPortOfControllers}",
             ["log.dirs"] = directory,
-            // A topic that a client creates by using it is to outlive any one broker.
-            ["default.replication.factor"] = Math.Min(options.Brokers, 3).ToString(CultureInfo.InvariantCulture),
             // A clock that jumps would end every connection that says nothing at that moment.
             ["connections.max.idle.ms"] = "-1",
             // Three that start together may all stand for election; they are a call away from each other.
@@ -54,25 +53,33 @@ internal static class ClusterConfigs
             settings["replica.selector.class"] = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
         }
 
-        foreach ((string name, string value) in options.Settings)
-        {
-            settings[name] = value;
-        }
-
-        if (settings.ContainsKey("authorizer.class.name"))
-        {
-            // Rules are for clients, and not for what the test asks by itself.
-            settings["super.users"] = settings.TryGetValue("super.users", out string? super) && super.Length > 0 ? $"{super};{ClusterClient.Principal}" : $"{ClusterClient.Principal}";
-        }
-
-        return new ConfigInputs
+        ConfigAssignment[] given = [.. options.Settings.Select(setting => new ConfigAssignment(setting.Key.Trim(), setting.Value, options.OriginOfSettings))];
+        RefuseMisspelt(given);
+        var inputs = new ConfigInputs
         {
             Host = new HostProfile(IsContainer: false, directory),
-            Overrides =
-            [
-                .. settings.Select(setting => new ConfigAssignment(
-                    setting.Key.Trim(), setting.Value, options.Settings.ContainsKey(setting.Key) ? options.OriginOfSettings : nameof(TestKafka))),
-            ],
+            Paths = HostMachine.Paths,
+            Overrides = [.. settings.Select(setting => new ConfigAssignment(setting.Key, setting.Value, nameof(TestKafka))), .. given],
         };
+        if (inputs.Find("authorizer.class.name") is null)
+        {
+            return inputs;
+        }
+
+        // Access rules are for clients, and not for the requests of the test itself.
+        ConfigAssignment super = inputs.Find("super.users") ?? new("super.users", "", nameof(TestKafka));
+        return inputs with { Overrides = [.. inputs.Overrides, super with { Value = $"{super.Value};{ClusterClient.Principal}".TrimStart(';') }] };
+    }
+
+    /// <summary>A test has no log by default, so the broker's warning would go unseen. Names that resemble no setting may be a plugin's and stay a warning.</summary>
+    private static void RefuseMisspelt(ConfigAssignment[] given)
+    {
+        foreach (ConfigAssignment assignment in given)
+        {
+            if (SettingNames.Find(assignment.Name) is null && SettingNames.Suggest(assignment.Name) is { } meant)
+            {
+                throw new ConfigException($"Unknown configuration {assignment.Name} ({assignment.Origin}); did you mean {meant}?") { Name = assignment.Name };
+            }
+        }
     }
 }

@@ -11,30 +11,44 @@ namespace Compat.Testing;
 public sealed class KafkaFaultTarget
 {
     private readonly FaultList _faults;
+    private readonly UnfinishedFaults _unfinished;
     private readonly ApiKey? _api;
     private readonly string? _topic;
     private readonly string? _client;
     private readonly int? _broker;
     private readonly Action<Fault> _limit;
 
-    internal KafkaFaultTarget(FaultList faults, ApiKey? api, string? topic, string? client, int? broker)
-        : this(faults, api, topic, client, broker, static _ => { })
+    internal KafkaFaultTarget(FaultList faults, UnfinishedFaults unfinished, ApiKey? api, string? topic, string? client, int? broker)
+        : this(faults, unfinished, api, topic, client, broker, static _ => { })
     {
     }
 
-    private KafkaFaultTarget(FaultList faults, ApiKey? api, string? topic, string? client, int? broker, Action<Fault> limit)
+    private KafkaFaultTarget(FaultList faults, UnfinishedFaults unfinished, ApiKey? api, string? topic, string? client, int? broker, Action<Fault> limit)
     {
         _faults = faults;
+        _unfinished = unfinished;
         _api = api;
         _topic = topic;
         _client = client;
         _broker = broker;
         _limit = limit;
+        unfinished.Add(this);
+    }
+
+    /// <summary>The call that chose the requests, for a message.</summary>
+    internal string Call
+    {
+        get
+        {
+            string?[] arguments = [_api is null ? null : $"Api.{(Api)(short)_api}", _topic is null ? null : $"topic: \"{_topic}\"", _client is null ? null : $"client: \"{_client}\""];
+            return $"Faults.On({string.Join(", ", arguments.OfType<string>())})";
+        }
     }
 
     /// <summary>Chooses so many requests and then no more.</summary>
     public KafkaFaultTarget Times(int times)
     {
+        MarkUsed();
         ArgumentOutOfRangeException.ThrowIfLessThan(times, 1);
         return With(fault => fault.Times = times);
     }
@@ -45,6 +59,7 @@ public sealed class KafkaFaultTarget
     /// <summary>Spares so many requests first.</summary>
     public KafkaFaultTarget After(int requests)
     {
+        MarkUsed();
         ArgumentOutOfRangeException.ThrowIfNegative(requests);
         return With(fault => fault.After = requests);
     }
@@ -52,6 +67,7 @@ public sealed class KafkaFaultTarget
     /// <summary>Chooses the n-th request alone; the first is 1.</summary>
     public KafkaFaultTarget Nth(int n)
     {
+        MarkUsed();
         ArgumentOutOfRangeException.ThrowIfLessThan(n, 1);
         return After(n - 1).Once();
     }
@@ -61,6 +77,7 @@ public sealed class KafkaFaultTarget
     /// <param name="seed">A number of the test's choice.</param>
     public KafkaFaultTarget WithProbability(double probability, int seed)
     {
+        MarkUsed();
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(probability);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(probability, 1);
         return With(fault => fault.HitByChance(probability, seed));
@@ -93,6 +110,7 @@ public sealed class KafkaFaultTarget
     /// <summary>Carries the request out later, by <see cref="TestKafka.Clock"/>. What follows on its connection waits.</summary>
     public KafkaFault Delay(TimeSpan by)
     {
+        MarkUsed();
         ArgumentOutOfRangeException.ThrowIfLessThan(by, TimeSpan.Zero);
         return Add(FaultEffect.Delay, delay: by);
     }
@@ -109,6 +127,7 @@ public sealed class KafkaFaultTarget
     /// <summary>Does what the request asks for, and ends the connection after so many bytes of the answer, of which the first four are its length.</summary>
     public KafkaFault CutAnswer(int afterBytes)
     {
+        MarkUsed();
         ArgumentOutOfRangeException.ThrowIfNegative(afterBytes);
         return Add(FaultEffect.CutAnswer, answerBytes: afterBytes);
     }
@@ -116,9 +135,13 @@ public sealed class KafkaFaultTarget
     /// <summary>Holds the request until <see cref="KafkaFault.Release"/>, and does then what it asks for.</summary>
     public KafkaFault Hold() => Add(FaultEffect.Hold);
 
-    private static ErrorCode Number<TError>(TError error)
+    // Called before arguments are checked: a call that throws has already told the test of its mistake.
+    private void MarkUsed() => _unfinished.Remove(this);
+
+    private ErrorCode Number<TError>(TError error)
         where TError : struct, Enum
     {
+        MarkUsed();
         int number = Convert.ToInt32(error, CultureInfo.InvariantCulture);
         return number is >= short.MinValue and <= short.MaxValue and not 0 && Enum.IsDefined((ErrorCode)number)
             ? (ErrorCode)number
@@ -126,10 +149,11 @@ public sealed class KafkaFaultTarget
     }
 
     // A copy, so that a target that a test keeps means the same each time.
-    private KafkaFaultTarget With(Action<Fault> limit) => new(_faults, _api, _topic, _client, _broker, _limit + limit);
+    private KafkaFaultTarget With(Action<Fault> limit) => new(_faults, _unfinished, _api, _topic, _client, _broker, _limit + limit);
 
     private KafkaFault Add(FaultEffect effect, ErrorCode error = ErrorCode.None, int[]? partitions = null, TimeSpan delay = default, int answerBytes = 0)
     {
+        MarkUsed();
         var fault = new Fault
         {
             Api = _api,

@@ -12,27 +12,31 @@ public sealed class KafkaFaults
 
     /// <summary>Makes a list without faults.</summary>
     public KafkaFaults()
-        : this(new FaultList(), broker: null)
+        : this(new FaultList(), new UnfinishedFaults(), broker: null)
     {
     }
 
-    internal KafkaFaults(FaultList list, int? broker)
+    internal KafkaFaults(FaultList list, UnfinishedFaults unfinished, int? broker)
     {
         List = list;
+        Unfinished = unfinished;
         _broker = broker;
     }
 
     /// <summary>The faults of all brokers.</summary>
     internal FaultList List { get; }
 
+    /// <summary>The chosen requests of all brokers that have no action.</summary>
+    internal UnfinishedFaults Unfinished { get; }
+
     /// <summary>
     /// Chooses requests. What becomes of them follows: <c>kafka.Faults.On(Api.Produce, topic: "orders").Times(2).Close()</c>. Of several faults for a
-    /// request the one that was asked for first decides.
+    /// request the one that was asked for first decides. Without an action nothing happens, and disposing of the <see cref="TestKafka"/> throws.
     /// </summary>
     /// <param name="api">The API; null for every request.</param>
     /// <param name="topic">A topic that the request names; null for any and for none.</param>
     /// <param name="client">The <c>client.id</c> of who sends it; null for anybody.</param>
-    public KafkaFaultTarget On(Api? api = null, string? topic = null, string? client = null) => new(List, (ApiKey?)(short?)api, topic, client, _broker);
+    public KafkaFaultTarget On(Api? api = null, string? topic = null, string? client = null) => new(List, Unfinished, (ApiKey?)(short?)api, topic, client, _broker);
 
     /// <summary>Ends these faults. Requests that are held go on.</summary>
     public void Clear()

@@ -14,6 +14,8 @@ namespace Compat.Testing;
 /// <summary>A topic as a test sees it. It need not exist yet.</summary>
 public sealed partial class KafkaTopic
 {
+    private const int ByKey = -1;
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
 
     private readonly TestKafka _kafka;
@@ -45,23 +47,29 @@ public sealed partial class KafkaTopic
     /// <param name="value">The value; null for none.</param>
     /// <param name="headers">The headers in their order, for example <c>[new("trace", "1")]</c>, or those of another <see cref="KafkaRecord"/>.</param>
     /// <param name="timestamp">When it was made; now by <see cref="TestKafka.Clock"/> unless it is said.</param>
-    /// <param name="partition">The partition.</param>
+    /// <param name="partition">
+    /// The partition. By default the key chooses it, as with a producer of Confluent.Kafka, and a record without a key goes to partition 0.
+    /// </param>
     /// <returns>The offset of the record.</returns>
     /// <exception cref="InvalidOperationException">The topic does not take it.</exception>
     public Task<long> ProduceAsync(
-        string? key, string? value, IEnumerable<KeyValuePair<string, string?>>? headers = null, DateTimeOffset? timestamp = null, int partition = 0) =>
+        string? key, string? value, IEnumerable<KeyValuePair<string, string?>>? headers = null, DateTimeOffset? timestamp = null, int partition = ByKey) =>
         ProduceBytesAsync(BytesOf(key), BytesOf(value), headers, timestamp, partition);
 
     /// <summary>Appends a record that is no text, for example one in a serializer's format or one that no consumer can read.</summary>
     /// <inheritdoc cref="ProduceAsync(string?, string?, IEnumerable{KeyValuePair{string, string?}}?, DateTimeOffset?, int)"/>
     public async Task<long> ProduceBytesAsync(
-        byte[]? key, byte[]? value, IEnumerable<KeyValuePair<string, string?>>? headers = null, DateTimeOffset? timestamp = null, int partition = 0)
+        byte[]? key, byte[]? value, IEnumerable<KeyValuePair<string, string?>>? headers = null, DateTimeOffset? timestamp = null, int partition = ByKey)
     {
-        if (!_kafka.Client.Image.Topics.TryGet(Name, out TopicImage? existing))
+        int partitions = _kafka.PartitionsOf(Name);
+        if (partitions == 0)
         {
-            await _kafka.CreateTopicAsync(Name, partition + 1);
+            partitions = Math.Max(partition + 1, _kafka.DefaultPartitions);
+            await _kafka.CreateTopicAsync(Name, partitions);
         }
-        else if (existing.Partition(partition) is null)
+
+        partition = partition == ByKey ? KeyPartitioner.PartitionOf(key, partitions) : partition;
+        if (partition < 0 || partition >= partitions)
         {
             throw new InvalidOperationException(Report.NoPartition(_kafka.Client.Image.Topics, Name, partition));
         }

@@ -1,6 +1,7 @@
 using Compat.Brokers.Faults;
 using Compat.Brokers.Peers;
 using Compat.Brokers.Requests;
+using Compat.Testing.Cluster;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -8,12 +9,16 @@ namespace Compat.Testing.Traffic;
 
 /// <summary>Notes the requests that one broker's clients send.</summary>
 /// <param name="log">Where they are noted.</param>
+/// <param name="members">Learns of the heartbeats among them.</param>
 /// <param name="broker">The broker's id.</param>
 /// <param name="topicOf">The name of a topic by its id; null if there is none.</param>
 /// <param name="time">The clock that requests are stamped with.</param>
-internal sealed class TrafficRecorder(TrafficLog log, int broker, Func<Uuid, string?> topicOf, TimeProvider time) : IRequestObserver
+internal sealed class TrafficRecorder(TrafficLog log, LiveMembers members, int broker, Func<Uuid, string?> topicOf, TimeProvider time) : IRequestObserver
 {
     private static readonly IReadOnlyList<ErrorCode> Errors = [.. Enum.GetValues<ErrorCode>().Where(error => error != ErrorCode.None)];
+
+    /// <summary>The errors anywhere in an answer.</summary>
+    public static IEnumerable<ErrorCode> ErrorsOf(IResponse response) => Errors.Where(response.HasError);
 
     /// <inheritdoc/>
     public void OnAnswered(RequestContext request)
@@ -23,6 +28,7 @@ internal sealed class TrafficRecorder(TrafficLog log, int broker, Func<Uuid, str
             return;
         }
 
+        members.OnAnswered(request);
         var reader = new WireReader(request.Frame.Memory);
         RequestHeader.Read(ref reader, request.ClientId);
         object body = handler.Decode(reader.PeekRemaining(), request.ApiVersion);
@@ -36,7 +42,7 @@ internal sealed class TrafficRecorder(TrafficLog log, int broker, Func<Uuid, str
             Broker = broker,
             Topics = [.. RequestTopics.Of(body, topicOf).Distinct()],
             Group = GroupOf(body),
-            Errors = request.Response is IResponse response ? [.. Errors.Where(response.HasError).Select(error => error.KafkaName())] : [],
+            Errors = request.Response is IResponse response ? [.. ErrorsOf(response).Select(error => error.KafkaName())] : [],
             IsAnswered = request.Response is not null && faulty is not { TakesAnswer: true },
             Fault = faulty?.Effect.ToString(),
             Time = time.GetUtcNow() - duration,

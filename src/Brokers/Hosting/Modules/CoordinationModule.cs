@@ -40,7 +40,7 @@ internal sealed class CoordinationModule
             GroupOptions.From(config.Groups, config.ConsumerGroups) with { Share = ShareOptions.Groups(config.Shares) },
             metadata.Loader,
             ShareStates,
-            node.Time,
+            options.GroupTime ?? node.Time,
             options.CreateRandom(),
             node.Logger<GroupCoordinator>(),
             new GroupConfigsInForce(() => node.Settings.Current, () => metadata.Loader.Image));

@@ -1,0 +1,49 @@
+namespace Compat.Testing;
+
+/// <summary>The calls of <see cref="KafkaFaults.On"/> that no action has followed. A test with one passes without the fault that it is about.</summary>
+internal sealed class UnfinishedFaults
+{
+    private const int Limit = 100;
+
+    private readonly Lock _lock = new();
+    private readonly List<KafkaFaultTarget> _targets = [];
+
+    /// <summary>Notes a target that has no action yet. Only the first <see cref="Limit"/> are kept.</summary>
+    public void Add(KafkaFaultTarget target)
+    {
+        lock (_lock)
+        {
+            if (_targets.Count < Limit)
+            {
+                _targets.Add(target);
+            }
+        }
+    }
+
+    /// <summary>Notes that the test has used a target.</summary>
+    public void Remove(KafkaFaultTarget target)
+    {
+        lock (_lock)
+        {
+            _targets.Remove(target);
+        }
+    }
+
+    /// <summary>Reports the targets without an action, once.</summary>
+    /// <exception cref="InvalidOperationException">There is one.</exception>
+    public void ThrowIfAny()
+    {
+        string calls;
+        lock (_lock)
+        {
+            calls = string.Join(", ", _targets.Select(target => target.Call).Distinct());
+            _targets.Clear();
+        }
+
+        if (calls.Length > 0)
+        {
+            throw new InvalidOperationException(
+                $"{calls} had no effect, because no action follows it. Add one: Answer(error), Delay(time), Drop(), Close(), LoseAnswer(), CutAnswer(bytes) or Hold().");
+        }
+    }
+}

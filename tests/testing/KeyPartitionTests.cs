@@ -1,0 +1,36 @@
+using Compat.Testing.Tests.Clients;
+using Confluent.Kafka;
+
+namespace Compat.Testing.Tests;
+
+/// <summary>The partition that a record of the test goes to.</summary>
+public class KeyPartitionTests
+{
+    [Fact]
+    public async Task A_key_goes_to_the_partition_that_Confluent_Kafka_chooses()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Settings = new Dictionary<string, string> { ["Num.Partitions"] = "7" } });
+        using IProducer<string, string> producer = kafka.CreateProducer();
+        foreach (string key in Enumerable.Range(0, 20).Select(number => $"ké{number}"))
+        {
+            await kafka.Topic("orders").ProduceAsync(key, "from the test");
+            await producer.ProduceAsync("orders", new() { Key = key, Value = "from the application" });
+        }
+
+        IReadOnlyList<KafkaRecord> records = await kafka.Topic("orders").ShouldHaveAsync(40);
+        Assert.Equal(7, kafka.PartitionsOf("orders"));
+        Assert.All(records.GroupBy(record => record.Key), key => Assert.Single(key.DistinctBy(record => record.Partition)));
+    }
+
+    [Fact]
+    public async Task A_given_partition_wins_and_a_record_without_a_key_goes_to_the_first()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync();
+        await kafka.CreateTopicAsync("orders", partitions: 4);
+
+        await kafka.Topic("orders").ProduceAsync("1", "given", partition: 0);
+        await kafka.Topic("orders").ProduceAsync(null, "no key");
+
+        Assert.Equal(2, kafka.EndOf("orders", 0));
+    }
+}
