@@ -20,6 +20,14 @@ public static class CompatKafkaExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         var kafka = new CompatKafkaResource(name, command, builder.AppHostDirectory);
+        if (builder.ExecutionContext.IsRunMode)
+        {
+            builder.Eventing.Subscribe<BeforeStartEvent>((start, _) =>
+            {
+                ProgramCheck.Run(kafka, start.Services);
+                return Task.CompletedTask;
+            });
+        }
 
         // Clients come by Aspire's port the first time, and from then on by the broker's own: it tells each the address that a connection arrives at.
         return builder.AddResource(kafka)

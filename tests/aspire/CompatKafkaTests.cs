@@ -1,7 +1,10 @@
+using System.Collections.Concurrent;
 using System.Reflection;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Confluent.Kafka;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Compat.Aspire.Tests;
 
@@ -39,6 +42,22 @@ public class CompatKafkaTests
             await ArgumentsOf(builder.AddCompatKafka("two", dataDirectory: "data")));
     }
 
+    [Fact]
+    public async Task An_app_host_says_how_to_install_a_program_that_is_missing()
+    {
+        var errors = new Errors();
+        IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { DisableDashboard = true });
+        builder.Services.AddSingleton<ILogger<CompatKafkaResource>>(errors);
+        builder.AddCompatKafka("by-path", command: Broker).WithExplicitStart();
+        builder.AddCompatKafka("by-name", command: "dotnet").WithExplicitStart();
+        builder.AddCompatKafka("missing", command: "compat-is-not-installed");
+        await using DistributedApplication app = builder.Build();
+
+        await app.StartAsync(TestContext.Current.CancellationToken);
+
+        Assert.Matches("missing cannot start.* compat-is-not-installed .*dotnet tool install", Assert.Single(errors.Lines));
+    }
+
     private static async Task<object[]> ArgumentsOf(IResourceBuilder<CompatKafkaResource> kafka)
     {
         List<object> arguments = [];
@@ -48,5 +67,18 @@ public class CompatKafkaTests
         }
 
         return [.. arguments];
+    }
+
+    private sealed class Errors : ILogger<CompatKafkaResource>
+    {
+        public ConcurrentQueue<string> Lines { get; } = new();
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Error;
+
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            Lines.Enqueue(formatter(state, exception));
     }
 }
