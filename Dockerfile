@@ -22,6 +22,7 @@ RUN dotnet publish src/Server --configuration Release --output /app --runtime "l
 # For Testcontainers, whose Kafka modules start a script in the container: `docker build --target testcontainers`.
 FROM mcr.microsoft.com/dotnet/runtime-deps:10.0-noble AS testcontainers
 COPY --from=build /app/compat /usr/local/bin/compat
+COPY LICENSE src/Server/THIRD-PARTY-NOTICES.txt /usr/share/doc/compat/
 COPY --chmod=755 docker/run /etc/kafka/docker/run
 COPY --chmod=755 docker/run /etc/confluent/docker/run
 COPY --from=build --chown=$APP_UID:$APP_UID /data /var/lib/kafka/data
@@ -33,6 +34,7 @@ CMD ["/etc/kafka/docker/run"]
 # The C library and nothing else: no shell, no package manager.
 FROM mcr.microsoft.com/dotnet/runtime-deps:10.0-noble-chiseled
 COPY --from=build /app/compat /app/compat
+COPY LICENSE src/Server/THIRD-PARTY-NOTICES.txt /usr/share/doc/compat/
 COPY --from=build --chown=$APP_UID:$APP_UID /data /var/lib/compat
 # Where Kafka's images have their data, and Aspire mounts a volume: an empty one takes its owner from here.
 COPY --from=build --chown=$APP_UID:$APP_UID /data /var/lib/kafka/data

@@ -101,7 +101,7 @@ void Archive(string folder, string platform)
     DateTimeOffset time = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
     string server = Path.Combine(root, "src", "Server");
     string program = Path.Combine(folder, platform.StartsWith("win", StringComparison.Ordinal) ? "compat.exe" : "compat");
-    string[] content = [program, .. new[] { Path.Combine(server, "THIRD-PARTY-NOTICES.txt"), Path.Combine(root, "LICENSE.txt") }.Where(File.Exists)];
+    string[] content = [program, Path.Combine(server, "THIRD-PARTY-NOTICES.txt"), Path.Combine(root, "LICENSE")];
     string path = Path.Combine(output, $"compat-{version}-{platform}");
     if (platform.StartsWith("win", StringComparison.Ordinal))
     {
