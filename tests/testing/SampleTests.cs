@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Compat.Testing.Tests;
 
-/// <summary>The samples, which have the package and nothing else of this repository.</summary>
+/// <summary>The samples run by the command of their README. In the configuration of these tests, the broker is built already.</summary>
 public class SampleTests
 {
     [Theory]
