@@ -4,8 +4,8 @@ namespace Compat.Replication.Controller;
 
 /// <summary>
 /// Chooses brokers for new partitions as Kafka does (KIP-631): leaders go around the racks, the copies of a partition go to as
-/// many racks as there are, and within a rack around its brokers. Fenced brokers are chosen last and never as leaders; brokers that are
-/// stopping, or take no new replicas, not at all.
+/// many racks as there are, and within a rack around its brokers. Brokers that are fenced or stopping are chosen last and never as leaders.
+/// Brokers whose log directories are all cordoned are not chosen.
 /// </summary>
 /// <remarks>
 /// The order is shuffled after as many partitions as there are active brokers, or else the copies of one broker's partitions
@@ -22,10 +22,10 @@ internal sealed class ReplicaPlacer
     private ReplicaPlacer(IReadOnlyCollection<BrokerRegistration> brokers, Random random)
     {
         _random = random;
-        _activeCount = brokers.Count(broker => !broker.Fenced);
+        _activeCount = brokers.Count(broker => broker.IsActive);
         _racks = [.. brokers.GroupBy(broker => broker.Rack).OrderBy(rack => rack.Key, StringComparer.Ordinal).Select(rack => new Rack(
-            new Carousel(rack.Where(broker => !broker.Fenced), random),
-            new Carousel(rack.Where(broker => broker.Fenced), random)))];
+            new Carousel(rack.Where(broker => broker.IsActive), random),
+            new Carousel(rack.Where(broker => !broker.IsActive), random)))];
         _first = random.Next(_racks.Length);
     }
 
@@ -38,7 +38,7 @@ internal sealed class ReplicaPlacer
         Random random)
     {
         BrokerRegistration[] usable = UsableOf(cluster);
-        if (usable.All(broker => broker.Fenced))
+        if (!usable.Any(broker => broker.IsActive))
         {
             return ([], "All brokers are currently fenced, or have all their log directories cordoned.");
         }
@@ -58,7 +58,7 @@ internal sealed class ReplicaPlacer
 
     /// <summary>The brokers that may be given replicas.</summary>
     public static BrokerRegistration[] UsableOf(ClusterImage cluster) =>
-        [.. cluster.Brokers.Values.Where(broker => !broker.InControlledShutdown && broker.TakesReplicas)];
+        [.. cluster.Brokers.Values.Where(broker => broker.TakesReplicas)];
 
     private int[] PlaceOne(short replicationFactor)
     {
@@ -95,16 +95,16 @@ internal sealed class ReplicaPlacer
         foreach (Rack rack in _racks)
         {
             rack.Active.Shuffle(_random);
-            rack.Fenced.Shuffle(_random);
+            rack.Inactive.Shuffle(_random);
         }
         _round = 0;
         _first = 0;
     }
 
     /// <summary>The brokers of one rack.</summary>
-    private sealed record Rack(Carousel Active, Carousel Fenced)
+    private sealed record Rack(Carousel Active, Carousel Inactive)
     {
-        public int Next(int round) => Active.Next(round) is >= 0 and int broker ? broker : Fenced.Next(round);
+        public int Next(int round) => Active.Next(round) is >= 0 and int broker ? broker : Inactive.Next(round);
     }
 
     /// <summary>Brokers in a circle: each partition takes every broker at most once and begins one further than the one before.</summary>
