@@ -13,6 +13,9 @@ internal interface ICoordinatorLog
     /// <summary>The first offset there is.</summary>
     long StartOffset { get; }
 
+    /// <summary>Where the log ended when this broker became the leader.</summary>
+    long EpochStartOffset { get; }
+
     /// <summary>The offset of the next record.</summary>
     long EndOffset { get; }
 

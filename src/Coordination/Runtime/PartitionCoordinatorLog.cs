@@ -18,6 +18,7 @@ internal sealed class PartitionCoordinatorLog : ICoordinatorLog, IPartitionWaite
     {
         _partition = partition;
         Leadership = new Leadership(partition.TopicId, partition.TopicPartition.Partition, partition.LeaderEpoch);
+        EpochStartOffset = partition.LeaderStartOffset;
     }
 
     /// <inheritdoc/>
@@ -25,6 +26,9 @@ internal sealed class PartitionCoordinatorLog : ICoordinatorLog, IPartitionWaite
 
     /// <inheritdoc/>
     public long StartOffset => _partition.Log.LogStartOffset;
+
+    /// <inheritdoc/>
+    public long EpochStartOffset { get; }
 
     /// <inheritdoc/>
     public long EndOffset => _partition.Log.LogEndOffset;

@@ -22,6 +22,7 @@ internal sealed partial class ShardHost<TShard>
             long highWatermark = log.HighWatermark;
             _gate.Advance(highWatermark);
             _postCommit?.Advance(highWatermark);
+            ReleaseSnapshotIfCommitting(log);
             ReloadIfEnoughInSync(log);
         });
         StartLoading();
@@ -41,11 +42,14 @@ internal sealed partial class ShardHost<TShard>
         _gate.FailAll(ErrorCode.NotCoordinator);
         _log?.OnChanged(null);
         _log = null;
+        _snapshot = null;
+        _isDropped = false;
     }
 
     /// <summary>Drops a shard that may know more than its log does, and loads it again.</summary>
     private void DropShard(ErrorCode error)
     {
+        _isDropped = true;
         ForgetShard(error);
         _unavailable = ErrorCode.CoordinatorLoadInProgress;
         if (_failures++ == 0)
@@ -134,6 +138,7 @@ internal sealed partial class ShardHost<TShard>
             (work, failure) => RuntimeLog.WorkFailed(Logger, failure, _environment.Options.Name, _partition, work.Name),
             _environment.TimeProvider);
         _unavailable = ErrorCode.None;
+        _isDropped = false;
         TryBeginTurns(out _, out _);
         try
         {

@@ -8,6 +8,11 @@ internal sealed partial class ShardHost<TShard>
     public ValueTask<TReply> RunAsync<TRequest, TReply>(Decision<TShard, TRequest, TReply> decision, TRequest request)
         where TReply : class
     {
+        if (decision is Query<TShard, TRequest, TReply> query && FindSnapshot() is { } snapshot)
+        {
+            return snapshot.RunAsync(query, request);
+        }
+
         if (!TryBegin())
         {
             var queued = new QueuedDecision<TShard, TRequest, TReply>(decision, request);

@@ -16,13 +16,14 @@ internal sealed class ShardLoader(ICoordinatorLog log, ICoordinatorShard shard, 
     /// <summary>The records applied.</summary>
     public long Records { get; private set; }
 
-    /// <summary>Applies the log to its end.</summary>
+    /// <summary>Applies the log up to an offset, by default to its end.</summary>
     /// <param name="isWanted">Asked at every batch: false when the partition has gone elsewhere.</param>
+    /// <param name="endOffset">The first offset that is not applied.</param>
     /// <returns>False when the log is not wanted any more.</returns>
     /// <exception cref="IOException">The log cannot be read.</exception>
-    public bool TryLoad(Func<bool> isWanted)
+    public bool TryLoad(Func<bool> isWanted, long endOffset = long.MaxValue)
     {
-        foreach (RecordBatch batch in log.ReadBatches())
+        foreach (RecordBatch batch in log.ReadBatches().TakeWhile(batch => batch.BaseOffset < endOffset))
         {
             if (!isWanted())
             {

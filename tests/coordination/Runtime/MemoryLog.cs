@@ -18,6 +18,8 @@ internal sealed class MemoryLog : ICoordinatorLog
 
     public long StartOffset => 0;
 
+    public long EpochStartOffset { get; set; }
+
     public long EndOffset
     {
         get
