@@ -16,6 +16,10 @@ namespace Compat.Brokers.Handlers;
 /// can ask for all offsets and has an error for the whole, v7 can insist on stable offsets (KIP-447), v8 asks for several groups
 /// (KIP-709), v10 names topics by id.
 /// </summary>
+/// <remarks>
+/// After NOT_COORDINATOR a consumer of librdkafka reads nothing until its next rebalance, so it is disconnected instead. Its consumers ask for
+/// stable offsets by default. Its admin client does not, and gets the error.
+/// </remarks>
 public sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataImage> image)
     : ApiHandler<OffsetFetchRequest, OffsetFetchResponse>
 {
@@ -26,6 +30,22 @@ public sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataIma
 
     /// <inheritdoc/>
     public override async ValueTask<OffsetFetchResponse?> HandleAsync(OffsetFetchRequest request, RequestContext context)
+    {
+        OffsetFetchResponse response = await FetchAllAsync(request, context).ConfigureAwait(false);
+        if (request.RequireStable && IsLibrdkafka(context.Connection.SoftwareName)
+            && (response.ErrorCode == ErrorCode.NotCoordinator || response.Groups is [{ ErrorCode: ErrorCode.NotCoordinator }]))
+        {
+            context.CloseConnection("its group has another coordinator, and librdkafka repeats OffsetFetch only after a disconnect");
+            return null;
+        }
+
+        return response;
+    }
+
+    private static bool IsLibrdkafka(string software) =>
+        software.Contains("rdkafka", StringComparison.Ordinal) || software.StartsWith("confluent-kafka", StringComparison.Ordinal);
+
+    private async ValueTask<OffsetFetchResponse> FetchAllAsync(OffsetFetchRequest request, RequestContext context)
     {
         if (context.ApiVersion < BatchedVersion)
         {
