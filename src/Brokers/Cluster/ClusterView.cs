@@ -57,6 +57,9 @@ internal sealed class PartitionView(MetadataImage image, ClusterView cluster, Co
         return reachable;
     }
 
+    /// <summary>Whether the broker is unfenced, and clients of this listener can reach it.</summary>
+    public bool IsAlive(int brokerId) => _image.Cluster.TryGetBroker(brokerId, out BrokerRegistration? broker) && !broker.Fenced && IsReachable(brokerId);
+
     /// <summary>The error of a partition whose leader cannot be named, or none.</summary>
     /// <param name="partition">The partition.</param>
     /// <param name="saysListenerNotFound">Whether the client knows LISTENER_NOT_FOUND: from Metadata v6 on.</param>
@@ -97,8 +100,5 @@ internal sealed class PartitionView(MetadataImage image, ClusterView cluster, Co
     }
 
     private bool IsOffline(PartitionRegistration partition, int replica) =>
-        !_image.Cluster.TryGetBroker(replica, out BrokerRegistration? broker)
-        || broker.Fenced
-        || !IsReachable(replica)
-        || !DirectoryIds.IsOnline(partition.DirectoryOf(replica), broker.Directories);
+        !IsAlive(replica) || !DirectoryIds.IsOnline(partition.DirectoryOf(replica), _image.Cluster.Brokers[replica].Directories);
 }

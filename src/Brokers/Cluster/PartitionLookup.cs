@@ -21,6 +21,17 @@ internal sealed class PartitionLookup(PartitionRegistry partitions, Func<Metadat
     /// <summary>Finds a partition that this broker leads by its topic's id.</summary>
     public ErrorCode Find(Uuid topicId, int index, out Partition? partition) => Lead(FindReplica(topicId, index, out partition), ref partition);
 
+    /// <summary>
+    /// Finds a partition for a request that names a leader epoch. The epoch is checked before the role: a follower may have been elected
+    /// without knowing it yet.
+    /// </summary>
+    public ErrorCode FindInEpoch(string topic, int index, int leaderEpoch, bool needsLeader, out Partition? partition)
+    {
+        ErrorCode code = FindReplica(topic, index, out partition);
+        code = partition?.CheckLeaderEpoch(leaderEpoch) ?? code;
+        return code == ErrorCode.None && needsLeader ? Lead(code, ref partition) : code;
+    }
+
     /// <summary>Finds a partition of which this broker has a replica, leading or not, by its topic's name.</summary>
     public ErrorCode FindReplica(string topic, int index, out Partition? partition)
     {

@@ -61,14 +61,8 @@ public sealed class ListOffsetsHandler : ApiHandler<ListOffsetsRequest, ListOffs
         }
 
         // Tools may ask any replica, everybody else the leader.
-        ErrorCode code = request.ReplicaId == DebuggingReplicaId
-            ? _partitions.FindReplica(topic, wanted.PartitionIndex, out Partition? partition)
-            : _partitions.Find(topic, wanted.PartitionIndex, out partition);
-        if (partition is not null)
-        {
-            code = partition.CheckLeaderEpoch(wanted.CurrentLeaderEpoch);
-        }
-
+        ErrorCode code = _partitions.FindInEpoch(
+            topic, wanted.PartitionIndex, wanted.CurrentLeaderEpoch, needsLeader: request.ReplicaId != DebuggingReplicaId, out Partition? partition);
         if (code != ErrorCode.None)
         {
             return (code, null);

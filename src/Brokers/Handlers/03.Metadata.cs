@@ -214,7 +214,7 @@ public sealed class MetadataHandler : ApiHandler<MetadataRequest, MetadataRespon
         private MetadataResponse.MetadataResponsePartition Partition(int index, PartitionRegistration partition)
         {
             ErrorCode error = _view.LeaderError(partition, context.ApiVersion >= FirstWithListenerNotFound);
-            return new MetadataResponse.MetadataResponsePartition
+            var described = new MetadataResponse.MetadataResponsePartition
             {
                 ErrorCode = error,
                 PartitionIndex = index,
@@ -224,6 +224,21 @@ public sealed class MetadataHandler : ApiHandler<MetadataRequest, MetadataRespon
                 IsrNodes = _view.Share(partition.Isr),
                 OfflineReplicas = _view.OfflineReplicas(partition),
             };
+            return context.ApiVersion == 0 ? WithoutDeadReplicas(described) : described;
+        }
+
+        /// <summary>Clients of version 0 look every replica up among the brokers of the answer.</summary>
+        private MetadataResponse.MetadataResponsePartition WithoutDeadReplicas(MetadataResponse.MetadataResponsePartition partition)
+        {
+            List<int> alive = partition.ReplicaNodes.FindAll(_view.IsAlive);
+            if (partition.ErrorCode == ErrorCode.None && alive.Count < partition.ReplicaNodes.Count)
+            {
+                partition.ErrorCode = ErrorCode.ReplicaNotAvailable;
+            }
+
+            partition.ReplicaNodes = alive;
+            partition.IsrNodes = partition.IsrNodes.FindAll(_view.IsAlive);
+            return partition;
         }
 
         private MetadataResponse.MetadataResponseTopic WithOperations(MetadataResponse.MetadataResponseTopic topic)

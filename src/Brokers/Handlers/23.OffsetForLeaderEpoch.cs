@@ -37,12 +37,7 @@ public sealed class OffsetForLeaderEpochHandler : ApiHandler<OffsetForLeaderEpoc
     private OffsetForLeaderEpochResponse.EpochEndOffset Find(
         string topic, OffsetForLeaderEpochRequest.OffsetForLeaderPartition wanted, bool isClient)
     {
-        ErrorCode code = _partitions.Find(topic, wanted.Partition, out Partition? partition);
-        if (partition is not null)
-        {
-            code = partition.CheckLeaderEpoch(wanted.CurrentLeaderEpoch);
-        }
-
+        ErrorCode code = _partitions.FindInEpoch(topic, wanted.Partition, wanted.CurrentLeaderEpoch, needsLeader: true, out Partition? partition);
         var result = new OffsetForLeaderEpochResponse.EpochEndOffset { Partition = wanted.Partition, ErrorCode = code };
         if (code != ErrorCode.None)
         {

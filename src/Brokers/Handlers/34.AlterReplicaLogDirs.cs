@@ -53,7 +53,10 @@ public sealed class AlterReplicaLogDirsHandler : ApiHandler<AlterReplicaLogDirsR
         return new()
         {
             PartitionIndex = partition.Partition,
-            ErrorCode = error == ErrorCode.ReplicaNotAvailable && IsOffline(partition) ? ErrorCode.KafkaStorageError : error,
+            ErrorCode = error != ErrorCode.ReplicaNotAvailable ? error
+                : _image().Topics.Partition(partition) is null ? ErrorCode.UnknownTopicOrPartition
+                : IsOffline(partition) ? ErrorCode.KafkaStorageError
+                : error,
         };
     }
 

@@ -22,7 +22,14 @@ public sealed class DescribeQuorumHandler : ApiHandler<DescribeQuorumRequest, De
     public override ValueTask<DescribeQuorumResponse?> HandleAsync(DescribeQuorumRequest request, RequestContext context)
     {
         bool isTheOne = request.Topics is [{ TopicName: TopicName.ClusterMetadata, Partitions: [{ PartitionIndex: 0 }] }];
-        return new ValueTask<DescribeQuorumResponse?>(isTheOne ? Describe(_quorum.Describe(), _quorum.NodeId, context.ApiVersion) : Refuse(request));
+        return new ValueTask<DescribeQuorumResponse?>(isTheOne ? Describe(DescribeQuorum(), _quorum.NodeId, context.ApiVersion) : Refuse(request));
+    }
+
+    /// <summary>A static quorum knows its voters by node id alone. Operators recognise it by the missing directory ids.</summary>
+    private QuorumDescription DescribeQuorum()
+    {
+        QuorumDescription quorum = _quorum.Describe();
+        return _quorum.KRaftVersion > 0 ? quorum : quorum with { Voters = [.. quorum.Voters.Select(voter => voter with { DirectoryId = Uuid.Zero })] };
     }
 
     private static DescribeQuorumResponse Refuse(DescribeQuorumRequest request) => new()

@@ -82,6 +82,11 @@ public sealed class ControllerDescribeClusterHandler : ApiHandler<DescribeCluste
     /// <inheritdoc/>
     public override ValueTask<DescribeClusterResponse?> HandleAsync(DescribeClusterRequest request, RequestContext context) => new(request.EndpointType switch
     {
+        _ when _cluster.Image.Features.MetadataVersion is { HasControllerRegistration: false } version => new()
+        {
+            ErrorCode = ErrorCode.UnsupportedVersion,
+            ErrorMessage = version.DescribeTooOld("bootstrap.controllers", MetadataVersion.ControllerRegistrationLevel),
+        },
         Controllers => Describe(request, context.Connection.ListenerName),
         Brokers => new()
         {

@@ -42,6 +42,8 @@ internal static class ControllerRegistrations
             ? new ApiError(
                 ErrorCode.UnsupportedVersion,
                 turn.MetadataVersion.DescribeTooOld("Unregistering a controller", MetadataVersion.ControllerUnregistrationLevel))
+            : request.ControllerId == turn.Options.NodeId
+                ? new ApiError(ErrorCode.InvalidRequest, $"Controller {request.ControllerId} is the active controller. Stop it before you unregister it.")
             : !turn.Image.Cluster.Controllers.ContainsKey(request.ControllerId)
                 ? new ApiError(ErrorCode.ControllerIdNotRegistered, $"Controller ID {request.ControllerId} is not currently registered.")
                 : ApiError.None;

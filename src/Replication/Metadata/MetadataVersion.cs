@@ -21,8 +21,10 @@ public readonly record struct MetadataVersion(short Level) : IComparable<Metadat
     /// </summary>
     public const short NewClusterLevel = 25;
 
+    /// <summary>The first level at which controllers register (KIP-919).</summary>
+    public const short ControllerRegistrationLevel = 15;
+
     private const short IsrShrinksWithoutNewEpochLevel = 12;
-    internal const short ControllerRegistrationLevel = 15;
     private const short DirectoriesLevel = 17;
     internal const short EligibleLeaderReplicasLevel = 23;
     private const short CordonedDirectoriesLevel = 30;
