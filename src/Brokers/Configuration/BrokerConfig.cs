@@ -1,4 +1,5 @@
 using Compat.Brokers.Configuration.Listeners;
+using Compat.Brokers.Configuration.Resources;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Log.Cleaning;
 using Compat.Log.Configuration;
@@ -34,6 +35,11 @@ public sealed class BrokerConfig
         Tokens = DelegationTokenConfig.From(Values);
         Network = NetworkConfig.From(Values);
         Storage = StorageConfig.From(Values);
+        if (Storage.CordonedEntries.Length > 0 && !dynamicOwn.ContainsKey(CordonedDirectories.Name))
+        {
+            CordonedDirectories.Check(Storage.LogDirs, Storage.CordonedEntries);
+        }
+
         Cleaner = CleanerConfig.From(Values);
         // Before the topics' settings are made from them, whose refusals have names that nobody typed.
         BrokerConfigRules.Check(Values);

@@ -1,4 +1,5 @@
 using Compat.Brokers.Configuration;
+using Compat.Brokers.Configuration.Resources;
 using Compat.Brokers.Requests;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
@@ -23,6 +24,9 @@ public sealed class AlterConfigsHandler : ApiHandler<AlterConfigsRequest, AlterC
         _nodeId = nodeId;
     }
 
+    /// <summary>The log directories of this broker, which cordoned.log.dirs may name.</summary>
+    internal IReadOnlyList<string> LogDirs { get; init; } = [];
+
     /// <inheritdoc/>
     public override async ValueTask<AlterConfigsResponse?> HandleAsync(AlterConfigsRequest request, RequestContext context)
     {
@@ -33,9 +37,11 @@ public sealed class AlterConfigsHandler : ApiHandler<AlterConfigsRequest, AlterC
         return responses is null ? null : new AlterConfigsResponse { Responses = responses };
     }
 
-    /// <summary>Refuses the settings of another broker; null for everything else.</summary>
+    /// <summary>Refuses the settings of another broker, and log directories that this one lacks; null for everything else.</summary>
     private AlterConfigsResponse.AlterConfigsResourceResponse? Refuse(AlterConfigsRequest.AlterConfigsResource resource) =>
-        resource.ResourceType == (sbyte)ConfigResourceType.Broker && ConfigValidator.CheckBrokerName(resource.ResourceName, _nodeId) is { } problem
+        resource.ResourceType == (sbyte)ConfigResourceType.Broker
+        && (ConfigValidator.CheckBrokerName(resource.ResourceName, _nodeId)
+            ?? CordonedDirectories.CheckChange(LogDirs, resource.Configs.Select(config => (config.Name, config.Value)))) is { } problem
             ? new()
             {
                 ErrorCode = problem.Code,

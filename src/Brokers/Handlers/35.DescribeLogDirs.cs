@@ -10,7 +10,7 @@ namespace Compat.Brokers.Handlers;
 /// <summary>
 /// DescribeLogDirs, v1-5: the log directories with the sizes of the logs in them; all logs for null, and those asked for
 /// otherwise. A replica on its way to another directory is named in both. A directory that failed is named with KAFKA_STORAGE_ERROR.
-/// From v4 on with the room on its volume.
+/// From v4 on with the room on its volume, from v5 on with whether it is cordoned (KIP-1066).
 /// </summary>
 public sealed class DescribeLogDirsHandler : ApiHandler<DescribeLogDirsRequest, DescribeLogDirsResponse>
 {
@@ -78,6 +78,7 @@ public sealed class DescribeLogDirsHandler : ApiHandler<DescribeLogDirsRequest, 
         return new()
         {
             LogDir = path,
+            IsCordoned = directory.IsCordoned,
             TotalBytes = volume.TotalBytes,
             UsableBytes = volume.UsableBytes,
             Topics = [.. logs.GroupBy(log => log.TopicPartition.Topic).Select(Describe)],

@@ -17,6 +17,9 @@ namespace Compat.Brokers.Handlers;
 /// </summary>
 public sealed class IncrementalAlterConfigsHandler : ApiHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>
 {
+    private const sbyte Set = 0;
+    private const sbyte Append = 2;
+
     private readonly ApiHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> _controller;
     private readonly LoggerLevelChange _loggers;
     private readonly int? _onlyBroker;
@@ -33,6 +36,9 @@ public sealed class IncrementalAlterConfigsHandler : ApiHandler<IncrementalAlter
         _loggers = new LoggerLevelChange(loggers, nodeId);
         _onlyBroker = isBroker ? nodeId : null;
     }
+
+    /// <summary>The log directories of this broker, which cordoned.log.dirs may name.</summary>
+    internal IReadOnlyList<string> LogDirs { get; init; } = [];
 
     /// <inheritdoc/>
     public override async ValueTask<IncrementalAlterConfigsResponse?> HandleAsync(IncrementalAlterConfigsRequest request, RequestContext context)
@@ -67,7 +73,10 @@ public sealed class IncrementalAlterConfigsHandler : ApiHandler<IncrementalAlter
     }
 
     private ConfigProblem? ProblemWithBroker(IncrementalAlterConfigsRequest.AlterConfigsResource resource) =>
-        _onlyBroker is { } id && resource.ResourceType == (sbyte)ConfigResourceType.Broker ? ConfigValidator.CheckBrokerName(resource.ResourceName, id) : null;
+        _onlyBroker is { } id && resource.ResourceType == (sbyte)ConfigResourceType.Broker
+            ? ConfigValidator.CheckBrokerName(resource.ResourceName, id) ?? CordonedDirectories.CheckChange(
+                LogDirs, resource.Configs.Where(config => config.ConfigOperation is Set or Append).Select(config => (config.Name, config.Value)))
+            : null;
 
     private static bool IsLogger(IncrementalAlterConfigsRequest.AlterConfigsResource resource) =>
         resource.ResourceType == (sbyte)ConfigResourceType.BrokerLogger;

@@ -33,9 +33,15 @@ internal static class ApiHandlerList
                 parts.DeferredWork,
                 config.Network.FetchMaxBytes,
                 parts.Replication.Throttle).Metered(parts.Quotas),
-            new AlterConfigsHandler(new ControllerAlterConfigsHandler(parts.Controller).ForwardedBy(parts.Requests.Forwarder), parts.NodeId),
+            new AlterConfigsHandler(new ControllerAlterConfigsHandler(parts.Controller).ForwardedBy(parts.Requests.Forwarder), parts.NodeId)
+            {
+                LogDirs = parts.Options.Config.Storage.LogDirs,
+            },
             new IncrementalAlterConfigsHandler(
-                new ControllerIncrementalAlterConfigsHandler(parts.Controller).ForwardedBy(parts.Requests.Forwarder), parts.Options.LoggerLevels, parts.NodeId),
+                new ControllerIncrementalAlterConfigsHandler(parts.Controller).ForwardedBy(parts.Requests.Forwarder), parts.Options.LoggerLevels, parts.NodeId)
+            {
+                LogDirs = parts.Options.Config.Storage.LogDirs,
+            },
             new DescribeClusterHandler(ViewOf(parts)),
         ]);
     }

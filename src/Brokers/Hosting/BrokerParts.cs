@@ -150,6 +150,11 @@ internal sealed class BrokerParts : IAsyncDisposable
     private void Apply(BrokerConfig config)
     {
         Storage.Apply(config);
+        if (Logs.Cordon(config.Storage.CordonedLogDirs))
+        {
+            Lifecycle.SendNow();
+        }
+
         Replication.Apply(config.Replication);
         Security?.Apply(config);
     }

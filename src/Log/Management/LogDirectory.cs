@@ -34,6 +34,9 @@ public sealed partial class LogDirectory : IDisposable
     /// <summary>Whether it can be used. One that has failed stays offline until the broker starts again.</summary>
     public bool IsOnline => _failure is null;
 
+    /// <summary>Whether it takes no new logs (KIP-1066).</summary>
+    public bool IsCordoned { get; internal set; }
+
     /// <summary>Why it is offline, or null.</summary>
     public Exception? Failure => _failure;
 
@@ -45,6 +48,9 @@ public sealed partial class LogDirectory : IDisposable
 
     /// <summary>The broker epoch of the last clean shutdown, or null.</summary>
     public long? CleanShutdownEpoch { get; private set; }
+
+    /// <summary>Whether a log was moved aside since the names were last flushed for that reason, so that a power loss may bring it back.</summary>
+    internal bool HasUnflushedRemoval { get; set; }
 
     internal Dictionary<TopicPartition, long> RecoveryPoints { get; private set; } = [];
 

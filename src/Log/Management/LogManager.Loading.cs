@@ -51,12 +51,14 @@ public sealed partial class LogManager
                 each.Directory.Found(partition, each.Name);
             }
         });
-        HashSet<string> twice = found.Count > 1 ? FindDuplicates(found, configOf) : [];
+        HashSet<FoundLog> outdated = [];
+        HashSet<string> twice = found.Count > 1 ? FindDuplicates(found, configOf, outdated) : [];
         _hasBegunToLoad = true;
         if (found.Count > 0)
         {
             ParallelOptions parallel = new() { MaxDegreeOfParallelism = Math.Max(1, RecoveryThreadsPerDataDir) * Directories.Count };
-            Parallel.ForEach(found, parallel, each => Load(each.Directory, each.Name, twice.Contains(UsualName(each.Name)), configOf));
+            Parallel.ForEach(
+                found, parallel, each => Load(each.Directory, each.Name, twice.Contains(UsualName(each.Name)), log => outdated.Contains(log) ? null : configOf(log)));
         }
 
         foreach ((LogDirectory directory, string name) in found)
@@ -89,9 +91,9 @@ public sealed partial class LogManager
         }
     }
 
-    // As after a disk was missing for a while and its partitions were created again on another: where the cluster does not know which of them counts,
-    // only a person does.
-    private HashSet<string> FindDuplicates(List<(LogDirectory Directory, string Name)> found, Func<FoundLog, LogConfig?> configOf)
+    // As after a disk was missing for a while and its partitions were created again on another: the metadata decides which log counts. If it names
+    // no directory, the log with the topic's id counts, because a power loss can leave a deleted log without its id. Otherwise an operator decides.
+    private HashSet<string> FindDuplicates(List<(LogDirectory Directory, string Name)> found, Func<FoundLog, LogConfig?> configOf, HashSet<FoundLog> outdated)
     {
         HashSet<string> twice = [];
         foreach (IGrouping<string, (LogDirectory Directory, string Name)> same in found.GroupBy(each => UsualName(each.Name)).Where(same => same.Skip(1).Any()))
@@ -103,10 +105,17 @@ public sealed partial class LogManager
 
             // The other copy is put aside, like all logs that belong to no topic.
             twice.Add(same.Key);
-            string[] claimed = [.. same.Where(each => configOf(Found(each.Directory, partition, isTwice: true)) is not null).Select(each => each.Directory.Path)];
-            if (claimed.Length > 1)
+            List<(string Path, FoundLog Log)> claimed =
+                [.. same.Select(each => (each.Directory.Path, Log: Found(each.Directory, partition, isTwice: true))).Where(each => configOf(each.Log) is not null)];
+            if (claimed.Exists(each => each.Log.TopicId != Uuid.Zero))
             {
-                throw new LogDirectoryException($"The log of {partition} is both in {claimed[0]} and in {claimed[1]}: move the one away that is out of date.");
+                outdated.UnionWith(claimed.Select(each => each.Log).Where(log => log.TopicId == Uuid.Zero));
+                claimed.RemoveAll(each => outdated.Contains(each.Log));
+            }
+
+            if (claimed.Count > 1)
+            {
+                throw new LogDirectoryException($"The log of {partition} is both in {claimed[0].Path} and in {claimed[1].Path}: move the one away that is out of date.");
             }
         }
 
@@ -137,6 +146,7 @@ public sealed partial class LogManager
         switch (kind)
         {
             case LogDirectoryKind.Deleted:
+                directory.HasUnflushedRemoval = true;
                 DeleteLater(TimeSpan.Zero, Path.Combine(directory.Path, name));
                 break;
             case LogDirectoryKind.Current when _directoryOf.GetValueOrDefault(partition) != directory && directory.IsOnline:
@@ -162,6 +172,7 @@ public sealed partial class LogManager
             string path = directory.PathOfLog(partition);
             string aside = LogDirectoryName.Aside(partition, _context.NextUniqueName(), LogDirectoryKind.Stray);
             _context.Storage.Rename(path, Path.Combine(directory.Path, aside));
+            directory.HasUnflushedRemoval = true;
             LogMessages.StrayLog(_context.Logger, partition, found.TopicId, directory.Path, aside);
         }
         catch (StorageFullException exception)

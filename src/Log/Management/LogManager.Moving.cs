@@ -35,7 +35,7 @@ public sealed partial class LogManager
     /// <returns>
     /// INVALID_TOPIC_EXCEPTION for a name that is too long for the directory of a copy, LOG_DIR_NOT_FOUND for a path that is none of log.dirs,
     /// KAFKA_STORAGE_ERROR for one that is offline, and for a new move while any is: an earlier copy may be in it. REPLICA_NOT_AVAILABLE without
-    /// such a log.
+    /// such a log. INVALID_REPLICA_ASSIGNMENT for a cordoned directory that does not have the log.
     /// </returns>
     public ErrorCode Move(TopicPartition partition, string directory)
     {
@@ -52,6 +52,11 @@ public sealed partial class LogManager
         if (!target.IsOnline)
         {
             return ErrorCode.KafkaStorageError;
+        }
+
+        if (target.IsCordoned && DirectoryOf(partition) != target)
+        {
+            return ErrorCode.InvalidReplicaAssignment;
         }
 
         lock (_creationLock)

@@ -51,6 +51,7 @@ public sealed partial class LogManager
 
         string path = directory.PathOfLog(partition);
         directory.Forget(partition);
+        directory.HasUnflushedRemoval = true;
         string aside = Path.Combine(directory.Path, LogDirectoryName.Aside(partition, _context.NextUniqueName(), LogDirectoryKind.Deleted));
         try
         {

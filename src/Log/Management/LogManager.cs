@@ -120,6 +120,21 @@ public sealed partial class LogManager : IDisposable
     /// <exception cref="LogDirectoryException">The metadata log is gone, and this node alone had it.</exception>
     public void ThrowIfMetadataIsLost() => MetadataPlace.CheckNeighbours(_context.Storage, _options);
 
+    /// <summary>Closes some log directories to new logs and opens the others (KIP-1066); true if that changes anything.</summary>
+    /// <param name="paths">Paths as in <see cref="LogManagerOptions.LogDirs"/>.</param>
+    public bool Cordon(IReadOnlyCollection<string> paths)
+    {
+        bool hasChanged = false;
+        foreach (LogDirectory directory in Directories)
+        {
+            bool isCordoned = paths.Contains(directory.Path);
+            hasChanged |= isCordoned != directory.IsCordoned;
+            directory.IsCordoned = isCordoned;
+        }
+
+        return hasChanged;
+    }
+
     /// <summary>The log of a partition, if there is one here.</summary>
     public bool TryGet(TopicPartition partition, [NotNullWhen(true)] out PartitionLog? log) => _logs.TryGetValue(partition, out log);
 
@@ -128,7 +143,7 @@ public sealed partial class LogManager : IDisposable
 
     /// <summary>
     /// The log of a partition; it is opened if its directory is there, and made otherwise, in the log directory that it is
-    /// said to be in or else the online one with the fewest logs.
+    /// said to be in or else the online, uncordoned one with the fewest logs.
     /// </summary>
     /// <param name="partition">The partition.</param>
     /// <param name="topicId">The topic's id; zero for none.</param>
@@ -173,6 +188,7 @@ public sealed partial class LogManager : IDisposable
 
             CancelMove(partition);
             directory.Forget(partition);
+            directory.HasUnflushedRemoval = true;
             _deleted[log] = true;
             try
             {
@@ -215,6 +231,7 @@ public sealed partial class LogManager : IDisposable
 
     private PartitionLog OpenOrMake(TopicPartition partition, Uuid topicId, LogConfig config, Uuid directoryId, bool isCopied)
     {
+        FlushRemovals();
         while (true)
         {
             LogDirectory directory = ChooseDirectory(partition, topicId, directoryId, isCopied);
@@ -226,6 +243,26 @@ public sealed partial class LogManager : IDisposable
                 && directoryId == Uuid.Zero && !_context.Storage.DirectoryExists(directory.PathOfLog(partition)))
             {
                 // A new log is often the first to find out that a device has failed. Nothing of it is there, so another directory takes it.
+            }
+        }
+    }
+
+    // A power loss could bring a deleted log back beside its successor in another directory, and the next start could not tell them apart.
+    private void FlushRemovals()
+    {
+        foreach (LogDirectory directory in Directories)
+        {
+            if (Directories.Count > 1 && directory is { HasUnflushedRemoval: true, IsOnline: true })
+            {
+                try
+                {
+                    _context.Storage.FlushDirectory(directory.Path);
+                    directory.HasUnflushedRemoval = false;
+                }
+                catch (Exception exception) when (IsFailure(exception))
+                {
+                    TakeOffline(directory, exception);
+                }
             }
         }
     }
@@ -326,7 +363,7 @@ public sealed partial class LogManager : IDisposable
             throw new IOException($"The log of {partition} is in the log directory with the id {directoryId}, which is offline or missing: is its disk mounted?");
         }
 
-        if (_preferred.TryRemove(partition, out LogDirectory? preferred) && preferred.IsOnline)
+        if (_preferred.TryRemove(partition, out LogDirectory? preferred) && preferred is { IsOnline: true, IsCordoned: false })
         {
             return preferred;
         }
@@ -340,7 +377,8 @@ public sealed partial class LogManager : IDisposable
             }
         }
 
-        return online.MinBy(directory => counts[directory])!;
+        // A replica that was assigned before all directories were cordoned still needs its log.
+        return online.MinBy(directory => directory.IsCordoned ? int.MaxValue : counts[directory])!;
     }
 
     private void OnLogFailure(PartitionLog log, Exception exception)

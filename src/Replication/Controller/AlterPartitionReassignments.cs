@@ -68,7 +68,7 @@ internal sealed class AlterPartitionReassignments
 
     private ApiError Begin(TopicImage topic, int index, PartitionRegistration partition, List<int> replicas)
     {
-        if (PartitionAssignments.ProblemWith(_turn.Image.Cluster, replicas, expectedCount: null) is { } problem)
+        if (PartitionAssignments.ProblemWith(_turn.Cluster, replicas, expectedCount: null, partition.Replicas) is { } problem)
         {
             return new ApiError(ErrorCode.InvalidReplicaAssignment, problem);
         }

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using Compat.Replication.Metadata;
+using Compat.Wire;
 
 namespace Compat.Replication.Controller;
 
@@ -25,6 +27,9 @@ public sealed record BrokerSession
 
     /// <summary>The connection that the last heartbeat came by, null if it came from this process.</summary>
     public long? ConnectionId { get; init; }
+
+    /// <summary>The cordoned log directories that the last heartbeat named; null if it did not say.</summary>
+    public ImmutableArray<Uuid>? CordonedDirectories { get; init; }
 }
 
 /// <summary>

@@ -39,6 +39,15 @@ public sealed record ControllerTurn(
     /// <summary>The node ids of the quorum's voters.</summary>
     public IReadOnlyList<int> Voters { get; init; } = [];
 
+    /// <summary>
+    /// The brokers on which replicas are placed. An older metadata version cannot record cordoned directories, so they come from the heartbeats.
+    /// </summary>
+    public ClusterImage Cluster => MetadataVersion.HasCordonedDirectories ? Image.Cluster : Image.Cluster with
+    {
+        Brokers = Image.Cluster.Brokers.Values.ToSortedMap(
+            broker => broker.Id, broker => broker with { CordonedDirectories = Sessions.Of(broker.Id, broker.Epoch)?.CordonedDirectories }),
+    };
+
     /// <summary>The metadata version that the records are written in.</summary>
     public MetadataVersion MetadataVersion => Image.Features.EffectiveMetadataVersion;
 

@@ -83,7 +83,7 @@ internal sealed class CreatePartitions
                 ErrorCode.InvalidReplicaAssignment,
                 $"Attempted to add {count} additional partition(s), but only {assignments.Count} assignment(s) were specified.");
         }
-        ClusterImage cluster = _turn.Image.Cluster;
+        ClusterImage cluster = _turn.Cluster;
         var registrations = new List<PartitionRegistration>(count);
         foreach (CreatePartitionsRequest.CreatePartitionsAssignment assignment in assignments)
         {

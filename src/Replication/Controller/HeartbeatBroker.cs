@@ -121,5 +121,6 @@ internal sealed class HeartbeatBroker
                 MetadataOffset = _request.CurrentMetadataOffset,
                 ControlledShutdownOffset = next == State.ControlledShutdown ? _session?.ControlledShutdownOffset ?? endOffset : null,
                 ConnectionId = connectionId,
+                CordonedDirectories = _request.CordonedLogDirs is { } cordoned ? [.. cordoned] : null,
             });
 }

@@ -22,7 +22,7 @@ internal static class MissingReplicas
     public static List<MetadataRecord> Add(ControllerTurn turn)
     {
         var records = new List<MetadataRecord>();
-        var added = ReplicaPlacer.UsableOf(turn.Image.Cluster).Where(broker => !broker.Fenced).ToDictionary(broker => broker, _ => 0);
+        var added = ReplicaPlacer.UsableOf(turn.Cluster).Where(broker => broker.IsActive).ToDictionary(broker => broker, _ => 0);
         foreach (TopicImage topic in turn.Image.Topics.ById.Values)
         {
             for (int i = 0; i < topic.Partitions.Length; i++)

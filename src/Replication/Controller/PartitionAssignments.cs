@@ -10,7 +10,8 @@ internal static class PartitionAssignments
     /// <param name="cluster">The brokers.</param>
     /// <param name="replicas">The chosen replicas.</param>
     /// <param name="expectedCount">The number that the other partitions have, or null for the first.</param>
-    public static string? ProblemWith(ClusterImage cluster, IReadOnlyList<int> replicas, int? expectedCount)
+    /// <param name="present">The brokers that have the partition already. They may keep it although they are cordoned.</param>
+    public static string? ProblemWith(ClusterImage cluster, IReadOnlyList<int> replicas, int? expectedCount, IReadOnlyList<int>? present = null)
     {
         if (replicas.Count == 0)
         {
@@ -23,7 +24,7 @@ internal static class PartitionAssignments
             {
                 return $"The manual partition assignment includes broker {broker}, but no such broker is registered.";
             }
-            if (!cluster.Brokers[broker].TakesReplicas)
+            if (!cluster.Brokers[broker].TakesReplicas && present?.Contains(broker) != true)
             {
                 return $"The manual partition assignment includes broker {broker}, but all its log directories are cordoned.";
             }

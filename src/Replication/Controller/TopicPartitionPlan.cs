@@ -66,7 +66,7 @@ internal sealed class TopicPartitionPlan
                 ErrorCode.InvalidReplicaAssignment,
                 $"Found multiple manual partition assignments for partition {index}");
         }
-        ClusterImage cluster = _turn.Image.Cluster;
+        ClusterImage cluster = _turn.Cluster;
         if (PartitionAssignments.ProblemWith(cluster, assignment.BrokerIds, replicationFactor) is { } problem)
         {
             return new ApiError(ErrorCode.InvalidReplicaAssignment, problem);
@@ -97,7 +97,7 @@ internal sealed class TopicPartitionPlan
         }
         int count = topic.NumPartitions == -1 ? _turn.Options.DefaultPartitions : topic.NumPartitions;
         short target = topic.TargetReplicationFactor;
-        short factor = target > 0 ? (short)Math.Clamp(ReplicaPlacer.UsableOf(_turn.Image.Cluster).Count(broker => !broker.Fenced), 1, target)
+        short factor = target > 0 ? (short)Math.Clamp(ReplicaPlacer.UsableOf(_turn.Cluster).Count(broker => broker.IsActive), 1, target)
             : topic.ReplicationFactor == -1 ? _turn.Options.DefaultReplicationFactor
             : topic.ReplicationFactor;
         return Place(count, factor, target > 0 ? target : MissingReplicas.TargetOfChoice(topic.Name), out partitions);
@@ -111,7 +111,7 @@ internal sealed class TopicPartitionPlan
     public ApiError Place(int count, short replicationFactor, short targetReplicationFactor, out IReadOnlyList<PartitionRegistration> partitions)
     {
         partitions = [];
-        ClusterImage cluster = _turn.Image.Cluster;
+        ClusterImage cluster = _turn.Cluster;
         (IReadOnlyList<int[]> assignments, string? problem) =
             ReplicaPlacer.Place(cluster, count, replicationFactor, _turn.Random);
         var registrations = new List<PartitionRegistration>(assignments.Count);

@@ -15,7 +15,7 @@ internal static class LogSettings
     [
         List("log.dir", "/tmp/kafka-logs", ListOf(false, false), "Where records are kept; used when log.dirs is not set."),
         List("log.dirs", null, ListOf(false, true), "Directories where records are kept, separated by commas; without it log.dir counts."),
-        List("cordoned.log.dirs", "", ListOf(true, true), "Log directories in which no new replica is placed.").PerBroker().WithoutEffect(Reasons.Cordoned),
+        List("cordoned.log.dirs", "", ListOf(true, true), "Entries of log.dirs that take no new replicas, or * for all of them.").PerBroker(),
         TopicDefault("log.segment.bytes"),
         TopicDefault("log.roll.ms").Unset(),
         Int("log.roll.hours", "168", AtLeast(1), "Age in hours at which the active segment is closed; log.roll.ms comes first."),

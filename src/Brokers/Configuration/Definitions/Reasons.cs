@@ -35,7 +35,6 @@ internal static class Reasons
     public const string Pooled = "buffers come from a shared pool";
     public const string Purgatory = "a request that is finished leaves its waiting room at once";
     public const string EarlyStart = "listeners open once the metadata is there, and the access rules with it";
-    public const string Cordoned = "replicas are placed in any log directory";
     public const string OwnMetrics = "metrics are counted for Prometheus, which computes rates itself";
     public const string Unstable = "no unstable versions exist here";
     public const string Startup = "the start is not timed";

@@ -1,3 +1,5 @@
+using Compat.Brokers.Configuration.Resources;
+
 namespace Compat.Brokers.Configuration;
 
 /// <summary>Where records are and how the logs are looked after.</summary>
@@ -24,6 +26,11 @@ public sealed record StorageConfig
     /// <summary>log.initial.task.delay.ms: time before the first of these.</summary>
     public required TimeSpan InitialTaskDelay { get; init; }
 
+    /// <summary>cordoned.log.dirs: those of <see cref="LogDirs"/> that take no new replicas.</summary>
+    public IReadOnlyList<string> CordonedLogDirs => CordonedEntries.Length == 0 ? [] : CordonedDirectories.Select(LogDirs, CordonedEntries);
+
+    internal string[] CordonedEntries { get; private init; } = [];
+
     internal static StorageConfig From(ConfigValues values) => new()
     {
         LogDirs = [.. (values.Optional<string[]>("log.dirs") ?? values.List("log.dir")).Select(Path.GetFullPath)],
@@ -33,5 +40,6 @@ public sealed record StorageConfig
         LogStartOffsetInterval = ConfigTime.Milliseconds(values.Required<int>("log.flush.start.offset.checkpoint.interval.ms")),
         HighWatermarkInterval = ConfigTime.Milliseconds(values.Required<long>("replica.high.watermark.checkpoint.interval.ms")),
         InitialTaskDelay = ConfigTime.Milliseconds(values.Required<long>("log.initial.task.delay.ms")),
+        CordonedEntries = values.List(CordonedDirectories.Name),
     };
 }
