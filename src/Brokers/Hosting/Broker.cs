@@ -248,15 +248,26 @@ public sealed partial class Broker : IAsyncDisposable
 
         // Whoever comes by a controller's listener is a node, or an administrator.
         bool isForClients = listeners == _listeners;
+        BrokerLifecycle lifecycle = Parts.Lifecycle;
         var dispatcher = new RequestDispatcher(
             handlers, _options.Time, Parts.DeferredWork, RequestObservers.Join(_monitoring?.Requests, observer), interceptor, isForClients ? Parts.Quotas : null)
         {
             IsForNodes = !isForClients,
+            IsWithdrawn = isForClients ? () => lifecycle.IsWithdrawn : null,
         };
         var server = new ConnectionServer(LimitsOf(Config), dispatcher, _options.Time, _options.Loggers.CreateLogger<ConnectionServer>());
         if (isForClients)
         {
             server.Quota = _connectionQuotas = new ConnectionQuotas(Parts.Quotas.Table, () => server.Connections.Limits, _options.Time, Parts.Quotas.Windows);
+
+            // Waiting requests end too. A JoinGroup would wait for members that have gone to the new coordinator.
+            lifecycle.Withdrawn += () =>
+            {
+                foreach (Connection connection in server.Connections.Connections)
+                {
+                    connection.Abort();
+                }
+            };
         }
 
         foreach (BoundListener listener in listeners)

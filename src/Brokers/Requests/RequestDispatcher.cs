@@ -27,6 +27,9 @@ internal sealed class RequestDispatcher(
     /// <summary>Whether those who come by its listeners are nodes, who are held to no quota.</summary>
     public bool IsForNodes { get; init; }
 
+    /// <summary>Whether the broker has withdrawn from its cluster. A request then ends its connection, so that the client asks another broker.</summary>
+    public Func<bool>? IsWithdrawn { get; init; }
+
     public void BeginBurst() => _deferredWork.Begin();
 
     public void EndBurst(long bytes) => _deferredWork.End(bytes);
@@ -39,6 +42,12 @@ internal sealed class RequestDispatcher(
         bool isAdmitted = false;
         try
         {
+            if (IsWithdrawn?.Invoke() == true)
+            {
+                connection.Abort();
+                return;
+            }
+
             var reader = new WireReader(frame.Memory);
             RequestHeader header = RequestHeader.Read(ref reader, connection.ClientId);
             if (connection.Info.Session?.Refuse(header.Key) is { } refusal)

@@ -44,6 +44,7 @@ public sealed partial class BrokerLifecycle : IMetadataPublisher, IAsyncDisposab
     private volatile bool _isRegistered;
     private volatile bool _wantsShutdown;
     private volatile Uuid[] _reported = [];
+    private volatile bool _isFencedForSpace;
     private bool _isDisposed;
 
     /// <summary>Makes a lifecycle that has said nothing.</summary>
@@ -66,6 +67,21 @@ public sealed partial class BrokerLifecycle : IMetadataPublisher, IAsyncDisposab
         _logger = logger;
         _wake = new WakeSignal(time);
     }
+
+    /// <summary>Raised when <see cref="IsWithdrawn"/> has become true.</summary>
+    public event Action? Withdrawn;
+
+    /// <summary>The ids of the log directories that take no new replicas (KIP-1066).</summary>
+    public Func<IEnumerable<Uuid>> CordonedDirectories { get; init; } = () => [];
+
+    /// <summary>Whether this node cannot follow the metadata because its disk is full. The broker then asks to be fenced.</summary>
+    public Func<bool> IsSuspended { get; init; } = () => false;
+
+    /// <summary>
+    /// True while this node is suspended and a controller has fenced it. The cluster continues without it, so its answers would be out of date.
+    /// Without a controller, as when all disks are full, the broker keeps serving reads.
+    /// </summary>
+    public bool IsWithdrawn => _isFencedForSpace && IsSuspended();
 
     /// <summary>The epoch of the registration, by which this broker's requests are fenced; -1 before it.</summary>
     public long BrokerEpoch => Interlocked.Read(ref _brokerEpoch);
@@ -224,15 +240,28 @@ public sealed partial class BrokerLifecycle : IMetadataPublisher, IAsyncDisposab
     private async Task<TimeSpan> HeartbeatAsync()
     {
         bool wantsShutdown = _wantsShutdown;
+        bool wantsFence = IsSuspended();
+        _isFencedForSpace &= wantsFence;
+        if (_isFencedForSpace && !wantsShutdown)
+        {
+            // A fenced broker stays fenced without heartbeats.
+            return _options.HeartbeatInterval;
+        }
         Uuid[] offline = [.. _offlineDirectories()];
         using PeerAnswer<BrokerHeartbeatResponse> answer = await _controller.SendAsync(
-            PeerRequest.From(ApiKey.BrokerHeartbeat, 0, _options.HeartbeatInterval, version => Heartbeat(version, wantsShutdown, offline)),
+            PeerRequest.From(ApiKey.BrokerHeartbeat, 0, _options.HeartbeatInterval, version => Heartbeat(version, wantsShutdown, wantsFence, offline)),
             _stopping.Token).ConfigureAwait(false);
         if (!answer.IsAnswered || answer.Response.ErrorCode != ErrorCode.None)
         {
             return Failed("send a heartbeat", answer.IsAnswered ? answer.Response.ErrorCode : null, answer.Reason);
         }
         _reported = offline;
+        if (wantsFence && answer.Response.IsFenced && !_isFencedForSpace)
+        {
+            _isFencedForSpace = true;
+            LogWithdrawn(_options.BrokerId);
+            Withdrawn?.Invoke();
+        }
         if (wantsShutdown && answer.Response.ShouldShutDown)
         {
             _released.TrySetResult();
@@ -286,13 +315,15 @@ public sealed partial class BrokerLifecycle : IMetadataPublisher, IAsyncDisposab
         PreviousBrokerEpoch = _options.PreviousBrokerEpoch,
     };
 
-    private BrokerHeartbeatRequest Heartbeat(short version, bool wantsShutdown, Uuid[] offline) => new()
+    private BrokerHeartbeatRequest Heartbeat(short version, bool wantsShutdown, bool wantsFence, Uuid[] offline) => new()
     {
         BrokerId = _options.BrokerId,
         BrokerEpoch = BrokerEpoch,
         CurrentMetadataOffset = Volatile.Read(ref _image).Provenance.LastContainedOffset,
+        WantFence = wantsFence,
         WantShutDown = wantsShutdown,
         OfflineLogDirs = version >= 1 ? [.. offline] : [],
+        CordonedLogDirs = version >= 2 ? [.. CordonedDirectories()] : null,
     };
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "Registered broker {BrokerId} with epoch {BrokerEpoch}")]
@@ -300,6 +331,9 @@ public sealed partial class BrokerLifecycle : IMetadataPublisher, IAsyncDisposab
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Broker {BrokerId} could not {What}: {Reason}")]
     private partial void LogFailed(int brokerId, string what, string reason);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Broker {BrokerId} is fenced and refuses clients until its metadata log has disk space again")]
+    private partial void LogWithdrawn(int brokerId);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "No controller confirmed within {Seconds} s that broker {BrokerId} may stop; it stops anyway")]
     private partial void LogNotReleased(int brokerId, double seconds);

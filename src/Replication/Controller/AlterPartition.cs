@@ -8,6 +8,7 @@ namespace Compat.Replication.Controller;
 /// <summary>
 /// Decides AlterPartition (KIP-497): a leader says which replicas are in sync. Only the leader of the present epochs may say
 /// so, and only replicas whose broker lives, is the process that the leader means (KIP-903) and has their log may be in the ISR.
+/// A leader that names only other members of the ISR hands the partition over to them. Apache Kafka refuses that.
 /// </summary>
 internal sealed class AlterPartition
 {
@@ -67,7 +68,7 @@ internal sealed class AlterPartition
             _records.Add(record);
             after = after.Apply((PartitionChangeRecord)record.Message);
         }
-        // The end of a reassignment may move the lead away from the requesting broker, which then has to wait for the metadata.
+        // A handover or the end of a reassignment elects another leader. The requesting broker learns it from the metadata.
         return after.Leader == _brokerId
             ? Answer(request.PartitionIndex, after)
             : Refused(request, ErrorCode.NewLeaderElected);
@@ -90,7 +91,7 @@ internal sealed class AlterPartition
         ImmutableArray<int> ids = [.. isr.Select(replica => replica.BrokerId)];
         bool isValid = ids.Distinct().Count() == ids.Length
             && ids.All(id => partition.Replicas.Contains(id))
-            && ids.Contains(partition.Leader)
+            && (ids.Contains(partition.Leader) || (!ids.IsEmpty && ids.All(id => partition.Isr.Contains(id))))
             && request.LeaderRecoveryState is Recovered or Recovering
             && !(request.LeaderRecoveryState == Recovering && (ids.Length > 1 || partition.LeaderRecoveryState == Recovered));
         return !isValid ? ErrorCode.InvalidRequest

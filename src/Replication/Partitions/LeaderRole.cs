@@ -73,13 +73,17 @@ internal sealed partial class LeaderRole : PartitionRole
         }
         int leaderEpoch = Registration.LeaderEpoch;
         AppendResult result = log.AppendAsLeader(batches, leaderEpoch, origin, transactionVersion) with { LeaderEpoch = leaderEpoch };
+        if ((result.ErrorCode == ErrorCode.KafkaStorageError || log.IsFlushRefused) && !log.IsFailed && !log.IsClosed)
+        {
+            _environment.HandOver(log.TopicPartition, log.TopicId, leaderEpoch, _isr, log.LogEndOffset);
+        }
         return result.ErrorCode == ErrorCode.OutOfOrderSequenceNumber && !IsCertain(RecordBatchHeader.Read(batches.Span)) ? NotLeading(log) : result;
     }
 
     /// <summary>
-    /// Whether this broker is sure to lead: an in-sync follower has fetched from it recently, or no other replica can have replaced it. A leader that was
-    /// paused or cut off may have a successor, whose records it lacks. What it appends meanwhile is never committed, but clients fail for good when
-    /// they are told that records are missing.
+    /// Whether this broker is sure to lead: an in-sync follower has fetched from it recently. Without such followers, its metadata is current or no
+    /// other replica can have replaced it. A leader that was paused or cut off may have a successor, whose records it lacks. What it appends meanwhile
+    /// is never committed, but clients fail permanently when they are told that records are missing.
     /// </summary>
     public bool IsSure
     {
@@ -90,7 +94,8 @@ internal sealed partial class LeaderRole : PartitionRole
                 long since = _environment.SureSinceMs;
                 return Array.Exists(_followers, follower => follower.FollowedUntilMs >= since && _isr.Committed.Contains(follower.BrokerId))
                     || (_isr.Committed.Length == 1 && since != long.MaxValue
-                        && Array.TrueForAll(_followers, follower => follower.FollowedUntilMs >= since || !MaySucceed(follower.BrokerId)));
+                        && (Array.TrueForAll(_followers, follower => follower.FollowedUntilMs >= since || !MaySucceed(follower.BrokerId))
+                            || _environment.IsMetadataCurrent));
             }
         }
     }

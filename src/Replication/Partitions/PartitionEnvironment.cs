@@ -1,4 +1,5 @@
 using Compat.Replication.Metadata;
+using Compat.Wire;
 
 namespace Compat.Replication.Partitions;
 
@@ -6,7 +7,7 @@ namespace Compat.Replication.Partitions;
 internal sealed class PartitionEnvironment
 {
     private readonly long _start;
-    private readonly Func<long> _uninformedUntil;
+    private readonly PartitionRegistryOptions _options;
     private volatile ClusterImage _cluster = ClusterImage.Empty;
 
     public PartitionEnvironment(PartitionRegistryOptions options, IIsrChanges isrChanges, TimeProvider time)
@@ -14,7 +15,7 @@ internal sealed class PartitionEnvironment
         BrokerId = options.BrokerId;
         ReplicaLagTimeMaxMs = options.ReplicaLagTimeMaxMs;
         SureForMs = 3L * options.FetchWaitMaxMs;
-        _uninformedUntil = options.UninformedUntil;
+        _options = options;
         IsrChanges = isrChanges;
         Time = time;
         _start = time.GetTimestamp();
@@ -35,12 +36,15 @@ internal sealed class PartitionEnvironment
     /// <summary>
     /// Since when a follower in sync must have followed a leader for it to be sure. One that does not hear of changes may have a successor at any moment.
     /// </summary>
-    public long SureSinceMs => _uninformedUntil() switch
+    public long SureSinceMs => _options.UninformedUntil() switch
     {
         long.MaxValue => long.MaxValue,
         0 => NowMs - SureForMs,
         long until => Math.Max(NowMs - SureForMs, (long)Time.GetElapsedTime(_start, until).TotalMilliseconds),
     };
+
+    /// <summary>Whether this broker would know by now of an election that happened more than a moment ago.</summary>
+    public bool IsMetadataCurrent => _options.IsMetadataCurrent();
 
     /// <summary>Where changes of in-sync sets are asked for.</summary>
     public IIsrChanges IsrChanges { get; }
@@ -56,6 +60,15 @@ internal sealed class PartitionEnvironment
     {
         get => _cluster;
         set => _cluster = value;
+    }
+
+    /// <summary>Gives a partition that has no disk space here to its in-sync followers, if it has any.</summary>
+    public void HandOver(TopicPartition partition, Uuid topicId, int leaderEpoch, IsrState isr, long logEndOffset)
+    {
+        if (isr.Committed.Length > 1)
+        {
+            _options.HandOver(new Handover(partition, topicId, leaderEpoch, isr.PartitionEpoch, isr.Committed.Remove(BrokerId), logEndOffset));
+        }
     }
 
     /// <summary>The epoch of a broker's registration, -1 if it has none.</summary>

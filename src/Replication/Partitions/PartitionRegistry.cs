@@ -261,6 +261,10 @@ public sealed partial class PartitionRegistry : IMetadataPublisher, IDisposable
         catch (StorageFullException e)
         {
             OpenLater(name, topicId, e);
+            if (_isRegistered && registration.Leader == _options.BrokerId)
+            {
+                _environment.HandOver(name, topicId, registration.LeaderEpoch, new IsrState(registration.Isr, registration.PartitionEpoch), logEndOffset: 0);
+            }
             return null;
         }
         catch (IOException e)
@@ -389,4 +393,10 @@ public sealed record PartitionRegistryOptions(int BrokerId, Uuid IncarnationId, 
     /// Until when this broker did not hear which partitions it leads, as a timestamp of its clock; <see cref="long.MaxValue"/> while it does not.
     /// </summary>
     public Func<long> UninformedUntil { get; init; } = () => 0;
+
+    /// <summary>Whether this broker had all committed metadata a moment ago. Takes no lock.</summary>
+    public Func<bool> IsMetadataCurrent { get; init; } = () => false;
+
+    /// <summary>Asks for another leader of a partition that has no disk space here. Returns at once.</summary>
+    public Action<Handover> HandOver { get; init; } = _ => { };
 }

@@ -15,11 +15,30 @@ public sealed partial class KRaftQuorum
 
     private volatile bool _isSuspended;
     private long _resumedAt;
+    private int _guesses;
+
+    /// <summary>Whether this node takes no part in the quorum because its disk is full.</summary>
+    public bool IsSuspended => _isSuspended;
 
     /// <summary>
     /// Until when this node did not hear what changed in the cluster, as a timestamp of its clock: <see cref="long.MaxValue"/> while its device has no room.
     /// </summary>
     public long UninformedUntil => _isSuspended ? long.MaxValue : Volatile.Read(ref _resumedAt);
+
+    /// <summary>The leader. A suspended node hears of no elections, so each call names the next of the other nodes that may lead.</summary>
+    public LeaderAndEpoch GuessLeader()
+    {
+        lock (_gate)
+        {
+            if (!_isSuspended)
+            {
+                _guesses = 0;
+                return _leader;
+            }
+            int[] others = [.. _core.Voters.Voters.Select(voter => voter.NodeId).Prepend(_core.Leader.LeaderId).Where(id => id >= 0 && id != NodeId).Distinct()];
+            return others.Length == 0 ? _leader : new LeaderAndEpoch(others[_guesses++ % others.Length], _leader.Epoch);
+        }
+    }
 
     /// <summary>Appends a proposal to the log before the core knows of it; null if there is room.</summary>
     private Proposal? Refusal(ReadOnlyMemory<byte> batch, int epoch)

@@ -34,6 +34,7 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
     private readonly TaskCompletionSource _shutDown = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private LeaderAndEpoch _leader = LeaderAndEpoch.None;
     private long _highWatermark;
+    private long _currentUntilMs = long.MinValue;
     private TimeSpan _persisting;
     private bool _isStarted;
     private bool _isFlushHeld;
@@ -122,6 +123,9 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
 
     /// <summary>Whether the listener is busy with what it was told, as with the logs after a crash.</summary>
     public bool IsListenerBusy => _feed.IsBusy;
+
+    /// <summary>Whether the listener has everything that was committed a moment ago. False after a pause or a cut. Takes no lock.</summary>
+    public bool IsCurrent => !_isSuspended && Now.ElapsedMs + (long)_feed.BusyFor.TotalMilliseconds <= Volatile.Read(ref _currentUntilMs);
 
     /// <inheritdoc/>
     public IReadOnlyList<MetadataRecord> BootstrapRecords { get; }

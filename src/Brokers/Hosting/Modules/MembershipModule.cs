@@ -24,7 +24,11 @@ internal sealed class MembershipModule
             metadata.Heartbeats,
             () => [.. storage.Logs.Directories.Where(directory => !directory.IsOnline).Select(directory => directory.DirectoryId)],
             node.Time,
-            node.Logger<BrokerLifecycle>());
+            node.Logger<BrokerLifecycle>())
+        {
+            CordonedDirectories = () => storage.Logs.Directories.Where(directory => directory.IsCordoned).Select(directory => directory.DirectoryId),
+            IsSuspended = () => metadata.Quorum.IsSuspended,
+        };
         metadata.LeaderChanged += OnLeaderChange;
     }
 

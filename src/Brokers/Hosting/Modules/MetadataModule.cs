@@ -30,7 +30,7 @@ internal sealed class MetadataModule : IBrokerIdentity
             node.Logger<QuorumController>());
         Snapshots = new SnapshotGenerator(Quorum, Loader, LogOptions.Snapshots(node.Config), node.Time, node.Logger<SnapshotGenerator>());
         Events = new MetadataEvents(node.NodeId, () => Controller.IsActive, node.Time);
-        Heartbeats = NewChannel();
+        Heartbeats = new ControllerChannel(Controller, Quorum.GuessLeader, AddressOfController, node.Peers);
         Channel = NewChannel();
         Forwarding = NewChannel();
     }

@@ -17,10 +17,14 @@ internal sealed class ReplicationModule
         _node = node;
         ReplicationConfig config = node.Config.Replication;
         _isrKeeper = new IsrKeeper(node.NodeId, () => lifecycle.BrokerEpoch, () => metadata.Channel, node.Time, node.Logger<IsrKeeper>());
+        var handovers = new Lazy<LeaderHandovers>(
+            () => new LeaderHandovers(node.NodeId, () => lifecycle.BrokerEpoch, metadata.Channel, node.Time, node.Logger<LeaderHandovers>()));
         Partitions = new PartitionRegistry(
             new PartitionRegistryOptions(node.NodeId, node.IncarnationId, config.LagTimeMaxMs, config.FetchWaitMaxMs)
             {
                 UninformedUntil = () => metadata.Quorum.UninformedUntil,
+                IsMetadataCurrent = () => metadata.Quorum.IsCurrent,
+                HandOver = handover => handovers.Value.Request(handover),
             },
             storage.Logs,
             new TopicLogConfigs(node.Settings, node.Logger<TopicLogConfigs>()).Of,

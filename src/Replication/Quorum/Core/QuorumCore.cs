@@ -95,6 +95,11 @@ internal sealed partial class QuorumCore
     /// <summary>True if this node leads.</summary>
     public bool IsLeader => _state is LeaderState;
 
+    /// <summary>
+    /// Until when this node's log counts as current. The proof is up to two held fetches old, so it lasts for three. A sole voter needs none.
+    /// </summary>
+    public long CurrentUntilMs => IsLeader && IsOnlyVoter ? long.MaxValue : _state.CurrentAtMs + (3L * Options.FetchMaxWaitMs) ?? long.MinValue;
+
     /// <summary>True once the node does not want to take part any more.</summary>
     public bool IsShuttingDown { get; private set; }
 

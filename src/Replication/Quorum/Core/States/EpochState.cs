@@ -28,6 +28,9 @@ internal abstract class EpochState
     /// <summary>The leader that this node's own parts are told of.</summary>
     public virtual int ToldLeaderId => LeaderId;
 
+    /// <summary>The last time at which this node is known to have had everything committed; null if there is none in this state.</summary>
+    public virtual long? CurrentAtMs => null;
+
     /// <summary>What must outlive a crash.</summary>
     public QuorumState Remembered => new(LeaderId, Epoch, VotedFor.Id, VotedFor.DirectoryId);
 

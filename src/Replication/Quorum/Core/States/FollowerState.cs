@@ -13,6 +13,8 @@ internal sealed class FollowerState : EpochState
     private readonly Introduction _introduction;
     private long _fetchDeadlineMs;
     private long? _heardAtMs;
+    private long? _fetchedAtMs;
+    private long? _currentAtMs;
     private SnapshotFetch? _snapshot;
 
     public FollowerState(QuorumCore core, int epoch, QuorumNode leader, ReplicaKey votedFor)
@@ -31,6 +33,9 @@ internal sealed class FollowerState : EpochState
 
     /// <inheritdoc/>
     public override int NamedLeaderId => Core.Rules.MayName(HasHeard) ? _leader.Id : -1;
+
+    /// <inheritdoc/>
+    public override long? CurrentAtMs => _currentAtMs;
 
     /// <inheritdoc/>
     public override long DeadlineMs
@@ -154,7 +159,11 @@ internal sealed class FollowerState : EpochState
             if (answer.Diverging is null && answer.SnapshotId is null)
             {
                 Core.AdvanceHighWatermark(Math.Min(answer.HighWatermark, Core.Log.EndOffset));
+
+                // This answer may have been under way during a pause. Its request was sent after the previous answer.
+                _currentAtMs = answer.HighWatermark >= 0 && answer.HighWatermark <= Core.Log.EndOffset ? _fetchedAtMs : _currentAtMs;
             }
+            _fetchedAtMs = NowMs;
         }
         return isUseful;
     }

@@ -54,6 +54,23 @@ internal sealed class LeaderState : EpochState
     public override long DeadlineMs => Math.Min(
         Math.Min(_parked.DeadlineMs, _changes.DeadlineMs), IsAlone ? long.MaxValue : Math.Min(QuorumDeadlineMs, _beginEpochAtMs));
 
+    /// <summary>The last time at which a majority followed this node, so that no other leader could commit anything.</summary>
+    public override long? CurrentAtMs
+    {
+        get
+        {
+            long? latest = null;
+            foreach (ReplicaProgress voter in _voters.Values)
+            {
+                if (FollowedUntilMs(voter) is { } until && !(until <= latest) && HasMajorityAt(until))
+                {
+                    latest = until;
+                }
+            }
+            return HighWatermark < 0 ? null : latest;
+        }
+    }
+
     // Voters write whom they follow before they fetch.
     private long QuorumDeadlineMs => _checkQuorumDeadlineMs + Core.PatienceMs;
 
@@ -215,6 +232,18 @@ internal sealed class LeaderState : EpochState
                 : new ReplicaProgress(voter.Key);
         }
         CountOwnLog();
+    }
+
+    private long? FollowedUntilMs(ReplicaProgress voter) => voter.Key.Id == Core.Self.Id ? NowMs : voter.FollowedUntilMs;
+
+    private bool HasMajorityAt(long timeMs)
+    {
+        int following = 0;
+        foreach (ReplicaProgress voter in _voters.Values)
+        {
+            following += FollowedUntilMs(voter) >= timeMs ? 1 : 0;
+        }
+        return following >= Core.Rules.Majority(_voters.Count);
     }
 
     private void CountOwnLog()

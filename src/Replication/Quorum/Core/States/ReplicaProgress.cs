@@ -5,6 +5,7 @@ internal sealed class ReplicaProgress
 {
     private long _leaderEndAtLastFetch = -1;
     private long _lastFetchUnixMs = -1;
+    private long? _lastLogFetchMs;
 
     public ReplicaProgress(ReplicaKey key) => Key = key;
 
@@ -15,6 +16,11 @@ internal sealed class ReplicaProgress
 
     /// <summary>When it last fetched, by <see cref="Moment.ElapsedMs"/>; null if never in this epoch.</summary>
     public long? LastFetchMs { get; private set; }
+
+    /// <summary>
+    /// Until when it has followed this leader at least: until the fetch before its last, because the last may have been under way during a pause.
+    /// </summary>
+    public long? FollowedUntilMs { get; private set; }
 
     /// <summary>When it last fetched, Unix milliseconds; -1 if never.</summary>
     public long LastFetchUnixMs => _lastFetchUnixMs;
@@ -39,6 +45,7 @@ internal sealed class ReplicaProgress
             LastCaughtUpMs = LastFetchMs;
         }
         EndOffset = offset;
+        (FollowedUntilMs, _lastLogFetchMs) = (_lastLogFetchMs, now.ElapsedMs);
         _lastFetchUnixMs = Math.Max(now.UnixMs, _lastFetchUnixMs);
         LastFetchMs = now.ElapsedMs;
         _leaderEndAtLastFetch = leaderEndOffset;
