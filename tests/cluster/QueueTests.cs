@@ -19,7 +19,7 @@ namespace Compat.Cluster.Tests;
 public class QueueTests
 {
     private const string Topic = "queue";
-    private const string DeadLetters = "queue.dead";
+    private const string DeadLetters = "dlq.queue";
     private const string Group = "workers";
     private const int Workers = 20;
     private const int Partitions = 4;

@@ -17,6 +17,9 @@ internal sealed class PartitionReader(ClusterClient cluster, TimeSpan patience, 
     private const int MaxWaitMs = 500;
     private const int MaxBytes = 1024 * 1024;
 
+    // Dead letters come in runs from one batch, which would otherwise be fetched once for each.
+    private (TopicPartition Partition, List<StoredRecord> Records) _lastFound = (default, []);
+
     /// <summary>Finds an end of a partition.</summary>
     /// <param name="partition">The partition.</param>
     /// <param name="which">Which end.</param>
@@ -43,7 +46,7 @@ internal sealed class PartitionReader(ClusterClient cluster, TimeSpan patience, 
         long progress = time.GetTimestamp();
         while (from < to)
         {
-            (ErrorCode error, List<StoredRecord> records, long next) = await FetchAsync(partition, from, ReadCommitted, MaxBytes);
+            (ErrorCode error, List<StoredRecord> records, long next) = await FetchAsync(partition, from, ReadCommitted, MaxBytes, MaxWaitMs);
             if (error == ErrorCode.OffsetOutOfRange && await FindOffsetAsync(partition, Earliest) is { } earliest && earliest > from)
             {
                 next = earliest;
@@ -71,17 +74,26 @@ internal sealed class PartitionReader(ClusterClient cluster, TimeSpan patience, 
         }
     }
 
-    /// <summary>The record at an offset; null if it is gone.</summary>
-    public async Task<StoredRecord?> FindAsync(TopicPartition partition, long offset)
+    /// <summary>The record at an offset, or the next one; null if the partition has none there.</summary>
+    /// <param name="partition">The partition.</param>
+    /// <param name="offset">The offset.</param>
+    /// <param name="isOptional">Whether a topic that the user may not read counts as empty.</param>
+    public async Task<StoredRecord?> FindAsync(TopicPartition partition, long offset, bool isOptional)
     {
-        (ErrorCode error, List<StoredRecord> records, _) = await FetchAsync(partition, offset, ReadUncommitted, maxBytes: 1);
-        if (error == ErrorCode.OffsetOutOfRange)
+        if (_lastFound.Partition == partition && _lastFound.Records.Find(record => record.Offset == offset) is { } known)
+        {
+            return known;
+        }
+
+        (ErrorCode error, List<StoredRecord> records, _) = await FetchAsync(partition, offset, ReadUncommitted, maxBytes: 1, maxWaitMs: 0);
+        if (error == ErrorCode.OffsetOutOfRange || (isOptional && error == ErrorCode.TopicAuthorizationFailed))
         {
             return null;
         }
 
         ThrowIfFailed(partition, error);
-        return records.Find(record => record.Offset == offset);
+        _lastFound = (partition, records);
+        return records.FirstOrDefault();
     }
 
     private static void ThrowIfFailed(TopicPartition partition, ErrorCode error)
@@ -92,12 +104,12 @@ internal sealed class PartitionReader(ClusterClient cluster, TimeSpan patience, 
         }
     }
 
-    private async Task<(ErrorCode Error, List<StoredRecord> Records, long Next)> FetchAsync(TopicPartition partition, long offset, sbyte isolation, int maxBytes)
+    private async Task<(ErrorCode Error, List<StoredRecord> Records, long Next)> FetchAsync(TopicPartition partition, long offset, sbyte isolation, int maxBytes, int maxWaitMs)
     {
         var request = new FetchRequest
         {
             ReplicaId = Consumer,
-            MaxWaitMs = MaxWaitMs,
+            MaxWaitMs = maxWaitMs,
             MinBytes = 1,
             MaxBytes = maxBytes,
             IsolationLevel = isolation,

@@ -14,7 +14,7 @@ internal sealed class Redrive(ClusterClient cluster, RedriveOptions options, Tex
     /// <summary>Well below what topics accept in a batch unless told otherwise (max.message.bytes).</summary>
     private const int MaxBytes = 512 * 1024;
 
-    /// <summary>How much later than its dead letter a record may seem to have been written, as the clocks of two machines go.</summary>
+    /// <summary>How far a producer's clock may be ahead of the broker's.</summary>
     private const int ClockSkewMs = 60_000;
 
     /// <summary>How many dead letters are remembered to find one that is there twice. A leader that takes over writes the last one or two again.</summary>
@@ -26,8 +26,8 @@ internal sealed class Redrive(ClusterClient cluster, RedriveOptions options, Tex
     private readonly TransactionalProducer _producer = new(cluster, $"compat-redrive-{options.Topic}");
     private readonly SortedDictionary<string, int> _left = new(StringComparer.Ordinal);
     private readonly List<(DeadLetter Letter, StoredRecord? Record)> _waiting = [];
-    private readonly HashSet<(string Group, TopicPartition Source, long Offset)> _remembered = [];
-    private readonly Queue<(string Group, TopicPartition Source, long Offset)> _toForget = [];
+    private readonly HashSet<Identity> _remembered = [];
+    private readonly Queue<Identity> _toForget = [];
     private RedriveProgress _progress = null!;
     private int _waitingBytes;
     private long _chosen;
@@ -80,14 +80,14 @@ internal sealed class Redrive(ClusterClient cluster, RedriveOptions options, Tex
 
     private async Task TakeAsync(DeadLetter letter)
     {
-        if (IsRepeated(letter))
+        (StoredRecord? original, string? problem) = await RestoreAsync(letter);
+        if (original is not null && IsRepeated(new Identity(letter.Group, letter.Source, letter.SourceOffset, original.Timestamp, original.HashContent())))
         {
             // It counts as sent with the first one.
             await AddAsync(letter, null);
             return;
         }
 
-        (StoredRecord? original, string? problem) = await RestoreAsync(letter);
         if (options.IsDryRun)
         {
             await output.WriteLineAsync(letter.Describe(options.Topic) + (problem is null ? "" : $" Cannot be sent: {problem}."));
@@ -103,9 +103,8 @@ internal sealed class Redrive(ClusterClient cluster, RedriveOptions options, Tex
         await AddAsync(letter, original);
     }
 
-    private bool IsRepeated(DeadLetter letter)
+    private bool IsRepeated(Identity record)
     {
-        (string, TopicPartition, long) record = (letter.Group, letter.Source, letter.SourceOffset);
         if (!_remembered.Add(record))
         {
             return true;
@@ -150,16 +149,32 @@ internal sealed class Redrive(ClusterClient cluster, RedriveOptions options, Tex
             return (null, $"there is no partition {letter.Source}");
         }
 
-        if (letter.HasRecord)
+        // Kafka's copy setting keeps neither headers nor timestamp, so only a dead letter with headers is certainly complete.
+        StoredRecord? original = letter.Record.Headers.Count > 0 ? null : await FindOriginalAsync(letter);
+        return original is not null ? (original, null)
+            : letter.HasRecord ? (letter.Record, null)
+            : (null, "the dead letter has no copy of the record, and its topic no longer has it");
+    }
+
+    /// <summary>The record of a dead letter in its topic; null if it is gone, or if the topic was recreated and has another record at that offset.</summary>
+    private async Task<StoredRecord?> FindOriginalAsync(DeadLetter letter)
+    {
+        StoredRecord? found = await _reader.FindAsync(letter.Source, letter.SourceOffset, isOptional: letter.HasRecord);
+        if (found?.Offset != letter.SourceOffset || (letter.HasRecord && !found.HasKeyAndValueOf(letter.Record)))
         {
-            return (letter.Record, null);
+            return null;
         }
 
-        // Its topic may still have it. One that was written after the dead letter is of another topic with the same name.
-        StoredRecord? original = await _reader.FindAsync(letter.Source, letter.SourceOffset);
-        return original is not null && original.Timestamp <= letter.Record.Timestamp + ClockSkewMs
-            ? (original, null)
-            : (null, "the dead letter has no copy of the record, and its topic no longer has it");
+        long diedMs = letter.Record.Timestamp;
+        if (found.Timestamp <= diedMs)
+        {
+            return found;
+        }
+
+        // Either its producer's clock is ahead or the topic is newer than the dead letter. An older record in the partition rules out the second.
+        return found.Timestamp <= diedMs + ClockSkewMs
+            && await _reader.FindAsync(letter.Source, await _reader.FindOffsetAsync(letter.Source, PartitionReader.Earliest), isOptional: false) is { } first
+            && first.Timestamp <= diedMs ? found : null;
     }
 
     private async Task SendWaitingAsync()
@@ -283,4 +298,7 @@ internal sealed class Redrive(ClusterClient cluster, RedriveOptions options, Tex
             await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"left {count}: {reason}"));
         }
     }
+
+    /// <summary>What two dead letters of one record have in common. The place alone is not enough, because a recreated topic uses the same offsets.</summary>
+    private readonly record struct Identity(string Group, TopicPartition Source, long Offset, long Timestamp, int ContentHash);
 }

@@ -16,12 +16,36 @@ internal sealed record StoredRecord(long Offset, long Timestamp, byte[]? Key, by
     /// <summary>About how many bytes it takes in a batch.</summary>
     public int Size => (Key?.Length ?? 0) + (Value?.Length ?? 0) + Headers.Sum(header => header.Key.Length + (header.Value?.Length ?? 0));
 
+    /// <summary>A hash of key, value and headers, valid within this process.</summary>
+    public int HashContent()
+    {
+        var hash = new HashCode();
+        Add(Key, Key?.Length);
+        Add(Value, Value?.Length);
+        foreach (RecordHeader header in Headers)
+        {
+            hash.Add(header.Key);
+            Add(header.Value.GetValueOrDefault().Span, header.Value?.Length);
+        }
+
+        return hash.ToHashCode();
+
+        void Add(ReadOnlySpan<byte> bytes, int? length)
+        {
+            hash.Add(length ?? -1);
+            hash.AddBytes(bytes);
+        }
+    }
+
+    /// <summary>Whether another record has the same key and value.</summary>
+    public bool HasKeyAndValueOf(StoredRecord other) => Key.AsSpan().SequenceEqual(other.Key) && Value.AsSpan().SequenceEqual(other.Value);
+
     public static StoredRecord Of(in Record record, CompressionType compression = CompressionType.None)
     {
         var headers = new List<RecordHeader>();
         foreach (RecordHeaderView header in record.Headers)
         {
-            headers.Add(new RecordHeader(System.Text.Encoding.UTF8.GetString(header.Key), header.IsValueNull ? null : header.Value.ToArray()));
+            headers.Add(header.ToHeader());
         }
 
         return new StoredRecord(

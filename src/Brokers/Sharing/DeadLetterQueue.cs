@@ -131,17 +131,18 @@ internal sealed partial class DeadLetterQueue : IDeadLetters
     /// <summary>Why nothing can be written to a topic; creates it if that is allowed.</summary>
     private async Task<string?> FindProblemAsync(string topic, CancellationToken stopped)
     {
+        // The default prefix is "dlq.", and a single dead-letter topic is commonly named "dlq".
+        ShareConfig broker = _broker.Current.Shares;
+        if (!$"{topic}.".StartsWith(broker.DeadLetterPrefix, StringComparison.Ordinal))
+        {
+            return $"its name does not begin with '{broker.DeadLetterPrefix}'; choose another topic or change errors.deadletterqueue.topic.name.prefix";
+        }
+
         if (!_lookup.Image.Topics.TryGet(topic, out _))
         {
-            ShareConfig broker = _broker.Current.Shares;
             if (!broker.CreatesDeadLetterTopics)
             {
                 return "there is no such topic, and errors.deadletterqueue.auto.create.topics.enable is off";
-            }
-
-            if (!topic.StartsWith(broker.DeadLetterPrefix, StringComparison.Ordinal))
-            {
-                return $"there is no such topic, and one that does not begin with {broker.DeadLetterPrefix} is not created";
             }
 
             using PeerAnswer<CreateTopicsResponse> created = await _controller.SendAsync(
@@ -224,7 +225,7 @@ internal sealed partial class DeadLetterQueue : IDeadLetters
                 var own = new List<RecordHeader>();
                 foreach (RecordHeaderView header in record.Headers)
                 {
-                    own.Add(new RecordHeader(Encoding.UTF8.GetString(header.Key), header.IsValueNull ? null : header.Value.ToArray()));
+                    own.Add(header.ToHeader());
                 }
 
                 headers.InsertRange(0, own);

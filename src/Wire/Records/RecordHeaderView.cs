@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Compat.Wire.Records;
 
 /// <summary>One header of a record, a view over the record's bytes.</summary>
@@ -18,4 +20,7 @@ public readonly ref struct RecordHeaderView
 
     /// <summary>Whether there is no value.</summary>
     public bool IsValueNull { get; }
+
+    /// <summary>A copy that outlives the record. A null value stays null; a null array would convert to empty memory.</summary>
+    public RecordHeader ToHeader() => new(Encoding.UTF8.GetString(Key), IsValueNull ? default(ReadOnlyMemory<byte>?) : Value.ToArray());
 }

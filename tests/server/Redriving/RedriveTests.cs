@@ -142,6 +142,51 @@ public class RedriveTests
     }
 
     [Fact]
+    public async Task Dead_letters_of_a_recreated_topic_are_all_sent()
+    {
+        await using MemoryBroker broker = await StartAsync();
+        using TestClient client = await broker.ConnectAsync();
+        await WriteAsync(client, MemoryBroker.Topic, 0, new StoredRecord(0, Written + 10, Bytes("key"), Bytes("new"), []));
+
+        // Three former topics had a record at this offset: another one, an equal one, and one that was not copied.
+        await WriteAsync(client, Topic, 0, Letter("old", offset: 0), Letter("new", offset: 0), Letter(null, offset: 0), Letter("new", offset: 0, timestamp: Written + 20));
+        await AssertSentAsync(broker, 3, isWhole: false);
+        Assert.Equal(
+            [("old", Written), ("new", Written), ("new", Written + 10)], (await ReadAsync(client, MemoryBroker.Topic, 0)).Skip(1).Select(record => (Text(record.Value), record.Timestamp)));
+    }
+
+    [Theory]
+    [InlineData("errors.deadletterqueue.copy.record.enable")]
+    [InlineData("errors.deadletterqueue.keep.record.enable")]
+    public async Task Headers_and_timestamp_come_back_with_either_setting(string setting)
+    {
+        await using MemoryBroker broker = await StartAsync();
+        using TestClient client = await broker.ConnectAsync();
+        var member = new ShareMember(broker, client, "m");
+        await member.ConfigureAsync(("errors.deadletterqueue.topic.name", Topic), (setting, "true"), ("share.auto.offset.reset", "earliest"));
+        long timestamp = broker.Time.GetUtcNow().ToUnixTimeMilliseconds() - 5_000;
+        await WriteAsync(client, MemoryBroker.Topic, 0, new StoredRecord(0, timestamp, null, Bytes("a"), [new("null", null), new("empty", Bytes(""))]));
+        await member.JoinAsync();
+        await member.ReadSomeAsync();
+        Assert.Equal(ErrorCode.None, await member.AcknowledgeAsync(2, 0, 0, 3));
+        await Eventually.True(async () => (await ReadAsync(client, Topic, 0)).Count == 1);
+        await AssertSentAsync(broker, 1);
+        StoredRecord sent = (await ReadAsync(client, MemoryBroker.Topic, 0))[1];
+        Assert.Equal(timestamp, sent.Timestamp);
+        Assert.Equal([("null", null), ("empty", (int?)0)], sent.Headers.Select(header => (header.Key, header.Value?.Length)));
+    }
+
+    [Fact]
+    public async Task An_original_whose_producer_has_a_fast_clock_is_found()
+    {
+        await using MemoryBroker broker = await StartAsync();
+        using TestClient client = await broker.ConnectAsync();
+        await WriteAsync(client, MemoryBroker.Topic, 0, new StoredRecord(0, Written - 1, null, Bytes("a"), []), new StoredRecord(0, Written + 5_000, null, Bytes("b"), []));
+        await WriteAsync(client, Topic, 0, Letter(null, offset: 1));
+        await AssertSentAsync(broker, 1);
+    }
+
+    [Fact]
     public async Task A_record_that_fits_only_when_compressed_is_compressed_again()
     {
         await using MemoryBroker broker = await StartAsync();

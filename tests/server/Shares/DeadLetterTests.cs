@@ -60,6 +60,26 @@ public class DeadLetterTests
         await Eventually.True(() => letters.Log.LogStartOffset == 1, broker.Time, TimeSpan.FromMinutes(1));
     }
 
+    [Theory]
+    [InlineData("dlq.", 0)]
+    [InlineData("dead", 1)]
+    [InlineData("", 1)]
+    public async Task An_existing_topic_gets_dead_letters_only_if_it_has_the_prefix(string prefix, int written)
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync($"errors.deadletterqueue.topic.name.prefix={prefix}");
+        using TestClient client = await broker.ConnectAsync();
+        var member = new ShareMember(broker, client, "m");
+        await member.KeepDeadLettersAsync("dead-orders");
+        await member.ConfigureAsync(("share.auto.offset.reset", "earliest"));
+        await ShareGroupTests.ProduceAsync(client, "a");
+        await member.JoinAsync();
+        await member.ReadSomeAsync();
+        Assert.Equal(ErrorCode.None, await member.AcknowledgeAsync(2, 0, 0, 3));
+        DeadLetterQueue letters = broker.Parts.Sharing.DeadLetters;
+        await Eventually.True(() => letters.Written + letters.Failures > 0);
+        Assert.Equal(written, Find(broker, "dead-orders").Log.LogEndOffset);
+    }
+
     private static Partition Find(MemoryBroker broker, string topic)
     {
         Assert.Equal(ErrorCode.None, broker.Parts.Requests.Lookup.Find(topic, 0, out Partition? partition));

@@ -24,7 +24,7 @@ public sealed record ShareConfig
     /// <summary>errors.deadletterqueue.auto.create.topics.enable: whether a missing dead-letter topic is created.</summary>
     public required bool CreatesDeadLetterTopics { get; init; }
 
-    /// <summary>errors.deadletterqueue.topic.name.prefix: how the name of one that is created has to begin.</summary>
+    /// <summary>errors.deadletterqueue.topic.name.prefix: how the name of a dead-letter topic has to begin.</summary>
     public required string DeadLetterPrefix { get; init; }
 
     /// <summary>group.share.max.size.</summary>
