@@ -6,6 +6,16 @@ namespace Compat.Brokers.Access;
 /// <content>What members of share groups ask, and who looks after their offsets.</content>
 internal sealed partial class AccessChecks
 {
+    /// <summary>Logs the denied topics of a request. The handler refuses them, because a session also reads topics that the request does not name.</summary>
+    private static void CheckSharedTopics(Rights rights, IEnumerable<Uuid> topicIds)
+    {
+        rights.Context.SeesTopic = rights.SeesLater(AclOperation.Read, AclResourceType.Topic);
+        foreach (Uuid topicId in topicIds)
+        {
+            _ = rights.MayToTopic(AclOperation.Read, null, topicId);
+        }
+    }
+
     private void AddShares()
     {
         Add<ShareFetchRequest, ShareFetchResponse>(async (request, rights, handler) =>
@@ -15,14 +25,10 @@ internal sealed partial class AccessChecks
                 return new() { ErrorCode = OfGroup, ErrorMessage = Text(OfGroup) };
             }
 
-            // What the session names is read by every request of it, and may have been unknown when it was named.
-            rights.GrantReading();
-            rights.Context.SeesTopic = rights.SeesLater(AclOperation.Read, AclResourceType.Topic);
-            List<ShareFetchRequest.FetchTopic> denied = TakeOut(request.Topics, topic => rights.MayToTopic(AclOperation.Read, null, topic.TopicId));
-            request.MaxWaitMs = denied.Count > 0 ? 0 : request.MaxWaitMs;
-            ShareFetchResponse response = (await handler.HandleAsync(request, rights.Context))!;
-            denied.ForEach(topic => response.Responses.Add(new() { TopicId = topic.TopicId, Partitions = topic.Partitions.ConvertAll(partition => new ShareFetchResponse.PartitionData { PartitionIndex = partition.PartitionIndex, ErrorCode = OfTopic, ErrorMessage = Text(OfTopic), Records = RecordsPayload.Empty }) }));
-            return response;
+            // A session belongs to its client and survives changes of the rules, because the handler checks each topic at each use.
+            rights.Context.Grant = (rights.Context.Connection.Principal, rights.Context.Connection.RemoteEndPoint.Address);
+            CheckSharedTopics(rights, request.Topics.Select(topic => topic.TopicId));
+            return await handler.HandleAsync(request, rights.Context);
         });
         Add<ShareAcknowledgeRequest, ShareAcknowledgeResponse>(async (request, rights, handler) =>
         {
@@ -31,10 +37,8 @@ internal sealed partial class AccessChecks
                 return new() { ErrorCode = OfGroup, ErrorMessage = Text(OfGroup) };
             }
 
-            List<ShareAcknowledgeRequest.AcknowledgeTopic> denied = TakeOut(request.Topics, topic => rights.MayToTopic(AclOperation.Read, null, topic.TopicId));
-            ShareAcknowledgeResponse response = (await handler.HandleAsync(request, rights.Context))!;
-            denied.ForEach(topic => response.Responses.Add(new() { TopicId = topic.TopicId, Partitions = topic.Partitions.ConvertAll(partition => new ShareAcknowledgeResponse.PartitionData { PartitionIndex = partition.PartitionIndex, ErrorCode = OfTopic, ErrorMessage = Text(OfTopic) }) }));
-            return response;
+            CheckSharedTopics(rights, request.Topics.Select(topic => topic.TopicId));
+            return await handler.HandleAsync(request, rights.Context);
         });
         Add<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(async (request, rights, handler) =>
         {

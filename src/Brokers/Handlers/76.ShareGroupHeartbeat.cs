@@ -1,4 +1,5 @@
 using Compat.Brokers.Requests;
+using Compat.Brokers.Sharing;
 using Compat.Coordination.Groups;
 using Compat.Replication.Metadata;
 using Compat.Wire;
@@ -11,7 +12,7 @@ public sealed class ShareGroupHeartbeatHandler(GroupCoordinator groups, Func<Met
 {
     /// <inheritdoc/>
     public override async ValueTask<ShareGroupHeartbeatResponse?> HandleAsync(ShareGroupHeartbeatRequest request, RequestContext context) =>
-        image().Features.LevelOf(FeatureCatalog.ShareVersion) == 0
-            ? new ShareGroupHeartbeatResponse { ErrorCode = ErrorCode.UnsupportedVersion, ErrorMessage = "Share groups are off in this cluster (share.version is 0)." }
+        !ShareSupport.IsEnabled(image())
+            ? new ShareGroupHeartbeatResponse { ErrorCode = ErrorCode.UnsupportedVersion, ErrorMessage = ShareSupport.DisabledMessage }
             : await groups.ShareHeartbeatAsync(request, context.ForGroups());
 }

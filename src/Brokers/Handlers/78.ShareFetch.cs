@@ -12,8 +12,8 @@ namespace Compat.Brokers.Handlers;
 
 /// <summary>
 /// ShareFetch, v1-2: gives a member of a share group records that nobody else has (KIP-932), and takes note of what it says of those that it had. Waits up to
-/// MaxWaitMs until there is one. The first request of a session names its partitions, later ones what has changed. v2 renews locks (KIP-1222), for which it
-/// reads nothing, and can count records instead of batches (KIP-1206).
+/// MaxWaitMs until there is one. The first request of a session names its partitions, later ones what has changed. An answer names the partitions
+/// that its request added, also those without records. v2 renews locks (KIP-1222), for which it reads nothing, and can count records instead of batches (KIP-1206).
 /// </summary>
 public sealed class ShareFetchHandler : ApiHandler<ShareFetchRequest, ShareFetchResponse>
 {
@@ -31,7 +31,7 @@ public sealed class ShareFetchHandler : ApiHandler<ShareFetchRequest, ShareFetch
     {
         _lookup = lookup;
         _support = support;
-        _reader = new ShareReader(lookup, support.Partitions);
+        _reader = new ShareReader(support);
         _deadlines = deadlines;
         _owed = owed;
         _time = time;
@@ -65,10 +65,25 @@ public sealed class ShareFetchHandler : ApiHandler<ShareFetchRequest, ShareFetch
             return new ShareFetchResponse { ErrorCode = error, ErrorMessage = error.Message() };
         }
 
-        Task<List<(ShareTarget Target, ErrorCode Error)>> acknowledged = _support.AcknowledgeAsync(request.GroupId!, request.MemberId!, Acknowledgements(request), request.IsRenewAck);
+        // Every error of the whole request comes before this point: a client takes it to mean that its acknowledgements have failed.
+        Task<List<(ShareTarget Target, ErrorCode Error)>> acknowledged = _support.AcknowledgeAsync(session!, Acknowledgements(request), request.IsRenewAck, context.SeesTopic);
         bool isLast = request.ShareSessionEpoch == ShareSessions.FinalEpoch;
-        ShareRead read = isLast || request.IsRenewAck ? new ShareRead() : await ReadAsync(session!, request, context);
-        ShareFetchResponse response = Answer(read, await acknowledged, context);
+        (List<ShareTarget> targets, List<ShareTarget> added) = isLast ? ([], []) : Update(session!, request);
+        bool reads = targets.Count > 0 && request.MaxRecords > 0 && request.MaxBytes > 0;
+        ShareRead read = reads ? await ReadAsync(session!, targets, request, context) : new ShareRead();
+        context.Resources = read;
+        read.CountBytesOut();
+        Dictionary<ShareTarget, PartitionData> partitions = read.Results.ToDictionary(result => result.Target, result => result.Data);
+        foreach (ShareTarget target in added)
+        {
+            ErrorCode refusal = _support.Find(target, context.SeesTopic, out _);
+            if (reads || refusal != ErrorCode.None)
+            {
+                partitions.TryAdd(target, ShareReader.WithoutRecords(target, refusal));
+            }
+        }
+
+        ShareFetchResponse response = Answer(partitions, await acknowledged, context);
         response.AcquisitionLockTimeoutMs = _support.Partitions.LimitsOf(request.GroupId!).LockMs;
         if (isLast)
         {
@@ -89,25 +104,29 @@ public sealed class ShareFetchHandler : ApiHandler<ShareFetchRequest, ShareFetch
             : ErrorCode.None;
     }
 
-    private async ValueTask<ShareRead> ReadAsync(ShareSession session, ShareFetchRequest request, RequestContext context)
+    /// <summary>Applies the request's changes to the session; returns all its partitions, and the new ones.</summary>
+    private static (List<ShareTarget> Targets, List<ShareTarget> Added) Update(ShareSession session, ShareFetchRequest request)
     {
-        List<ShareTarget> targets;
         lock (session)
         {
-            session.Update(
+            List<ShareTarget> added = session.Update(
                 request.Topics.SelectMany(topic => topic.Partitions.Select(partition => new ShareTarget(topic.TopicId, partition.PartitionIndex))),
                 request.ForgottenTopicsData.SelectMany(topic => topic.Partitions.Select(partition => new ShareTarget(topic.TopicId, partition))));
-            targets = session.Targets();
+            return (session.Targets(), added);
         }
+    }
 
-        if (targets.Count == 0 || request.MaxRecords <= 0 || request.MaxBytes <= 0)
-        {
-            return new ShareRead();
-        }
-
+    private async ValueTask<ShareRead> ReadAsync(ShareSession session, List<ShareTarget> targets, ShareFetchRequest request, RequestContext context)
+    {
         int maxBytes = Math.Min(request.MaxBytes, _maxBytes);
         var wanted = new Acquisition(session.MemberId, request.MaxRecords, request.BatchSize, request.ShareAcquireMode == RecordLimit);
-        var plan = new ShareFetchPlan(session, targets, wanted, _support.IsolationOf(session.GroupId), Math.Min(request.MinBytes, maxBytes), maxBytes) { MayRead = context.SeesTopic };
+        var plan = new ShareFetchPlan(session, targets, wanted, _support.IsolationOf(session.GroupId), Math.Min(request.MinBytes, maxBytes), maxBytes)
+        {
+            MayRead = context.SeesTopic,
+
+            // Kafka answers with the first partition whose state is loaded. That leaves the others to workers that start at the same time.
+            ReadsOnePartition = targets.Exists(target => _reader.NeedsLoading(session.GroupId, target)),
+        };
         ShareRead read = _reader.Read(plan);
         if (request.MaxWaitMs <= 0 || read.IsUrgent || read.Records > 0)
         {
@@ -118,20 +137,23 @@ public sealed class ShareFetchHandler : ApiHandler<ShareFetchRequest, ShareFetch
         return await new WaitingShareFetch(_reader, plan, _deadlines, _owed).WaitAsync(TimeSpan.FromMilliseconds(request.MaxWaitMs), context.ConnectionClosed);
     }
 
-    private ShareFetchResponse Answer(ShareRead read, List<(ShareTarget Target, ErrorCode Error)> acknowledged, RequestContext context)
+    private ShareFetchResponse Answer(Dictionary<ShareTarget, PartitionData> partitions, List<(ShareTarget Target, ErrorCode Error)> acknowledged, RequestContext context)
     {
-        context.Resources = read;
-        read.CountBytesOut();
-        Dictionary<ShareTarget, PartitionData> partitions = read.Results.ToDictionary(result => result.Target, result => result.Data);
         foreach ((ShareTarget target, ErrorCode error) in acknowledged)
         {
             if (!partitions.TryGetValue(target, out PartitionData? data))
             {
-                partitions.Add(target, data = new PartitionData { PartitionIndex = target.Partition, Records = RecordsPayload.Empty });
+                partitions.Add(target, data = ShareReader.WithoutRecords(target));
             }
 
             data.AcknowledgeErrorCode = error;
             data.AcknowledgeErrorMessage = error == ErrorCode.None ? null : error.Message();
+        }
+
+        foreach ((ShareTarget target, PartitionData data) in partitions)
+        {
+            (int leader, int epoch) = _support.LeaderAfter(target, data.ErrorCode != ErrorCode.None ? data.ErrorCode : data.AcknowledgeErrorCode);
+            data.CurrentLeader = new() { LeaderId = leader, LeaderEpoch = epoch };
         }
 
         var response = new ShareFetchResponse();
@@ -140,7 +162,7 @@ public sealed class ShareFetchHandler : ApiHandler<ShareFetchRequest, ShareFetch
             response.Responses.Add(new() { TopicId = topic.Key, Partitions = [.. topic.Select(each => each.Value)] });
         }
 
-        foreach (int leader in partitions.Values.Where(data => data.ErrorCode != ErrorCode.None && data.CurrentLeader.LeaderId > 0).Select(data => (int)data.CurrentLeader.LeaderId).Distinct())
+        foreach (int leader in partitions.Values.Select(data => (int)data.CurrentLeader.LeaderId).Where(leader => leader >= 0).Distinct())
         {
             if (_lookup.FindNode(leader, context.Connection) is { } node)
             {

@@ -39,7 +39,7 @@ public sealed class ShareAcknowledgeHandler : ApiHandler<ShareAcknowledgeRequest
             return new ShareAcknowledgeResponse { ErrorCode = error, ErrorMessage = error.Message() };
         }
 
-        List<(ShareTarget Target, ErrorCode Error)> results = await _support.AcknowledgeAsync(request.GroupId!, request.MemberId!, Acknowledgements(request), request.IsRenewAck);
+        List<(ShareTarget Target, ErrorCode Error)> results = await _support.AcknowledgeAsync(session!, Acknowledgements(request), request.IsRenewAck, context.SeesTopic);
         if (request.ShareSessionEpoch == ShareSessions.FinalEpoch)
         {
             _support.Sessions.End(session!);
@@ -57,25 +57,21 @@ public sealed class ShareAcknowledgeHandler : ApiHandler<ShareAcknowledgeRequest
             var answered = new ShareAcknowledgeResponse.ShareAcknowledgeTopicResponse { TopicId = topic.Key };
             foreach ((ShareTarget target, ErrorCode error) in topic)
             {
-                var data = new ShareAcknowledgeResponse.PartitionData
+                (int leader, int epoch) = _support.LeaderAfter(target, error);
+                leaders.Add(leader);
+                answered.Partitions.Add(new()
                 {
                     PartitionIndex = target.Partition,
                     ErrorCode = error,
                     ErrorMessage = error == ErrorCode.None ? null : error.Message(),
-                };
-                if (error == ErrorCode.NotLeaderOrFollower && _lookup.FindLeader("", target.TopicId, target.Partition) is (int leader, int epoch))
-                {
-                    data.CurrentLeader = new() { LeaderId = leader, LeaderEpoch = epoch };
-                    leaders.Add(leader);
-                }
-
-                answered.Partitions.Add(data);
+                    CurrentLeader = new() { LeaderId = leader, LeaderEpoch = epoch },
+                });
             }
 
             response.Responses.Add(answered);
         }
 
-        foreach (int leader in leaders)
+        foreach (int leader in leaders.Where(leader => leader >= 0))
         {
             if (_lookup.FindNode(leader, context.Connection) is { } node)
             {

@@ -35,6 +35,11 @@ public sealed class DescribeShareGroupOffsetsHandler : ApiHandler<DescribeShareG
 
     private async Task<GroupResponse> DescribeAsync(GroupRequest group, bool withLag)
     {
+        if (!ShareSupport.IsEnabled(_image()))
+        {
+            return new GroupResponse { GroupId = group.GroupId, ErrorCode = ErrorCode.UnsupportedVersion, ErrorMessage = ShareSupport.DisabledMessage };
+        }
+
         TopicsImage topics = _image().Topics;
         var wanted = new List<(Uuid TopicId, int Partition)>();
         var answer = new GroupResponse { GroupId = group.GroupId };

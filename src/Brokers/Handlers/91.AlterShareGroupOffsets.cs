@@ -31,6 +31,11 @@ public sealed class AlterShareGroupOffsetsHandler : ApiHandler<AlterShareGroupOf
     /// <inheritdoc/>
     public override async ValueTask<AlterShareGroupOffsetsResponse?> HandleAsync(AlterShareGroupOffsetsRequest request, RequestContext context)
     {
+        if (!ShareSupport.IsEnabled(_image()))
+        {
+            return new AlterShareGroupOffsetsResponse { ErrorCode = ErrorCode.UnsupportedVersion, ErrorMessage = ShareSupport.DisabledMessage };
+        }
+
         if (request.GroupId.Length == 0)
         {
             return new AlterShareGroupOffsetsResponse { ErrorCode = ErrorCode.InvalidGroupId, ErrorMessage = ErrorCode.InvalidGroupId.Message() };

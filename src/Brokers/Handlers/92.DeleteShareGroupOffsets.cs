@@ -1,4 +1,5 @@
 using Compat.Brokers.Requests;
+using Compat.Brokers.Sharing;
 using Compat.Coordination.Groups;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
@@ -13,6 +14,11 @@ public sealed class DeleteShareGroupOffsetsHandler(GroupCoordinator groups, Func
     /// <inheritdoc/>
     public override async ValueTask<DeleteShareGroupOffsetsResponse?> HandleAsync(DeleteShareGroupOffsetsRequest request, RequestContext context)
     {
+        if (!ShareSupport.IsEnabled(image()))
+        {
+            return new DeleteShareGroupOffsetsResponse { ErrorCode = ErrorCode.UnsupportedVersion, ErrorMessage = ShareSupport.DisabledMessage };
+        }
+
         TopicsImage topics = image().Topics;
         TopicImage?[] known = [.. request.Topics.Select(topic => topics.TryGet(topic.TopicName, out TopicImage? found) ? found : null)];
         ApiError error = await groups.DeleteShareOffsetsAsync(request.GroupId, [.. known.OfType<TopicImage>().DistinctBy(topic => topic.Id)]);

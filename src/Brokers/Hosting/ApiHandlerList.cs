@@ -153,7 +153,7 @@ internal static class ApiHandlerList
             new ListConfigResourcesHandler(() => parts.Image),
             new DescribeTopicPartitionsHandler(cluster, config.Network.MaxPartitionsPerDescription),
             new ShareGroupHeartbeatHandler(parts.Groups, () => parts.Image),
-            new ShareGroupDescribeHandler(parts.Groups),
+            new ShareGroupDescribeHandler(parts.Groups, () => parts.Image),
             new ShareFetchHandler(parts.Lookup, parts.Sharing.Support, parts.Requests.Deadlines, parts.DeferredWork, parts.Options.Time, config.Network.FetchMaxBytes)
                 .Metered(parts.Quotas),
             new ShareAcknowledgeHandler(parts.Lookup, parts.Sharing.Support),

@@ -13,6 +13,9 @@ namespace Compat.Brokers.Sharing;
 internal sealed record ShareFetchPlan(
     ShareSession Session, IReadOnlyList<ShareTarget> Targets, Acquisition Wanted, FetchIsolation Isolation, int MinBytes, int MaxBytes)
 {
-    /// <summary>Whether the client may read a topic; null if it may read all. A session may have been told of a topic before it was there to be asked about.</summary>
+    /// <summary>Whether the client may read a topic; null if it may read all. It is asked at each read, because rules change during a session.</summary>
     public Func<string, bool>? MayRead { get; init; }
+
+    /// <summary>Whether the answer ends after the first partition that has records.</summary>
+    public bool ReadsOnePartition { get; init; }
 }

@@ -1,4 +1,3 @@
-using Compat.Brokers.Cluster;
 using Compat.Coordination.Shares;
 using Compat.Coordination.Shares.Delivery;
 using Compat.Log;
@@ -9,20 +8,14 @@ using PartitionData = Compat.Wire.Messages.ShareFetchResponse.PartitionData;
 namespace Compat.Brokers.Sharing;
 
 /// <summary>Reads the partitions of a ShareFetch, and gives the member what it finds.</summary>
-internal sealed class ShareReader(PartitionLookup lookup, SharePartitions shares)
+internal sealed class ShareReader(ShareSupport support)
 {
     /// <summary>Finds the partition of a target, if the client may read it.</summary>
-    public ErrorCode Find(ShareFetchPlan plan, ShareTarget target, out Partition? partition)
-    {
-        ErrorCode error = lookup.Find(target.TopicId, target.Partition, out partition);
-        if (partition is null || plan.MayRead is not { } mayRead || mayRead(partition.TopicPartition.Topic))
-        {
-            return error;
-        }
+    public ErrorCode Find(ShareFetchPlan plan, ShareTarget target, out Partition? partition) => support.Find(target, plan.MayRead, out partition);
 
-        partition = null;
-        return ErrorCode.TopicAuthorizationFailed;
-    }
+    /// <summary>Whether this broker leads a partition and has yet to load the group's state for it.</summary>
+    public bool NeedsLoading(string groupId, ShareTarget target) =>
+        support.Find(target, mayRead: null, out Partition? partition) == ErrorCode.None && support.Partitions.Find(groupId, partition!) is not { IsLoaded: true };
 
     /// <summary>Reads until the member has as much as it wants.</summary>
     public ShareRead Read(ShareFetchPlan plan)
@@ -30,7 +23,7 @@ internal sealed class ShareReader(PartitionLookup lookup, SharePartitions shares
         var read = new ShareRead();
         foreach (ShareTarget target in plan.Targets)
         {
-            if (read.Records >= plan.Wanted.MaxRecords || (read.Bytes > 0 && read.Bytes >= plan.MaxBytes) || plan.Session.IsClosed)
+            if (read.Records >= plan.Wanted.MaxRecords || (read.Bytes > 0 && (plan.ReadsOnePartition || read.Bytes >= plan.MaxBytes)) || plan.Session.IsClosed)
             {
                 break;
             }
@@ -38,11 +31,18 @@ internal sealed class ShareReader(PartitionLookup lookup, SharePartitions shares
             ErrorCode error = Find(plan, target, out Partition? partition);
             if (partition is null)
             {
-                read.Fail(target, Failed(target, error));
+                read.Fail(target, WithoutRecords(target, error));
+                continue;
             }
-            else
+
+            try
             {
                 Read(plan, target, partition, read);
+            }
+            catch (Exception e) when (e is IOException or ObjectDisposedException)
+            {
+                // Only this partition fails: the same answer confirms acknowledgements that are already stored.
+                read.Fail(target, WithoutRecords(target, e is IOException ? ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower));
             }
         }
 
@@ -51,39 +51,43 @@ internal sealed class ShareReader(PartitionLookup lookup, SharePartitions shares
 
     /// <summary>Whether a partition may have something for a member that waits.</summary>
     public bool HasNews(ShareFetchPlan plan, Partition partition) =>
-        shares.Get(plan.Session.GroupId, partition).HasNews(partition.Log.EndFor(plan.Isolation));
+        support.Partitions.Get(plan.Session.GroupId, partition).HasNews(partition.Log.EndFor(plan.Isolation));
 
-    /// <summary>The answer for a partition that cannot be read; it names the leader if that is another broker.</summary>
-    public PartitionData Failed(ShareTarget target, ErrorCode error)
-    {
-        var data = new PartitionData { PartitionIndex = target.Partition, ErrorCode = error, ErrorMessage = error.Message(), Records = RecordsPayload.Empty };
-        if (error is ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch && lookup.FindLeader("", target.TopicId, target.Partition) is (int leader, int epoch))
-        {
-            data.CurrentLeader = new() { LeaderId = leader, LeaderEpoch = epoch };
-        }
-
-        return data;
-    }
+    /// <summary>The answer for a partition that has no records for the member.</summary>
+    public static PartitionData WithoutRecords(ShareTarget target, ErrorCode error = ErrorCode.None) =>
+        new() { PartitionIndex = target.Partition, ErrorCode = error, ErrorMessage = error == ErrorCode.None ? null : error.Message(), Records = RecordsPayload.Empty };
 
     private void Read(ShareFetchPlan plan, ShareTarget target, Partition partition, ShareRead read)
     {
         partition.Counters.CountFetch();
-        SharePartition share = shares.Get(plan.Session.GroupId, partition);
+        SharePartition share = support.Partitions.Get(plan.Session.GroupId, partition);
         share.RemoveBefore(partition.Log.LogStartOffset);
         LogReadResult result = default;
         ReadBatches? batches = null;
-        IReadOnlyList<DeliveredBatch> acquired = share.Deliver(
-            plan.Wanted with { MaxRecords = (int)(plan.Wanted.MaxRecords - read.Records) },
-            (offset, lastOffset) =>
+        IReadOnlyList<DeliveredBatch> acquired = [];
+        try
+        {
+            acquired = share.Deliver(
+                plan.Wanted with { MaxRecords = (int)(plan.Wanted.MaxRecords - read.Records) },
+                (offset, lastOffset) =>
+                {
+                    result.Dispose();
+                    result = default;
+                    result = partition.Log.Read(offset, (int)Math.Max(0, plan.MaxBytes - read.Bytes), plan.Isolation, minOneBatch: read.Bytes == 0);
+                    batches = result.Records.Source is { } source ? ReadBatches.Of(source, result.AbortedTransactions, lastOffset) : null;
+                    return batches?.All ?? [];
+                });
+        }
+        finally
+        {
+            if (acquired.Count == 0)
             {
                 result.Dispose();
-                result = partition.Log.Read(offset, (int)Math.Max(0, plan.MaxBytes - read.Bytes), plan.Isolation, minOneBatch: read.Bytes == 0);
-                batches = result.Records.Source is { } source ? ReadBatches.Of(source, result.AbortedTransactions, lastOffset) : null;
-                return batches?.All ?? [];
-            });
+            }
+        }
+
         if (acquired.Count == 0)
         {
-            result.Dispose();
             return;
         }
 

@@ -6,7 +6,7 @@ namespace Compat.Brokers.Sharing;
 /// </summary>
 /// <param name="groupId">The group.</param>
 /// <param name="memberId">The member.</param>
-/// <param name="grant">What its client was allowed by.</param>
+/// <param name="grant">Identifies the client that may fetch through the session; null without an authorizer.</param>
 internal sealed class ShareSession(string groupId, string memberId, object? grant)
 {
     private readonly HashSet<ShareTarget> _known = [];
@@ -31,18 +31,23 @@ internal sealed class ShareSession(string groupId, string memberId, object? gran
     /// <summary>The partitions; each request begins at another, so that none starves.</summary>
     public List<ShareTarget> Targets()
     {
-        int first = _targets.Count == 0 ? 0 : Epoch % _targets.Count;
+        int first = _targets.Count == 0 ? 0 : (Epoch - 1) % _targets.Count;
         return [.. _targets[first..], .. _targets[..first]];
     }
 
-    /// <summary>Takes over which partitions are read from now on.</summary>
-    public void Update(IEnumerable<ShareTarget> added, IEnumerable<ShareTarget> forgotten)
+    /// <summary>Adds and removes partitions.</summary>
+    /// <returns>The partitions that are new to the session.</returns>
+    public List<ShareTarget> Update(IEnumerable<ShareTarget> named, IEnumerable<ShareTarget> forgotten)
     {
-        _targets.AddRange(added.Where(_known.Add));
+        List<ShareTarget> added = [.. named.Where(_known.Add)];
+        _targets.AddRange(added);
         foreach (ShareTarget target in forgotten.Where(_known.Remove))
         {
             _targets.Remove(target);
         }
+
+        added.RemoveAll(target => !_known.Contains(target));
+        return added;
     }
 
     /// <summary>Goes on to the next request. After the greatest epoch comes 1, since 0 begins a session.</summary>

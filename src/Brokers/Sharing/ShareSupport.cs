@@ -14,6 +14,9 @@ namespace Compat.Brokers.Sharing;
 /// <param name="isolationOf">Up to where a group may read (share.isolation.level).</param>
 internal sealed class ShareSupport(PartitionLookup lookup, SharePartitions partitions, ShareSessions sessions, Func<string, FetchIsolation> isolationOf)
 {
+    /// <summary>The message for UNSUPPORTED_VERSION when <see cref="IsEnabled"/> is false.</summary>
+    public const string DisabledMessage = "Share groups are off in this cluster (share.version is 0).";
+
     private const int MaxMemberIdLength = 36;
 
     public SharePartitions Partitions => partitions;
@@ -22,18 +25,50 @@ internal sealed class ShareSupport(PartitionLookup lookup, SharePartitions parti
 
     public FetchIsolation IsolationOf(string groupId) => isolationOf(groupId);
 
+    /// <summary>Whether the cluster serves share groups (share.version).</summary>
+    public static bool IsEnabled(MetadataImage image) => image.Features.LevelOf(FeatureCatalog.ShareVersion) > 0;
+
     /// <summary>Whether a member may ask at all.</summary>
     public ErrorCode Check(string? groupId, string? memberId) =>
-        lookup.Image.Features.LevelOf(FeatureCatalog.ShareVersion) == 0 ? ErrorCode.UnsupportedVersion
+        !IsEnabled(lookup.Image) ? ErrorCode.UnsupportedVersion
             : string.IsNullOrEmpty(groupId) || string.IsNullOrEmpty(memberId) || memberId.Length > MaxMemberIdLength ? ErrorCode.InvalidRequest
             : ErrorCode.None;
 
-    /// <summary>Takes note of what a member says of its records. No partition waits for another.</summary>
+    /// <summary>Finds a partition that this broker leads and the client may read.</summary>
+    /// <param name="target">The partition's id.</param>
+    /// <param name="mayRead">Whether the client may read a topic; null if it may read all.</param>
+    /// <param name="partition">The partition; null after an error.</param>
+    public ErrorCode Find(ShareTarget target, Func<string, bool>? mayRead, out Partition? partition)
+    {
+        ErrorCode error = lookup.Find(target.TopicId, target.Partition, out partition);
+        if (mayRead is null)
+        {
+            return error;
+        }
+
+        // A replica exists a moment before the image has its topic.
+        string? name = partition?.TopicPartition.Topic ?? (lookup.Image.Topics.TryGet(target.TopicId, out TopicImage? topic) ? topic.Name : null);
+        if (name is null || mayRead(name))
+        {
+            return error;
+        }
+
+        partition = null;
+        return ErrorCode.TopicAuthorizationFailed;
+    }
+
+    /// <summary>
+    /// The leader that an answer names (KIP-951): -1 unless the error sends the client elsewhere. The field's default is 0, which clients take for a broker.
+    /// </summary>
+    public (int Id, int Epoch) LeaderAfter(ShareTarget target, ErrorCode error) =>
+        (error is ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch ? lookup.FindLeader("", target.TopicId, target.Partition) : null) ?? (-1, -1);
+
+    /// <summary>Stores a member's acknowledgements. No partition waits for another.</summary>
     public async Task<List<(ShareTarget Target, ErrorCode Error)>> AcknowledgeAsync(
-        string groupId, string memberId, IEnumerable<(ShareTarget Target, List<Acknowledgement> Acknowledgements)> partitionsOfMember, bool isRenewal)
+        ShareSession session, IEnumerable<(ShareTarget Target, List<Acknowledgement> Acknowledgements)> partitionsOfMember, bool isRenewal, Func<string, bool>? mayRead)
     {
         List<(ShareTarget Target, Task<ErrorCode> Result)> waiting =
-            [.. partitionsOfMember.Select(each => (each.Target, AcknowledgeAsync(groupId, memberId, each.Target, each.Acknowledgements, isRenewal)))];
+            [.. partitionsOfMember.Select(each => (each.Target, AcknowledgeAsync(session, each.Target, each.Acknowledgements, isRenewal, mayRead)))];
         var results = new List<(ShareTarget, ErrorCode)>(waiting.Count);
         foreach ((ShareTarget target, Task<ErrorCode> result) in waiting)
         {
@@ -43,9 +78,9 @@ internal sealed class ShareSupport(PartitionLookup lookup, SharePartitions parti
         return results;
     }
 
-    private Task<ErrorCode> AcknowledgeAsync(string groupId, string memberId, ShareTarget target, List<Acknowledgement> acknowledgements, bool isRenewal)
+    private Task<ErrorCode> AcknowledgeAsync(ShareSession session, ShareTarget target, List<Acknowledgement> acknowledgements, bool isRenewal, Func<string, bool>? mayRead)
     {
-        ErrorCode error = lookup.Find(target.TopicId, target.Partition, out Partition? partition);
+        ErrorCode error = Find(target, mayRead, out Partition? partition);
         if (partition is null || acknowledgements.Count == 0)
         {
             return Task.FromResult(error);
@@ -57,6 +92,6 @@ internal sealed class ShareSupport(PartitionLookup lookup, SharePartitions parti
         }
 
         // Without it this leader has given nothing to anybody; what a leader before has given is delivered again.
-        return partitions.Find(groupId, partition)?.AcknowledgeAsync(memberId, acknowledgements) ?? Task.FromResult(ErrorCode.InvalidRecordState);
+        return partitions.Find(session.GroupId, partition)?.AcknowledgeAsync(session.MemberId, acknowledgements) ?? Task.FromResult(ErrorCode.InvalidRecordState);
     }
 }

@@ -30,6 +30,20 @@ public class InFlightRecordsTests
         Assert.StartsWith("5-15 5-15 5-12 5 6 7", DeliverAndRelease(records, Defaults, log));
     }
 
+    [Theory]
+    [InlineData(50, "0-499", "500-999")]
+    [InlineData(200, "0-1999", "")]
+    public void A_huge_batch_is_split_for_a_member_that_asks_for_few_records(int wanted, string first, string second)
+    {
+        ReadBatch[] log = [new(0, 9_999, false)];
+        var records = new InFlightRecords(0, [], Defaults, 0);
+        Assert.Equal(first, Text(records.Acquire(new("m", wanted, wanted, IsExact: false), 0, log, Defaults, 0)));
+        Assert.Equal(second, Text(records.Acquire(new("n", wanted, wanted, IsExact: false), records.EndOffset, log, Defaults, 0)));
+
+        var released = new InFlightRecords(0, [new(0, 9_999, DeliveryState.Available, 1)], Defaults, 0);
+        Assert.Equal(first, Text(released.Acquire(new("m", wanted, wanted, IsExact: false), 0, log, Defaults, 0)));
+    }
+
     [Fact]
     public void Whole_batches_are_given_unless_the_number_counts()
     {

@@ -44,6 +44,9 @@ public class AccessTableTests
         await using EchoBroker broker = await EchoBroker.StartAsync();
         List<string> wrong = [];
         IEnumerable<string[]> rows = Read(broker, "authorization.tsv").Where(row => row[5] != AccessTable.NoDifference);
+
+        // The handler of ShareFetch refuses topics itself, and this broker has no handlers. ShareAnswerTests covers that refusal.
+        rows = rows.Where(row => (row[0], row[5]) != ("SHARE_FETCH", "topic"));
         foreach (IGrouping<(string Type, string Operation), string[]> right in rows.GroupBy(row => (row[5], row[6])))
         {
             AclResourceType type = AccessTable.Parse<AclResourceType>(right.Key.Type);

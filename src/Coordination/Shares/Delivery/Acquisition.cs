@@ -4,8 +4,18 @@ namespace Compat.Coordination.Shares.Delivery;
 /// <param name="MemberId">The member.</param>
 /// <param name="MaxRecords">How many records it wants.</param>
 /// <param name="BatchSize">About how many it wants to acknowledge together.</param>
-/// <param name="IsExact">False: a batch of the log that was begun is given whole (share.acquire.mode).</param>
-public readonly record struct Acquisition(string MemberId, int MaxRecords, int BatchSize, bool IsExact);
+/// <param name="IsExact">False: a batch of the log that was begun is completed, within <see cref="Surplus"/> (share.acquire.mode).</param>
+public readonly record struct Acquisition(string MemberId, int MaxRecords, int BatchSize, bool IsExact)
+{
+    private const long MinCeiling = 500;
+    private const long CeilingFactor = 10;
+
+    /// <summary>
+    /// How many more records the member may get to complete a batch. A batch can hold thousands, and a member that asked for a few would not finish
+    /// them before their lock ends. The ceiling is generous because a batch that is split is sent once for each part.
+    /// </summary>
+    public long Surplus => IsExact ? 0 : Math.Max(MinCeiling, CeilingFactor * MaxRecords) - MaxRecords;
+}
 
 /// <summary>A batch of the log as it was read.</summary>
 /// <param name="BaseOffset">Its first offset.</param>

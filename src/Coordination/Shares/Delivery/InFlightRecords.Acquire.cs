@@ -75,7 +75,7 @@ public sealed partial class InFlightRecords
 
             long first = Math.Max(span.FirstOffset, batches[0].BaseOffset);
             long last = Math.Min(span.LastOffset, read);
-            last = isApart ? Math.Min(last, first + Math.Min(together, left) - 1) : Math.Min(last, LastWithin(first, left, request.IsExact, batches));
+            last = isApart ? Math.Min(last, first + Math.Min(together, left) - 1) : Math.Min(last, LastWithin(first, left, request.Surplus, batches));
             span = Cut(ref index, first, last);
             Lock(span, request.MemberId, limits, nowMs);
             acquired.Add(new DeliveredBatch(span.FirstOffset, span.LastOffset, DeliveryState.Acquired, span.DeliveryCount));
@@ -116,7 +116,7 @@ public sealed partial class InFlightRecords
                 continue;
             }
 
-            long last = request.IsExact ? Math.Min(batch.LastOffset, EndOffset + left - 1) : batch.LastOffset;
+            long last = Math.Min(batch.LastOffset, EndOffset + left + request.Surplus - 1);
             left -= last - EndOffset + 1;
             if (open is not null && (request.IsExact || open.Length < request.BatchSize))
             {
@@ -141,18 +141,15 @@ public sealed partial class InFlightRecords
         span.LockedUntilMs = nowMs + limits.LockMs;
     }
 
-    /// <summary>The last of so many records, or the end of the batch that it is in.</summary>
-    private static long LastWithin(long first, long count, bool isExact, IReadOnlyList<ReadBatch> batches)
+    /// <summary>The last of so many records, or up to a surplus more to reach the end of its batch.</summary>
+    private static long LastWithin(long first, long count, long surplus, IReadOnlyList<ReadBatch> batches)
     {
         long last = first + count - 1;
-        if (!isExact)
+        foreach (ReadBatch batch in batches)
         {
-            foreach (ReadBatch batch in batches)
+            if (batch.BaseOffset <= last && last <= batch.LastOffset)
             {
-                if (batch.BaseOffset <= last && last <= batch.LastOffset)
-                {
-                    return batch.LastOffset;
-                }
+                return Math.Min(batch.LastOffset, last + surplus);
             }
         }
 

@@ -63,6 +63,9 @@ public sealed partial class SharePartition : IDisposable
     /// <summary>Whether another leader has taken over, or the group has begun anew: what is known here is worth nothing.</summary>
     public bool IsFenced { get; private set; }
 
+    /// <summary>Whether the group's state has arrived from the share coordinator.</summary>
+    public bool IsLoaded => Volatile.Read(ref _records) is not null;
+
     /// <summary>How many records are between the first that is not finished and the last that was delivered.</summary>
     public int InFlightCount
     {
