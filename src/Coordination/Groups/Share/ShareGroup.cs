@@ -61,8 +61,8 @@ internal sealed partial class ShareGroup : AssignedGroup<Uuid, ShareMember>
     /// <inheritdoc/>
     public override ErrorCode ValidateCommit(OffsetCommitRequest request, short apiVersion, bool isTransactional) => ErrorCode.GroupIdNotFound;
 
-    /// <inheritdoc/>
-    public override ErrorCode ValidateFetch(string? memberId, int memberEpoch) => ErrorCode.GroupIdNotFound;
+    /// <summary>Tools ask for the offsets of every listed group, so the answer is empty and not an error.</summary>
+    public override ErrorCode ValidateFetch(string? memberId, int memberEpoch) => ErrorCode.None;
 
     /// <inheritdoc/>
     public override ErrorCode ValidateOffsetDelete() => ErrorCode.GroupIdNotFound;
@@ -106,9 +106,10 @@ internal sealed partial class ShareGroup : AssignedGroup<Uuid, ShareMember>
         MetadataImage image = Environment.Metadata.Image;
         if (hasChanged || !ReferenceEquals(_image?.Topics, image.Topics))
         {
+            bool isFirstAfterLoad = _image is null;
             _image = image;
             NoteTopics();
-            if (hasChanged || HashOfTopics() != _metadataHash)
+            if (hasChanged || HashOfTopics() != _metadataHash || (isFirstAfterLoad && Epoch == TargetEpoch && HasUnassignedPartitions()))
             {
                 RaiseEpoch(turn);
             }
@@ -119,6 +120,15 @@ internal sealed partial class ShareGroup : AssignedGroup<Uuid, ShareMember>
             Assign(turn);
         }
     }
+
+    /// <summary>Kafka's coordinator leaves partitions out until their state is initialized, and may have been replaced before it assigned them.</summary>
+    private bool HasUnassignedPartitions()
+    {
+        PartitionSet<Uuid> assigned = AllTargets();
+        return AllTopics().Any(topic => assigned[topic.Id].Length < topic.Partitions.Length);
+    }
+
+    private PartitionSet<Uuid> AllTargets() => Members.Aggregate(PartitionSet<Uuid>.Empty, (all, member) => all.Union(TargetOf(member.MemberId)));
 
     private void Assign(Turn turn)
     {
@@ -136,7 +146,7 @@ internal sealed partial class ShareGroup : AssignedGroup<Uuid, ShareMember>
 
         if (SetTargets(SharedAssignor.Assign(new GroupSpec(members), new TopicDescriptions(Image), Environment.SharedAssignor), Config.AssignmentIntervalMs, turn))
         {
-            _progress.Start(Members.Select(member => TargetOf(member.MemberId)).Aggregate((all, each) => all.Union(each)), _newTopics.Contains, Epoch, turn);
+            _progress.Start(AllTargets(), _newTopics.Contains, Epoch, turn);
             _newTopics.Clear();
         }
     }

@@ -1,5 +1,6 @@
 using Compat.Coordination.Groups;
 using Compat.Coordination.Groups.Assignors;
+using Compat.Coordination.Groups.Records;
 using Compat.Coordination.Groups.Share;
 using Compat.Coordination.Runtime;
 using Compat.Coordination.Shares;
@@ -113,6 +114,29 @@ public sealed class ShareGroupTests : IDisposable
             GroupShard.ShareHeartbeatDecision,
             new GroupCall<ShareGroupHeartbeatRequest>(
                 new ShareGroupHeartbeatRequest { GroupId = "g", MemberId = "a", MemberEpoch = epoch, SubscribedTopicNames = epoch == 0 ? ["t"] : null }, Context)).ErrorCode);
+    }
+
+    /// <summary>Kafka's coordinator logs an empty target first, and assigns with a later heartbeat.</summary>
+    [Fact]
+    public void Partitions_that_the_former_coordinator_left_out_are_assigned()
+    {
+        var driver = new ShardDriver();
+        driver.Metadata.Set("t", CoordinatorFixture.TopicId, 2);
+        int epoch = Beat(0).MemberEpoch;
+        driver.Restart();
+        Assert.Equal(epoch, Beat(epoch).MemberEpoch);
+
+        driver.Write(new GroupRecord<ShareGroupTargetAssignmentMemberKey, ShareGroupTargetAssignmentMemberValue>(
+            GroupRecordKind.ShareGroupTargetAssignmentMember, "g", new() { GroupId = "g", MemberId = "a" }, new()));
+        driver.Write(new GroupRecord<ShareGroupCurrentMemberAssignmentKey, ShareGroupCurrentMemberAssignmentValue>(
+            GroupRecordKind.ShareGroupCurrentMemberAssignment, "g", new() { GroupId = "g", MemberId = "a" }, new() { MemberEpoch = epoch }));
+        driver.Restart();
+        Assert.Equal([0, 1], Assert.Single(Beat(epoch).Assignment!.TopicPartitions).Partitions);
+
+        ShareGroupHeartbeatResponse Beat(int memberEpoch) => driver.Decide(
+            GroupShard.ShareHeartbeatDecision,
+            new GroupCall<ShareGroupHeartbeatRequest>(
+                new ShareGroupHeartbeatRequest { GroupId = "g", MemberId = "a", MemberEpoch = memberEpoch, SubscribedTopicNames = memberEpoch == 0 ? ["t"] : null }, Context));
     }
 
     [Fact]
