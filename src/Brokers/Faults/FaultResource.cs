@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Compat.Brokers.Http;
+using static Compat.Brokers.Http.HttpPage;
 
 namespace Compat.Brokers.Faults;
 
@@ -35,20 +36,6 @@ internal sealed class FaultResource(FaultList faults) : IHttpResource
     }
 
     private static int? Id(string path) => path.Length > Root.Length + 1 && int.TryParse(path.AsSpan(Root.Length + 1), out int id) ? id : null;
-
-    private static HttpPage Json(string status, Action<Utf8JsonWriter> write) => new(status, "application/json", async (output, cancellation) =>
-    {
-        await using Utf8JsonWriter writer = new(output);
-        write(writer);
-        await writer.FlushAsync(cancellation);
-    });
-
-    private static HttpPage Error(string status, string message) => Json(status, writer =>
-    {
-        writer.WriteStartObject();
-        writer.WriteString("error", message);
-        writer.WriteEndObject();
-    });
 
     private HttpPage Add(ReadOnlyMemory<byte> body)
     {

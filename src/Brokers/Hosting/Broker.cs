@@ -203,7 +203,10 @@ public sealed partial class Broker : IAsyncDisposable
     {
         try
         {
-            IHttpResource? faults = Config.Metrics.TakesFaults ? new FaultResource(_faults!) : null;
+            IHttpResource? faults = Config.Metrics.TakesFaults
+                ? new CrossSiteGuard(
+                    new FaultResource(_faults!), [Config.Metrics.Host, .. Config.Listeners.Listeners.Concat(Config.Listeners.Advertised.Values).Select(listener => listener.Host)])
+                : null;
             return Monitoring.Start(Config.Metrics, _options.CreateRequestMeter?.Invoke(), DescribeStartAsync, _options.Time, _options.Loggers, faults);
         }
         catch (SocketException e)

@@ -6,8 +6,9 @@ namespace Compat.Brokers.Http;
 /// <summary>What a request asks for.</summary>
 /// <param name="Method">For example GET.</param>
 /// <param name="Path">The path without its query.</param>
+/// <param name="Headers">The header lines.</param>
 /// <param name="Body">What it brings.</param>
-internal readonly record struct HttpRequestLine(string Method, string Path, ReadOnlyMemory<byte> Body)
+internal readonly record struct HttpRequestLine(string Method, string Path, string[] Headers, ReadOnlyMemory<byte> Body)
 {
     /// <summary>The largest head of a request that is read.</summary>
     public const int MaxHeadBytes = 8 * 1024;
@@ -15,8 +16,9 @@ internal readonly record struct HttpRequestLine(string Method, string Path, Read
     /// <summary>The largest body that is read.</summary>
     public const int MaxBodyBytes = 64 * 1024;
 
-    private const string ContentLength = "Content-Length:";
-    private const string TransferEncoding = "Transfer-Encoding:";
+    /// <summary>The value of a header; null if the request has none.</summary>
+    public string? Header(string name) =>
+        Array.Find(Headers, line => line.StartsWith(name + ":", StringComparison.OrdinalIgnoreCase))?[(name.Length + 1)..].Trim();
 
     /// <summary>Reads a request; null when it is none, is too long, or the client has gone.</summary>
     public static async Task<HttpRequestLine?> ReadAsync(Stream input, CancellationToken cancellation)
@@ -36,7 +38,7 @@ internal readonly record struct HttpRequestLine(string Method, string Path, Read
             if (end >= 0)
             {
                 string[] lines = Encoding.ASCII.GetString(head, 0, end).Split("\r\n");
-                return Parse(lines[0]) is { } request && await ReadBodyAsync(lines, input, head.AsMemory((end + 4)..length), cancellation) is { } body
+                return Parse(lines) is { } request && await ReadBodyAsync(request, input, head.AsMemory((end + 4)..length), cancellation) is { } body
                     ? request with { Body = body }
                     : null;
             }
@@ -46,14 +48,14 @@ internal readonly record struct HttpRequestLine(string Method, string Path, Read
     }
 
     /// <summary>Reads the body; null if it is too long or malformed.</summary>
-    private static async Task<ReadOnlyMemory<byte>?> ReadBodyAsync(string[] lines, Stream input, ReadOnlyMemory<byte> begun, CancellationToken cancellation)
+    private static async Task<ReadOnlyMemory<byte>?> ReadBodyAsync(HttpRequestLine request, Stream input, ReadOnlyMemory<byte> begun, CancellationToken cancellation)
     {
-        if (lines.Any(line => line.StartsWith(TransferEncoding, StringComparison.OrdinalIgnoreCase)))
+        if (request.Header("Transfer-Encoding") is not null)
         {
             return await ChunkedBody.ReadAsync(input, begun, MaxBodyBytes, cancellation);
         }
 
-        if (BodyBytes(lines) is not { } bytes)
+        if (!int.TryParse(request.Header("Content-Length") ?? "0", NumberStyles.None, CultureInfo.InvariantCulture, out int bytes) || bytes > MaxBodyBytes)
         {
             return null;
         }
@@ -65,21 +67,11 @@ internal readonly record struct HttpRequestLine(string Method, string Path, Read
         return body;
     }
 
-    /// <summary>How long the body is; null if it is too long.</summary>
-    private static int? BodyBytes(string[] lines)
+    private static HttpRequestLine? Parse(string[] lines)
     {
-        string? header = lines.FirstOrDefault(line => line.StartsWith(ContentLength, StringComparison.OrdinalIgnoreCase));
-        return header is null ? 0
-            : int.TryParse(header.AsSpan(ContentLength.Length), NumberStyles.AllowLeadingWhite | NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out int bytes)
-                && bytes <= MaxBodyBytes ? bytes
-            : null;
-    }
-
-    private static HttpRequestLine? Parse(string line)
-    {
-        string[] parts = line.Split(' ');
+        string[] parts = lines[0].Split(' ');
         return parts.Length == 3 && parts[2].StartsWith("HTTP/1.", StringComparison.Ordinal)
-            ? new HttpRequestLine(parts[0], parts[1].Split('?')[0], default)
+            ? new HttpRequestLine(parts[0], parts[1].Split('?')[0], lines[1..], default)
             : null;
     }
 }

@@ -113,9 +113,24 @@ public class FaultResourceTests
         using TcpClient client = new();
         await client.ConnectAsync("localhost", broker.Broker.MetricsPort!.Value);
         using StreamReader reader = new(client.GetStream());
-        await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"POST /faults HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n{body}"));
+        await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"POST /faults HTTP/1.1\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n{body}"));
 
         Assert.StartsWith($"HTTP/1.1 {status} ", await reader.ReadLineAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Web_pages_cannot_change_faults()
+    {
+        await using MonitoredBroker broker = await MonitoredBroker.StartAsync("faults.enable=true");
+        using HttpClient client = new();
+        string url = $"http://localhost:{broker.Broker.MetricsPort}/faults";
+        using StringContent form = new("""{"drop":true}""", Encoding.UTF8, "text/plain");
+        using HttpResponseMessage posted = await client.PostAsync(url, form);
+        client.DefaultRequestHeaders.Host = "rebound.example";
+        using HttpResponseMessage rebound = await client.PostAsJsonAsync(url, new { drop = true });
+
+        Assert.Equal((HttpStatusCode.UnsupportedMediaType, HttpStatusCode.Forbidden), (posted.StatusCode, rebound.StatusCode));
+        Assert.Equal("[]", (await SendAsync(broker, HttpMethod.Get, "/faults")).Text);
     }
 
     [Fact]
