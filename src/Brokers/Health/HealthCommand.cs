@@ -24,7 +24,7 @@ public static class HealthCommand
         {
             problem = config.Metrics.Port is > 0 and { } port
                 ? await AskPageAsync(KafkaProbe.HostToDial(config.Metrics.Host), port, timeout.Token)
-                : await AskListenerAsync(config.Listeners.Listeners.Concat(config.Listeners.ControllerListeners).OrderBy(listener => listener.Protocol).First(), config.Node.IsBroker, timeout.Token);
+                : await AskListenersAsync(config, timeout.Token);
         }
         catch (OperationCanceledException)
         {
@@ -35,9 +35,15 @@ public static class HealthCommand
         return problem is null;
     }
 
-    private static async Task<string?> AskListenerAsync(ListenerEndpoint listener, bool isBroker, CancellationToken cancellation) => listener.Port == 0
-        ? $"{listener} takes any free port; without metrics.port there is no telling which"
-        : await KafkaProbe.TryAsync(listener, cancellation, isBroker);
+    /// <summary>Asks a broker where its clients connect. A controller listener says nothing about the broker role, and does not serve its requests.</summary>
+    private static async Task<string?> AskListenersAsync(BrokerConfig config, CancellationToken cancellation)
+    {
+        IReadOnlyList<ListenerEndpoint> listeners = config.Node.IsBroker ? config.Listeners.Listeners : config.Listeners.ControllerListeners;
+        ListenerEndpoint[] known = [.. listeners.Where(listener => listener.Port != 0)];
+        return known.Length == 0
+            ? $"{listeners[0]} takes any free port; without metrics.port there is no telling which"
+            : await new ListenersCheck(() => known, config.Node.IsBroker).CheckAsync(cancellation);
+    }
 
     private static async Task<string?> AskPageAsync(string host, int port, CancellationToken cancellation)
     {

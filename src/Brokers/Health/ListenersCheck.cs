@@ -4,7 +4,8 @@ namespace Compat.Brokers.Health;
 
 /// <summary>Every listener takes connections and answers requests.</summary>
 /// <param name="listeners">The listeners with the ports they are bound to.</param>
-internal sealed class ListenersCheck(Func<IReadOnlyList<ListenerEndpoint>> listeners) : IHealthCheck
+/// <param name="isBroker">Whether they are a broker's listeners, and not a controller's.</param>
+internal sealed class ListenersCheck(Func<IReadOnlyList<ListenerEndpoint>> listeners, bool isBroker = true) : IHealthCheck
 {
     /// <inheritdoc/>
     public string Name => "listeners";
@@ -18,7 +19,7 @@ internal sealed class ListenersCheck(Func<IReadOnlyList<ListenerEndpoint>> liste
             return "none is open";
         }
 
-        string?[] problems = await Task.WhenAll(bound.Select(listener => KafkaProbe.TryAsync(listener, cancellation)));
+        string?[] problems = await Task.WhenAll(bound.Select(listener => KafkaProbe.TryAsync(listener, cancellation, isBroker)));
         return problems.FirstOrDefault(problem => problem is not null);
     }
 }

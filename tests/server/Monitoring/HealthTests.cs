@@ -84,6 +84,20 @@ public class HealthTests
     }
 
     [Fact]
+    public async Task The_health_command_asks_the_listener_with_logins_and_not_the_controller()
+    {
+        await using MonitoredBroker broker = await MonitoredBroker.StartAsync();
+        using HeldPorts closed = new(1);
+        Assert.Equal((true, "ready"), await CommandAsync(
+            $"listeners=CLIENTS://localhost:{broker.Broker.Listeners[0].Port},CONTROLLER://localhost:{closed[0]}",
+            "listener.security.protocol.map=CLIENTS:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
+            "inter.broker.listener.name=CLIENTS",
+            "sasl.enabled.mechanisms=PLAIN",
+            "sasl.mechanism.inter.broker.protocol=PLAIN",
+            """listener.name.clients.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="s" user_a="s";"""));
+    }
+
+    [Fact]
     public async Task The_health_command_cannot_guess_a_free_port()
     {
         (bool isReady, string text) = await CommandAsync("listeners=PLAINTEXT://localhost:0");
@@ -91,10 +105,10 @@ public class HealthTests
         Assert.Contains("metrics.port", text, StringComparison.Ordinal);
     }
 
-    private static async Task<(bool IsReady, string Text)> CommandAsync(string setting)
+    private static async Task<(bool IsReady, string Text)> CommandAsync(params string[] settings)
     {
         using StringWriter output = new();
-        bool isReady = await HealthCommand.RunAsync(Configuration.TestConfig.Load(setting), output, TimeProvider.System);
+        bool isReady = await HealthCommand.RunAsync(Configuration.TestConfig.Load(settings), output, TimeProvider.System);
         return (isReady, output.ToString().Trim());
     }
 
