@@ -5,7 +5,8 @@ namespace Compat.Brokers.Platform;
 
 /// <summary>
 /// The levels of a broker's loggers, changed by IncrementalAlterConfigs on BROKER_LOGGER (KIP-412) and forgotten when the
-/// broker stops. A logger without a level of its own has that of its nearest named ancestor, in the end of <c>root</c>.
+/// broker stops. A logger without a level of its own has that of its nearest ancestor, else the most verbose one that is set for its counterparts in
+/// <see cref="KafkaLoggers"/>, else that of <c>root</c>.
 /// </summary>
 public sealed class LoggerLevels
 {
@@ -45,12 +46,12 @@ public sealed class LoggerLevels
     public void Register(string category) => _categories.TryAdd(category, 0);
 
     /// <summary>True when there is a logger of that name.</summary>
-    public bool Exists(string name) => name == Root || _categories.ContainsKey(name) || _levels.ContainsKey(name);
+    public bool Exists(string name) => name == Root || _categories.ContainsKey(name) || _levels.ContainsKey(name) || KafkaLoggers.Names.Contains(name);
 
     /// <summary>The level in force for every logger, ordered by name.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> All() =>
     [
-        .. _categories.Keys.Concat(_levels.Keys).Distinct().Order(StringComparer.Ordinal)
+        .. _categories.Keys.Concat(_levels.Keys).Concat(KafkaLoggers.Names).Distinct().Order(StringComparer.Ordinal)
             .Select(name => KeyValuePair.Create(name, NameOf(LevelOf(name)))),
     ];
 
@@ -94,6 +95,15 @@ public sealed class LoggerLevels
         return known is not null;
     }
 
+    /// <summary>A logger's name and those of its ancestors below the root, the nearest first.</summary>
+    internal static IEnumerable<string> WithAncestors(string name)
+    {
+        for (int end = name.Length; end > 0; end = name.LastIndexOf('.', end - 1))
+        {
+            yield return name[..end];
+        }
+    }
+
     private static string NameOf(LogLevel level) => level switch
     {
         LogLevel.Trace => "TRACE",
@@ -105,15 +115,19 @@ public sealed class LoggerLevels
         _ => "OFF",
     };
 
-    private LogLevel LevelOf(string name)
+    // Usually only the root has a level, and then a start does not load Kafka's names.
+    private LogLevel LevelOf(string name) => (_levels.Count == 1 ? null : FindLevel(name) ?? KafkaLoggers.Of(name).Min(FindLevel)) ?? _levels[Root];
+
+    private LogLevel? FindLevel(string name)
     {
-        LogLevel level;
-        while (!_levels.TryGetValue(name, out level))
+        foreach (string logger in WithAncestors(name))
         {
-            int point = name.LastIndexOf('.');
-            name = point < 0 ? Root : name[..point];
+            if (_levels.TryGetValue(logger, out LogLevel level))
+            {
+                return level;
+            }
         }
 
-        return level;
+        return null;
     }
 }

@@ -33,7 +33,7 @@ public class LoggerLevelsTests
     {
         LoggerLevels levels = new(LogLevel.Error);
         levels.Unset(LoggerLevels.Root);
-        Assert.Equal([KeyValuePair.Create("root", "ERROR")], levels.All());
+        Assert.Contains(KeyValuePair.Create("root", "ERROR"), levels.All());
     }
 
     [Fact]
@@ -43,9 +43,30 @@ public class LoggerLevelsTests
         levels.Register("Compat.B");
         levels.TrySet("Compat.A", "FATAL");
         Assert.Equal(
-            [KeyValuePair.Create("Compat.A", "FATAL"), KeyValuePair.Create("Compat.B", "INFO"), KeyValuePair.Create("root", "INFO")], levels.All());
+            [KeyValuePair.Create("Compat.A", "FATAL"), KeyValuePair.Create("Compat.B", "INFO"), KeyValuePair.Create("root", "INFO")],
+            levels.All().Where(logger => !KafkaLoggers.Names.Contains(logger.Key)));
         Assert.True(levels.Exists("Compat.B"));
         Assert.False(levels.Exists("Compat.C"));
+    }
+
+    [Theory]
+    [InlineData("kafka")]
+    [InlineData("kafka.server")]
+    [InlineData("kafka.server.KafkaApis")]
+    [InlineData("kafka.request.logger")]
+    [InlineData("org.apache.kafka")]
+    public void A_logger_of_Kafka_is_listed_and_sets_the_level_of_its_counterpart(string name)
+    {
+        string counterpart = typeof(Compat.Brokers.Transport.ConnectionServer).FullName!;
+        LoggerLevels levels = new(LogLevel.Information);
+        Assert.True(levels.Exists(name));
+        Assert.Contains(KeyValuePair.Create(name, "INFO"), levels.All());
+
+        levels.TrySet(name, "DEBUG");
+        Assert.True(levels.IsEnabled(counterpart, LogLevel.Debug));
+        Assert.False(levels.IsEnabled("Compat.Other", LogLevel.Debug));
+        levels.Unset(name);
+        Assert.False(levels.IsEnabled(counterpart, LogLevel.Debug));
     }
 
     [Theory]

@@ -77,7 +77,7 @@ public class ConfigDescriberTests
         ConfigEntry threads = Entry(entries, "num.io.threads");
         Assert.Equal(("3", ConfigSource.StaticBroker, false), (threads.Value, threads.Source, threads.IsReadOnly));
         ConfigEntry nodeId = Entry(entries, "node.id");
-        Assert.Equal(("1", ConfigSource.StaticBroker, true), (nodeId.Value, nodeId.Source, nodeId.IsReadOnly));
+        Assert.Equal(("1", ConfigSource.Default, true), (nodeId.Value, nodeId.Source, nodeId.IsReadOnly));
         Assert.Equal(ConfigSource.Default, Entry(entries, "fetch.max.bytes").Source);
     }
 
@@ -139,6 +139,17 @@ public class ConfigDescriberTests
         ConfigEntry reset = Entry(entries, "share.auto.offset.reset");
         Assert.Equal(("latest", ConfigSource.Default), (reset.Value, reset.Source));
         Assert.Single(reset.Chain);
+        Assert.Equal(new ConfigSynonymValue("share.isolation.level", "read_uncommitted", ConfigSource.Default), isolation.Chain[^1]);
+    }
+
+    [Fact]
+    public void A_default_that_differs_from_Kafkas_is_still_a_default()
+    {
+        const string Name = "group.share.assignment.interval.ms";
+        ConfigDescriber unset = new(TestConfig.Load());
+        Assert.All(unset.Broker().Concat(unset.Group(None)), entry => Assert.Equal(ConfigSource.Default, entry.Source));
+        Assert.Equal([new ConfigSynonymValue(Name, "0", ConfigSource.Default)], Entry(unset.Group(None), "share.assignment.interval.ms").Chain);
+        Assert.Equal(ConfigSource.StaticBroker, Entry(new ConfigDescriber(TestConfig.Load($"{Name}=0")).Broker(), Name).Source);
     }
 
     [Fact]

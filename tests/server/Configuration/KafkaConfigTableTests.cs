@@ -20,18 +20,18 @@ public class KafkaConfigTableTests
         ["listeners"] = ["read-only"],
         ["listener.security.protocol.map"] = ["read-only"],
 
-        // This broker has other defaults (BrokerDefaults), and shows them as set at its start.
-        ["log.dir"] = ["value", "source", "synonyms"],
-        ["socket.receive.buffer.bytes"] = ["value", "source", "synonyms"],
-        ["group.consumer.assignment.interval.ms"] = ["value", "source", "synonyms"],
-        ["consumer.assignment.interval.ms"] = ["value", "source", "synonyms"],
-        ["group.share.assignment.interval.ms"] = ["value", "source", "synonyms"],
-        ["share.assignment.interval.ms"] = ["value", "source", "synonyms"],
-        ["group.streams.assignment.interval.ms"] = ["value", "source", "synonyms"],
-        ["streams.assignment.interval.ms"] = ["value", "source", "synonyms"],
-        ["group.streams.initial.rebalance.delay.ms"] = ["value", "source", "synonyms"],
-        ["streams.initial.rebalance.delay.ms"] = ["value", "source", "synonyms"],
-        ["socket.send.buffer.bytes"] = ["value", "source", "synonyms"],
+        // This broker has other defaults (BrokerDefaults).
+        ["log.dir"] = ["value"],
+        ["socket.receive.buffer.bytes"] = ["value"],
+        ["group.consumer.assignment.interval.ms"] = ["value"],
+        ["consumer.assignment.interval.ms"] = ["value"],
+        ["group.share.assignment.interval.ms"] = ["value"],
+        ["share.assignment.interval.ms"] = ["value"],
+        ["group.streams.assignment.interval.ms"] = ["value"],
+        ["streams.assignment.interval.ms"] = ["value"],
+        ["group.streams.initial.rebalance.delay.ms"] = ["value"],
+        ["streams.initial.rebalance.delay.ms"] = ["value"],
+        ["socket.send.buffer.bytes"] = ["value"],
     };
 
     // Its default and its place among the topic settings are not Kafka's yet.

@@ -68,13 +68,14 @@ internal sealed class ConfigDescriber(BrokerConfig broker)
         {
             List<ConfigSynonymValue> chain = [.. Chain([.. definition.Synonyms.Select(synonym => synonym.Name)])];
             string? inherited = chain.Count == 0 ? definition.Default : Inherit(definition, chain[0]);
+            if (chain.Count == 0 && source == ConfigSource.Group && definition.Default is not null)
+            {
+                chain.Add(new ConfigSynonymValue(definition.Name, definition.Default, ConfigSource.Default));
+            }
+
             if (own.TryGetValue(definition.Name, out string? value))
             {
                 chain.Insert(0, new ConfigSynonymValue(definition.Name, value, source));
-            }
-            else if (chain.Count == 0 && source == ConfigSource.Group && definition.Default is not null)
-            {
-                chain.Add(new ConfigSynonymValue(definition.Name, definition.Default, ConfigSource.Default));
             }
 
             yield return new ConfigEntry(definition.Name, definition, value ?? inherited, chain);
@@ -91,7 +92,7 @@ internal sealed class ConfigDescriber(BrokerConfig broker)
         {
             foreach (string name in names)
             {
-                if (values.TryGetValue(name, out string? value))
+                if (values.TryGetValue(name, out string? value) && !(source == ConfigSource.StaticBroker && IsOwnDefault(name)))
                 {
                     yield return new ConfigSynonymValue(name, value, source);
                 }
@@ -100,12 +101,17 @@ internal sealed class ConfigDescriber(BrokerConfig broker)
 
         foreach (string name in names)
         {
-            if (BrokerConfigs.Catalog.TryGet(name, out ConfigDefinition? definition) && definition.Default is not null)
+            string? value = IsOwnDefault(name) ? broker.Static[name] : BrokerConfigs.Catalog.TryGet(name, out ConfigDefinition? definition) ? definition.Default : null;
+            if (value is not null)
             {
-                yield return new ConfigSynonymValue(name, definition.Default, ConfigSource.Default);
+                yield return new ConfigSynonymValue(name, value, ConfigSource.Default);
             }
         }
     }
+
+    /// <summary>Whether a static value is this broker's replacement for Kafka's default. As in Kafka, setting node.id also sets broker.id.</summary>
+    private bool IsOwnDefault(string name) =>
+        broker.Static.ContainsKey(name) && broker.Origins.Find(name) is null && (name != "broker.id" || IsOwnDefault("node.id"));
 
     private (IReadOnlyDictionary<string, string> Values, ConfigSource Source)[] Layers() =>
     [

@@ -4,7 +4,7 @@ namespace Compat.Brokers.Configuration.Sources;
 
 /// <summary>
 /// The one place where a value differs from Kafka's default when nobody sets it, so that a broker without any
-/// configuration is a ready single node. DescribeConfigs shows these as static broker settings over Kafka's defaults.
+/// configuration is a ready single node. DescribeConfigs reports these as defaults, in place of Kafka's.
 /// </summary>
 public static class BrokerDefaults
 {
