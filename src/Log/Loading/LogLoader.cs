@@ -65,6 +65,10 @@ internal sealed class LogLoader
             {
                 _segments[0].CreateFile(Config);
             }
+            else
+            {
+                UnlessFull(() => _segments[0].CreateEmptyFiles(Config));
+            }
 
             if (next > 0)
             {

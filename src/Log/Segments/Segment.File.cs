@@ -18,6 +18,19 @@ internal sealed partial class Segment
     /// <summary>Puts the file in place even though nothing was written, so that a start knows where the log goes on.</summary>
     public void CreateFile(LogConfig config) => Acquire(config.Preallocate ? config.SegmentBytes : 0).Release();
 
+    /// <summary>
+    /// Creates the empty files of a new log and keeps none open, because Kafka's tools expect a segment in every partition. A file that is to be
+    /// preallocated is left to the first append: room is reserved only when a file is created.
+    /// </summary>
+    public void CreateEmptyFiles(LogConfig config)
+    {
+        if (!config.Preallocate)
+        {
+            _files.OpenOrCreate(LogFileNames.LogSuffix).Dispose();
+            CreateIndexFiles();
+        }
+    }
+
     /// <summary>The open file with one more user, which has to release it.</summary>
     /// <param name="preallocationBytes">Bytes to reserve if the file is created by this.</param>
     /// <exception cref="ObjectDisposedException">The segment was closed.</exception>
@@ -162,6 +175,7 @@ internal sealed partial class Segment
             return new(_files.Open(LogFileNames.LogSuffix));
         }
 
+        CreateIndexFiles();
         SharedFile file = new(_files.OpenOrCreate(LogFileNames.LogSuffix, preallocationBytes));
         HasReserve |= preallocationBytes > 0;
         _wasOpened = true;

@@ -52,7 +52,7 @@ internal sealed partial class Segment
                 return;
             }
 
-            if (!OffsetIndex.FileExists || !TimeIndex.FileExists || !OffsetIndex.TryLoad() || !TimeIndex.TryLoad())
+            if (!OffsetIndex.FileExists || !TimeIndex.FileExists || !OffsetIndex.TryLoad() || !TimeIndex.TryLoad() || IsTimeIndexLost())
             {
                 RebuildIndexes();
                 return;
@@ -214,6 +214,38 @@ internal sealed partial class Segment
         ForgetDamage();
         TransactionIndex.TruncateTo(offset);
         TruncateIndexes(offset);
+        EmptyIndexFiles();
+    }
+
+    // kafka-dump-log fails on a missing index file. The entries of an active segment are in memory, so its files stay empty until it is rolled or closed.
+    private void CreateIndexFiles() => ForEachIndexFile(kind => _files.OpenOrCreate(kind).Dispose());
+
+    // After a cut, entries in the files may point past the end of the segment.
+    private void EmptyIndexFiles() => ForEachIndexFile(kind => _files.WriteAllBytes(kind, [], flush: false));
+
+    private static void ForEachIndexFile(Action<string> write)
+    {
+        try
+        {
+            write(LogFileNames.OffsetIndexSuffix);
+            write(LogFileNames.TimeIndexSuffix);
+        }
+        catch (StorageFullException)
+        {
+            // Only tools read these files while the segment is active.
+        }
+    }
+
+    // A time index ends with the greatest timestamp. An empty one is correct only if no batch has a timestamp.
+    private bool IsTimeIndexLost()
+    {
+        if (_size == 0 || TimeIndex.Last.Timestamp != RecordBatch.NoTimestamp)
+        {
+            return false;
+        }
+
+        bool hasTimestamp = RollingTimestamp >= 0;
+        return hasTimestamp || ScanHeaders(0, (header, _) => hasTimestamp |= header.MaxTimestamp >= 0) < _size || hasTimestamp;
     }
 
     // What remains of the time index may miss the timestamps after its last entry, so these are read again.

@@ -43,6 +43,7 @@ internal sealed partial class Segment
             file.File.Truncate(end.Position);
             file.File.Flush();
             Volatile.Write(ref _size, end.Position);
+            EmptyIndexFiles();
         }
         finally
         {

@@ -196,8 +196,7 @@ internal sealed partial class Segment
 
     private MaximumTimestamp LoadMaximum()
     {
-        // A time index ends with the greatest timestamp, unless no record has one. Without an entry it is lost.
-        if (_size > 0 && !TimeIndex.IsInMemory && TimeIndex.Last.Timestamp == RecordBatch.NoTimestamp)
+        if (!TimeIndex.IsInMemory && IsTimeIndexLost())
         {
             Repair();
         }

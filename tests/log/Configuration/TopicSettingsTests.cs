@@ -138,9 +138,11 @@ public class TopicSettingsTests
         Set(TopicConfigNames.SegmentBytes, "1048576", fixture);
         Set(TopicConfigNames.Preallocate, value, fixture);
 
+        // The first segment is older than the setting.
         fixture.AppendValues("a");
+        fixture.Log.Roll();
 
-        Assert.Equal([expected], reserved.Where(each => each.Path.EndsWith(".log", StringComparison.Ordinal)).Select(each => each.Bytes));
+        Assert.Equal([expected], reserved.Where(each => each.Path.EndsWith("1.log", StringComparison.Ordinal)).Select(each => each.Bytes));
     }
 
     [Fact]

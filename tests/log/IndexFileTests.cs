@@ -1,0 +1,56 @@
+using Compat.Log.Storage;
+
+namespace Compat.Log.Tests;
+
+/// <summary>The index files of the active segment, as Kafka's tools and the next start find them.</summary>
+public class IndexFileTests
+{
+    private const string First = "00000000000000000000";
+
+    [Fact]
+    public void A_log_without_records_has_the_files_of_a_segment() =>
+        Assert.Equal([$"{First}.index", $"{First}.log", $"{First}.timeindex", "partition.metadata"], new LogFixture().FileNames());
+
+    [Fact]
+    public void A_first_segment_that_is_preallocated_waits_for_its_first_append()
+    {
+        LogFixture fixture = new(config: new LogFixture().Config with { Preallocate = true });
+        Assert.Equal(["partition.metadata"], fixture.FileNames());
+    }
+
+    [Fact]
+    public void A_segment_has_index_files_while_it_is_active()
+    {
+        LogFixture fixture = new();
+        fixture.AppendValues("a");
+        fixture.Log.Roll();
+        fixture.AppendValues("b");
+        Assert.Contains("00000000000000000001.index", fixture.FileNames());
+        Assert.Contains("00000000000000000001.timeindex", fixture.FileNames());
+    }
+
+    [Fact]
+    public void Records_without_timestamps_cause_no_rebuild()
+    {
+        LogFixture fixture = new();
+        fixture.Append(Batches.Of(-1, "a"));
+        fixture.Restart();
+        Assert.Null(fixture.Log.OffsetForTimestamp(0));
+        fixture.AppendValues("b");
+        Assert.DoesNotContain(fixture.Lines.All, line => line.Contains("Rebuilding", StringComparison.Ordinal));
+    }
+
+    /// <summary>After a loss of power the file may be as empty as it was created.</summary>
+    [Fact]
+    public void An_empty_time_index_beside_timestamps_is_rebuilt_before_an_append()
+    {
+        LogFixture fixture = new();
+        fixture.Append(Batches.Of(-1, "a"));
+        fixture.Append(Batches.Of(500, "b"));
+        fixture.Log.Close();
+        fixture.Storage.WriteAllBytes(Path.Combine(fixture.Directory, $"{First}.timeindex"), [], flush: true);
+        fixture.Restart();
+        fixture.Append(Batches.Of(100, "c"));
+        Assert.Equal(1, fixture.Log.OffsetForTimestamp(200)?.Offset);
+    }
+}
