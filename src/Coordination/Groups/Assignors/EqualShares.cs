@@ -69,13 +69,22 @@ internal sealed class EqualShares(AssignmentTable table, RackMap? racks, int[] l
         }
     }
 
-    // At even distances, so that a new member gets a part of every topic and not the whole of some.
+    // Each topic loses its part of the surplus, so that a new member gets some of every topic. The highest partitions move, as in Apache Kafka.
     private void Take(List<int> partitions, int member)
     {
         int count = Math.Min(-_missing[member], partitions.Count);
-        for (int index = 0; index < count; index++)
+        int seen = 0;
+        int taken = 0;
+        foreach (int[] ofTopic in ByTopic(partitions))
         {
-            table.Owners[partitions[(int)((long)index * partitions.Count / count)]] = AssignmentTable.Nobody;
+            seen += ofTopic.Length;
+            int due = (int)((long)seen * count / partitions.Count) - taken;
+            foreach (int partition in ofTopic.AsSpan(ofTopic.Length - due))
+            {
+                table.Owners[partition] = AssignmentTable.Nobody;
+            }
+
+            taken += due;
         }
 
         loads[member] -= count;
@@ -106,7 +115,7 @@ internal sealed class EqualShares(AssignmentTable table, RackMap? racks, int[] l
             }
             else
             {
-                GiveNext(partition, takers[best]);
+                table.Owners[partition] = NextTaker(takers[best]);
             }
         }
 
@@ -116,20 +125,49 @@ internal sealed class EqualShares(AssignmentTable table, RackMap? racks, int[] l
     private void Share(List<int> free)
     {
         var takers = new Queue<int>(Enumerable.Range(0, loads.Length).Where(member => _missing[member] > 0));
-        foreach (int partition in free)
+        foreach (int[] ofTopic in ByTopic(free))
         {
-            GiveNext(partition, takers);
+            // Members take turns, which spreads each topic. Sorting the turns gives each member adjacent partitions.
+            int[] owners = [.. ofTopic.Select(_ => NextTaker(takers))];
+            Array.Sort(owners);
+            for (int index = 0; index < owners.Length; index++)
+            {
+                table.Owners[ofTopic[index]] = owners[index];
+            }
         }
     }
 
-    private void GiveNext(int partition, Queue<int> takers)
+    private int NextTaker(Queue<int> takers)
     {
         int member = takers.Dequeue();
-        table.Owners[partition] = member;
         loads[member]++;
         if (--_missing[member] > 0)
         {
             takers.Enqueue(member);
         }
+
+        return member;
+    }
+
+    /// <summary>Splits an ascending list of partitions at the boundaries of topics.</summary>
+    private IEnumerable<int[]> ByTopic(List<int> partitions)
+    {
+        int topic = 0;
+        for (int start = 0, end = 0; start < partitions.Count; start = end)
+        {
+            while (EndOf(topic) <= partitions[start])
+            {
+                topic++;
+            }
+
+            while (end < partitions.Count && partitions[end] < EndOf(topic))
+            {
+                end++;
+            }
+
+            yield return [.. partitions.GetRange(start, end - start)];
+        }
+
+        int EndOf(int place) => table.Topics[place].FirstPartition + table.Topics[place].PartitionCount;
     }
 }

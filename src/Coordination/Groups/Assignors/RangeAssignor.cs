@@ -1,8 +1,8 @@
 namespace Compat.Coordination.Groups.Assignors;
 
 /// <summary>
-/// Gives each member a range of each topic, and the same range of topics with the same number of partitions, as joins of such topics need it. Members keep the
-/// ranges that overlap most with what they have.
+/// Gives each member a range of each topic, and the same range of topics with the same number of partitions, as joins of such topics need it. Ranges follow
+/// the order of instance ids and then of member ids, as in Apache Kafka.
 /// </summary>
 internal sealed class RangeAssignor : IPartitionAssignor
 {

@@ -13,10 +13,9 @@ internal sealed class RangeDivision(AssignmentTable table, RackMap? racks, Assig
     /// <summary>Gives the partitions to their members.</summary>
     public void Divide()
     {
-        int[] sizes = new int[_members.Length];
-        foreach (IGrouping<int, AssignmentTable.Topic> alike in topics.GroupBy(topic => topic.PartitionCount).OrderByDescending(alike => alike.Key))
+        foreach (int partitionCount in topics.Select(topic => topic.PartitionCount).Distinct())
         {
-            _shares.Add(alike.Key, Cut(alike.Key, alike.Count(), sizes));
+            _shares.Add(partitionCount, Cut(partitionCount, _members.Length));
         }
 
         int[] readers = FindReaders();
@@ -30,65 +29,32 @@ internal sealed class RangeDivision(AssignmentTable table, RackMap? racks, Assig
         }
     }
 
-    // What cannot be divided goes to the smallest shares, so that it is not always the same member that has more.
-    private static int[] Cut(int partitionCount, int topicCount, int[] sizes)
-    {
-        int least = partitionCount / sizes.Length;
-        var larger = Enumerable.Range(0, sizes.Length).OrderBy(share => sizes[share]).Take(partitionCount % sizes.Length).ToHashSet();
-        int[] shares = new int[partitionCount];
-        int partition = 0;
-        for (int share = 0; share < sizes.Length; share++)
-        {
-            int size = least + (larger.Contains(share) ? 1 : 0);
-            Array.Fill(shares, share, partition, size);
-            partition += size;
-            sizes[share] += size * topicCount;
-        }
+    // The first shares get the remainder.
+    private static int[] Cut(int partitionCount, int shareCount) =>
+    [
+        .. Enumerable.Range(0, shareCount).SelectMany(share => Enumerable.Repeat(share, (partitionCount / shareCount) + (share < partitionCount % shareCount ? 1 : 0))),
+    ];
 
-        return shares;
-    }
-
+    // Static members come first and keep their order. A dynamic member may move ahead to a share in its rack.
     private int[] FindReaders()
     {
+        if (CountNearReplicas() is not { } near)
+        {
+            return _members;
+        }
+
         int[] readers = new int[_members.Length];
-        Array.Fill(readers, AssignmentTable.Nobody);
-        int[,]? near = CountNearReplicas();
-        var overlaps = new Dictionary<(int Member, int Share), int>();
-        foreach ((int partition, int share) in Partitions())
-        {
-            if (table.Owners[partition] is var owner && owner != AssignmentTable.Nobody)
-            {
-                overlaps[(owner, share)] = overlaps.GetValueOrDefault((owner, share)) + 1;
-            }
-        }
-
-        var placed = new HashSet<int>();
-        foreach (((int member, int share), _) in overlaps
-            .OrderByDescending(overlap => overlap.Value)
-            .ThenByDescending(overlap => Near(near, overlap.Key.Member, overlap.Key.Share))
-            .ThenBy(overlap => overlap.Key))
-        {
-            if (readers[share] == AssignmentTable.Nobody && placed.Add(member))
-            {
-                readers[share] = member;
-            }
-        }
-
-        // The rest in the order of members, but to who is near if somebody is.
-        var left = new List<int>(_members.Where(member => !placed.Contains(member)));
+        List<int> left = [.. _members];
         for (int share = 0; share < readers.Length; share++)
         {
-            if (readers[share] == AssignmentTable.Nobody)
-            {
-                readers[share] = near is null ? left[0] : left.MaxBy(member => Near(near, member, share));
-                left.Remove(readers[share]);
-            }
+            readers[share] = table.Members[left[0]].InstanceId is null ? left.MaxBy(member => Near(near, member, share)) : left[0];
+            left.Remove(readers[share]);
         }
 
         return readers;
     }
 
-    private int Near(int[,]? near, int member, int share) => near is null || racks!.RackOf(member) == racks.Count ? 0 : near[racks.RackOf(member), share];
+    private int Near(int[,] near, int member, int share) => racks!.RackOf(member) == racks.Count ? 0 : near[racks.RackOf(member), share];
 
     // For each rack and share, the partitions that have a replica there.
     private int[,]? CountNearReplicas()
