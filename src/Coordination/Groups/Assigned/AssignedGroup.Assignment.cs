@@ -92,17 +92,29 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     protected void Reconcile(TMember member, PartitionSet<TKey> target, in OwnedReport<TKey> report, Turn turn)
     {
         Holding<TKey> before = member.Holding;
+        Holding<TKey> has = before;
+        PartitionSet<TKey> unconfirmed = (report.Owned is { } owned ? before.Assigned.Except(owned) : before.Assigned.Intersect(member.Untaken)).Except(target);
+        if (!unconfirmed.IsEmpty && unconfirmed.Except(Usable(member, unconfirmed)) is { IsEmpty: false } obsolete)
+        {
+            // The member will never confirm these partitions, and it has nothing to revoke.
+            has = before with { Assigned = before.Assigned.Except(obsolete) };
+            member.Untaken = member.Untaken.Except(obsolete);
+        }
+
         PartitionSet<TKey> untaken = turn.UptimeMs < member.TakesUntilMs ? member.Untaken : PartitionSet<TKey>.Empty;
-        Holding<TKey> after = Next(member, target, untaken, report);
+        Holding<TKey> after = Next(member, has, target, untaken, report);
         if (!after.Equals(before))
         {
             turn.Append(HoldingRecord(member, after));
         }
     }
 
+    /// <summary>The partitions that a member can still start to process: they exist, and it subscribes to them.</summary>
+    protected virtual PartitionSet<TKey> Usable(TMember member, PartitionSet<TKey> partitions) => partitions;
+
     /// <summary>The next step of a member.</summary>
-    protected virtual Holding<TKey> Next(TMember member, PartitionSet<TKey> target, PartitionSet<TKey> untaken, in OwnedReport<TKey> report) =>
-        Reconciliation.Next(member.Holding, TargetEpoch, target, untaken, report, (key, partition) => IsFree(member, key, partition));
+    protected virtual Holding<TKey> Next(TMember member, Holding<TKey> has, PartitionSet<TKey> target, PartitionSet<TKey> untaken, in OwnedReport<TKey> report) =>
+        Reconciliation.Next(has, TargetEpoch, target, untaken, report, (key, partition) => IsFree(member, key, partition));
 
     /// <summary>Notes what a member says that it has.</summary>
     protected static void NoteReport(TMember member, in OwnedReport<TKey> report)

@@ -94,13 +94,14 @@ internal sealed partial class ConsumerGroup
     private PartitionSet<Uuid> TargetFor(ConsumerMember member)
     {
         PartitionSet<Uuid> target = TargetOf(member.MemberId);
-        if (Epoch == TargetEpoch || target.IsEmpty)
-        {
-            return target;
-        }
+        return Epoch == TargetEpoch || target.IsEmpty ? target : Usable(member, target);
+    }
 
-        HashSet<Uuid> read = [.. TopicsOf(member.Subscription).Select(topic => topic.Id)];
-        return target.Where((topicId, _) => read.Contains(topicId));
+    /// <inheritdoc/>
+    protected override PartitionSet<Uuid> Usable(ConsumerMember member, PartitionSet<Uuid> partitions)
+    {
+        HashSet<Uuid> subscribed = [.. TopicsOf(member.Subscription).Select(topic => topic.Id)];
+        return partitions.Where((topicId, _) => subscribed.Contains(topicId));
     }
 
     /// <summary>The topics of a subscription that exist.</summary>

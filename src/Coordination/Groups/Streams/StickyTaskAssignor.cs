@@ -154,6 +154,11 @@ internal sealed class StickyTaskAssignor
     /// </summary>
     private void KeepUntilWarm()
     {
+        if (_wishes.WarmUpReplicas == 0)
+        {
+            return;
+        }
+
         int warming = 0;
         foreach (Task task in _tasks.Where(task => task.Subtopology.IsStateful && task.Before != Nobody && task.Before != task.Active))
         {

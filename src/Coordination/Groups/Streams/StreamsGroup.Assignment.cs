@@ -22,6 +22,8 @@ internal sealed partial class StreamsGroup
         MetadataImage image = Environment.Metadata.Image;
         if (hasChanged || !ReferenceEquals(_image?.Topics, image.Topics) || !ReferenceEquals(_config, Config))
         {
+            bool hasNewWarmUpRules = _config is not null
+                && (_config.WarmUpReplicas, _config.AcceptableRecoveryLag) != (Config.WarmUpReplicas, Config.AcceptableRecoveryLag);
             _image = image;
             _config = Config;
             _configured = Configure(_topology!, image.Topics);
@@ -32,7 +34,7 @@ internal sealed partial class StreamsGroup
                 ValidatedTopologyEpoch = _configured.IsReady ? _topology.Epoch : -1,
                 LastAssignmentConfigs = AssignmentConfigs(_config),
             };
-            if (hasChanged || !IsSame(_found, _logged))
+            if (hasChanged || !IsSame(_found, _logged) || (hasNewWarmUpRules && CanGoOn()))
             {
                 RaiseEpoch(turn);
             }
@@ -109,20 +111,26 @@ internal sealed partial class StreamsGroup
             member.ProcessId,
             member.Metadata.ClientTags.DistinctBy(tag => tag.Key).ToDictionary(tag => tag.Key, tag => tag.Value),
             TargetOf(member.MemberId),
-            (subtopology, partition) => ends.GetValueOrDefault((subtopology, partition)) - Math.Max(0, offsets.GetValueOrDefault((subtopology, partition))));
+            (subtopology, partition) => member.ReportsOffsets
+                ? ends.GetValueOrDefault((subtopology, partition)) - Math.Max(0, offsets.GetValueOrDefault((subtopology, partition)))
+                : 0);
     }
 
     /// <summary>Whether a state that was waited for is there, so that its task can move.</summary>
     private bool CanGoOn() => _configured is { IsReady: true } && Epoch == TargetEpoch
         && Assign().Any(member => !member.Value.Equals(TargetOf(member.Key)));
 
+    /// <inheritdoc/>
+    protected override PartitionSet<TaskKey> Usable(StreamsMember member, PartitionSet<TaskKey> partitions) =>
+        partitions.Where((key, partition) => _configured!.IsReady && partition < _configured.Find(key.Subtopology)?.TaskCount);
+
     /// <summary>
     /// Within a member a task changes its role without leaving: a copy becomes the active one when the member before has given that up, and the other way round
     /// the copy is there at once. So the client goes on with the state that it has open.
     /// </summary>
-    protected override Holding<TaskKey> Next(StreamsMember member, PartitionSet<TaskKey> target, PartitionSet<TaskKey> untaken, in OwnedReport<TaskKey> report)
+    protected override Holding<TaskKey> Next(
+        StreamsMember member, Holding<TaskKey> has, PartitionSet<TaskKey> target, PartitionSet<TaskKey> untaken, in OwnedReport<TaskKey> report)
     {
-        Holding<TaskKey> has = member.Holding;
         if (has.State == MemberState.Revoking && !report.IsWithout(has.Revoking))
         {
             return has;

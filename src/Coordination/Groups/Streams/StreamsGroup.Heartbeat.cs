@@ -10,6 +10,8 @@ namespace Compat.Coordination.Groups.Streams;
 /// <summary>StreamsGroupHeartbeat: by it members join, stay, report, are given tasks, and leave.</summary>
 internal sealed partial class StreamsGroup
 {
+    private const short TaskOffsetsVersion = 1;
+
     /// <summary>A member's heartbeat. One that says nothing new in a settled group writes nothing.</summary>
     public StreamsHeartbeat Heartbeat(in GroupCall<StreamsGroupHeartbeatRequest> call, Turn turn)
     {
@@ -43,7 +45,7 @@ internal sealed partial class StreamsGroup
         }
 
         bool hasChanged = before is null || (said is not null && !(member.InstanceId is not null && StreamsMemberMetadata.IsAssignedAlike(before, said)));
-        hasChanged |= TakeOffsets(member, request) && CanGoOn();
+        hasChanged |= TakeOffsets(member, request, call.Context.ApiVersion) && CanGoOn();
         Holding<TaskKey> had = member.Holding;
         NoteReport(member, report);
         Advance(member, hasChanged, report, turn);
@@ -98,7 +100,9 @@ internal sealed partial class StreamsGroup
         {
             error = Identify(request.MemberId, request.InstanceId, out member);
             error = error.IsError ? error : CheckEpoch(member!, request.MemberEpoch, report);
-            error = error.IsError ? error : CheckTasks(report.Owned ?? PartitionSet<TaskKey>.Empty);
+
+            // A member may still own tasks of a topic that was recreated with fewer partitions.
+            error = error.IsError ? error : CheckTasks(report.Owned?.Except(member!.Holding.All) ?? PartitionSet<TaskKey>.Empty);
         }
 
         if (!error.IsError)
@@ -179,11 +183,13 @@ internal sealed partial class StreamsGroup
         }
     }
 
-    private static bool TakeOffsets(StreamsMember member, StreamsGroupHeartbeatRequest request)
+    private static bool TakeOffsets(StreamsMember member, StreamsGroupHeartbeatRequest request, short apiVersion)
     {
+        bool wasExpectedToReport = member.ReportsOffsets;
+        member.ReportsOffsets = apiVersion >= TaskOffsetsVersion;
         member.Offsets = request.TaskOffsets ?? member.Offsets;
         member.EndOffsets = request.TaskEndOffsets ?? member.EndOffsets;
-        return request.TaskOffsets is { Count: > 0 } || request.TaskEndOffsets is { Count: > 0 };
+        return wasExpectedToReport != member.ReportsOffsets || request.TaskOffsets is { Count: > 0 } || request.TaskEndOffsets is { Count: > 0 };
     }
 
     private void Advance(StreamsMember member, bool hasChanged, in OwnedReport<TaskKey> report, Turn turn)
@@ -209,7 +215,11 @@ internal sealed partial class StreamsGroup
         {
             MemberId = member.MemberId,
             MemberEpoch = member.Holding.Epoch,
-            HeartbeatIntervalMs = HeartbeatIntervalMs(member, Config.HeartbeatIntervalMs, turn),
+
+            // Kafka Streams waits two heartbeat intervals for a missing source topic, and then fails.
+            HeartbeatIntervalMs = _configured!.Problem?.Status == StreamsStatus.MissingSourceTopics
+                ? Config.HeartbeatIntervalMs
+                : HeartbeatIntervalMs(member, Config.HeartbeatIntervalMs, turn),
             TaskOffsetIntervalMs = Config.TaskOffsetIntervalMs,
             AcceptableRecoveryLag = Config.AcceptableRecoveryLag,
             Status = [.. Statuses(member, call.Context.ApiVersion, turn).Select(status => new StreamsGroupHeartbeatResponse.StatusData
@@ -229,7 +239,7 @@ internal sealed partial class StreamsGroup
             response.WarmupTasks = ListOf(tasks, TaskRole.WarmUp);
         }
 
-        return new StreamsHeartbeat(response, _configured!.MissingTopics);
+        return new StreamsHeartbeat(response, _configured.MissingTopics);
     }
 
     private static List<StreamsGroupHeartbeatResponse.TaskIds> ListOf(PartitionSet<TaskKey> tasks, TaskRole role) =>

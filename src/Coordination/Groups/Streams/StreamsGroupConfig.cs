@@ -21,8 +21,8 @@ public sealed record StreamsGroupConfig
     /// <summary>Copies of each state besides the active one (group.streams.num.standby.replicas).</summary>
     public int StandbyReplicas { get; init; }
 
-    /// <summary>Tasks that may build up their state at a time before they move (group.streams.num.warmup.replicas).</summary>
-    public int WarmUpReplicas { get; init; } = 2;
+    /// <summary>Tasks that may build up their state at a time before they move; with 0 they move at once (group.streams.num.warmup.replicas).</summary>
+    public int WarmUpReplicas { get; init; }
 
     /// <summary>Records that a member may be behind and still take a task over (group.streams.acceptable.recovery.lag).</summary>
     public long AcceptableRecoveryLag { get; init; } = 10_000;

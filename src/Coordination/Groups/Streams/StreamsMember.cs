@@ -15,6 +15,9 @@ internal sealed class StreamsMember(string memberId) : AssignedMember<TaskKey>(m
     /// <summary>How far the changelogs of its copies are, as it last said.</summary>
     public IReadOnlyList<StreamsGroupHeartbeatRequest.TaskOffset> EndOffsets { get; set; } = [];
 
+    /// <summary>False for clients before Kafka 4.4. They get no warm-up tasks, because they never report that one has caught up.</summary>
+    public bool ReportsOffsets { get; set; } = true;
+
     /// <summary>The process that the member is a thread of. One that does not say it is alone.</summary>
     public string ProcessId => Metadata.ProcessId.Length == 0 ? MemberId : Metadata.ProcessId;
 

@@ -11,7 +11,7 @@ internal sealed record TaskMember(
 
 /// <summary>What a group wants of its tasks.</summary>
 /// <param name="StandbyReplicas">Copies of each state besides the active one.</param>
-/// <param name="WarmUpReplicas">Tasks that may build up their state at a time before they move.</param>
+/// <param name="WarmUpReplicas">Tasks that may build up their state at a time before they move; with 0 they move at once.</param>
 /// <param name="AcceptableLag">Records that a member may be behind and still take a task over.</param>
 /// <param name="Tags">Tags in which copies are to differ.</param>
 internal sealed record TaskWishes(int StandbyReplicas, int WarmUpReplicas, long AcceptableLag, IReadOnlyList<string> Tags);

@@ -88,4 +88,37 @@ public class TopicChangeTests
         shard.Settle(alice, other);
         Assert.Equal(["re-three-0"], alice.Assigned.Concat(other.Assigned));
     }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_member_does_not_have_to_confirm_a_deleted_topic(bool reports)
+    {
+        ShardDriver shard = ConsumerScenario.Shard(partitions: 1);
+        ConsumerClient a = new ConsumerClient(shard, "a") { Topics = ["t", "next"] }.Join();
+        shard.Drop("t");
+        shard.Create("next", 1);
+        Assert.Equal(["next-0"], (reports ? a.Report() : a.Beat()).Assigned);
+    }
+
+    [Fact]
+    public void A_member_does_not_have_to_confirm_a_topic_that_it_has_unsubscribed_from()
+    {
+        ShardDriver shard = ConsumerScenario.Shard(partitions: 1);
+        shard.Create("next", 1);
+        ConsumerClient a = new ConsumerClient(shard, "a").Join();
+        a.Topics = ["next"];
+        Assert.Equal(["next-0"], a.Full().Assigned);
+    }
+
+    [Fact]
+    public void A_member_revokes_a_deleted_topic_that_it_owns_before_it_gets_the_next()
+    {
+        ShardDriver shard = ConsumerScenario.Shard(partitions: 1);
+        ConsumerClient a = new ConsumerClient(shard, "a") { Topics = ["t", "next"] }.Join().Confirm();
+        shard.Drop("t");
+        shard.Create("next", 1);
+        Assert.Empty(a.Beat().Assigned);
+        Assert.Equal(["next-0"], a.Confirm().Assigned);
+    }
 }

@@ -15,6 +15,8 @@ internal sealed class StreamsClient(ShardDriver shard, string name)
 
     public string? InstanceId { get; init; }
 
+    public short Version { get; init; } = 1;
+
     public string ProcessId { get; init; } = $"process-{name}";
 
     public StreamsGroupHeartbeatRequest.Endpoint? Endpoint { get; init; }
@@ -99,6 +101,6 @@ internal sealed class StreamsClient(ShardDriver shard, string name)
         request.MemberId = name;
         request.InstanceId = InstanceId;
         request.EndpointInformationEpoch = _endpointEpoch;
-        return shard.Decide(GroupShard.StreamsHeartbeatDecision, new GroupCall<StreamsGroupHeartbeatRequest>(request, new GroupRequestContext(1, name, "/127.0.0.1")));
+        return shard.Decide(GroupShard.StreamsHeartbeatDecision, new GroupCall<StreamsGroupHeartbeatRequest>(request, new GroupRequestContext(Version, name, "/127.0.0.1")));
     }
 }

@@ -79,10 +79,35 @@ public sealed class StreamsGroupTests
         Assert.Single(b.Tasks, task => task.StartsWith("standby", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(null, 1)]
+    [InlineData(0, 1)]
+    [InlineData(2, 0)]
+    public void A_stateful_task_moves_at_once_without_warm_ups_and_to_a_client_that_reports_no_offsets(int? warmUps, short version)
+    {
+        ShardDriver shard = Shard(Config with { WarmUpReplicas = warmUps ?? Config.WarmUpReplicas });
+        StreamsClient a = new StreamsClient(shard, "a").Join().Confirm();
+        a.Report(1_000_000, (0, 1_000_000), (1, 1_000_000));
+        StreamsClient b = new StreamsClient(shard, "b") { Version = version }.Join();
+        Settle(shard, a, b);
+        Assert.Equal(["active 0", "active 1"], b.Tasks.Select(task => task.Split('_')[0]));
+    }
+
+    [Fact]
+    public void Unconfirmed_tasks_of_a_deleted_source_topic_are_withdrawn_and_the_member_waits_at_the_configured_interval()
+    {
+        ShardDriver shard = Shard();
+        StreamsClient a = new StreamsClient(shard, "a").Join();
+        Assert.Equal((4, 500), (a.Tasks.Length, a.Last.Response.HeartbeatIntervalMs));
+        shard.Drop(a.Topology.Subtopologies[0].SourceTopics[0]);
+        a.Beat();
+        Assert.Equal(("1", 0, 5000), (a.Statuses, a.Tasks.Length, a.Last.Response.HeartbeatIntervalMs));
+    }
+
     [Fact]
     public void A_large_state_is_built_up_before_its_task_moves()
     {
-        ShardDriver shard = Shard();
+        ShardDriver shard = Shard(Config with { WarmUpReplicas = 2 });
         StreamsClient a = new StreamsClient(shard, "a").Join().Confirm();
         a.Report(1_000_000, (0, 1_000_000), (1, 1_000_000));
         StreamsClient b = new StreamsClient(shard, "b").Join();
