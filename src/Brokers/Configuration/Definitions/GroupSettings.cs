@@ -38,7 +38,7 @@ internal static class GroupSettings
         Int("group.consumer.min.heartbeat.interval.ms", "5000", AtLeast(1), "Shortest heartbeat interval in milliseconds a group may set."),
         Int("group.consumer.max.heartbeat.interval.ms", "15000", AtLeast(1), "Longest heartbeat interval in milliseconds a group may set."),
         Int("group.consumer.max.size", "2147483647", AtLeast(1), "Number of members a group may have."),
-        List("group.consumer.assignors", "uniform,range", ListOf(false, false, "uniform", "range"), "Assignors the broker offers, the default first."),
+        List("group.consumer.assignors", "uniform,range", AssignorNames.Consumer.Rule, "Assignors the broker offers, by name or Kafka's class name, the default first."),
         Text("group.consumer.migration.policy", "bidirectional", OneOfIgnoringCase("disabled", "downgrade", "upgrade", "bidirectional"), "Whether groups with members may move between the classic and the consumer protocol."),
         Int("group.consumer.assignment.interval.ms", "1000", AtLeast(0), "Time in milliseconds between two assignments of a group.").ClusterWide(),
         Int("group.consumer.min.assignment.interval.ms", "0", AtLeast(0), "Shortest assignment interval in milliseconds a group may set."),

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Compat.Brokers.Configuration.Definitions;
 using Compat.Log.Configuration;
 
 namespace Compat.Brokers.Configuration.Resources;
@@ -94,10 +95,11 @@ internal static class GroupConfigChange
 
     private static ConfigProblem? CheckNames(IReadOnlyDictionary<string, string> values, BrokerConfig broker)
     {
-        if (values.TryGetValue("streams.assignor.name", out string? assignor) && !broker.Values.List("group.streams.assignors").Contains(assignor))
+        string[] registered = AssignorNames.Streams.Resolve(broker.Values.List("group.streams.assignors"));
+        if (values.TryGetValue("streams.assignor.name", out string? assignor) && !registered.Contains(assignor))
         {
             return ConfigProblem.Config(
-                $"streams.assignor.name '{assignor}' is not a registered task assignor. Registered assignors are: [{string.Join(", ", broker.Values.List("group.streams.assignors"))}].");
+                $"streams.assignor.name '{assignor}' is not a registered task assignor. Registered assignors are: [{string.Join(", ", registered)}].");
         }
 
         return values.TryGetValue("errors.deadletterqueue.topic.name", out string? topic) && topic.StartsWith("__", StringComparison.Ordinal)

@@ -1,3 +1,5 @@
+using Compat.Brokers.Configuration.Definitions;
+
 namespace Compat.Brokers.Configuration;
 
 /// <summary>How groups are coordinated whose partitions the broker assigns (KIP-848). A group may have its own times within the bounds.</summary>
@@ -40,7 +42,7 @@ public sealed record ConsumerGroupsConfig
             values.Required<int>("group.consumer.min.assignment.interval.ms"),
             values.Required<int>("group.consumer.max.assignment.interval.ms")),
         MaxSize = values.Required<int>("group.consumer.max.size"),
-        Assignors = values.List("group.consumer.assignors"),
+        Assignors = AssignorNames.Consumer.Resolve(values.List("group.consumer.assignors")),
         MigrationPolicy = values.Required<string>("group.consumer.migration.policy"),
     };
 }
