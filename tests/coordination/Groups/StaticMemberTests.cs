@@ -34,6 +34,16 @@ public class StaticMemberTests
     }
 
     [Fact]
+    public void A_static_member_that_restarts_with_other_topics_starts_a_rebalance()
+    {
+        ShardDriver shard = StableStatic(out Member[] members);
+        Member b = Static(shard, "b");
+        b.Protocols = [("range", Member.Subscription("other"))];
+        b.AskToJoin();
+        Assert.Equal(ErrorCode.RebalanceInProgress, members[0].Heartbeat());
+    }
+
+    [Fact]
     public void Whoever_still_uses_the_old_id_is_fenced()
     {
         ShardDriver shard = StableStatic(out Member[] members);

@@ -77,6 +77,7 @@ internal sealed partial class ClassicGroup
                 SubscribedTopicNames = subscription.Topics,
                 SubscribedTopicRegex = "",
                 RebalanceTimeoutMs = member.RebalanceTimeoutMs,
+                ServerAssignor = null,
                 ClassicMemberMetadata = new() { SessionTimeoutMs = member.SessionTimeoutMs, SupportedProtocols = protocols },
             },
             assigned));

@@ -169,10 +169,15 @@ internal sealed partial class ClassicGroup
         GroupCall<JoinGroupRequest> call, ClassicMember old, string memberId, Reply<JoinGroupResponse> reply, Turn turn)
     {
         string? oldLeader = _leader;
+        ReadOnlyMemory<byte> oldMetadata = old.Protocols.Metadata(_protocol);
         ClassicMember member = ReplaceStatic(old, memberId, turn);
         Update(member, call.Request);
         turn.Set(member.Session, member.SessionTimeoutMs);
-        if (_state == ClassicGroupState.Stable && _votes.Select(_members.Values) == _protocol)
+
+        // The old assignment is wrong for other topics. Other metadata, such as the owned partitions, differs after every restart.
+        bool hasOtherTopics = _protocolType == ConsumerSubscription.ProtocolType
+            && ConsumerSubscription.HaveDifferentTopics(oldMetadata, member.Protocols.Metadata(_protocol));
+        if (_state == ClassicGroupState.Stable && !hasOtherTopics && _votes.Select(_members.Values) == _protocol)
         {
             ResumeStatic(member, oldLeader, call.Context.ApiVersion, reply, turn);
             return;

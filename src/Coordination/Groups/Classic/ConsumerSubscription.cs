@@ -8,6 +8,14 @@ internal static class ConsumerSubscription
     /// <summary>The protocol type of consumers.</summary>
     public const string ProtocolType = "consumer";
 
+    /// <summary>Whether two subscriptions name different topics; false if one is malformed.</summary>
+    public static bool HaveDifferentTopics(ReadOnlyMemory<byte> one, ReadOnlyMemory<byte> other)
+    {
+        HashSet<string> topics = [];
+        HashSet<string> otherTopics = [];
+        return TryAddTopics(one, topics) && TryAddTopics(other, otherTopics) && !topics.SetEquals(otherTopics);
+    }
+
     /// <summary>
     /// Adds the topics of a member's metadata to <paramref name="topics"/>. Every version begins as version 0 does, so the
     /// version is passed over.

@@ -18,10 +18,10 @@ internal sealed partial class ConsumerGroup
     public void Join(GroupCall<JoinGroupRequest> call, Reply<JoinGroupResponse> reply, Turn turn)
     {
         JoinGroupRequest request = call.Request;
-        ErrorCode error = CheckClassicJoin(request, out ClassicSubscription subscription, out ConsumerMember? predecessor);
+        ErrorCode error = CheckClassicJoin(request, out ConsumerMember? predecessor);
         if (error != ErrorCode.None)
         {
-            turn.Answer(reply, ClassicGroup.JoinError(request.MemberId, error));
+            turn.Answer(reply, ClassicGroup.JoinError("", error));
             return;
         }
 
@@ -33,6 +33,12 @@ internal sealed partial class ConsumerGroup
             return;
         }
 
+        if (!ConsumerProtocol.TryReadSubscription(request.Protocols[0].Metadata, out ClassicSubscription subscription))
+        {
+            turn.Answer(reply, ClassicGroup.JoinError("", ErrorCode.InconsistentGroupProtocol));
+            return;
+        }
+
         Subscription before = SubscriptionOf(predecessor?.MemberId ?? memberId);
         if (!TryTakeOver(memberId, predecessor, Said(call, subscription), turn))
         {
@@ -40,25 +46,25 @@ internal sealed partial class ConsumerGroup
             return;
         }
 
-        if (TryBecomeClassic([], turn))
-        {
-            // Its predecessor was the last member of the new protocol. It joins once more, with its id, and waits for the others.
-            turn.Answer(reply, ClassicGroup.JoinError(memberId, ErrorCode.RebalanceInProgress));
-            return;
-        }
-
         TryGet(memberId, out ConsumerMember? member);
-        Advance(member!, !before.IsSameAs(member!.Subscription), new OwnedReport<Uuid>(SetOf(subscription.Owned, Image.Topics), IsFinal: true), turn);
+        bool hasChanged = !before.IsSameAs(member!.Subscription);
+        Advance(member, hasChanged, new OwnedReport<Uuid>(SetOf(subscription.Owned, Image.Topics), IsFinal: true), turn);
         Touch(member, turn);
         turn.Set(member.Rebalance, member.RebalanceTimeoutMs);
-        turn.Answer(reply, new JoinGroupResponse
+        var response = new JoinGroupResponse
         {
             MemberId = memberId,
             GenerationId = member.Holding.Epoch,
             ProtocolType = ConsumerSubscription.ProtocolType,
             ProtocolName = ProtocolOf(member),
             Leader = "",
-        });
+        };
+
+        // The member may have replaced the last one of the consumer protocol. Unless the assignment is complete, the classic group then rebalances.
+        bool keepsAssignment = !hasChanged && Epoch == TargetEpoch
+            && Members.All(other => other.IsClassic && other.Holding.IsSettledIn(Epoch) && ProtocolOf(other) == response.ProtocolName);
+        bool mustRejoin = TryBecomeClassic([], keepsAssignment, turn) && !keepsAssignment;
+        turn.Answer(reply, mustRejoin ? ClassicGroup.JoinError(memberId, ErrorCode.RebalanceInProgress) : response);
     }
 
     /// <inheritdoc/>
@@ -167,6 +173,7 @@ internal sealed partial class ConsumerGroup
         SubscribedTopicNames = subscription.Topics,
         SubscribedTopicRegex = "",
         RebalanceTimeoutMs = call.Request.RebalanceTimeoutMs,
+        ServerAssignor = null,
         ClassicMemberMetadata = new()
         {
             SessionTimeoutMs = call.Request.SessionTimeoutMs,
@@ -194,12 +201,10 @@ internal sealed partial class ConsumerGroup
         return named;
     }
 
-    private ErrorCode CheckClassicJoin(JoinGroupRequest request, out ClassicSubscription subscription, out ConsumerMember? predecessor)
+    private ErrorCode CheckClassicJoin(JoinGroupRequest request, out ConsumerMember? predecessor)
     {
-        subscription = default;
         predecessor = null;
-        if (Config.MigrationPolicy == GroupMigrationPolicy.Disabled || !SupportsProtocols(request)
-            || !ConsumerProtocol.TryReadSubscription(request.Protocols[0].Metadata, out subscription))
+        if (Config.MigrationPolicy == GroupMigrationPolicy.Disabled || !SupportsProtocols(request))
         {
             return ErrorCode.InconsistentGroupProtocol;
         }

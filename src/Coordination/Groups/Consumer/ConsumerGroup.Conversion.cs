@@ -29,8 +29,8 @@ internal sealed partial class ConsumerGroup
         ConsumerGroupLog.BecameConsumerGroup(Environment.Logger, GroupId, members.Count);
     }
 
-    /// <summary>Turns the group into a classic one if only classic members will be left in it.</summary>
-    private bool TryBecomeClassic(IReadOnlyCollection<ConsumerMember> leaving, Turn turn)
+    /// <summary>Turns the group into a classic one if only classic members will be left in it. It rebalances unless it keeps the assignment.</summary>
+    private bool TryBecomeClassic(IReadOnlyCollection<ConsumerMember> leaving, bool keepsAssignment, Turn turn)
     {
         ConsumerMember[] staying = [.. Members.Where(member => !leaving.Contains(member))];
         if (staying.Length == 0 || !Array.TrueForAll(staying, member => member.IsClassic)
@@ -39,7 +39,7 @@ internal sealed partial class ConsumerGroup
             return false;
         }
 
-        GroupMetadataRecord record = ToClassicRecord(staying, turn);
+        GroupMetadataRecord record = ToClassicRecord(staying, keepsAssignment, turn);
         foreach (ConsumerMember member in leaving)
         {
             turn.Cancel(member.Session);
@@ -58,7 +58,7 @@ internal sealed partial class ConsumerGroup
         return true;
     }
 
-    private GroupMetadataRecord ToClassicRecord(ConsumerMember[] members, Turn turn)
+    private GroupMetadataRecord ToClassicRecord(ConsumerMember[] members, bool keepsAssignment, Turn turn)
     {
         string protocol = members[0].Metadata.ClassicMemberMetadata!.SupportedProtocols.Select(offered => offered.Name).First(name =>
             Array.TrueForAll(members, member => member.Metadata.ClassicMemberMetadata!.SupportedProtocols.Exists(known => known.Name == name)));
@@ -68,8 +68,8 @@ internal sealed partial class ConsumerGroup
             Generation = Epoch,
             Protocol = protocol,
 
-            // A generation without a leader was assigned by nobody: the members join again, whoever coordinates the group by then.
-            Leader = null,
+            // A generation without a leader starts a rebalance, also when another coordinator loads the group.
+            Leader = keepsAssignment ? members[0].MemberId : null,
             CurrentStateTimestamp = turn.NowMs,
         };
         foreach (ConsumerMember member in members)

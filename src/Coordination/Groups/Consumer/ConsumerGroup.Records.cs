@@ -56,6 +56,21 @@ internal sealed partial class ConsumerGroup
     }
 
     /// <inheritdoc/>
+    public override void ResumeAfterLoad(Turn turn)
+    {
+        base.ResumeAfterLoad(turn);
+
+        // Earlier releases logged "" where Apache Kafka logs null. Kafka's coordinator counts "" as a vote for an unknown assignor, and then fails.
+        foreach (ConsumerMember member in Members.Where(member => member.Metadata is { ServerAssignor: "" } or { RackId: "" }).ToArray())
+        {
+            ConsumerGroupMemberMetadataValue metadata = member.Metadata;
+            metadata.ServerAssignor = metadata.ServerAssignor is "" ? null : metadata.ServerAssignor;
+            metadata.RackId = metadata.RackId is "" ? null : metadata.RackId;
+            turn.TryAppend(MemberRecord(member.MemberId, metadata));
+        }
+    }
+
+    /// <inheritdoc/>
     public override void Delete(Turn turn)
     {
         // In this order, or Apache Kafka would not load them: what members have before their targets, and both before the members and the group.

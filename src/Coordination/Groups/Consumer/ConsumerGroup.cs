@@ -82,7 +82,7 @@ internal sealed partial class ConsumerGroup : AssignedGroup<Uuid, ConsumerMember
     /// <inheritdoc/>
     protected override void Remove(IReadOnlyCollection<ConsumerMember> leaving, Turn turn)
     {
-        if (!TryBecomeClassic(leaving, turn))
+        if (!TryBecomeClassic(leaving, keepsAssignment: false, turn))
         {
             base.Remove(leaving, turn);
         }

@@ -8,7 +8,7 @@ namespace Compat.Coordination.Groups.Consumer;
 internal sealed class ConsumerMember(string memberId) : AssignedMember<Uuid>(memberId)
 {
     /// <summary>What the member says of itself.</summary>
-    public ConsumerGroupMemberMetadataValue Metadata { get; set; } = new() { ClassicMemberMetadata = null };
+    public ConsumerGroupMemberMetadataValue Metadata { get; set; } = new() { InstanceId = null, RackId = null, ServerAssignor = null, ClassicMemberMetadata = null };
 
     /// <summary>The topics it reads.</summary>
     public Subscription Subscription { get; set; } = Subscription.None;

@@ -37,7 +37,7 @@ internal static class ConsumerProtocol
             }
 
             string? rack = version >= RackVersion ? reader.ReadNullableString(flexible: false) : null;
-            subscription = new ClassicSubscription(version, topics, owned, rack);
+            subscription = new ClassicSubscription(version, topics, owned, rack is "" ? null : rack);
             return true;
         }
         catch (WireFormatException)

@@ -16,16 +16,18 @@ internal static class MemberMetadata
             return null;
         }
 
+        // A join states everything, so a restarted static member inherits no pattern, rack or assignor from its predecessor.
+        ConsumerGroupMemberMetadataValue? kept = request.MemberEpoch == 0 ? null : known;
         var said = new ConsumerGroupMemberMetadataValue
         {
             InstanceId = request.InstanceId ?? known?.InstanceId,
-            RackId = request.RackId ?? known?.RackId,
+            RackId = request.RackId ?? kept?.RackId,
             ClientId = call.Context.ClientId,
             ClientHost = call.Context.ClientHost,
-            SubscribedTopicNames = request.SubscribedTopicNames ?? known?.SubscribedTopicNames ?? [],
-            SubscribedTopicRegex = request.SubscribedTopicRegex ?? known?.SubscribedTopicRegex ?? "",
+            SubscribedTopicNames = request.SubscribedTopicNames ?? kept?.SubscribedTopicNames ?? [],
+            SubscribedTopicRegex = request.SubscribedTopicRegex ?? kept?.SubscribedTopicRegex ?? "",
             RebalanceTimeoutMs = request.RebalanceTimeoutMs < 0 ? known?.RebalanceTimeoutMs ?? -1 : request.RebalanceTimeoutMs,
-            ServerAssignor = request.ServerAssignor ?? known?.ServerAssignor,
+            ServerAssignor = request.ServerAssignor ?? kept?.ServerAssignor,
             ClassicMemberMetadata = null,
         };
         return known is null || !IsSame(known, said) ? said : null;

@@ -14,11 +14,17 @@ internal sealed class ClassicConsumer(ShardDriver shard, string name, string gro
 
     public string MemberId { get; private set; } = "";
 
+    public string? InstanceId { get; init; }
+
+    public byte[] Subscription { get; init; } = Member.Subscription("t");
+
     public int Generation { get; private set; } = -1;
 
     public string[] Assigned { get; private set; } = [];
 
     public ErrorCode Error => _joining!.Response!.ErrorCode;
+
+    public string AnsweredMemberId => _joining!.Response!.MemberId;
 
     /// <summary>One JoinGroup.</summary>
     public ClassicConsumer AskToJoin()
@@ -28,10 +34,11 @@ internal sealed class ClassicConsumer(ShardDriver shard, string name, string gro
         {
             GroupId = group,
             MemberId = MemberId,
+            GroupInstanceId = InstanceId,
             ProtocolType = "consumer",
             SessionTimeoutMs = 10_000,
             RebalanceTimeoutMs = 60_000,
-            Protocols = [new JoinGroupRequest.JoinGroupRequestProtocol { Name = "range", Metadata = Member.Subscription("t") }],
+            Protocols = [new JoinGroupRequest.JoinGroupRequestProtocol { Name = "range", Metadata = Subscription }],
         };
         _joining = shard.Ask(GroupShard.JoinDecision, new GroupCall<JoinGroupRequest>(request, new GroupRequestContext(9, name, "/127.0.0.1")));
         return this;

@@ -70,4 +70,13 @@ public class StaticConsumerTests
         a.Beat().Expect(ErrorCode.UnknownMemberId);
         Assert.Equal("Instance id i is unknown.", a.Last.ErrorMessage);
     }
+
+    [Fact]
+    public void A_restarted_member_does_not_inherit_the_pattern_of_its_predecessor()
+    {
+        ShardDriver shard = ConsumerScenario.Shard(partitions: 1);
+        shard.Create("other", 1);
+        new ConsumerClient(shard, "a") { InstanceId = "i", Topics = null, Pattern = "o.*" }.Join().Confirm().Leave(-2);
+        Assert.Equal(["t-0"], new ConsumerClient(shard, "b") { InstanceId = "i" }.Join().Assigned);
+    }
 }
