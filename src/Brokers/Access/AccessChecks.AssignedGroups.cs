@@ -72,6 +72,10 @@ internal sealed partial class AccessChecks
             denied.ForEach(group => response.Groups.Add(new() { GroupId = group, ErrorCode = OfGroup, ErrorMessage = Text(OfGroup) }));
             return response;
         });
+        Add<StreamsGroupTopologyDescriptionUpdateRequest, StreamsGroupTopologyDescriptionUpdateResponse>((request, rights, handler) =>
+            rights.May(AclOperation.Read, AclResourceType.Group, request.GroupId)
+                ? handler.HandleAsync(request, rights.Context)
+                : new(new StreamsGroupTopologyDescriptionUpdateResponse { ErrorCode = OfGroup }));
         Add<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>(async (request, rights, handler) =>
         {
             List<string> denied = TakeOut(request.GroupIds, group => rights.May(AclOperation.Describe, AclResourceType.Group, group));

@@ -167,6 +167,7 @@ internal static class ApiHandlerList
             new ReadShareGroupStateSummaryHandler(parts.Coordination.Shares),
             new StreamsGroupHeartbeatHandler(parts.Groups, streamsProtocol, parts.TopicCreator, parts.Unsupported),
             new StreamsGroupDescribeHandler(parts.Groups, streamsProtocol),
+            new StreamsGroupTopologyDescriptionUpdateHandler(streamsProtocol),
             new DescribeShareGroupOffsetsHandler(parts.Groups, () => parts.Image, parts.Sharing.LogEnds),
             new AlterShareGroupOffsetsHandler(parts.Groups, () => parts.Image, parts.Sharing.LogEnds),
             new DeleteShareGroupOffsetsHandler(parts.Groups, () => parts.Image),

@@ -34,11 +34,13 @@ public sealed partial class GroupCoordinator
     public ValueTask<List<DeleteGroupsResponse.DeletableGroupResult>> DeleteGroupsAsync(List<string> groupIds) =>
         AskByPartitionAsync([.. groupIds.Distinct()], (partition, ids) => _runtime.RunAsync(partition, GroupShard.DeleteDecision, ids));
 
-    private async ValueTask<List<T>> AskByPartitionAsync<T>(List<string> groupIds, Func<int, List<string>, ValueTask<List<T>>> ask)
+    /// <summary>Asks the shards of some groups. An API that refuses the empty group id passes its answer for that id.</summary>
+    private async ValueTask<List<T>> AskByPartitionAsync<T>(List<string> groupIds, Func<int, List<string>, ValueTask<List<T>>> ask, Func<T>? refuseEmptyId = null)
+        where T : class
     {
-        var results = new T[groupIds.Count];
+        T?[] results = [.. groupIds.Select(groupId => groupId.Length == 0 ? refuseEmptyId?.Invoke() : null)];
         var asked = new List<(int[] Places, ValueTask<List<T>> Answer)>();
-        foreach (IGrouping<int, int> places in Enumerable.Range(0, groupIds.Count).GroupBy(place => PartitionFor(groupIds[place])))
+        foreach (IGrouping<int, int> places in Enumerable.Range(0, groupIds.Count).Where(place => results[place] is null).GroupBy(place => PartitionFor(groupIds[place])))
         {
             asked.Add(([.. places], ask(places.Key, [.. places.Select(place => groupIds[place])])));
         }
@@ -52,6 +54,6 @@ public sealed partial class GroupCoordinator
             }
         }
 
-        return [.. results];
+        return [.. results.Select(result => result!)];
     }
 }

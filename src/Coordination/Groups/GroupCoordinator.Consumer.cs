@@ -27,7 +27,10 @@ public sealed partial class GroupCoordinator
 
     /// <summary>ConsumerGroupDescribe: one description a group id, in their order.</summary>
     public ValueTask<List<ConsumerGroupDescribeResponse.DescribedGroup>> DescribeConsumerGroupsAsync(List<string> groupIds) =>
-        AskByPartitionAsync(groupIds, (partition, ids) => _runtime.RunAsync(partition, GroupShard.ConsumerDescribeDecision, ids));
+        AskByPartitionAsync(
+            groupIds,
+            (partition, ids) => _runtime.RunAsync(partition, GroupShard.ConsumerDescribeDecision, ids),
+            static () => new() { GroupId = "", ErrorCode = ErrorCode.InvalidGroupId });
 
     private ApiError Validate(ConsumerGroupHeartbeatRequest request, short version)
     {

@@ -6,6 +6,8 @@ namespace Compat.Coordination.Groups;
 /// <summary>The offset APIs. Topics come with their names; the caller has looked them up and answered for those that do not exist.</summary>
 public sealed partial class GroupCoordinator
 {
+    private static readonly TimeSpan OffsetsTopicWait = TimeSpan.FromSeconds(1);
+
     /// <summary>OffsetCommit: answered when the offsets are committed in the log. The empty group id is a group like any other here.</summary>
     public ValueTask<OffsetCommitResponse> CommitOffsetsAsync(OffsetCommitRequest request, GroupRequestContext context) =>
         _runtime.RunAsync(
@@ -14,10 +16,20 @@ public sealed partial class GroupCoordinator
     /// <summary>OffsetFetch for one group. Without an offset a partition is answered -1, and so is every partition of a group that does not exist.</summary>
     /// <param name="request">The group and its partitions; all its offsets when the topics are null.</param>
     /// <param name="requireStable">Whether an offset that an open transaction may replace is answered UNSTABLE_OFFSET_COMMIT.</param>
-    public ValueTask<OffsetFetchResponse.OffsetFetchResponseGroup> FetchOffsetsAsync(
-        OffsetFetchRequest.OffsetFetchRequestGroup request, bool requireStable) =>
-        _runtime.RunIfSureAsync(
-            PartitionFor(request.GroupId), GroupShard.FetchDecision, new GroupShard.OffsetFetchCall(request, requireStable));
+    public async ValueTask<OffsetFetchResponse.OffsetFetchResponseGroup> FetchOffsetsAsync(
+        OffsetFetchRequest.OffsetFetchRequestGroup request, bool requireStable)
+    {
+        if (!_topic.Exists && _metadata.Image.Cluster.Brokers.Count > 1)
+        {
+            // Another broker may have just created the topic and sent the client here. librdkafka does not retry OffsetFetch after NOT_COORDINATOR.
+            using var timeout = new CancellationTokenSource(OffsetsTopicWait, _time);
+            Task created = _metadata.WaitUntilAsync(_ => _topic.Exists, timeout.Token).AsTask();
+            await created.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return await _runtime.RunIfSureAsync(
+            PartitionFor(request.GroupId), GroupShard.FetchDecision, new GroupShard.OffsetFetchCall(request, requireStable)).ConfigureAwait(false);
+    }
 
     /// <summary>OffsetDelete: of topics that the group does not read now.</summary>
     public ValueTask<OffsetDeleteResponse> DeleteOffsetsAsync(OffsetDeleteRequest request) =>

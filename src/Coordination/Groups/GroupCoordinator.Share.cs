@@ -29,7 +29,10 @@ public sealed partial class GroupCoordinator
 
     /// <summary>ShareGroupDescribe: one description a group id, in their order.</summary>
     public ValueTask<List<ShareGroupDescribeResponse.DescribedGroup>> DescribeShareGroupsAsync(List<string> groupIds) =>
-        AskByPartitionAsync(groupIds, (partition, ids) => _runtime.RunAsync(partition, GroupShard.ShareDescribeDecision, ids));
+        AskByPartitionAsync(
+            groupIds,
+            (partition, ids) => _runtime.RunAsync(partition, GroupShard.ShareDescribeDecision, ids),
+            static () => new() { GroupId = "", ErrorCode = ErrorCode.InvalidGroupId });
 
     /// <summary>The partitions that a share group has read, and how far it is in them.</summary>
     /// <param name="groupId">The group. One that is unknown has read nothing.</param>

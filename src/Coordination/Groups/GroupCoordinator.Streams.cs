@@ -21,7 +21,10 @@ public sealed partial class GroupCoordinator
 
     /// <summary>StreamsGroupDescribe: one description a group id, in their order.</summary>
     public ValueTask<List<StreamsGroupDescribeResponse.DescribedGroup>> DescribeStreamsGroupsAsync(List<string> groupIds) =>
-        AskByPartitionAsync(groupIds, (partition, ids) => _runtime.RunAsync(partition, GroupShard.StreamsDescribeDecision, ids));
+        AskByPartitionAsync(
+            groupIds,
+            (partition, ids) => _runtime.RunAsync(partition, GroupShard.StreamsDescribeDecision, ids),
+            static () => new() { GroupId = "", ErrorCode = ErrorCode.InvalidGroupId });
 
     private static ApiError Validate(StreamsGroupHeartbeatRequest request)
     {

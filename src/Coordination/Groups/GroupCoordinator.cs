@@ -14,6 +14,8 @@ public sealed partial class GroupCoordinator
 {
     private readonly GroupCoordinatorConfig _config;
     private readonly IShareStates _shareStates;
+    private readonly MetadataLoader _metadata;
+    private readonly TimeProvider _time;
     private readonly CoordinatorTopic _topic;
     private readonly CoordinatorRuntime<GroupShard> _runtime;
 
@@ -30,12 +32,14 @@ public sealed partial class GroupCoordinator
     {
         _config = config;
         _shareStates = shareStates;
+        _metadata = metadata;
+        _time = timeProvider;
         _topic = new CoordinatorTopic(TopicName.ConsumerOffsets, config.OffsetsTopicPartitions, metadata);
         Metrics = new GroupCoordinatorMetrics();
         var environment = new GroupEnvironment(config, Metrics, metadata, shareStates, logger) { Configs = configs ?? new FixedGroupConfigs(config) };
         var options = new RuntimeOptions("Group coordinator", config.CommitTimeoutMs, config.OffsetsTopicCompression);
         _runtime = new CoordinatorRuntime<GroupShard>(
-            new ShardHostEnvironment<GroupShard>(options, () => new GroupShard(environment), timeProvider, random, logger), () => _topic.Exists);
+            new ShardHostEnvironment<GroupShard>(options, () => new GroupShard(environment), timeProvider, random, logger));
     }
 
     /// <summary>What the coordinator counts.</summary>

@@ -6,8 +6,7 @@ namespace Compat.Coordination.Runtime;
 
 /// <summary>The shards of one coordinator: those of the internal topic's partitions that this broker leads.</summary>
 /// <param name="environment">What the shards live on.</param>
-/// <param name="hasTopic">Whether this broker knows the internal topic.</param>
-internal sealed class CoordinatorRuntime<TShard>(ShardHostEnvironment<TShard> environment, Func<bool> hasTopic) : IDisposable
+internal sealed class CoordinatorRuntime<TShard>(ShardHostEnvironment<TShard> environment) : IDisposable
     where TShard : class, ICoordinatorShard
 {
     private readonly ConcurrentDictionary<int, ShardHost<TShard>> _hosts = new();
@@ -45,7 +44,7 @@ internal sealed class CoordinatorRuntime<TShard>(ShardHostEnvironment<TShard> en
 
     /// <summary>Why a partition does not answer now; <see cref="ErrorCode.None"/> when it does.</summary>
     public ErrorCode Unavailable(int partition) =>
-        _hosts.TryGetValue(partition, out ShardHost<TShard>? host) ? host.Unavailable : NotLed;
+        _hosts.TryGetValue(partition, out ShardHost<TShard>? host) ? host.Unavailable : ErrorCode.NotCoordinator;
 
     /// <summary>
     /// Runs a decision that may be answered from the state alone, unless another broker may have taken the partition over, whose state is another.
@@ -64,14 +63,14 @@ internal sealed class CoordinatorRuntime<TShard>(ShardHostEnvironment<TShard> en
         where TReply : class =>
         _hosts.TryGetValue(partition, out ShardHost<TShard>? host)
             ? host.RunAsync(decision, request)
-            : new ValueTask<TReply>(decision.Fail(request, NotLed));
+            : new ValueTask<TReply>(decision.Fail(request, ErrorCode.NotCoordinator));
 
     /// <summary>Runs a decision in a partition's shard that may be answered in a later turn.</summary>
     public Task<TReply> RunAsync<TRequest, TReply>(int partition, WaitingDecision<TShard, TRequest, TReply> decision, TRequest request)
         where TReply : class =>
         _hosts.TryGetValue(partition, out ShardHost<TShard>? host)
             ? host.RunAsync(decision, request)
-            : Task.FromResult(decision.Fail(request, NotLed));
+            : Task.FromResult(decision.Fail(request, ErrorCode.NotCoordinator));
 
     /// <summary>Has the shard of a partition decide, with records that are part of a producer's transaction.</summary>
     public Task<TReply> RunInTransactionAsync<TRequest, TReply>(
@@ -79,14 +78,14 @@ internal sealed class CoordinatorRuntime<TShard>(ShardHostEnvironment<TShard> en
         where TReply : class =>
         _hosts.TryGetValue(partition, out ShardHost<TShard>? host)
             ? host.RunInTransactionAsync(decision, request, producer)
-            : Task.FromResult(decision.Fail(request, NotLed));
+            : Task.FromResult(decision.Fail(request, ErrorCode.NotCoordinator));
 
     /// <summary>Ends a transaction in a partition; answered once that is committed.</summary>
     public async Task<ErrorCode> EndTransactionAsync(int partition, TransactionEnd end)
     {
         ErrorCode error = _hosts.TryGetValue(partition, out ShardHost<TShard>? host)
             ? (ErrorCode)await host.EndTransactionAsync(end).ConfigureAwait(false)
-            : NotLed;
+            : ErrorCode.NotCoordinator;
 
         // A transaction coordinator asks the partition's leader again and knows no other coordinators.
         return error is ErrorCode.CoordinatorNotAvailable or ErrorCode.CoordinatorLoadInProgress or ErrorCode.NotCoordinator
@@ -128,12 +127,6 @@ internal sealed class CoordinatorRuntime<TShard>(ShardHostEnvironment<TShard> en
         host.StopServing();
         host.Dispose();
     }
-
-    /// <summary>
-    /// The answer for a partition that was never led here. While this broker does not know the topic, it may be the coordinator, as when
-    /// another broker has just created the topic and sends clients here.
-    /// </summary>
-    private ErrorCode NotLed => hasTopic() ? ErrorCode.NotCoordinator : ErrorCode.CoordinatorNotAvailable;
 
     private bool IsInDoubt(int partition, out ErrorCode error)
     {

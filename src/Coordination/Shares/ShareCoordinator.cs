@@ -31,7 +31,7 @@ public sealed class ShareCoordinator : ICoordinator
         var environment = new ShareCoordinatorEnvironment(config, metadata, prune);
         var options = new RuntimeOptions("Share coordinator", config.WriteTimeoutMs, config.Compression);
         _runtime = new CoordinatorRuntime<ShareStateShard>(
-            new ShardHostEnvironment<ShareStateShard>(options, () => new ShareStateShard(environment), timeProvider, random, logger), () => _topic.Exists);
+            new ShardHostEnvironment<ShareStateShard>(options, () => new ShareStateShard(environment), timeProvider, random, logger));
     }
 
     /// <inheritdoc/>

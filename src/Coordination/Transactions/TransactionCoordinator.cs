@@ -53,7 +53,7 @@ public sealed partial class TransactionCoordinator : ICoordinator
         var environment = new TransactionEnvironment(config, producerIds, markers, metadata, logger);
         var options = new RuntimeOptions("Transaction coordinator", config.CommitTimeoutMs, CompressionType.None);
         _runtime = new CoordinatorRuntime<TransactionShard>(
-            new ShardHostEnvironment<TransactionShard>(options, () => new TransactionShard(environment), timeProvider, random, logger), () => _topic.Exists);
+            new ShardHostEnvironment<TransactionShard>(options, () => new TransactionShard(environment), timeProvider, random, logger));
     }
 
     /// <inheritdoc/>

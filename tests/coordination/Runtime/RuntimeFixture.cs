@@ -15,7 +15,7 @@ internal sealed class RuntimeFixture : IDisposable
     {
         var options = new RuntimeOptions("Counter", CommitTimeoutMs, CompressionType.None);
         var environment = new ShardHostEnvironment<CounterShard>(options, NewShard, Time, new Random(1), Logger);
-        Runtime = new CoordinatorRuntime<CounterShard>(environment, () => HasTopic);
+        Runtime = new CoordinatorRuntime<CounterShard>(environment);
     }
 
     public FakeTimeProvider Time { get; } = new();
@@ -27,8 +27,6 @@ internal sealed class RuntimeFixture : IDisposable
 
     /// <summary>What happens when a counter goes on after its load.</summary>
     public Action Resume { get; set; } = () => { };
-
-    public bool HasTopic { get; set; } = true;
 
     public ListLogger Logger { get; } = new();
 

@@ -27,14 +27,12 @@ public class ShardHostTests
     }
 
     [Fact]
-    public async Task Before_this_broker_knows_the_topic_there_is_no_coordinator_yet()
+    public async Task A_broker_that_leads_no_partition_is_not_the_coordinator()
     {
-        using var fixture = new RuntimeFixture { HasTopic = false };
-        Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await fixture.Add(1)).Error);
-        Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await fixture.Await(1)).Error);
-        Assert.Equal(ErrorCode.CoordinatorNotAvailable, fixture.Runtime.Unavailable(0));
-        fixture.HasTopic = true;
+        using var fixture = new RuntimeFixture();
         Assert.Equal(ErrorCode.NotCoordinator, (await fixture.Add(1)).Error);
+        Assert.Equal(ErrorCode.NotCoordinator, (await fixture.Await(1)).Error);
+        Assert.Equal(ErrorCode.NotCoordinator, fixture.Runtime.Unavailable(0));
     }
 
     [Fact]

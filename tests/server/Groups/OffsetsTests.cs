@@ -66,17 +66,17 @@ public class OffsetsTests
         using TestClient client = await broker.ConnectAsync();
         if (version == 1)
         {
-            Assert.Equal([(0, -1, -1, "", ErrorCode.CoordinatorLoadInProgress)], await FetchAsync(broker, client, version, "g", 0));
+            Assert.Equal([(0, -1, -1, "", ErrorCode.NotCoordinator)], await FetchAsync(broker, client, version, "g", 0));
         }
         else if (version < 8)
         {
             OffsetFetchResponse response = await client.AskAsync<OffsetFetchRequest, OffsetFetchResponse>(Single("g", [0]), version);
-            Assert.Equal((ErrorCode.CoordinatorLoadInProgress, 0), (response.ErrorCode, response.Topics.Count));
+            Assert.Equal((ErrorCode.NotCoordinator, 0), (response.ErrorCode, response.Topics.Count));
         }
         else
         {
             OffsetFetchResponse response = await client.AskAsync<OffsetFetchRequest, OffsetFetchResponse>(Batch(broker, version, "g", [0]), version);
-            Assert.Equal((ErrorCode.CoordinatorLoadInProgress, "g", 0), (response.Groups[0].ErrorCode, response.Groups[0].GroupId, response.Groups[0].Topics.Count));
+            Assert.Equal((ErrorCode.NotCoordinator, "g", 0), (response.Groups[0].ErrorCode, response.Groups[0].GroupId, response.Groups[0].Topics.Count));
         }
     }
 

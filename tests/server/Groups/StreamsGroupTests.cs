@@ -35,6 +35,26 @@ public class StreamsGroupTests
     }
 
     [Theory]
+    [EveryVersion(ApiKey.StreamsGroupTopologyDescriptionUpdate)]
+    public async Task A_topology_description_is_refused_as_by_Kafka_without_a_plugin(short version)
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync();
+        using TestClient client = await broker.ConnectAsync();
+        StreamsGroupTopologyDescriptionUpdateResponse answer =
+            await client.AskAsync<StreamsGroupTopologyDescriptionUpdateRequest, StreamsGroupTopologyDescriptionUpdateResponse>(new() { GroupId = "g", MemberId = "m" }, version);
+        Assert.Equal((ErrorCode.UnsupportedVersion, "The broker has no streams group topology description plugin configured."), (answer.ErrorCode, answer.ErrorMessage));
+    }
+
+    [Fact]
+    public async Task The_empty_group_id_is_invalid_for_every_describe_request_of_the_newer_protocols()
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync();
+        Assert.Equal(ErrorCode.InvalidGroupId, (await broker.Parts.Groups.DescribeStreamsGroupsAsync([""]))[0].ErrorCode);
+        Assert.Equal(ErrorCode.InvalidGroupId, (await broker.Parts.Groups.DescribeShareGroupsAsync([""]))[0].ErrorCode);
+        Assert.Equal([ErrorCode.NotCoordinator, ErrorCode.InvalidGroupId], (await broker.Parts.Groups.DescribeConsumerGroupsAsync(["g", ""])).Select(group => group.ErrorCode));
+    }
+
+    [Theory]
     [EveryVersion(ApiKey.StreamsGroupDescribe)]
     public async Task It_is_described_listed_and_deleted(short version)
     {
