@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
-using System.Text.RegularExpressions;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Requests;
+using Compat.Coordination.Patterns;
 using Compat.Log.Configuration;
 using Compat.Replication.Metadata;
 using Compat.Wire;
@@ -55,10 +55,8 @@ internal sealed class TelemetrySubscriptions(Func<MetadataImage> image)
 
     private sealed class Subscription
     {
-        // The settings were checked when they were made; patterns take no longer than their text and the client's.
-        private const RegexOptions Options = RegexOptions.CultureInvariant | RegexOptions.NonBacktracking;
-
-        private readonly (string Name, Regex Pattern)[] _match;
+        // An earlier release accepted .NET's dialect. A stored pattern that is invalid in Java's is null and matches no client.
+        private readonly (string Name, UserPattern? Pattern)[] _match;
 
         public Subscription(IReadOnlyDictionary<string, string> values)
         {
@@ -67,7 +65,7 @@ internal sealed class TelemetrySubscriptions(Func<MetadataImage> image)
             _match =
             [
                 .. ConfigText.SplitList(values.GetValueOrDefault("match", "")).Select(pair => pair.Split('=', 2))
-                    .Select(pair => (pair[0].Trim(), new Regex($@"\A(?:{pair[1].Trim()})\z", Options))),
+                    .Select(pair => (pair[0].Trim(), UserPattern.TryParse(pair[1].Trim(), PatternDialect.Java, out UserPattern? pattern, out _) ? pattern : null)),
             ];
         }
 
@@ -75,7 +73,7 @@ internal sealed class TelemetrySubscriptions(Func<MetadataImage> image)
 
         public int IntervalMs { get; }
 
-        public bool Matches(Uuid clientInstanceId, RequestContext context) => Array.TrueForAll(_match, each => each.Pattern.IsMatch(each.Name switch
+        public bool Matches(Uuid clientInstanceId, RequestContext context) => Array.TrueForAll(_match, each => each.Pattern?.Matches(each.Name switch
         {
             "client_instance_id" => clientInstanceId.ToString(),
             "client_id" => context.ClientId ?? "",
@@ -83,7 +81,7 @@ internal sealed class TelemetrySubscriptions(Func<MetadataImage> image)
             "client_software_version" => context.Connection.SoftwareVersion,
             "client_source_address" => context.Connection.RemoteEndPoint.Address.ToString(),
             _ => context.Connection.RemoteEndPoint.Port.ToString(CultureInfo.InvariantCulture),
-        }));
+        }) == true);
     }
 }
 

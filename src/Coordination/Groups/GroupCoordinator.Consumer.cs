@@ -1,5 +1,5 @@
 using Compat.Coordination.Groups.Consumer;
-using Compat.Coordination.Groups.Patterns;
+using Compat.Coordination.Patterns;
 using Compat.Replication.Controller;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -15,14 +15,26 @@ public sealed partial class GroupCoordinator
     // From this version on the client makes the member id, so that a repeated join leaves no ghost.
     private const short ClientMakesIdVersion = 1;
 
+    // After this time a heartbeat is answered without the topics that its patterns have yet to find.
+    private static readonly TimeSpan PatternWait = TimeSpan.FromSeconds(2);
+
     /// <summary>ConsumerGroupHeartbeat.</summary>
-    public ValueTask<ConsumerGroupHeartbeatResponse> ConsumerHeartbeatAsync(ConsumerGroupHeartbeatRequest request, GroupRequestContext context)
+    public async ValueTask<ConsumerGroupHeartbeatResponse> ConsumerHeartbeatAsync(ConsumerGroupHeartbeatRequest request, GroupRequestContext context)
     {
         ApiError error = Validate(request, context.ApiVersion);
-        return error.IsError
-            ? new ValueTask<ConsumerGroupHeartbeatResponse>(ConsumerGroup.Refuse(error))
-            : _runtime.RunAsync(
-                PartitionFor(request.GroupId), GroupShard.ConsumerHeartbeatDecision, new GroupCall<ConsumerGroupHeartbeatRequest>(request, context));
+        if (error.IsError)
+        {
+            return ConsumerGroup.Refuse(error);
+        }
+
+        if (request.MemberEpoch >= 0)
+        {
+            await _patterns.UpdateAsync(request.GroupId, request.SubscribedTopicRegex, _metadata.Image.Topics)
+                .WaitAsync(PatternWait, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return await _runtime.RunAsync(
+            PartitionFor(request.GroupId), GroupShard.ConsumerHeartbeatDecision, new GroupCall<ConsumerGroupHeartbeatRequest>(request, context)).ConfigureAwait(false);
     }
 
     /// <summary>ConsumerGroupDescribe: one description a group id, in their order.</summary>
@@ -55,7 +67,7 @@ public sealed partial class GroupCoordinator
                 $"ServerAssignor {assignor} is not supported. Supported assignors: {string.Join(", ", _config.Consumer.Assignors)}.");
         }
 
-        return request.SubscribedTopicRegex is not { Length: > 0 } pattern || TopicPattern.TryParse(pattern, out _, out string? reason)
+        return request.SubscribedTopicRegex is not { Length: > 0 } pattern || UserPattern.TryParse(pattern, PatternDialect.Re2TopicNames, out _, out string? reason)
             ? ApiError.None
             : new ApiError(ErrorCode.InvalidRegularExpression, $"SubscribedTopicRegex `{pattern}` is not a valid regular expression: {reason}.");
     }

@@ -1,3 +1,4 @@
+using Compat.Coordination.Groups.Consumer;
 using Compat.Coordination.Runtime;
 using Compat.Coordination.Shares;
 using Compat.Replication.Metadata;
@@ -16,6 +17,7 @@ public sealed partial class GroupCoordinator
     private readonly IShareStates _shareStates;
     private readonly MetadataLoader _metadata;
     private readonly TimeProvider _time;
+    private readonly TopicPatterns _patterns;
     private readonly CoordinatorTopic _topic;
     private readonly CoordinatorRuntime<GroupShard> _runtime;
 
@@ -36,7 +38,8 @@ public sealed partial class GroupCoordinator
         _time = timeProvider;
         _topic = new CoordinatorTopic(TopicName.ConsumerOffsets, config.OffsetsTopicPartitions, metadata);
         Metrics = new GroupCoordinatorMetrics();
-        var environment = new GroupEnvironment(config, Metrics, metadata, shareStates, logger) { Configs = configs ?? new FixedGroupConfigs(config) };
+        _patterns = new TopicPatterns(logger, Task.Run);
+        var environment = new GroupEnvironment(config, Metrics, metadata, shareStates, logger) { Configs = configs ?? new FixedGroupConfigs(config), Patterns = _patterns };
         var options = new RuntimeOptions("Group coordinator", config.CommitTimeoutMs, config.OffsetsTopicCompression);
         _runtime = new CoordinatorRuntime<GroupShard>(
             new ShardHostEnvironment<GroupShard>(options, () => new GroupShard(environment), timeProvider, random, logger));

@@ -1,6 +1,5 @@
 using Compat.Coordination.Groups.Assignors;
 using Compat.Coordination.Groups.Consumer;
-using Compat.Coordination.Groups.Patterns;
 using Compat.Coordination.Shares;
 using Compat.Replication.Metadata;
 using Microsoft.Extensions.Logging;
@@ -28,8 +27,8 @@ internal sealed record GroupEnvironment(
     /// <summary>The configuration in force for each group.</summary>
     public IGroupConfigs Configs { get; init; } = new FixedGroupConfigs(Config);
 
-    /// <summary>The topics that patterns match.</summary>
-    public TopicPatterns Patterns { get; } = new();
+    /// <summary>The topics that patterns match. Unless this is set, searches run on the caller's thread.</summary>
+    public TopicPatterns Patterns { get; init; } = new(Logger, static search => search());
 
     /// <summary>The numbers by which groups know that their topics have changed.</summary>
     public TopicHashes TopicHashes { get; } = new();

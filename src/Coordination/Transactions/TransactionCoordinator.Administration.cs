@@ -1,4 +1,4 @@
-using System.Text.RegularExpressions;
+using Compat.Coordination.Patterns;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -24,8 +24,8 @@ public sealed partial class TransactionCoordinator
     /// <summary>ListTransactions: the transactional ids of all partitions led here that pass the filters.</summary>
     public async ValueTask<ListTransactionsResponse> ListAsync(ListTransactionsRequest request)
     {
-        Regex? pattern = null;
-        if (!string.IsNullOrEmpty(request.TransactionalIdPattern) && !TryParse(request.TransactionalIdPattern, out pattern))
+        UserPattern? pattern = null;
+        if (!string.IsNullOrEmpty(request.TransactionalIdPattern) && !UserPattern.TryParse(request.TransactionalIdPattern, PatternDialect.Re2, out pattern, out _))
         {
             return new ListTransactionsResponse { ErrorCode = ErrorCode.InvalidRegularExpression };
         }
@@ -46,7 +46,7 @@ public sealed partial class TransactionCoordinator
         }
 
         var call = new TransactionShard.ListCall(
-            states, request.ProducerIdFilters.Count == 0 ? null : request.ProducerIdFilters.ToHashSet(), request.DurationFilter, pattern);
+            states, request.ProducerIdFilters.Count == 0 ? null : request.ProducerIdFilters.ToHashSet(), request.DurationFilter);
         foreach (ListTransactionsResponse shard in await _runtime.RunOnAllAsync(TransactionShard.ListDecision, call).ConfigureAwait(false))
         {
             if (shard.ErrorCode is not (ErrorCode.None or ErrorCode.NotCoordinator))
@@ -57,7 +57,7 @@ public sealed partial class TransactionCoordinator
             response.TransactionStates.AddRange(shard.TransactionStates);
         }
 
-        return response;
+        return pattern is null ? response : await Task.Run(() => KeepMatching(response, pattern)).ConfigureAwait(false);
     }
 
     /// <summary>How many transactional ids of the partitions led here are in each state, by the names that ListTransactions has for them.</summary>
@@ -69,21 +69,11 @@ public sealed partial class TransactionCoordinator
             .ToDictionary(state => state.ToString(), state => shards.Sum(counts => counts.GetValueOrDefault(state)));
     }
 
-    private static bool TryParse(string text, out Regex? pattern)
+    // Runs outside the shards, so that a slow pattern delays no transaction.
+    private static ListTransactionsResponse KeepMatching(ListTransactionsResponse response, UserPattern pattern)
     {
-        try
-        {
-            // By itself first, since it could end the group around it.
-            _ = new Regex(text, RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
-
-            // In time that grows no faster than the text, which leaves no room for back references; Kafka's engine has none either.
-            pattern = new Regex($@"\A(?:{text})\z", RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
-            return true;
-        }
-        catch (Exception refused) when (refused is ArgumentException or NotSupportedException)
-        {
-            pattern = null;
-            return false;
-        }
+        bool? isMatch = true;
+        response.TransactionStates.RemoveAll(state => isMatch is not null && (isMatch = pattern.Matches(state.TransactionalId)) == false);
+        return isMatch is null ? new ListTransactionsResponse { ErrorCode = ErrorCode.InvalidRegularExpression } : response;
     }
 }

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Compat.Coordination.Runtime;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -53,7 +52,7 @@ internal sealed partial class TransactionShard
         var response = new ListTransactionsResponse();
         foreach (TransactionEntry entry in _transactions.Values)
         {
-            if (call.Includes(entry.TransactionalId, entry.State, turn.NowMs))
+            if (call.Includes(entry.State, turn.NowMs))
             {
                 response.TransactionStates.Add(new()
                 {
@@ -71,13 +70,11 @@ internal sealed partial class TransactionShard
     /// <param name="States">The states, or null for all.</param>
     /// <param name="ProducerIds">The producer ids, or null for all.</param>
     /// <param name="LongerThanMs">Only those whose last transaction began longer ago; negative for all.</param>
-    /// <param name="Pattern">What the whole transactional id matches, or null.</param>
-    internal sealed record ListCall(IReadOnlySet<TransactionStatus>? States, IReadOnlySet<long>? ProducerIds, long LongerThanMs, Regex? Pattern)
+    internal sealed record ListCall(IReadOnlySet<TransactionStatus>? States, IReadOnlySet<long>? ProducerIds, long LongerThanMs)
     {
-        public bool Includes(string transactionalId, TransactionState state, long nowMs) =>
+        public bool Includes(TransactionState state, long nowMs) =>
             States?.Contains(state.Status) != false
             && ProducerIds?.Contains(state.ProducerId) != false
-            && (LongerThanMs < 0 || nowMs - state.StartMs > LongerThanMs)
-            && Pattern?.IsMatch(transactionalId) != false;
+            && (LongerThanMs < 0 || nowMs - state.StartMs > LongerThanMs);
     }
 }

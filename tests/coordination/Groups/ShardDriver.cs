@@ -1,5 +1,6 @@
 using Compat.Coordination.Groups;
 using Compat.Coordination.Groups.Classic;
+using Compat.Coordination.Groups.Consumer;
 using Compat.Coordination.Groups.Records;
 using Compat.Coordination.Runtime;
 using Compat.Coordination.Tests.Runtime;
@@ -31,6 +32,9 @@ internal sealed class ShardDriver
     public ListLogger Logger { get; } = new();
 
     public TestMetadata Metadata { get; } = new();
+
+    /// <summary>Replaces the search for the topics of patterns at the next restart.</summary>
+    public TopicPatterns? Patterns { get; set; }
 
     public GroupShard Shard { get; private set; }
 
@@ -100,7 +104,8 @@ internal sealed class ShardDriver
     /// <summary>A shard that knows what the log says, and nothing else.</summary>
     public GroupShard Reload()
     {
-        var shard = new GroupShard(new GroupEnvironment(Config, Metrics, Metadata.Loader, new TestShareStates(), Logger));
+        var environment = new GroupEnvironment(Config, Metrics, Metadata.Loader, new TestShareStates(), Logger);
+        var shard = new GroupShard(Patterns is null ? environment : environment with { Patterns = Patterns });
         for (int offset = 0; offset < Log.Count; offset++)
         {
             (byte[] key, byte[]? value) = Log[offset];

@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
+using Compat.Coordination.Patterns;
 using Compat.Log.Configuration;
 
 namespace Compat.Brokers.Configuration.Resources;
@@ -57,16 +57,5 @@ internal static class ClientMetricsConfigChange
         return null;
     }
 
-    private static bool IsPattern(string text)
-    {
-        try
-        {
-            _ = new Regex(text, RegexOptions.CultureInvariant | RegexOptions.NonBacktracking);
-            return text.Length > 0;
-        }
-        catch (Exception e) when (e is ArgumentException or NotSupportedException)
-        {
-            return false;
-        }
-    }
+    private static bool IsPattern(string text) => text.Length > 0 && UserPattern.TryParse(text, PatternDialect.Java, out _, out _);
 }

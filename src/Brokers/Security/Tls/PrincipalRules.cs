@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Compat.Coordination.Patterns;
 
 namespace Compat.Brokers.Security.Tls;
 
@@ -8,9 +9,6 @@ namespace Compat.Brokers.Security.Tls;
 /// </summary>
 internal sealed partial class PrincipalRules
 {
-    // Certificates come from others, and a pattern may take very long for some names.
-    private static readonly TimeSpan MostTime = TimeSpan.FromSeconds(1);
-
     private readonly IReadOnlyList<Rule> _rules;
 
     private PrincipalRules(IReadOnlyList<Rule> rules) => _rules = rules;
@@ -29,36 +27,41 @@ internal sealed partial class PrincipalRules
                 throw new StoreException($"ssl.principal.mapping.rules: {text[position..]} is no rule; one is DEFAULT or RULE:pattern/replacement/[LU]");
             }
 
-            rules.Add(RuleOf(match));
+            if (match.Groups["rule"].Success)
+            {
+                rules.Add(RuleOf(match));
+            }
+
             position = match.Index + match.Length;
         }
 
         return new PrincipalRules(rules.Count > 0 ? rules : [new Rule(null, "", "")]);
     }
 
-    /// <summary>The user for a name; null if no rule fits.</summary>
+    /// <summary>The user for a name; null if no rule matches.</summary>
     public string? Apply(string name)
     {
         foreach (Rule rule in _rules)
         {
-            try
+            if (rule.Pattern is null)
             {
-                if (rule.Pattern is null)
-                {
-                    return name;
-                }
+                return name;
+            }
 
-                // The whole name has to fit.
-                if (rule.Pattern.Match(name) is { Success: true, Index: 0 } match && match.Length == name.Length)
-                {
-                    string result = match.Result(rule.Replacement);
-                    return rule.Case switch { "L" => result.ToLowerInvariant(), "U" => result.ToUpperInvariant(), _ => result };
-                }
-            }
-            catch (RegexMatchTimeoutException)
+            bool? isMatch = rule.Pattern.Matches(name);
+            if (isMatch == false)
             {
-                return null;
+                continue;
             }
+
+            // A rule that times out refuses the client, because a later rule could give it another user.
+            string? user = isMatch is null ? null : rule.Pattern.ReplaceAll(name, rule.Replacement);
+            return rule.Case switch
+            {
+                "L" => user?.ToLowerInvariant(),
+                "U" => user?.ToUpperInvariant().Replace("\u00DF", "SS", StringComparison.Ordinal),
+                _ => user,
+            };
         }
 
         return null;
@@ -66,24 +69,20 @@ internal sealed partial class PrincipalRules
 
     private static Rule RuleOf(Match match)
     {
-        if (match.Groups["default"].Success)
+        if (!match.Groups["pattern"].Success)
         {
             return new Rule(null, "", "");
         }
 
-        try
-        {
-            string pattern = $"^(?:{match.Groups["pattern"].Value})$";
-            return new Rule(new Regex(pattern, RegexOptions.CultureInvariant, MostTime), match.Groups["replacement"].Value, match.Groups["case"].Value);
-        }
-        catch (ArgumentException e)
-        {
-            throw new StoreException($"ssl.principal.mapping.rules: {e.Message}", e);
-        }
+        string text = match.Groups["pattern"].Value;
+        return UserPattern.TryParse(text, PatternDialect.Java, out UserPattern? pattern, out string? error)
+            ? new Rule(pattern, match.Groups["replacement"].Value, match.Groups["case"].Value)
+            : throw new StoreException($"ssl.principal.mapping.rules: {text} is not a valid Java regular expression: {error}");
     }
 
-    [GeneratedRegex(@"\G\s*(?:(?<default>DEFAULT)|RULE:(?<pattern>(?:\\/|[^/])*)/(?<replacement>(?:\\/|[^/])*)/(?<case>[LU]?))\s*(?:,\s*|$)", RegexOptions.CultureInvariant)]
+    // Kafka ignores empty entries between commas.
+    [GeneratedRegex(@"\G\s*(?<rule>DEFAULT|RULE:(?<pattern>(?:\\.|[^\\/])*)/(?<replacement>(?:\\.|[^\\/])*)/(?<case>[LU]?))?\s*(?:,|\z)", RegexOptions.CultureInvariant)]
     private static partial Regex OneRule();
 
-    private sealed record Rule(Regex? Pattern, string Replacement, string Case);
+    private sealed record Rule(UserPattern? Pattern, string Replacement, string Case);
 }

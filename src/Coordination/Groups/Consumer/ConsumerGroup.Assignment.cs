@@ -54,7 +54,7 @@ internal sealed partial class ConsumerGroup
     private void Follow(bool hasChanged, Turn turn)
     {
         MetadataImage image = Environment.Metadata.Image;
-        if (hasChanged || !ReferenceEquals(_image?.Topics, image.Topics) || HaveSightsChanged(image))
+        if (hasChanged || _isSearching || !ReferenceEquals(_image?.Topics, image.Topics) || HaveSightsChanged(image))
         {
             // The first time after the group was loaded, also when a coordinator before may have logged half of a change.
             bool mayBeHalf = _image is null;

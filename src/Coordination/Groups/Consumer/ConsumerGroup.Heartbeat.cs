@@ -123,7 +123,7 @@ internal sealed partial class ConsumerGroup
         {
             MemberId = member.MemberId,
             MemberEpoch = member.Holding.Epoch,
-            HeartbeatIntervalMs = HeartbeatIntervalMs(member, Config.HeartbeatIntervalMs, turn),
+            HeartbeatIntervalMs = HeartbeatIntervalMs(member, _isSearching ? Math.Min(Config.HeartbeatIntervalMs, BusyHeartbeatIntervalMs) : Config.HeartbeatIntervalMs, turn),
             Assignment = wantsAll || !member.Holding.Assigned.Equals(had.Assigned) ? AssignmentOf(member) : null,
         };
     }

@@ -17,12 +17,25 @@ internal sealed partial class ConsumerGroup
     private bool _hasSights;
     private bool _isSightNew;
 
+    // True while the search for a pattern's topics is running. Each heartbeat then asks for the result.
+    private bool _isSearching;
+
     /// <summary>Finds the topics of all patterns and logs what has changed.</summary>
     private void FollowPatterns(Turn turn)
     {
-        foreach (string pattern in _subscriptions.Distinct.Select(subscription => subscription.Pattern).OfType<string>().Distinct().ToArray())
+        string[] patterns = [.. _subscriptions.Distinct.Select(subscription => subscription.Pattern).OfType<string>().Distinct()];
+        Environment.Patterns.Track(GroupId, patterns);
+        _isSearching = false;
+        foreach (string pattern in patterns)
         {
-            IReadOnlyCollection<string> topics = Environment.Patterns.TopicsOf(pattern, Image.Topics);
+            IReadOnlyCollection<string> topics = Environment.Patterns.TopicsOf(pattern, Image.Topics, out bool isComplete);
+            if (!isComplete)
+            {
+                // The log may name topics that this broker has not matched yet, and members keep these.
+                _isSearching = true;
+                topics = [.. topics.Union(_patterns.GetValueOrDefault(pattern) ?? []).Order(StringComparer.Ordinal)];
+            }
+
             if (_hasSights)
             {
                 TopicSight[] sights = [.. Members.Where(member => member.Subscription.Pattern == pattern).Select(member => member.Sight).OfType<TopicSight>().DistinctBy(sight => sight.User)];

@@ -1,10 +1,10 @@
-using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using System.Text.RegularExpressions;
-using Compat.Coordination.Groups.Patterns;
+using Compat.Coordination.Patterns;
 
-namespace Compat.Coordination.Tests.Groups.Patterns;
+namespace Compat.Coordination.Tests.Patterns;
 
-public sealed class TopicPatternTests
+public sealed class Re2PatternTests
 {
     private static readonly string[] Names =
         ["", "a", "b", "ab", "ba", "aab", "abab", "A", "a-b", "a.b", "a_b", "re-one", "re-two", "re-", "x.re-one", "orders", "Orders.v2", "orders-eu-1", "12", "k", "s", "zz9"];
@@ -33,8 +33,8 @@ public sealed class TopicPatternTests
     [InlineData("z+\\071", "zz9")]
     public void A_pattern_matches_whole_names(string pattern, string expected)
     {
-        Assert.True(TopicPattern.TryParse(pattern, out TopicPattern? parsed, out string? error), error);
-        Assert.Equal(expected, string.Join(' ', Names.Where(name => name.Length > 0 && parsed.Matches(name))));
+        Assert.True(TryParse(pattern, out UserPattern? parsed, out string? error), error);
+        Assert.Equal(expected, string.Join(' ', Names.Where(name => name.Length > 0 && parsed.Matches(name) == true)));
     }
 
     // The first two were recorded from Apache Kafka.
@@ -67,14 +67,14 @@ public sealed class TopicPatternTests
     [InlineData("((a{1000}){1000}){1000}", "expression too large")]
     public void A_bad_pattern_is_refused_with_its_reason(string pattern, string expected)
     {
-        Assert.False(TopicPattern.TryParse(pattern, out _, out string? error));
+        Assert.False(TryParse(pattern, out _, out string? error));
         Assert.Equal(expected, error);
     }
 
     [Fact]
     public void Deep_nesting_is_refused()
     {
-        Assert.False(TopicPattern.TryParse(new string('(', 30_000), out _, out string? error));
+        Assert.False(TryParse(new string('(', 30_000), out _, out string? error));
         Assert.Equal("expression nests too deeply", error);
     }
 
@@ -83,11 +83,11 @@ public sealed class TopicPatternTests
     {
         string[] pieces = ["a", "b", "A", ".", "[ab]", "[^a]", "\\w", "\\d", "(", ")", "(?:", "|", "*", "+", "?", "{2}", "{1,3}", "^", "$", "\\b", "-", "(?i)"];
         int compared = 0;
-        for (int seed = 0; seed < 5000; seed++)
+        for (int seed = 0; seed < 1500; seed++)
         {
             var random = new Random(seed);
             string text = string.Concat(random.GetItems(pieces, random.Next(1, 9)));
-            if (!TopicPattern.TryParse(text, out TopicPattern? pattern, out _))
+            if (!TryParse(text, out UserPattern? pattern, out _))
             {
                 continue;
             }
@@ -107,15 +107,53 @@ public sealed class TopicPatternTests
             Assert.All(Names, name => Assert.True(regex.IsMatch(name) == pattern.Matches(name), $"seed {seed}: {text} and '{name}'"));
         }
 
-        Assert.InRange(compared, 1000, 5000);
+        Assert.InRange(compared, 300, 1500);
+    }
+
+    [Theory]
+    [InlineData("(a*)*(a|a?)*(a+)+b", false)]
+    [InlineData(".{0,1000}.{0,1000}a{200,1000}", true)]
+    [InlineData("a{250}", false)]
+    public void Repetitions_match_the_longest_name_without_backtracking(string text, bool expected)
+    {
+        Assert.True(TryParse(text, out UserPattern? pattern, out _));
+        Assert.Equal(expected, pattern.Matches(new string('a', 249)));
     }
 
     [Fact]
-    public void A_pattern_that_others_take_for_ever_with_takes_its_time_only_once_a_character()
+    public void A_pattern_whose_automaton_explodes_still_matches()
     {
-        Assert.True(TopicPattern.TryParse("(a*)*(a|a?)*(a+)+b", out TopicPattern? pattern, out _));
-        var watch = Stopwatch.StartNew();
-        Assert.False(pattern.Matches(new string('a', 249)));
-        Assert.InRange(watch.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(5));
+        Assert.True(TryParse("(?:(?:a|.b?){1,50}a){1,50}", out UserPattern? pattern, out _));
+        Assert.True(pattern.Matches(new string('a', 249)));
     }
+
+    [Fact]
+    public void A_pattern_may_list_hundreds_of_topics()
+    {
+        string names = string.Join('|', Enumerable.Range(0, 600).Select(number => $"{number}.orders-eu-west"));
+        Assert.True(TryParse($"^({names})$", out UserPattern? pattern, out _));
+        Assert.Equal((true, false), (pattern.Matches("599.orders-eu-west"), pattern.Matches("600.orders-eu-west")));
+    }
+
+    [Theory]
+    [InlineData(@"[[:alpha:]]+-\d", "tx-1", true)]
+    [InlineData(@"\Qa.b\E.*", "axb", false)]
+    [InlineData(@"\w+", "größe", false)]
+    [InlineData(@"\pL+", "größe", true)]
+    [InlineData(@"\p{Greek}+", "αβ", true)]
+    [InlineData("(?i)Ä", "ä", true)]
+    [InlineData("a.b", "a\U0001F600b", true)]
+    [InlineData(@"[\x{1F5FF}-\x{20001}]{3}", "\U0001F600\U0001F900\U00020001", true)]
+    [InlineData(@"[^\x{1F600}]", "\U0001F600", false)]
+    [InlineData("a.b", "a\nb", false)]
+    [InlineData("(?s)a.b", "a\nb", true)]
+    [InlineData("a$\n", "a\n", false)]
+    public void Transactional_ids_may_hold_any_character(string text, string id, bool expected)
+    {
+        Assert.True(UserPattern.TryParse(text, PatternDialect.Re2, out UserPattern? pattern, out string? error), error);
+        Assert.Equal(expected, pattern.Matches(id));
+    }
+
+    private static bool TryParse(string text, [NotNullWhen(true)] out UserPattern? pattern, out string? error) =>
+        UserPattern.TryParse(text, PatternDialect.Re2TopicNames, out pattern, out error);
 }

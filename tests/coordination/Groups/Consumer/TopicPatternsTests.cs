@@ -1,12 +1,13 @@
-using Compat.Coordination.Groups.Patterns;
+using Compat.Coordination.Groups.Consumer;
 using Compat.Wire;
+using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Compat.Coordination.Tests.Groups.Patterns;
+namespace Compat.Coordination.Tests.Groups.Consumer;
 
 public sealed class TopicPatternsTests
 {
     private readonly TestMetadata _metadata = new();
-    private readonly TopicPatterns _patterns = new();
+    private readonly TopicPatterns _patterns = new(NullLogger.Instance, search => search());
 
     [Fact]
     public void Topics_come_and_go()
@@ -49,5 +50,29 @@ public sealed class TopicPatternsTests
         Assert.Empty(Find("(a"));
     }
 
-    private IReadOnlyCollection<string> Find(string pattern) => _patterns.TopicsOf(pattern, _metadata.Loader.Image.Topics);
+    [Fact]
+    public async Task A_running_search_blocks_no_heartbeat_and_takes_no_topic_away()
+    {
+        var mayRun = new TaskCompletionSource();
+        var patterns = new TopicPatterns(NullLogger.Instance, async search =>
+        {
+            await mayRun.Task;
+            await search();
+        });
+        ShardDriver shard = ConsumerScenario.Shard(partitions: 1);
+        ConsumerClient a = new ConsumerClient(shard, "a") { Topics = null, Pattern = "t.*" }.Join().Confirm();
+        shard.Create("two", 1);
+        shard.Patterns = patterns;
+        shard.Restart();
+        Assert.Equal(["t-0"], a.Confirm().Assigned);
+        Assert.Equal(500, a.Last.HeartbeatIntervalMs);
+
+        Task update = patterns.UpdateAsync("g", null, shard.Metadata.Loader.Image.Topics);
+        Assert.False(update.IsCompleted);
+        mayRun.SetResult();
+        await update;
+        Assert.Equal(["t-0", "two-0"], a.Beat().Assigned);
+    }
+
+    private IReadOnlyCollection<string> Find(string pattern) => _patterns.TopicsOf(pattern, _metadata.Loader.Image.Topics, out _);
 }
