@@ -37,6 +37,9 @@ internal sealed record TlsConfig
 {
     private static readonly string[] Versions = ["TLSv1.2", "TLSv1.3"];
 
+    // Java accepts these names and disables the protocols.
+    private static readonly string[] ObsoleteVersions = ["TLSv1.1", "TLSv1", "SSLv3", "SSLv2Hello"];
+
     /// <summary>The certificate and key that this node shows.</summary>
     public required StoreConfig KeyStore { get; init; }
 
@@ -68,7 +71,7 @@ internal sealed record TlsConfig
     {
         string? Text(string name) => values.ForListener<string>(listener, name) is { Length: > 0 } text ? text : null;
         string[] versions = values.ForListener<string[]>(listener, "ssl.enabled.protocols")!;
-        if (versions.Except(Versions).FirstOrDefault() is { } unknown || versions.Length == 0)
+        if (versions.Except(Versions).Except(ObsoleteVersions).Any() || !versions.Intersect(Versions).Any())
         {
             throw new ConfigException("ssl.enabled.protocols", string.Join(',', versions), $"only {string.Join(" and ", Versions)} are offered");
         }

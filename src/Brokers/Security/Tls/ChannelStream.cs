@@ -55,6 +55,9 @@ internal sealed class ChannelStream(IByteChannel channel, TlsUse use) : Stream
     /// <summary>How many decrypted bytes the client has announced, and has not sent yet as far as is known here.</summary>
     public int AnnouncedBytes { get; set; }
 
+    /// <summary>Called before each part of the handshake is sent.</summary>
+    public Action? SendingHandshake { get; set; }
+
     /// <summary>Whether there is something to be decrypted that was received already.</summary>
     public bool HasAhead => _ahead is not null;
 
@@ -175,8 +178,11 @@ internal sealed class ChannelStream(IByteChannel channel, TlsUse use) : Stream
         if (_isHandshakeOver)
         {
             Write(buffer.Span);
+            return;
         }
-        else if (!await channel.SendAsync([buffer.ToArray()]))
+
+        SendingHandshake?.Invoke();
+        if (!await channel.SendAsync([buffer.ToArray()]))
         {
             throw new IOException("the connection has failed");
         }

@@ -19,7 +19,7 @@ internal sealed class JksStore
 
     private readonly List<(byte[] ProtectedKey, X509Certificate2Collection Chain)> _keys = [];
 
-    /// <summary>The trusted certificates.</summary>
+    /// <summary>What Java trusts: the trusted entries, and each key's own certificate without its issuers.</summary>
     public X509Certificate2Collection Trusted { get; } = [];
 
     /// <summary>Whether bytes begin as such a store does.</summary>
@@ -179,6 +179,10 @@ internal sealed class JksStore
         }
 
         _keys.Add((key, chain));
+        if (chain.Count > 0)
+        {
+            Trusted.Add(chain[0]);
+        }
     }
 
     private ref struct Reader(ReadOnlySpan<byte> bytes)

@@ -24,6 +24,9 @@ internal static partial class StoreReader
 
     private static ReadOnlySpan<byte> Pkcs12Version => [2, 1, 3];
 
+    // The runtime's default is 200 certificates. The size limit of setting files bounds them here.
+    private static Pkcs12LoaderLimits Pkcs12Limits => new(Pkcs12LoaderLimits.Defaults) { MaxCertificates = null };
+
     /// <summary>The key that a node shows, with its certificates.</summary>
     /// <exception cref="StoreException">There is none, or it cannot be read.</exception>
     public static KeyAndChain ReadKey(StoreConfig store, SettingFiles files) => Explain(store, () =>
@@ -46,7 +49,7 @@ internal static partial class StoreReader
         (byte[] bytes, string? pem) = Open(store, files);
         X509Certificate2Collection trusted = pem is not null ? ReadCertificates(pem)
             : JksStore.IsJks(bytes) ? JksStore.Read(bytes, store.Password).Trusted
-            : ReadPkcs12(bytes, store.Password, X509KeyStorageFlags.DefaultKeySet);
+            : ReadTrustedPkcs12(bytes, store.Password);
         return trusted.Count > 0 ? trusted : throw new StoreException("there is no certificate in it");
     });
 
@@ -109,8 +112,19 @@ internal static partial class StoreReader
 
     private static X509Certificate2Collection ReadPkcs12(byte[] bytes, string? password, X509KeyStorageFlags flags) =>
         IsPkcs12(bytes)
-            ? X509CertificateLoader.LoadPkcs12Collection(bytes, password, flags)
+            ? X509CertificateLoader.LoadPkcs12Collection(bytes, password, flags, Pkcs12Limits)
             : throw new StoreException("it is neither a PKCS12 nor a JKS store, and there is no PEM in it");
+
+    /// <summary>
+    /// In a store with keys Java trusts their own certificates and the marked entries, but not the issuers in a key's chain. A store without keys has no such
+    /// chains, so all its certificates count, also without the mark that only keytool writes.
+    /// </summary>
+    private static X509Certificate2Collection ReadTrustedPkcs12(byte[] bytes, string? password)
+    {
+        X509Certificate2Collection all = ReadPkcs12(bytes, password, X509KeyStorageFlags.DefaultKeySet);
+        X509Certificate2[] ofKeys = [.. all.Where(certificate => certificate.HasPrivateKey)];
+        return ofKeys.Length == 0 ? all : [.. ofKeys, .. Pkcs12TrustedEntries.Read(bytes, password ?? "")];
+    }
 
     private static bool IsPkcs12(byte[] bytes) =>
         bytes[0] == Asn1Sequence && bytes.AsSpan(0, Math.Min(bytes.Length, MostHeaderBytes)).IndexOf(Pkcs12Version) > 0;

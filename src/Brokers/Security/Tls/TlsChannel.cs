@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Runtime.CompilerServices;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Compat.Brokers.Configuration;
 using Compat.Brokers.Transport;
 
 namespace Compat.Brokers.Security.Tls;
@@ -20,6 +21,7 @@ internal sealed class TlsChannel : IByteChannel
     private readonly SslStream _tls;
     private readonly TlsSettings _settings;
     private readonly TlsUse _use = new();
+    private OpenSslAlerts? _alerts;
     private string? _distrust;
     private volatile bool _isReady;
     private int _isAborted;
@@ -54,6 +56,7 @@ internal sealed class TlsChannel : IByteChannel
                 return null;
         }
 
+        _stream.SendingHandshake = AttachAlerts;
         if (!await ShakeHandsAsync(() => _tls.AuthenticateAsServerAsync(_settings.ForServer())))
         {
             return null;
@@ -205,7 +208,7 @@ internal sealed class TlsChannel : IByteChannel
         }
         catch (Exception e) when (IsEndOfConnection(e))
         {
-            Refusal = $"the TLS handshake failed: {_distrust ?? Explain(e)}";
+            Refusal = $"the TLS handshake failed: {_distrust ?? _alerts?.Refusal ?? Explain(e)}";
             return false;
         }
     }
@@ -232,6 +235,15 @@ internal sealed class TlsChannel : IByteChannel
         }
     }
 
+    private void AttachAlerts()
+    {
+        _stream.SendingHandshake = null;
+        if (_settings.ClientCertificates is var clients and not ClientCertificates.None)
+        {
+            _alerts = OpenSslAlerts.TryAttach(_tls, _settings.Anchors, clients == ClientCertificates.Required);
+        }
+    }
+
     private bool Validate(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         _distrust = _settings.FindProblem(certificate, chain, errors, isServer: _tls.IsServer);
@@ -247,6 +259,7 @@ internal sealed class TlsChannel : IByteChannel
         string reason = e.GetBaseException().Message;
         return reason.Contains("unexpected EOF", StringComparison.OrdinalIgnoreCase) || reason.Contains("0 bytes from the transport", StringComparison.Ordinal)
             ? $"the other side ended it, as those do who do not trust the certificate{(_settings.WhyNotInForce() is { } end ? $", which {end}" : "")}"
+            : reason.Contains("peer did not return a certificate", StringComparison.Ordinal) ? TlsSettings.NoCertificate
             : reason.TrimEnd('.');
     }
 }

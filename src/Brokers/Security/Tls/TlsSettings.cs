@@ -15,9 +15,13 @@ namespace Compat.Brokers.Security.Tls;
 /// </summary>
 internal sealed partial class TlsSettings
 {
+    /// <summary>The reason for refusing a peer without a certificate.</summary>
+    internal const string NoCertificate = "it showed no certificate";
+
     private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(10);
 
     private readonly string _listener;
+    private readonly bool _isServed;
     private readonly SettingFiles _files;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -33,6 +37,7 @@ internal sealed partial class TlsSettings
     public TlsSettings(string listener, TlsConfig config, bool isServed, SettingFiles files, TimeProvider time, ILogger logger)
     {
         _listener = listener;
+        _isServed = isServed;
         _files = files;
         _time = time;
         _logger = logger;
@@ -40,11 +45,13 @@ internal sealed partial class TlsSettings
         _wanted = Want(config);
         _loaded = Load(config);
         WarnIfNotInForce();
-        if (isServed && _loaded.Server.ServerCertificateContext is null)
-        {
-            throw new StoreException("there is no key store (ssl.keystore.location, or ssl.keystore.key and ssl.keystore.certificate.chain)");
-        }
     }
+
+    /// <summary>The trust store as of now.</summary>
+    public TrustAnchors Anchors => _loaded.Anchors;
+
+    /// <summary>ssl.client.auth as of now.</summary>
+    public ClientCertificates ClientCertificates => _loaded.Config.ClientCertificates;
 
     /// <summary>What the next client is shown.</summary>
     public SslServerAuthenticationOptions ForServer()
@@ -61,6 +68,7 @@ internal sealed partial class TlsSettings
         return new SslClientAuthenticationOptions
         {
             TargetHost = host,
+            AllowTlsResume = false,
             ClientCertificateContext = loaded.Server.ServerCertificateContext,
             EnabledSslProtocols = loaded.Server.EnabledSslProtocols,
             CipherSuitesPolicy = loaded.Server.CipherSuitesPolicy,
@@ -68,12 +76,26 @@ internal sealed partial class TlsSettings
         };
     }
 
-    /// <summary>Follows a change of the settings.</summary>
+    /// <summary>Checks that a change of the settings could be applied.</summary>
+    /// <param name="config">The new settings.</param>
+    /// <param name="isBetweenNodes">Whether nodes connect to this listener, and so have to keep trusting its certificate.</param>
+    /// <exception cref="StoreException">It could not.</exception>
+    public void Validate(TlsConfig config, bool isBetweenNodes)
+    {
+        Loaded changed = Load(config);
+        if (isBetweenNodes && _loaded.TrustsItself && !changed.TrustsItself)
+        {
+            throw new StoreException("brokers would no longer trust each other, because the trust store does not accept the key store's certificate; add its issuer to the trust store first");
+        }
+    }
+
+    /// <summary>Applies a change of the settings, and of the files that they name.</summary>
     public void Apply(TlsConfig config)
     {
-        if (config != _wanted.Config)
+        Wanted wanted = Want(config);
+        if (wanted != _wanted)
         {
-            Reload(Want(config), before: null);
+            Reload(wanted, before: null);
         }
     }
 
@@ -105,7 +127,7 @@ internal sealed partial class TlsSettings
         Loaded loaded = _loaded;
         if (certificate is null)
         {
-            return isServer && loaded.Config.ClientCertificates != ClientCertificates.Required ? null : "it showed no certificate";
+            return isServer && loaded.Config.ClientCertificates != ClientCertificates.Required ? null : NoCertificate;
         }
 
         if (!isServer && loaded.Config.ChecksHosts && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
@@ -113,16 +135,11 @@ internal sealed partial class TlsSettings
             return "its certificate is for another host (ssl.endpoint.identification.algorithm)";
         }
 
-        return errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors) && !IsAnchored(chain, loaded.Trusted)
-            ? $"its certificate is not trusted: {string.Join(", ", chain?.ChainStatus.Select(status => status.StatusInformation.TrimEnd('.', ' ')) ?? [])}"
-            : null;
+        X509ChainStatusFlags faults = !errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors) ? X509ChainStatusFlags.NoError
+            : chain is null ? X509ChainStatusFlags.PartialChain
+            : loaded.Anchors.FaultsOf(chain);
+        return faults == X509ChainStatusFlags.NoError ? null : TrustAnchors.Describe(faults);
     }
-
-    /// <summary>As in Java, whatever is in the trust store is trusted, be it the end of a chain or not.</summary>
-    private static bool IsAnchored(X509Chain? chain, X509Certificate2Collection trusted) =>
-        chain is not null
-        && chain.ChainStatus.All(status => status.Status is X509ChainStatusFlags.PartialChain or X509ChainStatusFlags.UntrustedRoot or X509ChainStatusFlags.NoError)
-        && chain.ChainElements.Any(element => trusted.Contains(element.Certificate));
 
     private void MaybeReload()
     {
@@ -194,31 +211,25 @@ internal sealed partial class TlsSettings
 
     private Loaded Load(TlsConfig config)
     {
-        KeyAndChain? own = config.KeyStore.IsSet ? StoreReader.ReadKey(config.KeyStore, _files) : null;
-        X509Certificate2Collection trusted = config.TrustStore.IsSet ? StoreReader.ReadTrusted(config.TrustStore, _files) : [];
-        var policy = new X509ChainPolicy
-        {
-            RevocationMode = X509RevocationMode.NoCheck,
-
-            // A certificate may name an address for its issuer. Whoever shows it must not choose what this machine connects to.
-            DisableCertificateDownloads = true,
-            TrustMode = config.TrustStore.IsSet ? X509ChainTrustMode.CustomRootTrust : X509ChainTrustMode.System,
-        };
-        policy.CustomTrustStore.AddRange(trusted);
-        policy.ExtraStore.AddRange(trusted);
-
-        // Clients choose their certificate by the names that they are told.
-        SslCertificateTrust? named = OperatingSystem.IsLinux() && config.ClientCertificates != ClientCertificates.None && trusted.Count > 0
-            ? SslCertificateTrust.CreateForX509Collection(trusted, sendTrustInHandshake: true) : null;
+        KeyAndChain? own = config.KeyStore.IsSet ? StoreReader.ReadKey(config.KeyStore, _files)
+            : _isServed ? throw new StoreException("there is no key store (ssl.keystore.location, or ssl.keystore.key and ssl.keystore.certificate.chain)")
+            : null;
+        var anchors = new TrustAnchors(config.TrustStore.IsSet ? StoreReader.ReadTrusted(config.TrustStore, _files) : null);
+        bool asksForCertificate = config.ClientCertificates != ClientCertificates.None;
+        SslCertificateTrust? named = OperatingSystem.IsLinux() && asksForCertificate && anchors.Advertised is { } advertised
+            ? SslCertificateTrust.CreateForX509Collection(advertised, sendTrustInHandshake: true) : null;
         var server = new SslServerAuthenticationOptions
         {
             ServerCertificateContext = own is null ? null : SslStreamCertificateContext.Create(own.Certificate, own.Chain, offline: true, named),
-            ClientCertificateRequired = config.ClientCertificates != ClientCertificates.None,
+            ClientCertificateRequired = asksForCertificate,
+
+            // A resumed session has the client's certificate but not its issuers, so the certificate could not be validated again.
+            AllowTlsResume = !asksForCertificate,
             EnabledSslProtocols = (config.Offers12 ? SslProtocols.Tls12 : 0) | (config.Offers13 ? SslProtocols.Tls13 : 0),
             CipherSuitesPolicy = CipherSuites.PolicyOf(config.CipherSuites),
-            CertificateChainPolicy = policy,
+            CertificateChainPolicy = anchors.CreatePolicy(),
         };
-        return new Loaded(config, server, trusted, PrincipalRules.Parse(config.PrincipalRules));
+        return new Loaded(config, server, anchors, PrincipalRules.Parse(config.PrincipalRules));
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Listener} has new certificates, from {Store}")]
@@ -230,7 +241,10 @@ internal sealed partial class TlsSettings
     [LoggerMessage(Level = LogLevel.Error, Message = "{Listener} keeps its former certificates, because the new ones cannot be used: {Problem}")]
     private partial void LogNotReloaded(string listener, string problem);
 
-    private sealed record Loaded(TlsConfig Config, SslServerAuthenticationOptions Server, X509Certificate2Collection Trusted, PrincipalRules Rules);
+    private sealed record Loaded(TlsConfig Config, SslServerAuthenticationOptions Server, TrustAnchors Anchors, PrincipalRules Rules)
+    {
+        public bool TrustsItself => Server.ServerCertificateContext is { } own && Anchors.TrustsServer(own.TargetCertificate, [.. own.IntermediateCertificates]);
+    }
 
     /// <summary>The settings that should be in force, and which state of their files was read or tried.</summary>
     private sealed record Wanted(TlsConfig Config, long AgeOfKeys, long AgeOfTrusted);
