@@ -35,9 +35,13 @@ internal sealed partial class AccessChecks
             : !MayDescribeAll(rights, request.SubscribedTopicNames ?? []) ? new(new ShareGroupHeartbeatResponse { ErrorCode = OfTopic, ErrorMessage = Text(OfTopic) })
             : handler.HandleAsync(request, rights.Context));
         Add<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>((request, rights, handler) =>
-            !rights.May(AclOperation.Read, AclResourceType.Group, request.GroupId) ? new(new StreamsGroupHeartbeatResponse { ErrorCode = OfGroup, ErrorMessage = Text(OfGroup) })
-            : !MayDescribeAll(rights, TopicsOf(request)) || !MayCreateAll(rights, request) ? new(new StreamsGroupHeartbeatResponse { ErrorCode = OfTopic, ErrorMessage = Text(OfTopic) })
-            : handler.HandleAsync(request, rights.Context));
+        {
+            // The group finds out which internal topics are missing, also at heartbeats without a topology.
+            rights.Context.MayCreateTopic = topic => MayCreate(rights, topic);
+            return !rights.May(AclOperation.Read, AclResourceType.Group, request.GroupId) ? new(new StreamsGroupHeartbeatResponse { ErrorCode = OfGroup, ErrorMessage = Text(OfGroup) })
+                : !MayDescribeAll(rights, TopicsOf(request)) ? new(new StreamsGroupHeartbeatResponse { ErrorCode = OfTopic, ErrorMessage = Text(OfTopic) })
+                : handler.HandleAsync(request, rights.Context);
+        });
         Add<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(async (request, rights, handler) =>
         {
             List<string> denied = TakeOut(request.GroupIds, group => rights.May(AclOperation.Describe, AclResourceType.Group, group));
@@ -46,7 +50,8 @@ internal sealed partial class AccessChecks
             {
                 ConsumerGroupDescribeResponse.DescribedGroup group = response.Groups[i];
                 group.AuthorizedOperations = rights.Limit(group.AuthorizedOperations, AclResourceType.Group, group.GroupId);
-                if (!MayDescribeAll(rights, group.Members.SelectMany(member => member.SubscribedTopicNames.Concat(member.Assignment.TopicPartitions.Select(topic => topic.TopicName)))))
+                if (!MayDescribeAll(rights, group.Members.SelectMany(member => member.SubscribedTopicNames
+                    .Concat(member.Assignment.TopicPartitions.Concat(member.TargetAssignment.TopicPartitions).Select(topic => topic.TopicName)))))
                 {
                     response.Groups[i] = new() { GroupId = group.GroupId, ErrorCode = OfTopic, ErrorMessage = HidesTopics };
                 }
@@ -98,9 +103,4 @@ internal sealed partial class AccessChecks
 
     private static IEnumerable<string> TopicsOf(StreamsGroupHeartbeatRequest request) => (request.Topology?.Subtopologies ?? []).SelectMany(part =>
         part.SourceTopics.Concat(part.RepartitionSinkTopics).Concat(part.StateChangelogTopics.Select(topic => topic.Name)).Concat(part.RepartitionSourceTopics.Select(topic => topic.Name)));
-
-    /// <summary>Whether the client may have the topics made that the application needs and that are not there.</summary>
-    private static bool MayCreateAll(Rights rights, StreamsGroupHeartbeatRequest request) => (request.Topology?.Subtopologies ?? [])
-        .SelectMany(part => part.StateChangelogTopics.Concat(part.RepartitionSourceTopics))
-        .All(topic => rights.Image.Topics.TryGet(topic.Name, out _) || MayCreate(rights, topic.Name));
 }

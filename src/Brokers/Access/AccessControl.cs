@@ -11,6 +11,9 @@ namespace Compat.Brokers.Access;
 /// <summary>What checks of requests have in common: the authorizer, the metadata, and the lines about refusals.</summary>
 internal sealed partial class AccessControl(Authorizer authorizer, Func<MetadataImage> image, bool createsTopics, TimeProvider time, ILogger<AccessControl> logger)
 {
+    /// <summary>The denials of one request that can be warnings, so that it leaves room for the client's next requests.</summary>
+    internal const int WarningsPerRequest = 5;
+
     private readonly WarningLimiter _warnings = new(time);
     private readonly ILogger _logger = logger;
 
@@ -21,12 +24,14 @@ internal sealed partial class AccessControl(Authorizer authorizer, Func<Metadata
     /// <summary>auto.create.topics.enable.</summary>
     public bool CreatesTopics => createsTopics;
 
-    /// <summary>One line an hour for each refusal of a client, and a limited number of all.</summary>
+    /// <summary>Logs a denial, within the limits of <see cref="WarningLimiter"/> for each user at an address.</summary>
     public void NoteRefusal(RequestContext context, AclOperation operation, AclResourceType type, string name)
     {
         IPAddress address = context.Connection.RemoteEndPoint.Address;
         Principal principal = context.Connection.Principal;
-        LogRefusal(_warnings.LevelOf(address, $"{principal} {operation} {type} {name}"), principal, address, operation, type, name, context.ApiKey);
+        name = name.Length > Authorizer.LongestName ? $"{name[..Authorizer.LongestName]}..." : name;
+        LogLevel level = context.Denials++ < WarningsPerRequest ? _warnings.LevelOf(address, $"{operation} {type} {name}", principal) : LogLevel.Debug;
+        LogRefusal(level, principal, address, operation, type, name, context.ApiKey);
     }
 
     [LoggerMessage(Message = "{Principal} at {Address} lacks the right {Operation} on {Type} {Name}, which {Api} needs")]

@@ -24,6 +24,15 @@ internal readonly struct Rights(AccessControl control, RequestContext context)
 
     private ConnectionInfo Client => context.Connection;
 
+    /// <summary>Whether the request's version has ids in place of names, so that the id of all zeros is an unknown one.</summary>
+    private bool NamesTopicsById => context.ApiKey switch
+    {
+        ApiKey.Produce or ApiKey.Fetch => context.ApiVersion >= 13,
+        ApiKey.OffsetCommit or ApiKey.OffsetFetch => context.ApiVersion >= 10,
+        ApiKey.TxnOffsetCommit => context.ApiVersion >= 6,
+        _ => false,
+    };
+
     /// <summary>Whether the client may do what it asks for; a refusal is noted.</summary>
     public bool May(AclOperation operation, AclResourceType type, string name)
     {
@@ -44,7 +53,7 @@ internal readonly struct Rights(AccessControl control, RequestContext context)
     /// the request would otherwise reach a topic that appears before it is carried out.
     /// </summary>
     public ErrorCode FindRefusal(AclOperation operation, string? name, Uuid id) =>
-        id != Uuid.Zero && !control.Image.Topics.TryGet(id, out _) ? ErrorCode.UnknownTopicId
+        (id != Uuid.Zero || NamesTopicsById) && !control.Image.Topics.TryGet(id, out _) ? ErrorCode.UnknownTopicId
         : MayToTopic(operation, name, id) ? ErrorCode.None : ErrorCode.TopicAuthorizationFailed;
 
     /// <summary>Whether it may do something to a topic that it names by name or id. An id that does not exist has nothing to hide.</summary>

@@ -49,6 +49,13 @@ public sealed class StreamsGroupHeartbeatHandler : ApiHandler<StreamsGroupHeartb
             return heartbeat.Response;
         }
 
+        // The application waits until somebody else has created them.
+        string[] denied = [.. heartbeat.MissingTopics.Select(topic => topic.Name).Where(topic => context.MayCreateTopic?.Invoke(topic) == false)];
+        if (denied.Length > 0)
+        {
+            return WithDetail(heartbeat.Response, $"Unauthorized to CREATE on topics {string.Join(", ", denied)}");
+        }
+
         IReadOnlyDictionary<string, string> failures = await _topics.CreateAsync(heartbeat.MissingTopics);
         if (failures.Count == 0)
         {
@@ -56,12 +63,17 @@ public sealed class StreamsGroupHeartbeatHandler : ApiHandler<StreamsGroupHeartb
             return request.MemberEpoch == 0 ? (await _groups.StreamsHeartbeatAsync(request, context.ForGroups())).Response : heartbeat.Response;
         }
 
-        if (heartbeat.Response.Status?.Find(status => status.StatusCode == (sbyte)StreamsStatus.MissingInternalTopics) is { } missing)
+        IEnumerable<string> told = failures.Take(MostFailuresTold).Select(failure => $"{failure.Key} ({failure.Value})");
+        return WithDetail(heartbeat.Response, $"Creation failed: {string.Join(", ", told)}");
+    }
+
+    private static StreamsGroupHeartbeatResponse WithDetail(StreamsGroupHeartbeatResponse response, string whyTopicsAreMissing)
+    {
+        if (response.Status?.Find(status => status.StatusCode == (sbyte)StreamsStatus.MissingInternalTopics) is { } missing)
         {
-            IEnumerable<string> told = failures.Take(MostFailuresTold).Select(failure => $"{failure.Key} ({failure.Value})");
-            missing.StatusDetail += $"; Creation failed: {string.Join(", ", told)}.";
+            missing.StatusDetail += $"; {whyTopicsAreMissing}.";
         }
 
-        return heartbeat.Response;
+        return response;
     }
 }

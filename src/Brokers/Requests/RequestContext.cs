@@ -69,6 +69,12 @@ public sealed class RequestContext : PendingRequest
     /// <summary>Whether the client may have what it asks for of a topic that this request does not name; null if it may have all.</summary>
     internal Func<string, bool>? SeesTopic { get; set; }
 
+    /// <summary>Whether the client may have a topic created that this request does not name; null if it may create all.</summary>
+    internal Func<string, bool>? MayCreateTopic { get; set; }
+
+    /// <summary>How many rights the client has been denied for this request.</summary>
+    internal int Denials { get; set; }
+
     /// <summary>
     /// Who may read what the request names, and by which rules; null if it was not checked. A session of fetches is of use to nobody with another grant,
     /// because it goes on without naming its partitions again.

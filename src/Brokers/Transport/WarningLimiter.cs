@@ -4,33 +4,56 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Brokers.Transport;
 
 /// <summary>
-/// Keeps clients that repeat a mistake from filling the log: each mistake of an address is a warning once an hour, and at most
-/// <see cref="WarningsAnHour"/> of all clients are. The others are lines for debugging.
+/// Keeps clients from filling the log. Each mistake of a client is a warning once an hour. Each client has a budget of warnings a minute, so that it cannot
+/// use up that of all clients. The other lines are logged at debug level.
 /// </summary>
 /// <param name="time">The clock.</param>
 internal sealed class WarningLimiter(TimeProvider time)
 {
-    /// <summary>The number of warnings an hour, which also bounds what is remembered.</summary>
-    internal const int WarningsAnHour = 100;
+    /// <summary>The warnings of one client in a minute.</summary>
+    internal const int WarningsPerClient = 20;
 
-    private static readonly TimeSpan Period = TimeSpan.FromHours(1);
+    /// <summary>The warnings of all clients in a minute, which also bounds what is remembered.</summary>
+    internal const int WarningsOfAll = 200;
 
-    private readonly HashSet<(IPAddress Client, string Mistake)> _warned = [];
+    // Only a mistake's hash is kept, because a client chooses its length.
+    private readonly HashSet<(IPAddress Address, Principal? User, int Mistake)> _warned = [];
+    private readonly Dictionary<(IPAddress Address, Principal? User), int> _spent = [];
     private readonly Lock _lock = new();
-    private long _since = time.GetTimestamp();
+    private long _hourStart = time.GetTimestamp();
+    private long _minuteStart = time.GetTimestamp();
+    private int _spentByAll;
 
     /// <summary>The level of a line about a client's mistake.</summary>
-    public LogLevel LevelOf(IPAddress client, string mistake)
+    /// <param name="address">The client's address.</param>
+    /// <param name="mistake">What it did wrong.</param>
+    /// <param name="user">The client's user, if users at one address have separate budgets.</param>
+    public LogLevel LevelOf(IPAddress address, string mistake, Principal? user = null)
     {
         lock (_lock)
         {
-            if (time.GetElapsedTime(_since) >= Period)
+            if (time.GetElapsedTime(_hourStart) >= TimeSpan.FromHours(1))
             {
                 _warned.Clear();
-                _since = time.GetTimestamp();
+                _hourStart = time.GetTimestamp();
             }
 
-            return _warned.Count < WarningsAnHour && _warned.Add((client, mistake)) ? LogLevel.Warning : LogLevel.Debug;
+            if (time.GetElapsedTime(_minuteStart) >= TimeSpan.FromMinutes(1))
+            {
+                _spent.Clear();
+                _spentByAll = 0;
+                _minuteStart = time.GetTimestamp();
+            }
+
+            int spent = _spent.GetValueOrDefault((address, user));
+            if (spent >= WarningsPerClient || _spentByAll >= WarningsOfAll || !_warned.Add((address, user, mistake.GetHashCode(StringComparison.Ordinal))))
+            {
+                return LogLevel.Debug;
+            }
+
+            _spent[(address, user)] = spent + 1;
+            _spentByAll++;
+            return LogLevel.Warning;
         }
     }
 }

@@ -248,7 +248,7 @@ public class AccessRuleTests
     }
 
     [Fact]
-    public async Task Each_refusal_is_a_line_an_hour_and_all_together_are_few()
+    public async Task Each_refusal_is_a_line_an_hour_and_one_request_makes_few()
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer);
         using TestClient client = await broker.ConnectAsync();
@@ -259,11 +259,13 @@ public class AccessRuleTests
 
         Assert.Equal(["User:ANONYMOUS at 127.0.0.1 lacks the right Read on Topic orders, which Fetch needs "], Refusals());
         await client.AskAsync<MetadataRequest, MetadataResponse>(new() { Topics = [.. Enumerable.Range(0, 500).Select(i => new MetadataRequest.MetadataRequestTopic { Name = $"t{i}" })] }, 12);
-        Assert.Equal(100, Refusals().Length);
+        Assert.Equal(6, Refusals().Length);
+        await client.AskAsync<HeartbeatRequest, HeartbeatResponse>(new() { GroupId = "g" }, 4);
+        Assert.Equal(7, Refusals().Length);
         broker.Time.Advance(TimeSpan.FromHours(1));
         using TestClient later = await broker.ConnectAsync();
         await FetchAsync(later, broker);
-        Assert.Equal(101, Refusals().Length);
+        Assert.Equal(8, Refusals().Length);
 
         string[] Refusals() => [.. broker.Loggers.Lines.Where(line => line.Level == LogLevel.Warning && line.Text.Contains("lacks the right", StringComparison.Ordinal)).Select(line => line.Text)];
     }

@@ -17,7 +17,7 @@ internal static class SecuritySettings
     public static ConfigDefinition[] All() =>
     [
         Text("authorizer.class.name", "", Authorizer, "Class that decides who may do what; empty allows everything to everybody."),
-        Text("super.users", null, null, "Users that may do everything, as User:name with semicolons between them."),
+        Password("super.users", "Users that may do everything, as User:name with semicolons between them."),
         Bool("allow.everyone.if.no.acl.found", "false", "Whether everybody may use what no access rule is about."),
         Class("principal.builder.class", "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder", "Class that names the principal of a connection.").PerBroker().OnlyDefault(Reasons.JavaPlugin),
         Long("connections.max.reauth.ms", "0", null, "Time in milliseconds after which a client has to authenticate again; 0 is never."),
