@@ -17,37 +17,26 @@ internal static class AlterUserScramCredentials
 
     public static Decision<AlterUserScramCredentialsResponse> Decide(ControllerTurn turn, AlterUserScramCredentialsRequest request)
     {
+        IEnumerable<(string User, ApiError Error, Func<MetadataRecord> Record)> changes = request.Deletions
+            .Select(deletion => (deletion.Name, Check(turn, deletion), (Func<MetadataRecord>)(() => RecordOf(deletion))))
+            .Concat(request.Upsertions.Select(upsertion => (upsertion.Name, Check(turn, upsertion), (Func<MetadataRecord>)(() => RecordOf(upsertion)))));
         List<MetadataRecord> records = [];
         List<Result> results = [];
-        HashSet<string> twice = [.. NamesIn(request).GroupBy(name => name).Where(same => same.Count() > 1).Select(same => same.Key)];
-        results.AddRange(twice.Select(name => Answer(name, new ApiError(ErrorCode.DuplicateResource, "A user credential cannot be altered twice in the same request"))));
-        foreach (Deletion deletion in request.Deletions.Where(deletion => !twice.Contains(deletion.Name)))
+        foreach (IGrouping<string, (string User, ApiError Error, Func<MetadataRecord> Record)> ofUser in changes.GroupBy(change => change.User))
         {
-            ApiError error = Check(turn, deletion.Name, deletion.Mechanism);
-            error = error.IsError || turn.Image.Retained.FindCredential(deletion.Mechanism, deletion.Name) is not null
-                ? error
-                : new ApiError(ErrorCode.ResourceNotFound, "Attempt to delete a user credential that does not exist");
-            if (!error.IsError)
+            // As in Kafka, the fault of a user's first entry is reported before its repetition.
+            (string user, ApiError error, Func<MetadataRecord> record) = ofUser.First();
+            if (!error.IsError && ofUser.Count() > 1)
             {
-                records.Add(new MetadataRecord(new RemoveUserScramCredentialRecord { Name = deletion.Name, Mechanism = deletion.Mechanism }, 0));
+                error = new ApiError(ErrorCode.DuplicateResource, "A user credential cannot be altered twice in the same request");
             }
 
-            results.Add(Answer(deletion.Name, error));
-        }
-
-        foreach (Upsertion upsertion in request.Upsertions.Where(upsertion => !twice.Contains(upsertion.Name)))
-        {
-            ApiError error = Check(turn, upsertion.Name, upsertion.Mechanism);
-            error = error.IsError ? error
-                : upsertion.Iterations < ScramHash.LeastIterations ? new ApiError(ErrorCode.UnacceptableCredential, "Too few iterations")
-                : upsertion.Iterations > ScramHash.MostIterations ? new ApiError(ErrorCode.UnacceptableCredential, "Too many iterations")
-                : ApiError.None;
             if (!error.IsError)
             {
-                records.Add(new MetadataRecord(RecordOf(upsertion), 0));
+                records.Add(record());
             }
 
-            results.Add(Answer(upsertion.Name, error));
+            results.Add(Answer(user, error));
         }
 
         return new Decision<AlterUserScramCredentialsResponse>(records, new AlterUserScramCredentialsResponse { Results = results });
@@ -60,17 +49,30 @@ internal static class AlterUserScramCredentials
     private static IEnumerable<string> NamesIn(AlterUserScramCredentialsRequest request) =>
         request.Deletions.Select(deletion => deletion.Name).Concat(request.Upsertions.Select(upsertion => upsertion.Name));
 
+    private static ApiError Check(ControllerTurn turn, Deletion deletion) =>
+        Check(turn, deletion.Name, deletion.Mechanism) is { IsError: true } error ? error
+        : turn.Image.Retained.FindCredential(deletion.Mechanism, deletion.Name) is null ? new ApiError(ErrorCode.ResourceNotFound, "Attempt to delete a user credential that does not exist")
+        : ApiError.None;
+
+    private static ApiError Check(ControllerTurn turn, Upsertion upsertion) =>
+        Check(turn, upsertion.Name, upsertion.Mechanism) is { IsError: true } error ? error
+        : upsertion.Iterations < ScramHash.LeastIterations ? new ApiError(ErrorCode.UnacceptableCredential, "Too few iterations")
+        : upsertion.Iterations > ScramHash.MostIterations ? new ApiError(ErrorCode.UnacceptableCredential, "Too many iterations")
+        : ApiError.None;
+
     private static ApiError Check(ControllerTurn turn, string name, sbyte mechanism) =>
         turn.MetadataVersion.Level < NeededLevel ? new ApiError(ErrorCode.UnsupportedVersion, turn.MetadataVersion.DescribeTooOld("SCRAM", NeededLevel))
         : name.Length == 0 ? new ApiError(ErrorCode.UnacceptableCredential, "Username must not be empty")
         : ScramHash.Find(mechanism) is null ? new ApiError(ErrorCode.UnsupportedSaslMechanism, "Unknown SCRAM mechanism")
         : ApiError.None;
 
+    private static MetadataRecord RecordOf(Deletion deletion) => new(new RemoveUserScramCredentialRecord { Name = deletion.Name, Mechanism = deletion.Mechanism }, 0);
+
     // The request's bytes are gone when the record is written.
-    private static UserScramCredentialRecord RecordOf(Upsertion upsertion)
+    private static MetadataRecord RecordOf(Upsertion upsertion)
     {
         ScramHash hash = ScramHash.Find(upsertion.Mechanism)!;
-        return new UserScramCredentialRecord
+        var credential = new UserScramCredentialRecord
         {
             Name = upsertion.Name,
             Mechanism = upsertion.Mechanism,
@@ -79,6 +81,7 @@ internal static class AlterUserScramCredentials
             ServerKey = hash.ServerKey(upsertion.SaltedPassword.Span),
             Iterations = upsertion.Iterations,
         };
+        return new MetadataRecord(credential, 0);
     }
 
     private static Result Answer(string name, ApiError error) => new() { User = name, ErrorCode = error.Code, ErrorMessage = error.Message };

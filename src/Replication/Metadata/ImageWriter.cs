@@ -73,5 +73,5 @@ internal sealed class ImageWriter
         }
     }
 
-    private IEnumerable<MetadataRecord> Retained() => _image.Retained.ByKey.Values;
+    private IEnumerable<MetadataRecord> Retained() => _image.Retained.Records;
 }

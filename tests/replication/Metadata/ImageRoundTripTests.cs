@@ -62,6 +62,31 @@ public class ImageRoundTripTests
     }
 
     [Fact]
+    public void A_deleted_credential_is_remembered_by_a_snapshot_that_removes_only_what_it_has_created()
+    {
+        MetadataRecord[] snapshot = [.. Full.Apply(Of(new RemoveUserScramCredentialRecord { Name = "alice", Mechanism = 1 })).ToRecords()];
+        RetainedRecordsImage again = MetadataImage.Empty.Apply(snapshot).Retained;
+
+        Assert.Equal((true, false), (again.HasHadCredential(1, "alice"), again.HasHadCredential(1, "bob")));
+        Assert.Null(again.FindCredential(1, "alice"));
+        int removal = Array.FindIndex(snapshot, record => record.Message is RemoveUserScramCredentialRecord);
+        Assert.Equal("alice", Assert.IsType<UserScramCredentialRecord>(snapshot[removal - 1].Message).Name);
+        Assert.All(snapshot, record => MetadataDeltaTests.Text(record));
+    }
+
+    [Fact]
+    public void Every_credential_counts_as_deleted_when_no_more_deletions_are_remembered()
+    {
+        MetadataImage image = Full.Apply(
+            [.. Enumerable.Range(0, RetainedRecordsImage.MaxDeletedCredentials).Select(i => Of(new RemoveUserScramCredentialRecord { Name = $"{i}", Mechanism = 1 }))]);
+
+        RetainedRecordsImage again = MetadataImage.Empty.Apply(image.ToRecords()).Retained;
+
+        Assert.True(again.HasHadCredential(1, "bob"));
+        Assert.NotNull(again.FindCredential(1, "alice"));
+    }
+
+    [Fact]
     public void Every_record_of_a_lower_metadata_version_is_written_in_a_version_it_allows()
     {
         MetadataImage image = MetadataImage.Empty.Apply(

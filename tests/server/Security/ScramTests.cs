@@ -82,8 +82,8 @@ public class ScramTests
         AlterUserScramCredentialsResponse made = await client.AskAsync<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>(
             new()
             {
-                Upsertions = [Upsertion("dora"), Upsertion("few", 100), Upsertion("many", 100_000), Upsertion("", 4096), Upsertion("odd", mechanism: 9), Upsertion("twice")],
-                Deletions = [new() { Name = "twice", Mechanism = 1 }, new() { Name = "bob", Mechanism = 1 }],
+                Upsertions = [Upsertion("dora"), Upsertion("few", 100), Upsertion("many", 100_000), Upsertion("", 4096), Upsertion("odd", mechanism: 9), Upsertion("twice"), Upsertion("twice"), Upsertion("few"), Upsertion("bob")],
+                Deletions = [new() { Name = "bob", Mechanism = 1 }],
             },
             version);
 
