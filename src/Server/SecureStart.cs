@@ -56,6 +56,7 @@ internal sealed class SecureStart
             ("sasl.mechanism.inter.broker.protocol", "PLAIN"),
             ("sasl.mechanism.controller.protocol", "PLAIN"),
             ("sasl.jaas.config", $"{PlainModule} required {own}{users}; {ScramModule} required{users};"),
+            ("java.security.auth.login.config", ""),
             ("ssl.keystore.type", "PEM"),
             ("ssl.keystore.location", _authority.ServerFile),
             ("ssl.truststore.type", "PEM"),

@@ -30,7 +30,7 @@ public sealed class BrokerConfig
         Quorum = QuorumConfig.From(Values, Node, server => isOwnAddress(this, server));
         Quorum.Check(Node, Values);
         ListenerRules.CheckHosts(Listeners, Quorum.HasOthers);
-        Security = SecurityConfig.From(Values, Listeners, Quorum);
+        Security = SecurityConfig.From(Values, Listeners, Quorum, IsFromEnvironment);
         Authorizer = AuthorizerConfig.From(Values);
         Tokens = DelegationTokenConfig.From(Values);
         Network = NetworkConfig.From(Values);
@@ -116,8 +116,8 @@ public sealed class BrokerConfig
     /// <summary>Where metrics and health are served.</summary>
     public MetricsConfig Metrics { get; }
 
-    /// <summary>One line for each given name that no setting has.</summary>
-    public IReadOnlyList<string> Warnings => _static.Warnings;
+    /// <summary>One line for each given name that no setting or no listener has.</summary>
+    public IReadOnlyList<string> Warnings => [.. _static.Warnings, .. ListenerPrefixes.FindUnused(_static, Listeners)];
 
     /// <summary>What was given at start, this broker's own defaults included, by name.</summary>
     public IReadOnlyDictionary<string, string> Static => _static.Values;
@@ -161,6 +161,8 @@ public sealed class BrokerConfig
     private static Dictionary<string, string> Empty => [];
 
     private bool IsStatic(string name) => !DynamicDefaults.ContainsKey(name) && !DynamicOwn.ContainsKey(name);
+
+    private bool IsFromEnvironment(string name) => IsStatic(name) && Origins.Find(name)?.StartsWith("environment", StringComparison.Ordinal) == true;
 
     /// <summary>
     /// A stronger source also hides the weaker ones' synonyms: a dynamic log.retention.hours beats a log.retention.ms of

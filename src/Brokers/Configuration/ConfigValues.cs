@@ -23,6 +23,9 @@ internal sealed class ConfigValues
     /// <summary>The value as text, or the default; null when there is neither.</summary>
     public string? Text(string name) => _values.TryGetValue(name, out string? value) ? value : BrokerConfigs.Catalog[name].Default;
 
+    /// <summary>The text that was given for a name, which may have a listener's prefix; null if none was.</summary>
+    public string? Given(string name) => _values.GetValueOrDefault(name);
+
     /// <summary>A value that is always there.</summary>
     /// <exception cref="ConfigException">It is not valid, or missing.</exception>
     public T Required<T>(string name) =>

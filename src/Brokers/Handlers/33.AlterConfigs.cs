@@ -27,6 +27,9 @@ public sealed class AlterConfigsHandler : ApiHandler<AlterConfigsRequest, AlterC
     /// <summary>The log directories of this broker, which cordoned.log.dirs may name.</summary>
     internal IReadOnlyList<string> LogDirs { get; init; } = [];
 
+    /// <summary>Checks changes of this node's listeners; null if all are PLAINTEXT.</summary>
+    internal ListenerChangeCheck? Listeners { get; init; }
+
     /// <inheritdoc/>
     public override async ValueTask<AlterConfigsResponse?> HandleAsync(AlterConfigsRequest request, RequestContext context)
     {
@@ -37,10 +40,11 @@ public sealed class AlterConfigsHandler : ApiHandler<AlterConfigsRequest, AlterC
         return responses is null ? null : new AlterConfigsResponse { Responses = responses };
     }
 
-    /// <summary>Refuses the settings of another broker, and log directories that this one lacks; null for everything else.</summary>
+    /// <summary>Refuses the settings of another broker, log directories that this one lacks, and what a listener cannot use; null for everything else.</summary>
     private AlterConfigsResponse.AlterConfigsResourceResponse? Refuse(AlterConfigsRequest.AlterConfigsResource resource) =>
         resource.ResourceType == (sbyte)ConfigResourceType.Broker
         && (ConfigValidator.CheckBrokerName(resource.ResourceName, _nodeId)
+            ?? Listeners?.Check(resource)
             ?? CordonedDirectories.CheckChange(LogDirs, resource.Configs.Select(config => (config.Name, config.Value)))) is { } problem
             ? new()
             {

@@ -40,6 +40,9 @@ public sealed class IncrementalAlterConfigsHandler : ApiHandler<IncrementalAlter
     /// <summary>The log directories of this broker, which cordoned.log.dirs may name.</summary>
     internal IReadOnlyList<string> LogDirs { get; init; } = [];
 
+    /// <summary>Checks changes of this node's listeners; null if all are PLAINTEXT.</summary>
+    internal ListenerChangeCheck? Listeners { get; init; }
+
     /// <inheritdoc/>
     public override async ValueTask<IncrementalAlterConfigsResponse?> HandleAsync(IncrementalAlterConfigsRequest request, RequestContext context)
     {
@@ -53,7 +56,7 @@ public sealed class IncrementalAlterConfigsHandler : ApiHandler<IncrementalAlter
     private IncrementalAlterConfigsResponse.AlterConfigsResourceResponse? AnswerHere(
         IncrementalAlterConfigsRequest.AlterConfigsResource resource, IncrementalAlterConfigsRequest request)
     {
-        ConfigProblem? problem = ProblemWithBroker(resource);
+        ConfigProblem? problem = ProblemWithBroker(resource) ?? Listeners?.Check(resource);
         if (problem is null && !IsLogger(resource))
         {
             return null;

@@ -36,11 +36,13 @@ internal static class ApiHandlerList
             new AlterConfigsHandler(new ControllerAlterConfigsHandler(parts.Controller).ForwardedBy(parts.Requests.Forwarder), parts.NodeId)
             {
                 LogDirs = parts.Options.Config.Storage.LogDirs,
+                Listeners = ListenerChanges(parts),
             },
             new IncrementalAlterConfigsHandler(
                 new ControllerIncrementalAlterConfigsHandler(parts.Controller).ForwardedBy(parts.Requests.Forwarder), parts.Options.LoggerLevels, parts.NodeId)
             {
                 LogDirs = parts.Options.Config.Storage.LogDirs,
+                Listeners = ListenerChanges(parts),
             },
             new DescribeClusterHandler(ViewOf(parts)),
         ]);
@@ -56,10 +58,15 @@ internal static class ApiHandlerList
             new ControllerFetchHandler(parts.Quorum),
             new ControllerAlterConfigsHandler(parts.Controller),
             new IncrementalAlterConfigsHandler(
-                new ControllerIncrementalAlterConfigsHandler(parts.Controller), parts.Options.LoggerLevels, parts.NodeId, isBroker: false),
+                new ControllerIncrementalAlterConfigsHandler(parts.Controller), parts.Options.LoggerLevels, parts.NodeId, isBroker: false)
+            {
+                Listeners = ListenerChanges(parts),
+            },
             new ControllerDescribeClusterHandler(ViewOf(parts), parts.Quorum),
         ]);
     }
+
+    private static ListenerChangeCheck? ListenerChanges(BrokerParts parts) => parts.Security is { } security ? new(parts.Config, security.FindProblem) : null;
 
     /// <summary>Puts the handlers behind checks of rights if there is an authorizer.</summary>
     private static ApiHandlers Guard(BrokerParts parts, bool isController, IEnumerable<ApiHandler> handlers)

@@ -23,6 +23,9 @@ internal sealed class CredentialStore(Func<MetadataImage> image, DelegationToken
         ? new ScramCredential(found.Salt, found.StoredKey, found.ServerKey, found.Iterations)
         : null;
 
+    /// <summary>Whether the metadata has a credential of a user for a mechanism, or has had one that was deleted.</summary>
+    public bool HasHad(ScramHash hash, string user) => image().Retained.HasHadCredential(hash.Mechanism, user);
+
     /// <summary>A delegation token by its id, or null if there is none that holds. Its signature is the password.</summary>
     public TokenCredential? FindToken(ScramHash hash, string tokenId)
     {

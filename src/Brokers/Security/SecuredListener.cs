@@ -18,15 +18,13 @@ internal sealed class SecuredListener
 
     /// <param name="config">Its settings.</param>
     /// <param name="tls">Its certificates; null if it does not encrypt.</param>
-    /// <param name="file">The sections of the JAAS file; null if there is none.</param>
+    /// <param name="file">The JAAS file; null if there is none.</param>
     /// <param name="credentials">The users that the cluster knows.</param>
     /// <param name="oauth">Makes what OAUTHBEARER needs.</param>
     /// <param name="time">The clock.</param>
     /// <exception cref="FormatException">The login modules cannot be read, or one is missing.</exception>
     /// <exception cref="IOException">A file that they name cannot be read.</exception>
-    public SecuredListener(
-        ListenerSecurityConfig config, TlsSettings? tls, IReadOnlyDictionary<string, IReadOnlyList<JaasEntry>>? file, CredentialStore credentials, OAuthParts oauth,
-        TimeProvider time)
+    public SecuredListener(ListenerSecurityConfig config, TlsSettings? tls, JaasFile? file, CredentialStore credentials, OAuthParts oauth, TimeProvider time)
     {
         _oauth = oauth;
         _credentials = credentials;
@@ -43,18 +41,18 @@ internal sealed class SecuredListener
 
     /// <summary>Follows a change of the settings.</summary>
     /// <exception cref="FormatException">The login modules cannot be read, or one is missing; the former ones stay in force.</exception>
-    public void ApplySasl(ListenerSecurityConfig config, IReadOnlyDictionary<string, IReadOnlyList<JaasEntry>>? file)
+    public void ApplySasl(ListenerSecurityConfig config, JaasFile? file)
     {
         if (config.Sasl is not { } sasl)
         {
             return;
         }
 
-        var modules = new LoginModules(config, file);
-        OwnLogin? own = sasl.ClientMechanism is { } mechanism ? LoginOf(mechanism, sasl, modules.Find(mechanism)) : null;
+        var modules = new LoginModules(config.ListenerName, sasl, file);
+        (OwnLogin? own, string? problem) = FindOwnLogin(config, sasl, modules);
         var server = new SaslServer(
-            sasl, [.. SaslConfig.Mechanisms.Where(sasl.Enabled.Contains).Select(name => MechanismOf(name, sasl, modules))], own?.User, _credentials.HasToken, _time);
-        _state = new State(server, own);
+            sasl, [.. SaslConfig.Mechanisms.Where(sasl.Enabled.Contains).Select(name => MechanismOf(name, sasl, modules, own))], own?.User, _credentials.HasToken, _time);
+        _state = new State(server, own, problem);
     }
 
     /// <summary>Begins what goes on beside the connections.</summary>
@@ -75,12 +73,27 @@ internal sealed class SecuredListener
         }
 
         IRenewableLogin? login = null;
-        if (problem is null && _state?.Own is { } own)
+        if (problem is null && _state is { } state)
         {
-            (problem, login) = await new SaslClient(own, clientId).LogInAsync(channel);
+            (problem, login) = state.Own is { } own ? await new SaslClient(own, clientId).LogInAsync(channel) : (state.WhyNoLogin, null);
         }
 
         return (channel, problem, login);
+    }
+
+    /// <summary>This node's login at others, or why it has none. A node that knows of no others starts without one.</summary>
+    private (OwnLogin? Login, string? Problem) FindOwnLogin(ListenerSecurityConfig config, SaslConfig sasl, LoginModules modules)
+    {
+        try
+        {
+            return sasl.ClientMechanism is { } mechanism
+                ? (LoginOf(mechanism, sasl, modules.Find(mechanism)), null)
+                : (null, $"this node cannot log in: sasl.mechanism.inter.broker.protocol or sasl.mechanism.controller.protocol must name a mechanism of {config.ListenerName}");
+        }
+        catch (Exception e) when (!config.NeedsOwnLogin && e is FormatException or IOException)
+        {
+            return (null, $"this node cannot log in: {e.Message}");
+        }
     }
 
     private OwnLogin LoginOf(string mechanism, SaslConfig sasl, JaasEntry? module) =>
@@ -88,28 +101,33 @@ internal sealed class SecuredListener
         : module?.Own is var (user, password) ? new OwnLogin(mechanism, user, password)
         : throw new FormatException($"{mechanism}, by which nodes log in at each other, needs a username and a password among its options");
 
-    private ISaslMechanism MechanismOf(string name, SaslConfig sasl, LoginModules modules)
+    private ISaslMechanism MechanismOf(string name, SaslConfig sasl, LoginModules modules, OwnLogin? own)
     {
         JaasEntry? module = modules.Find(name);
         if (name == OAuthConfig.Mechanism)
         {
-            return new OAuthMechanism(_oauth.CheckOf(sasl.OAuth!, module));
+            // Unsigned tokens let any client claim any name, so a listener must not get them by omission.
+            OAuthConfig oauth = sasl.OAuth!;
+            return oauth.Keys is not null || oauth.AsksForUnsignedTokens || (oauth.HasKeysElsewhere ? modules.FindAsKafka(name) : module) is not null
+                ? new OAuthMechanism(_oauth.CheckOf(oauth, module))
+                : throw modules.Missing(name, "and no sasl.oauthbearer.jwks.endpoint.url");
         }
 
         if (name == "PLAIN")
         {
-            return new PlainMechanism(module?.Users ?? throw new FormatException("PLAIN needs a PlainLoginModule with its users (user_alice=\"secret\")"));
+            return new PlainMechanism(module?.Users ?? throw modules.Missing(name, "with its users (user_alice=\"secret\")"));
         }
 
         var hash = ScramHash.Of(name);
-        var fixedUsers = new FixedScramUsers(hash, module);
-        return new ScramMechanism(hash, user => _credentials.Find(hash, user) ?? fixedUsers.Find(user), token => _credentials.FindToken(hash, token));
+        return new ScramMechanism(hash, new ScramUsers(hash, _credentials, module, own).Find, token => _credentials.FindToken(hash, token));
     }
 
-    private sealed class State(SaslServer server, OwnLogin? own)
+    private sealed class State(SaslServer server, OwnLogin? own, string? whyNoLogin)
     {
         public SaslServer Server => server;
 
         public OwnLogin? Own => own;
+
+        public string? WhyNoLogin => whyNoLogin;
     }
 }

@@ -20,7 +20,7 @@ public class EnvironmentSourceTests
         [("java.security.auth.login.config", "/etc/jaas.conf"), ("org.apache.kafka.sasl.oauthbearer.allowed.urls", "http://a/?x=1,http://b/")],
         EnvironmentSource.Read(new Dictionary<string, string>
         {
-            ["KAFKA_OPTS"] = "-Dx=y -Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=http://a/?x=1,http://b/ -Djava.security.auth.login.config='/etc/jaas.conf'",
+            ["KAFKA_OPTS"] = "-Xmx1g -Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=http://a/?x=1,http://b/ -Djava.security.auth.login.config='/etc/jaas.conf'",
         }).Select(assignment => (assignment.Name, assignment.Value)));
 
     [Theory]

@@ -8,7 +8,7 @@ public class BrokerConfigsTests
 {
     private static readonly string[] Own =
     [
-        "cluster.id", "faults.enable", "java.security.auth.login.config", "metrics.host", "metrics.port", "super.users", "allow.everyone.if.no.acl.found",
+        "cluster.id", "faults.enable", "java.security.auth.login.config", "java.system.properties", "metrics.host", "metrics.port", "super.users", "allow.everyone.if.no.acl.found",
         "org.apache.kafka.sasl.oauthbearer.allowed.urls", "org.apache.kafka.sasl.oauthbearer.allowed.files",
     ];
 

@@ -39,7 +39,7 @@ public class KafkaConfigTableTests
 
     private static readonly string[] OwnSettings =
     [
-        "faults.enable", "allow.everyone.if.no.acl.found", "super.users", "cluster.id", "java.security.auth.login.config", "org.apache.kafka.sasl.oauthbearer.allowed.urls",
+        "faults.enable", "allow.everyone.if.no.acl.found", "super.users", "cluster.id", "java.security.auth.login.config", "java.system.properties", "org.apache.kafka.sasl.oauthbearer.allowed.urls",
         "org.apache.kafka.sasl.oauthbearer.allowed.files", "metrics.host", "metrics.port", "delivery.delay.ms",
         "errors.deadletterqueue.keep.record.enable", "share.release.backoff.mode", "share.release.backoff.ms", "share.release.backoff.max.ms",
     ];

@@ -10,11 +10,13 @@ internal static class SaslBroker
 {
     private const string Users = """org.apache.kafka.common.security.plain.PlainLoginModule required user_alice="alice-pw" user_admin="admin-pw";""";
 
-    public static Task<BrokerFixture> StartAsync(params string[] settings) => BrokerFixture.StartAsync(
+    public static Task<BrokerFixture> StartAsync(params string[] settings) => BrokerFixture.StartAsync(Settings(settings));
+
+    public static string[] Settings(params string[] settings) =>
     [
         "listeners=SASL_PLAINTEXT://localhost:0", "inter.broker.listener.name=SASL_PLAINTEXT", "sasl.enabled.mechanisms=SCRAM-SHA-256,PLAIN",
         $"listener.name.sasl_plaintext.plain.sasl.jaas.config={Users}", "connection.failed.authentication.delay.ms=1", .. settings,
-    ]);
+    ];
 
     public static Task<SaslHandshakeResponse> ChooseAsync(this SocketClient client, string mechanism = "PLAIN", short version = 1) =>
         client.AskAsync<SaslHandshakeRequest, SaslHandshakeResponse>(new() { Mechanism = mechanism }, version);

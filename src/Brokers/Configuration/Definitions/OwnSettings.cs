@@ -17,7 +17,8 @@ internal static class OwnSettings
     public static ConfigDefinition[] All() =>
     [
         Text("cluster.id", null, NotEmpty(), "The cluster id a new data directory gets; one is made up without it. It has to match a data directory that already has one."),
-        Text("java.security.auth.login.config", null, NotEmpty(), "File with login modules in the format of JAAS, for SASL listeners without sasl.jaas.config. Java has it as a system property, so that KAFKA_OPTS=-Djava.security.auth.login.config=FILE sets it too."),
+        Text("java.security.auth.login.config", null, null, "JAAS file with the login modules of SASL mechanisms that have no sasl.jaas.config of their own; empty for none. KAFKA_OPTS=-Djava.security.auth.login.config=FILE sets it too."),
+        Password(SecurityConfig.SystemPropertiesSetting, "Values for ${name} in that file, as -Dname=value with spaces between them. KAFKA_OPTS sets it too."),
         Text(OAuthConfig.AllowedUrls, null, null, "URLs that the settings of OAUTHBEARER may name, with commas between them. Java has it as a system property, so that KAFKA_OPTS=-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=URL sets it too."),
         Text(OAuthConfig.AllowedFiles, null, null, "The same for files: those of sasl.oauthbearer.assertion."),
         Int("metrics.port", null, Port, "Port of the HTTP listener for /metrics, /health/live and /health/ready. Off when not set; 0 takes a free port."),

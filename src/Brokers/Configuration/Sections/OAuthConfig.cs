@@ -38,6 +38,12 @@ internal sealed class OAuthConfig
     /// <summary>Where the keys are with which tokens are signed; null if tokens have no signature.</summary>
     public required KeysConfig? Keys { get; init; }
 
+    /// <summary>Whether sasl.server.callback.handler.class names the validator of unsigned tokens.</summary>
+    public required bool AsksForUnsignedTokens { get; init; }
+
+    /// <summary>Whether keys are set for any listener. One without keys has then probably been overlooked.</summary>
+    public required bool HasKeysElsewhere { get; init; }
+
     /// <summary>sasl.oauthbearer.expected.audience; empty for any.</summary>
     public required IReadOnlyList<string> Audiences { get; init; }
 
@@ -76,6 +82,8 @@ internal sealed class OAuthConfig
         return new OAuthConfig
         {
             Keys = keys,
+            AsksForUnsignedTokens = handler is not (null or SignedTokens),
+            HasKeysElsewhere = values.ByListener<string>(KeysSetting).Count > 0,
             Audiences = audiences,
             Issuer = issuer,
             ClockSkew = TimeSpan.FromSeconds(reader.Of<int>("sasl.oauthbearer.clock.skew.seconds")),

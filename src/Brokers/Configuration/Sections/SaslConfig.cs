@@ -5,17 +5,19 @@ namespace Compat.Brokers.Configuration;
 /// <summary>How clients of one listener log in. Holds secrets, so it is no record, which would print them.</summary>
 internal sealed class SaslConfig
 {
+    private const string Jaas = "sasl.jaas.config";
+
     /// <summary>What this broker offers, in the order in which Kafka names it.</summary>
     public static IReadOnlyList<string> Mechanisms { get; } = ["PLAIN", "SCRAM-SHA-512", "SCRAM-SHA-256", OAuthConfig.Mechanism];
 
-    /// <summary>sasl.enabled.mechanisms.</summary>
+    /// <summary>sasl.enabled.mechanisms; none for a listener that only other nodes have.</summary>
     public required IReadOnlyList<string> Enabled { get; init; }
 
-    /// <summary>
-    /// The texts of sasl.jaas.config by mechanism: <c>listener.name.{listener}.{mechanism}.sasl.jaas.config</c>, or else the one of the listener,
-    /// or of all. None for a mechanism whose login module is in the JAAS file.
-    /// </summary>
-    public required IReadOnlyDictionary<string, string> JaasByMechanism { get; init; }
+    /// <summary><c>listener.name.{listener}.{mechanism}.sasl.jaas.config</c> by mechanism.</summary>
+    public required IReadOnlyDictionary<string, JaasSetting> JaasByMechanism { get; init; }
+
+    /// <summary>sasl.jaas.config without a mechanism, of the listener or of all listeners; null if it is not set.</summary>
+    public required JaasSetting? SharedJaas { get; init; }
 
     /// <summary>The mechanism by which this node logs in at the same listener of others; null if it does not.</summary>
     public required string? ClientMechanism { get; init; }
@@ -32,8 +34,12 @@ internal sealed class SaslConfig
     /// <summary>connections.max.reauth.ms: how long a login holds; null for as long as the connection.</summary>
     public required TimeSpan? MaxSession { get; init; }
 
-    internal static SaslConfig From(ConfigValues values, string listener, bool isServed, string? clientMechanism)
+    /// <summary>The name of the setting with a mechanism's login module.</summary>
+    public static string JaasSettingOf(string listener, string mechanism) => $"listener.name.{listener}.{mechanism}.{Jaas}".ToLowerInvariant();
+
+    internal static SaslConfig From(ConfigValues values, string listener, bool isServed, string? clientMechanism, Func<string, bool> isFromEnvironment)
     {
+        JaasSetting? JaasIn(string name) => values.Given(name) is { } text ? new JaasSetting(name, text, isFromEnvironment(name)) : null;
         string[] enabled = values.ForListener<string[]>(listener, "sasl.enabled.mechanisms")!;
         string[] unknown = [.. enabled.Except(Mechanisms)];
         if (isServed && (unknown.Length > 0 || enabled.Length == 0))
@@ -48,12 +54,13 @@ internal sealed class SaslConfig
         long maxSessionMs = values.ForListener<long>(listener, "connections.max.reauth.ms");
         return new SaslConfig
         {
-            Enabled = enabled,
+            Enabled = isServed ? enabled : [],
             ClientMechanism = clientMechanism,
             JaasByMechanism = Mechanisms
-                .Select(mechanism => (Mechanism: mechanism, Text: values.ForMechanism<string>(listener, mechanism, "sasl.jaas.config")))
-                .Where(entry => entry.Text is not null)
-                .ToDictionary(entry => entry.Mechanism, entry => entry.Text!),
+                .Select(mechanism => (Mechanism: mechanism, Setting: JaasIn(JaasSettingOf(listener, mechanism))))
+                .Where(entry => entry.Setting is not null)
+                .ToDictionary(entry => entry.Mechanism, entry => entry.Setting!),
+            SharedJaas = JaasIn($"listener.name.{listener.ToLowerInvariant()}.{Jaas}") ?? JaasIn(Jaas),
             OAuth = enabled.Append(clientMechanism).Contains(OAuthConfig.Mechanism)
                 ? OAuthConfig.From(values, listener, isServed && enabled.Contains(OAuthConfig.Mechanism)) : null,
             MaxReceiveBytes = values.ForListener<int>(listener, "sasl.server.max.receive.size"),
@@ -61,4 +68,14 @@ internal sealed class SaslConfig
             MaxSession = maxSessionMs > 0 ? ConfigTime.Milliseconds(maxSessionMs) : null,
         };
     }
+}
+
+/// <summary>A setting with login modules.</summary>
+/// <param name="Name">Its full name.</param>
+/// <param name="Text">Its value.</param>
+/// <param name="IsFromEnvironment">Whether an environment variable set it.</param>
+internal sealed record JaasSetting(string Name, string Text, bool IsFromEnvironment)
+{
+    /// <summary>Without the secrets.</summary>
+    public override string ToString() => Name;
 }

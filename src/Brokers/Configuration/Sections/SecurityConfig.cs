@@ -1,4 +1,5 @@
 using Compat.Brokers.Configuration.Listeners;
+using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Transport;
 using Compat.Log.Configuration;
 
@@ -7,6 +8,9 @@ namespace Compat.Brokers.Configuration;
 /// <summary>How listeners protect their connections. There is none of it in a configuration with nothing but PLAINTEXT.</summary>
 internal sealed class SecurityConfig
 {
+    /// <summary>The setting that keeps Java's options for the JAAS file.</summary>
+    public const string SystemPropertiesSetting = "java.system.properties";
+
     private SecurityConfig(IReadOnlyDictionary<string, ListenerSecurityConfig> byListener) => ByListener = byListener;
 
     /// <summary>
@@ -17,9 +21,12 @@ internal sealed class SecurityConfig
     /// <summary>java.security.auth.login.config: the file with the login modules of listeners that have none of their own.</summary>
     public string? JaasFile { get; private init; }
 
+    /// <summary>java.system.properties: the values of <c>${name}</c> in that file.</summary>
+    public required IReadOnlyDictionary<string, string> SystemProperties { get; init; }
+
     /// <summary>Reads and checks the settings; null if all listeners are PLAINTEXT.</summary>
     /// <exception cref="ConfigException">One asks for what does not exist here, or contradicts another.</exception>
-    public static SecurityConfig? From(ConfigValues values, ListenerConfig listeners, QuorumConfig quorum)
+    public static SecurityConfig? From(ConfigValues values, ListenerConfig listeners, QuorumConfig quorum, Func<string, bool> isFromEnvironment)
     {
         string[] own = [.. listeners.Listeners.Concat(listeners.ControllerListeners).Select(listener => listener.Name)];
         string[] names = quorum.HasOthers ? [.. own, listeners.InterBrokerListenerName, quorum.ListenerName] : own;
@@ -28,28 +35,45 @@ internal sealed class SecurityConfig
         {
             if (listeners.Protocols.GetValueOrDefault(name) is var protocol and not SecurityProtocol.Plaintext)
             {
-                bool isOfNodes = quorum.HasOthers && (name == listeners.InterBrokerListenerName || name == quorum.ListenerName);
+                // Brokers can join any node that has a controller listener, also one whose settings name nobody else.
+                bool isOfNodes = (quorum.HasOthers || listeners.ControllerListeners.Count > 0) && (name == listeners.InterBrokerListenerName || name == quorum.ListenerName);
                 found ??= new(StringComparer.Ordinal);
                 found[name] = new ListenerSecurityConfig
                 {
                     ListenerName = name,
                     Protocol = protocol,
+                    IsBetweenNodes = isOfNodes,
+                    NeedsOwnLogin = isOfNodes && quorum.HasOthers,
                     Tls = protocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl ? TlsConfig.From(values, name, protocol) : null,
                     Sasl = protocol is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl
-                        ? SaslConfig.From(values, name, own.Contains(name), isOfNodes ? MechanismOfNodes(values, name == quorum.ListenerName) : null)
+                        ? SaslConfig.From(values, name, own.Contains(name), isOfNodes ? MechanismOfNodes(values, name, quorum) : null, isFromEnvironment)
                         : null,
                 };
             }
         }
 
-        return found is null ? null : new SecurityConfig(found) { JaasFile = values.Optional<string>("java.security.auth.login.config") };
+        return found is null ? null : new SecurityConfig(found)
+        {
+            JaasFile = PathOf(values.Optional<string>("java.security.auth.login.config")),
+            SystemProperties = JavaOptions.PropertiesIn(values.Optional<string>(SystemPropertiesSetting) ?? ""),
+        };
     }
 
-    /// <summary>The mechanism by which this node logs in at others.</summary>
-    private static string MechanismOfNodes(ConfigValues values, bool isController)
+    /// <summary>Java also takes a file: URL, and a second equals sign that makes the file the only one.</summary>
+    private static string? PathOf(string? location) => location?.TrimStart('=') is not { Length: > 0 } path ? null
+        : path.StartsWith("file:", StringComparison.Ordinal) ? Uri.TryCreate(path, UriKind.Absolute, out Uri? url) ? url.LocalPath : path["file:".Length..]
+        : path;
+
+    /// <summary>The mechanism by which this node logs in at others; null if it knows of none, and the listener does not offer the mechanism.</summary>
+    private static string? MechanismOfNodes(ConfigValues values, string listener, QuorumConfig quorum)
     {
-        string setting = isController ? "sasl.mechanism.controller.protocol" : "sasl.mechanism.inter.broker.protocol";
+        string setting = listener == quorum.ListenerName ? "sasl.mechanism.controller.protocol" : "sasl.mechanism.inter.broker.protocol";
         string mechanism = values.Required<string>(setting);
+        if (!quorum.HasOthers)
+        {
+            return values.ForListener<string[]>(listener, "sasl.enabled.mechanisms")!.Contains(mechanism) ? mechanism : null;
+        }
+
         return SaslConfig.Mechanisms.Contains(mechanism)
             ? mechanism
             : throw new ConfigException(setting, mechanism, $"nodes log in at each other by {string.Join(", ", SaslConfig.Mechanisms)}");
@@ -64,6 +88,12 @@ internal sealed class ListenerSecurityConfig
 
     /// <summary>What it speaks.</summary>
     public required SecurityProtocol Protocol { get; init; }
+
+    /// <summary>Whether nodes connect to each other by it, now or after another one has joined.</summary>
+    public required bool IsBetweenNodes { get; init; }
+
+    /// <summary>Whether the settings name other nodes, so that this one cannot start without a login for them.</summary>
+    public required bool NeedsOwnLogin { get; init; }
 
     /// <summary>How it encrypts; null if it does not.</summary>
     public required TlsConfig? Tls { get; init; }

@@ -34,10 +34,12 @@ public static class EnvironmentSource
             }
             else if (variable == "KAFKA_OPTS")
             {
-                assignments.AddRange(SystemProperties
-                    .Select(property => (Name: property, Value: PropertyIn(value, property)))
-                    .Where(property => property.Value is not null)
-                    .Select(property => new ConfigAssignment(property.Name, property.Value!, OriginOf(variable))));
+                Dictionary<string, string> properties = JavaOptions.PropertiesIn(value);
+                assignments.AddRange(SystemProperties.Where(properties.ContainsKey).Select(name => new ConfigAssignment(name, properties[name], OriginOf(variable))));
+                if (properties.Keys.Except(SystemProperties).Any())
+                {
+                    assignments.Add(new ConfigAssignment(SecurityConfig.SystemPropertiesSetting, value, OriginOf(variable)));
+                }
             }
             else if (IsSetting(variable))
             {
@@ -67,14 +69,6 @@ public static class EnvironmentSource
         variable.StartsWith("KAFKA_SERVICE_", StringComparison.Ordinal)
         || variable == "KAFKA_PORT"
         || variable.StartsWith("KAFKA_PORT_", StringComparison.Ordinal);
-
-    /// <summary>What <c>-Dname=value</c> among the options of a Java process gives a system property; null without it.</summary>
-    private static string? PropertyIn(string options, string name)
-    {
-        string option = $"-D{name}=";
-        string? found = options.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).LastOrDefault(given => given.StartsWith(option, StringComparison.Ordinal));
-        return found?[option.Length..].Trim('"', '\'');
-    }
 
     private static string OriginOf(string variable) => $"environment variable {variable}";
 }

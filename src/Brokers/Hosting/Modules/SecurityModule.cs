@@ -16,6 +16,7 @@ internal sealed partial class SecurityModule
 {
     private readonly BrokerOptions _options;
     private readonly ILogger _logger;
+    private readonly CredentialStore _credentials;
     private readonly Dictionary<string, SecuredListener> _listeners = new(StringComparer.Ordinal);
 
     // Identity providers are no nodes: a simulated network does not have them.
@@ -26,7 +27,7 @@ internal sealed partial class SecurityModule
     {
         _options = options;
         _logger = options.Loggers.CreateLogger<SecurityModule>();
-        var credentials = new CredentialStore(() => _image(), options.Config.Tokens, options.Time);
+        _credentials = new CredentialStore(() => _image(), options.Config.Tokens, options.Time);
         _outside = new SocketChannelDialer(new SocketOptions(options.Config.Network.ReceiveBufferBytes, options.Config.Network.SendBufferBytes, BacklogSize: 0));
         HashSet<string> served = [.. options.Config.Listeners.Listeners.Concat(options.Config.Listeners.ControllerListeners).Select(listener => listener.Name)];
         foreach ((string name, ListenerSecurityConfig listener) in config.ByListener)
@@ -35,10 +36,15 @@ internal sealed partial class SecurityModule
             {
                 TlsSettings? tls = listener.Tls is null ? null : new TlsSettings(name, listener.Tls, served.Contains(name), options.Files, options.Time, _logger);
                 var oauth = new OAuthParts(name, options.Files, _outside, options.Time, _logger);
-                _listeners[name] = new SecuredListener(listener, tls, ReadFile(config), credentials, oauth, options.Time);
+                _listeners[name] = new SecuredListener(listener, tls, JaasFile.Read(config, options.Files), _credentials, oauth, options.Time);
                 if (served.Contains(name) && listener.Sasl is { OAuth.Keys: null } sasl && sasl.Enabled.Contains(OAuthConfig.Mechanism))
                 {
                     LogUnsecuredTokens(name);
+                }
+
+                if (config.JaasFile is { } file && listener.Sasl?.SharedJaas is { } shared)
+                {
+                    LogFileWins(name, file, shared.Name);
                 }
             }
             catch (Exception e) when (e is StoreException or FormatException or IOException)
@@ -83,6 +89,31 @@ internal sealed partial class SecurityModule
     public IListenerSecurity? Of(string listenerName, VersionsAnswer versions) =>
         _listeners.TryGetValue(listenerName, out SecuredListener? listener) ? new ListenerSecurity(listener.Tls, listener.Sasl, versions) : null;
 
+    /// <summary>Why a listener could not use changed settings, with its stores and login modules as they are now; null if it could.</summary>
+    public string? FindProblem(BrokerConfig changed, string listenerName)
+    {
+        if (!_listeners.TryGetValue(listenerName, out SecuredListener? listener) || changed.Security?.ByListener.GetValueOrDefault(listenerName) is not { } config)
+        {
+            return null;
+        }
+
+        try
+        {
+            if (config.Tls is { } tls)
+            {
+                listener.Tls?.Validate(tls, config.IsBetweenNodes);
+            }
+
+            using var oauth = new OAuthParts(listenerName, _options.Files, _outside, _options.Time, _logger);
+            _ = new SecuredListener(config, tls: null, JaasFile.Read(changed.Security, _options.Files), _credentials, oauth, _options.Time);
+            return null;
+        }
+        catch (Exception e) when (e is StoreException or FormatException or IOException)
+        {
+            return e.Message;
+        }
+    }
+
     /// <summary>Follows a change of the settings. What cannot be used leaves the former in force.</summary>
     public void Apply(BrokerConfig config)
     {
@@ -100,7 +131,7 @@ internal sealed partial class SecurityModule
                     listener.Tls?.Apply(tls);
                 }
 
-                listener.ApplySasl(changed, ReadFile(config.Security!));
+                listener.ApplySasl(changed, JaasFile.Read(config.Security!, _options.Files));
             }
             catch (Exception e) when (e is StoreException or FormatException or IOException)
             {
@@ -109,25 +140,11 @@ internal sealed partial class SecurityModule
         }
     }
 
-    private IReadOnlyDictionary<string, IReadOnlyList<JaasEntry>>? ReadFile(SecurityConfig config)
-    {
-        if (config.JaasFile is not { } path)
-        {
-            return null;
-        }
-
-        try
-        {
-            return JaasText.ReadFile(_options.Files.ReadText(path));
-        }
-        catch (FormatException e)
-        {
-            throw new FormatException($"{path}: {e.Message}", e);
-        }
-    }
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Listener} takes tokens without a signature, with which every client is whoever it says, because sasl.oauthbearer.jwks.endpoint.url is not set")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Listener} takes tokens without a signature, so any client can claim any name, because sasl.oauthbearer.jwks.endpoint.url is not set")]
     private partial void LogUnsecuredTokens(string listener);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Listener} prefers the login modules of {File} to those of {Setting}, which Apache Kafka ignores because it names no mechanism")]
+    private partial void LogFileWins(string listener, string file, string setting);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Listener} lets the same users in as before, because the new settings cannot be used: {Problem}")]
     private partial void LogNotApplied(string listener, string problem);

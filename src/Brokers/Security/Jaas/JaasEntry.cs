@@ -19,6 +19,9 @@ internal sealed class JaasEntry(string module, IReadOnlyDictionary<string, strin
     public (string User, string Password)? Own =>
         options.TryGetValue("username", out string? user) && options.TryGetValue("password", out string? password) ? (user, password) : null;
 
+    /// <summary>The same module with other options.</summary>
+    public JaasEntry WithOptions(IReadOnlyDictionary<string, string> others) => new(module, others);
+
     /// <summary>Whether it is a class of this name, in whatever package.</summary>
     public bool Is(string name) => module == name || module.EndsWith($".{name}", StringComparison.Ordinal);
 }

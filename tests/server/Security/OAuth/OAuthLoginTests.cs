@@ -105,7 +105,7 @@ public class OAuthLoginTests
     [Fact]
     public async Task Without_keys_anybody_is_let_in_and_the_log_warns()
     {
-        await using BrokerFixture broker = await SaslBroker.StartAsync("sasl.enabled.mechanisms=OAUTHBEARER");
+        await using BrokerFixture broker = await SaslBroker.StartAsync("sasl.enabled.mechanisms=OAUTHBEARER", "sasl.jaas.config=OAuthBearerLoginModule required;");
         Assert.Single(broker.Loggers.Lines, line => line.Text.Contains("takes tokens without a signature", StringComparison.Ordinal));
         string token = TestSigningKey.Rsa("k").Sign(IdentityProvider.Claims("alice", DateTimeOffset.UtcNow, TimeSpan.FromHours(1)), new { alg = "none" }, _ => []);
         Assert.InRange(await LifetimeAsync(broker, token), 3_500_000, 3_600_000);
@@ -128,7 +128,7 @@ public class OAuthLoginTests
     [Fact]
     public async Task A_node_proves_itself_again_before_its_token_ends()
     {
-        await using BrokerFixture broker = await SaslBroker.StartAsync("sasl.enabled.mechanisms=OAUTHBEARER");
+        await using BrokerFixture broker = await SaslBroker.StartAsync("sasl.enabled.mechanisms=OAUTHBEARER", "sasl.jaas.config=OAuthBearerLoginModule required;");
         using SocketChannelDialer dialer = new(new SocketOptions(0, 0, 0));
         OAuthConfig config = TestConfig.Load("listeners=SASL_PLAINTEXT://:9092", "inter.broker.listener.name=SASL_PLAINTEXT", "sasl.enabled.mechanisms=OAUTHBEARER")
             .Security!.ByListener["SASL_PLAINTEXT"].Sasl!.OAuth!;
@@ -150,7 +150,7 @@ public class OAuthLoginTests
     }
 
     [Fact]
-    public async Task A_login_module_with_a_store_that_is_missing_leaves_the_former_in_force()
+    public async Task A_login_module_with_a_store_that_is_missing_is_refused()
     {
         await using IdentityProvider provider = new(TestStores.Stranger);
         await using BrokerFixture broker = await StartAsync(provider);
@@ -170,8 +170,8 @@ public class OAuthLoginTests
             },
             1);
 
-        Assert.Equal(ErrorCode.None, changed.Responses[0].ErrorCode);
-        Assert.Contains(broker.Loggers.Lines, line => line.Text.Contains("the new settings cannot be used", StringComparison.Ordinal) && line.Text.Contains("/nowhere/ca.jks", StringComparison.Ordinal));
+        Assert.Equal(ErrorCode.InvalidRequest, changed.Responses[0].ErrorCode);
+        Assert.Contains("/nowhere/ca.jks", changed.Responses[0].ErrorMessage, StringComparison.Ordinal);
         Assert.False(broker.Broker.Fatal.IsCompleted);
     }
 

@@ -1,0 +1,32 @@
+using Compat.Brokers.Configuration.Sources;
+
+namespace Compat.Brokers.Configuration.Listeners;
+
+/// <summary>Finds settings whose <c>listener.name.</c> prefix has a misspelt listener or mechanism. They have no effect, and may leave a listener unprotected.</summary>
+internal static class ListenerPrefixes
+{
+    private const string Prefix = "listener.name.";
+
+    /// <summary>One warning for each such setting.</summary>
+    public static IEnumerable<string> FindUnused(StaticSettings settings, ListenerConfig listeners)
+    {
+        foreach (string name in settings.Values.Keys.Where(name => name.StartsWith(Prefix, StringComparison.Ordinal)))
+        {
+            string setting = StaticSettings.BaseNameOf(name);
+            if (!BrokerConfigs.Catalog.Contains(setting) || name.Length <= Prefix.Length + setting.Length)
+            {
+                continue;
+            }
+
+            // The protocol map also has the listeners of other nodes, which may share this node's file.
+            string[] parts = name[Prefix.Length..^(setting.Length + 1)].ToUpperInvariant().Split('.');
+            string? problem = !listeners.Protocols.ContainsKey(parts[0]) ? $"there is no listener {parts[0]}, only {string.Join(", ", listeners.Listeners.Concat(listeners.ControllerListeners).Select(listener => listener.Name))}"
+                : parts is [_, var mechanism] && !SaslConfig.Mechanisms.Contains(mechanism) ? $"there is no SASL mechanism {mechanism}, only {string.Join(", ", SaslConfig.Mechanisms)}"
+                : null;
+            if (problem is not null)
+            {
+                yield return $"{name} ({settings.Origins.Find(name)}) is ignored: {problem}";
+            }
+        }
+    }
+}

@@ -1,0 +1,18 @@
+namespace Compat.Brokers.Configuration.Sources;
+
+/// <summary>Reads the options of a Java process, as in <c>KAFKA_OPTS</c>.</summary>
+internal static class JavaOptions
+{
+    /// <summary>The system properties that <c>-Dname=value</c> defines; the last definition of a name wins.</summary>
+    public static Dictionary<string, string> PropertiesIn(string options)
+    {
+        Dictionary<string, string> properties = new(StringComparer.Ordinal);
+        foreach (string option in options.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).Where(option => option.StartsWith("-D", StringComparison.Ordinal)))
+        {
+            string[] parts = option[2..].Split('=', 2);
+            properties[parts[0]] = parts.Length > 1 ? parts[1].Trim('"', '\'') : "";
+        }
+
+        return properties;
+    }
+}
