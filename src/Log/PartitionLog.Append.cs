@@ -100,7 +100,7 @@ public sealed partial class PartitionLog
         if (batches.Length > config.SegmentBytes)
         {
             return AppendResult.Failed(
-                ErrorCode.RecordListTooLarge, $"{batches.Length} bytes do not fit a segment of {config.SegmentBytes}.", _logStartOffset);
+                ErrorCode.RecordListTooLarge, $"{batches.Length} bytes exceed the {config.SegmentBytes} of segment.bytes.", _logStartOffset);
         }
 
         return CheckProducers(batches, origin, transactionVersion, out ProducerBatch duplicate) switch

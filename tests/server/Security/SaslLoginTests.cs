@@ -146,7 +146,7 @@ public class SaslLoginTests
         using SocketClient client = await broker.ConnectClientAsync();
         await client.SendAsync([0, 0, 3, 233]);
         Assert.Null(await client.ReadFrameAsync());
-        Assert.Contains(broker.Loggers.Lines, line => line.Text.Contains("1 to 1000 are allowed", StringComparison.Ordinal));
+        Assert.Contains(broker.Loggers.Lines, line => line.Text.Contains("1 to 1000 are allowed by sasl.server.max.receive.size", StringComparison.Ordinal));
     }
 
     [Fact]
