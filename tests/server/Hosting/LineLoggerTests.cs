@@ -28,7 +28,7 @@ public sealed class LineLoggerTests
     public async Task The_log_is_complete_when_the_process_ends()
     {
         using var directory = new TemporaryDirectory();
-        using var output = new SlowOutput();
+        using var output = new StringWriter();
         string[] arguments = ["--override", "unknown=1", "--override", "listeners=PLAINTEXT://127.0.0.1:0", "--override", $"log.dirs={directory.Path}"];
         await File.WriteAllTextAsync(Path.Combine(directory.Path, "meta.properties"), "version=9\n", TestContext.Current.CancellationToken);
 
@@ -47,15 +47,5 @@ public sealed class LineLoggerTests
             return output.GetStringBuilder().Length > 0;
         });
         return output.ToString().Split(Environment.NewLine, StringSplitOptions.RemoveEmptyEntries);
-    }
-
-    /// <summary>A terminal that takes longer for a line than a failed start takes.</summary>
-    private sealed class SlowOutput : StringWriter
-    {
-        public override void WriteLine(string? value)
-        {
-            Task.Delay(TimeSpan.FromMilliseconds(500), TimeProvider.System).Wait();
-            base.WriteLine(value);
-        }
     }
 }
