@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 
 namespace Compat.Coordination.Patterns;
@@ -23,8 +22,8 @@ internal static class CharacterClasses
         Tai_Tham Tai_Viet Tamil Telugu Thaana Thai Tibetan Tifinagh Ugaritic Vai Yi
         """.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
 
-    // The keys are the names of categories and the lists in this file.
-    private static readonly ConcurrentDictionary<string, CodePointSet> Categories = new();
+    private static readonly Lazy<CodePointSet[]> Categories = new(() =>
+        [.. CategoryNames.Select((_, category) => CodePointSet.Where(character => (int)CharUnicodeInfo.GetUnicodeCategory(character) == category))]);
 
     /// <summary>A POSIX class such as <c>alpha</c>, for ASCII; null if the name is unknown.</summary>
     public static CodePointSet? Posix(string name) => name switch
@@ -115,9 +114,7 @@ internal static class CharacterClasses
 
     private static bool IsCategory(string name) => name.Length > 0 && Array.Exists(CategoryNames, category => category.StartsWith(name, StringComparison.Ordinal));
 
-    private static CodePointSet Category(string names) => Categories.GetOrAdd(names, static names =>
-    {
-        bool[] isNamed = Array.ConvertAll(CategoryNames, category => names.Split(' ').Any(name => category.StartsWith(name, StringComparison.Ordinal)));
-        return CodePointSet.Where(character => isNamed[(int)CharUnicodeInfo.GetUnicodeCategory(character)]);
-    });
+    /// <summary>The union of categories whose names are separated by spaces. One letter stands for all categories that start with it.</summary>
+    private static CodePointSet Category(string names) => CodePointSet.Union(
+        Categories.Value.Where((_, category) => names.Split(' ').Any(name => CategoryNames[category].StartsWith(name, StringComparison.Ordinal))));
 }
