@@ -89,6 +89,7 @@ public sealed class DescribeQuorumHandler : ApiHandler<DescribeQuorumRequest, De
     {
         PartitionIndex = partition,
         ErrorCode = code,
+        LeaderId = -1,
         ErrorMessage = ErrorCodes.Message(code),
     };
 }

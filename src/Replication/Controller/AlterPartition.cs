@@ -118,5 +118,5 @@ internal sealed class AlterPartition
     };
 
     private static AlterPartitionResponse.PartitionData Refused(AlterPartitionRequest.PartitionData request, ErrorCode error) =>
-        new() { PartitionIndex = request.PartitionIndex, ErrorCode = error };
+        new() { PartitionIndex = request.PartitionIndex, ErrorCode = error, LeaderId = PartitionRegistration.NoLeader };
 }
