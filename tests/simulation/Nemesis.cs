@@ -1,4 +1,5 @@
 using Compat.Simulation.Clients;
+using Compat.Simulation.Invariants.Outages;
 using Compat.Simulation.Nodes;
 using Compat.Simulation.Time;
 
@@ -18,6 +19,7 @@ internal sealed class Nemesis
     private readonly List<Occurrence> _recoveries = [];
     private readonly Survivors _survivors;
     private bool _isHealing;
+    private SimulatedBroker? _keptDown;
 
     /// <param name="context">What it strikes.</param>
     /// <param name="isFlushed">Whether every acknowledged record is flushed first, so that any loss of power is fair.</param>
@@ -33,7 +35,10 @@ internal sealed class Nemesis
             broker.OnExit = (exited, reason) =>
             {
                 Tell($"node {exited.Id} has exited: {reason}");
-                Later(0.2, 3, () => Start(exited));
+                if (exited != _keptDown)
+                {
+                    Later(0.2, 3, () => Start(exited));
+                }
             };
         }
     }
@@ -43,6 +48,35 @@ internal sealed class Nemesis
 
     /// <summary>How many transactions lost their coordinator between the decision on their end and the last marker.</summary>
     public int InterruptedEnds { get; private set; }
+
+    /// <summary>Takes one broker down until <see cref="EndOutage"/>.</summary>
+    public void BeginOutage(SimulatedBroker broker, Outage outage)
+    {
+        Tell($"outage of {broker.Id}: {outage}");
+        _keptDown = broker;
+        switch (outage)
+        {
+            case Outage.Stopped:
+                broker.Stop();
+                break;
+            case Outage.Killed:
+                broker.Kill();
+                break;
+            default:
+                // Deleting a file frees no space either.
+                broker.LimitDisk(int.MinValue);
+                break;
+        }
+    }
+
+    /// <summary>Brings the broker back.</summary>
+    public void EndOutage(SimulatedBroker broker)
+    {
+        Tell($"the outage of {broker.Id} ends");
+        _keptDown = null;
+        broker.LimitDisk(null);
+        Start(broker);
+    }
 
     /// <summary>Strikes from now on, until it is told to heal.</summary>
     public void Begin() => _recoveries.Add(_context.Timeline.After(TimeSpan.FromSeconds(0.1 + (_random.NextDouble() * 3)), null, () =>

@@ -8,6 +8,7 @@ using Compat.Simulation.Clients;
 using Compat.Simulation.Clients.Shares;
 using Compat.Simulation.Clients.Transactions;
 using Compat.Simulation.Invariants;
+using Compat.Simulation.Invariants.Outages;
 using Compat.Simulation.Network;
 using Compat.Simulation.Nodes;
 using Compat.Simulation.Time;
@@ -105,6 +106,11 @@ internal sealed class SimulationRun
         try
         {
             StartBrokers();
+            if (BeginsWithOutage)
+            {
+                await CheckOutageAsync();
+            }
+
             Task[] clients =
             [
                 _administrator.RunAsync(), .. _producers.Select(producer => producer.RunAsync()), .. _consumers.Select(consumer => consumer.RunAsync()), _committer.RunAsync(),
@@ -146,6 +152,33 @@ internal sealed class SimulationRun
 
         Anomaly[] anomalies = [.. HistoryChecker.Check(_context.Recorder.History), .. TransactionChecker.Check(_context.Transactions)];
         return anomalies.Length == 0 ? null : string.Join("; ", anomalies.Take(5));
+    }
+
+    /// <summary>Only every fourth seed, so that the others begin with a new cluster under load.</summary>
+    private bool BeginsWithOutage => _context.Seed % 4 == 0 && _context.Brokers.Count >= 3 && _context.Mutant == Mutant.None;
+
+    /// <summary>Runs before the other clients start, so that each failure is caused by the outage and the check costs little.</summary>
+    private async Task CheckOutageAsync()
+    {
+        var check = new OneBrokerDown(_context);
+        await UntilAsync(() => Unsettled() is null, StartPatience, () => $"the cluster had started: {Unsettled()}");
+        await CompleteAsync(check.PrepareAsync(), "an outage was prepared");
+        await SettleAsync();
+        _nemesis.BeginOutage(check.Victim, check.Kind);
+        await UntilAsync(() => check.Kind == Outage.Full || !check.Victim.IsRunning, Patience, $"node {check.Victim.Id} had stopped");
+        await CompleteAsync(check.CheckAsync(), "all requests had succeeded with one broker down");
+        _nemesis.EndOutage(check.Victim);
+        await SettleAsync();
+        await CompleteAsync(check.CleanUpAsync(), "the topics of the outage were deleted");
+        await SettleAsync();
+
+        Task SettleAsync() => UntilAsync(() => Unsettled() is null, Patience, () => $"the cluster was whole around an outage: {Unsettled()}");
+
+        async Task CompleteAsync(Task requests, string what)
+        {
+            await UntilAsync(() => requests.IsCompleted, Patience, () => $"{what}: {check}");
+            await requests;
+        }
     }
 
     /// <summary>All at once, or the last one later, so that clients are there before it.</summary>
