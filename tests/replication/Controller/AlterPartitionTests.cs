@@ -25,6 +25,16 @@ public class AlterPartitionTests
     }
 
     [Fact]
+    public void A_leader_hands_over_only_to_replicas_in_sync()
+    {
+        Refuse(ErrorCode.InvalidRequest, Request([]));
+        Refuse(ErrorCode.InvalidRequest, Request([2, 3]));
+
+        Assert.Equal(ErrorCode.NewLeaderElected, Alter(Request([2])).ErrorCode);
+        Assert.Equal((2, 1, "2"), (_given.Partition("t").Leader, _given.Partition("t").LeaderEpoch, Given.Show(_given.Partition("t").Isr)));
+    }
+
+    [Fact]
     public void A_set_that_is_there_already_changes_nothing()
     {
         AlterPartitionResponse.PartitionData same = Alter(Request([1, 2]));

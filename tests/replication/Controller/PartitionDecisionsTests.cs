@@ -127,6 +127,8 @@ public class PartitionDecisionsTests
         RegisterControllerRecord controller = given.Image.Cluster.Controllers[7];
         Assert.Equal((Id(3), "h", 9093), (controller.IncarnationId, controller.EndPoints[0].Host, controller.EndPoints[0].Port));
         Assert.Equal(33, controller.Features[0].MaxSupportedVersion);
+        ControllerTurn ofSeven = given.Turn with { Options = given.Options with { NodeId = 7 } };
+        Assert.Equal(ErrorCode.InvalidRequest, given.Then(ControllerRegistrations.Decide(ofSeven, new UnregisterControllerRequest { ControllerId = 7 })).ErrorCode);
         Assert.Equal(ErrorCode.None, Forget());
         Assert.Equal(ErrorCode.ControllerIdNotRegistered, Forget());
         given.Happened(Feature("metadata.version", 14));

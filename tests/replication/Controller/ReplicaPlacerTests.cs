@@ -83,6 +83,45 @@ public class ReplicaPlacerTests
             (result.ErrorCode, result.ErrorMessage));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_broker_in_or_after_controlled_shutdown_is_chosen_last(bool isFenced)
+    {
+        MetadataRecord stopping = Broker(3, fenced: isFenced);
+        ((RegisterBrokerRecord)stopping.Message).InControlledShutdown = true;
+        var given = new Given(Broker(1), Broker(2), stopping);
+
+        Assert.Equal(ErrorCode.None, given.Create("t", 4, 3).ErrorCode);
+        given.Then(CreatePartitions.Decide(given.Turn, new CreatePartitionsRequest { Topics = [new() { Name = "t", Count = 6, Assignments = null }] }));
+
+        Assert.All(Enumerable.Range(0, 6), index => Assert.Equal((3, "1,2"), (given.Partition("t", index).Replicas[2], Show(given.Partition("t", index).Isr.Order()))));
+        Assert.All(Place(given.Image.Cluster, 6, 2), replicas => Assert.DoesNotContain(3, replicas));
+    }
+
+    [Theory]
+    [InlineData(25)]
+    [InlineData(33)]
+    public void A_cordoned_broker_keeps_its_replicas_and_gets_no_new_ones(short metadataVersion)
+    {
+        var given = new Given([Feature("metadata.version", metadataVersion), Broker(1), Broker(2), .. TopicOf("kept", Id(1), 1, 1, 2), .. TopicOf("other", Id(2), 1, 1)]);
+        var heartbeat = new BrokerHeartbeatRequest
+        {
+            BrokerId = 2,
+            BrokerEpoch = 10,
+            CurrentMetadataOffset = 10,
+            CordonedLogDirs = [.. given.Image.Cluster.Brokers[2].Directories],
+        };
+        given.Then(HeartbeatBroker.Decide(given.Turn, heartbeat, null));
+
+        Assert.Equal(ErrorCode.InvalidReplicationFactor, given.Create("two", 1, 2).ErrorCode);
+        Assert.Equal(ErrorCode.InvalidReplicaAssignment, Reassign("other"));
+        Assert.Equal(ErrorCode.None, Reassign("kept"));
+
+        ErrorCode Reassign(string topic) => given.Then(AlterPartitionReassignments.Decide(
+            given.Turn, new AlterPartitionReassignmentsRequest { Topics = [new() { Name = topic, Partitions = [new() { Replicas = [2, 1] }] }] })).Responses[0].Partitions[0].ErrorCode;
+    }
+
     [Fact]
     public void Only_active_brokers_are_in_sync_at_first()
     {

@@ -389,6 +389,17 @@ public sealed class LeadingTests : IDisposable
     }
 
     [Fact]
+    public void A_leader_whose_eligible_replica_is_away_is_sure_while_its_metadata_is_current()
+    {
+        Partition partition = Lead([1, 2], [1], minIsr: 2);
+        _fixture.Apply(Of(new PartitionChangeRecord { TopicId = Id(1), PartitionId = 0, EligibleLeaderReplicas = [2] }, 2));
+        _fixture.IsMetadataCurrent = true;
+        Assert.True(partition.IsSureToLead);
+        _fixture.IsMetadataCurrent = false;
+        Assert.False(partition.IsSureToLead);
+    }
+
+    [Fact]
     public void A_leader_alone_in_sync_may_have_been_succeeded_by_a_replica_whose_joining_was_not_answered()
     {
         Partition partition = Lead([1, 2], [1]);

@@ -25,7 +25,16 @@ internal sealed class PartitionFixture : IDisposable
             NodeId = 1,
         });
         Registry = new PartitionRegistry(
-            new PartitionRegistryOptions(1, Records.Id(1001), FetchWaitMaxMs: fetchWaitMaxMs) { UninformedUntil = () => UninformedUntil }, Logs, ConfigOf, IsrChanges, Time, NullLogger<PartitionRegistry>.Instance);
+            new PartitionRegistryOptions(1, Records.Id(1001), FetchWaitMaxMs: fetchWaitMaxMs)
+            {
+                UninformedUntil = () => UninformedUntil,
+                IsMetadataCurrent = () => IsMetadataCurrent,
+            },
+            Logs,
+            ConfigOf,
+            IsrChanges,
+            Time,
+            NullLogger<PartitionRegistry>.Instance);
         Registry.AddListener(Listener);
     }
 
@@ -33,6 +42,8 @@ internal sealed class PartitionFixture : IDisposable
 
     /// <summary>Until when the broker does not hear which partitions it leads.</summary>
     public long UninformedUntil { get; set; }
+
+    public bool IsMetadataCurrent { get; set; }
 
     public MemoryStorage Storage { get; }
 

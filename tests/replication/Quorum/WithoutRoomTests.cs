@@ -74,6 +74,8 @@ public sealed class WithoutRoomTests
         Assert.Equal(ProposalOutcome.Committed, await next.WaitAsync(next.Append(next.Leader.Epoch, [Topic("b", Id(3))])));
         await Eventually.True(() => !cluster[full].Leader.HasLeader, "the one without room goes by nobody");
         Assert.Equal(long.MaxValue, cluster[full].UninformedUntil);
+        Assert.False(cluster[full].IsCurrent);
+        Assert.Equal(others, others.Select(_ => cluster[full].GuessLeader().LeaderId).Order());
 
         cluster.Storages[full].IsFull = false;
         await cluster.TopicsAre(full, "a", "b");

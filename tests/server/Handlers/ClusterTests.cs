@@ -206,7 +206,7 @@ public class ClusterTests
         Compat.Log.LogDirectory target = broker.Parts.Logs.Directories.Single(directory => directory != source);
         broker.Parts.Logs.MoveBytesPerSecond = 0;
 
-        Assert.Equal([ErrorCode.None, ErrorCode.ReplicaNotAvailable], await MoveAsync(client, version, target.Path, 0, 9));
+        Assert.Equal([ErrorCode.None, ErrorCode.UnknownTopicOrPartition], await MoveAsync(client, version, target.Path, 0, 9));
         Assert.Equal([ErrorCode.LogDirNotFound], await MoveAsync(client, version, "/three", 0));
 
         DescribeLogDirsResponse.DescribeLogDirsPartition[] shown =

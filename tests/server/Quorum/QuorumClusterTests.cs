@@ -27,6 +27,7 @@ public sealed class QuorumClusterTests : IAsyncDisposable
         Assert.Equal((ErrorCode.None, leader), (partition.ErrorCode, partition.LeaderId));
         Assert.Equal([1, 2, 3], partition.CurrentVoters.Select(voter => voter.ReplicaId).Order());
         Assert.All(partition.CurrentVoters, voter => Assert.True(voter.LastFetchTimestamp > 0));
+        Assert.All(partition.CurrentVoters, voter => Assert.Equal(Uuid.Zero, voter.ReplicaDirectoryId));
         Assert.Equal([1, 2, 3], described.Nodes.Select(node => node.NodeId).Order());
     }
 
