@@ -29,6 +29,13 @@ if (Environment.ProcessorCount != 1)
 
     // Otherwise the one processor is never idle long enough for the JIT compiler to begin with optimized code: twice the seeds a minute.
     again.Environment["DOTNET_TC_CallCountingDelayMs"] = "0";
+
+    // Profile-guided compilation costs about 25 s at the start and then saves a quarter of each seed.
+    if (arguments.Seeds >= 200 || arguments.Duration >= TimeSpan.FromMinutes(3))
+    {
+        again.Environment["DOTNET_TieredPGO"] = "1";
+    }
+
     using Process process = Process.Start(again)!;
     await process.WaitForExitAsync();
     return process.ExitCode;

@@ -6,7 +6,7 @@ namespace Compat.Server.Tests.Transactions.Recordings;
 /// What stands here for the ids of a recording: those that the recorded broker gave out, and those of topics. A request gets the ones of here, and an
 /// answer is compared by them.
 /// </summary>
-internal sealed class Counterparts(int coordinatorEpoch)
+internal sealed class Counterparts
 {
     /// <summary>What differs from one broker, or one run, to the next.</summary>
     private static readonly HashSet<string> Incomparable =
@@ -38,7 +38,6 @@ internal sealed class Counterparts(int coordinatorEpoch)
 
         // The recordings ask for times from before their records.
         _ when name == "timestamp" => Math.Min((long)node, 0),
-        _ when name == "coordinatorEpoch" => (int)node + coordinatorEpoch,
         JsonValue value when value.TryGetValue(out string? text) => _ids.GetValueOrDefault(text, text),
         _ => node.DeepClone(),
     };
@@ -72,11 +71,6 @@ internal sealed class Counterparts(int coordinatorEpoch)
     private string ToHere(JsonValue recorded, JsonNode here, string name)
     {
         string text = recorded.ToString();
-        if (name == "coordinatorEpoch")
-        {
-            return (int)recorded < 0 ? text : ((int)recorded + coordinatorEpoch).ToString();
-        }
-
         if ((IsProducerId(name) && text != "-1") || (name == "memberId" && text.Length > 0))
         {
             _ids.TryAdd(text, here.ToString());

@@ -52,7 +52,7 @@ internal sealed class Replay : IAsyncDisposable
             await administrator.AskAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "any", KeyType = type }, 2);
         }
 
-        var counterparts = new Counterparts(broker.Parts.Image.Topics.Partition(new TopicPartition(TopicName.TransactionState, 0))!.LeaderEpoch);
+        var counterparts = new Counterparts();
         var replay = new Replay(recording, broker, administrator, counterparts);
         await RecordedTopics.CreateAsync(recording, broker, counterparts);
         foreach ((string id, string topic) in recording.TopicIds)
