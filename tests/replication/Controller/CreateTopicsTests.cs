@@ -1,4 +1,3 @@
-using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
