@@ -264,7 +264,7 @@ internal sealed class SimulationRun
             if (_timeline.Now - _checkedAt >= BetweenChecks.Ticks)
             {
                 _checkedAt = _timeline.Now;
-                Array.ForEach(_invariants, invariant => invariant.Check(_context.Brokers));
+                Invariant.CheckAll(_invariants, _context.Brokers);
             }
         }
     }

@@ -8,12 +8,12 @@ namespace Compat.Simulation.Invariants;
 /// <summary>What is below a high watermark is the same on every replica, for ever.</summary>
 internal sealed class CommittedRecordsNeverChange : Invariant
 {
-    private readonly Dictionary<(Uuid Topic, int Partition, long Offset), (string Content, string Seen)> _committed = [];
+    private readonly Dictionary<(Uuid Topic, int Partition, long Offset), (Content Content, int Epoch, int Broker)> _committed = [];
     private readonly Dictionary<(int Broker, Uuid Topic, int Partition), (int Start, long Offset)> _looked = [];
 
-    public override void Check(IReadOnlyList<SimulatedBroker> brokers)
+    protected override void Check(IReadOnlyList<SimulatedBroker> brokers, List<(SimulatedBroker Broker, Partition Partition)> replicas)
     {
-        foreach ((SimulatedBroker broker, Partition partition) in PartitionsOf(brokers))
+        foreach ((SimulatedBroker broker, Partition partition) in replicas)
         {
             (int, Uuid, int) key = (broker.Id, partition.TopicId, partition.TopicPartition.Partition);
             (int Start, long Offset) looked = _looked.GetValueOrDefault(key);
@@ -34,11 +34,13 @@ internal sealed class CommittedRecordsNeverChange : Invariant
         foreach (RecordBatch batch in partition.Log.ReadBatches(from).TakeWhile(batch => batch.LastOffset < to))
         {
             (Uuid, int, long) place = (partition.TopicId, partition.TopicPartition.Partition, batch.BaseOffset);
-            string content = $"{batch.BaseOffset} to {batch.LastOffset} of producer {batch.ProducerId} from {batch.BaseSequence}, CRC {batch.Crc:x8}";
-            if (!_committed.TryAdd(place, (content, $"in epoch {batch.PartitionLeaderEpoch} on node {broker.Id}")) && _committed[place].Content != content)
+            var content = new Content(batch.BaseOffset, batch.LastOffset, batch.ProducerId, batch.BaseSequence, batch.Crc);
+            if (!_committed.TryAdd(place, (content, batch.PartitionLeaderEpoch, broker.Id)) && _committed[place] is var seen && seen.Content != content)
             {
-                throw Broken($"{partition.TopicPartition} of node {broker.Id} has {content} in epoch {batch.PartitionLeaderEpoch}; there was {_committed[place].Content} {_committed[place].Seen}");
+                throw Broken($"{partition.TopicPartition} of node {broker.Id} has {content} in epoch {batch.PartitionLeaderEpoch}; there was {seen.Content} in epoch {seen.Epoch} on node {seen.Broker}");
             }
         }
     }
+
+    private readonly record struct Content(long BaseOffset, long LastOffset, long ProducerId, int BaseSequence, uint Crc);
 }

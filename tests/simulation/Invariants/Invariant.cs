@@ -11,26 +11,31 @@ internal abstract class Invariant
     public static Invariant[] All() =>
         [new OffsetsAreOrdered(), new OneLeaderAnEpoch(), new OneControllerAnEpoch(), new VisibleEndIsMonotonic(), new CommittedRecordsNeverChange(), new MetadataAgrees(), new NoProcessGivesUp()];
 
-    /// <summary>Looks at all brokers.</summary>
-    /// <exception cref="SimulationException">The invariant is broken.</exception>
-    public abstract void Check(IReadOnlyList<SimulatedBroker> brokers);
-
-    protected static IEnumerable<(SimulatedBroker Broker, Partition Partition)> PartitionsOf(IReadOnlyList<SimulatedBroker> brokers)
+    /// <summary>Checks invariants against the brokers as they are now.</summary>
+    /// <exception cref="SimulationException">One is broken.</exception>
+    public static void CheckAll(Invariant[] invariants, IReadOnlyList<SimulatedBroker> brokers)
     {
+        List<(SimulatedBroker, Partition)> replicas = [];
         foreach (SimulatedBroker broker in brokers)
         {
-            if (broker.Ready is { } ready)
+            foreach (Partition partition in broker.Ready?.Parts.Partitions.All ?? [])
             {
-                foreach (Partition partition in ready.Parts.Partitions.All)
+                if (!partition.IsDeleted && !partition.Log.IsClosed && !partition.Log.IsFailed && broker.CanRead(partition.Log.DirectoryPath))
                 {
-                    if (!partition.IsDeleted && !partition.Log.IsClosed && !partition.Log.IsFailed && broker.CanRead(partition.Log.DirectoryPath))
-                    {
-                        yield return (broker, partition);
-                    }
+                    replicas.Add((broker, partition));
                 }
             }
         }
+
+        foreach (Invariant invariant in invariants)
+        {
+            invariant.Check(brokers, replicas);
+        }
     }
+
+    /// <summary>Looks at all brokers and their readable replicas.</summary>
+    /// <exception cref="SimulationException">The invariant is broken.</exception>
+    protected abstract void Check(IReadOnlyList<SimulatedBroker> brokers, List<(SimulatedBroker Broker, Partition Partition)> replicas);
 
     protected SimulationException Broken(string what) => new($"{GetType().Name}: {what}");
 }

@@ -1,4 +1,5 @@
 using Compat.Replication.Metadata;
+using Compat.Replication.Partitions;
 using Compat.Simulation.Nodes;
 
 namespace Compat.Simulation.Invariants;
@@ -8,7 +9,7 @@ internal sealed class MetadataAgrees : Invariant
 {
     private readonly Dictionary<long, int> _epochs = [];
 
-    public override void Check(IReadOnlyList<SimulatedBroker> brokers)
+    protected override void Check(IReadOnlyList<SimulatedBroker> brokers, List<(SimulatedBroker Broker, Partition Partition)> replicas)
     {
         foreach (SimulatedBroker broker in brokers)
         {

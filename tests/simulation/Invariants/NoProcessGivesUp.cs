@@ -1,3 +1,4 @@
+using Compat.Replication.Partitions;
 using Compat.Simulation.Nodes;
 
 namespace Compat.Simulation.Invariants;
@@ -5,7 +6,7 @@ namespace Compat.Simulation.Invariants;
 /// <summary>At most one of two disks fails here, which is no reason for a process to end by itself; nor is a full one.</summary>
 internal sealed class NoProcessGivesUp : Invariant
 {
-    public override void Check(IReadOnlyList<SimulatedBroker> brokers)
+    protected override void Check(IReadOnlyList<SimulatedBroker> brokers, List<(SimulatedBroker Broker, Partition Partition)> replicas)
     {
         if (brokers.FirstOrDefault(broker => broker.Fatal is not null) is { } ended)
         {

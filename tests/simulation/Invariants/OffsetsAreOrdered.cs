@@ -7,9 +7,9 @@ namespace Compat.Simulation.Invariants;
 /// <summary>Log start, last stable offset, high watermark and log end stand in this order.</summary>
 internal sealed class OffsetsAreOrdered : Invariant
 {
-    public override void Check(IReadOnlyList<SimulatedBroker> brokers)
+    protected override void Check(IReadOnlyList<SimulatedBroker> brokers, List<(SimulatedBroker Broker, Partition Partition)> replicas)
     {
-        foreach ((SimulatedBroker broker, Partition partition) in PartitionsOf(brokers))
+        foreach ((SimulatedBroker broker, Partition partition) in replicas)
         {
             PartitionLog log = partition.Log;
             if (log.LogStartOffset > log.LastStableOffset || log.LastStableOffset > log.HighWatermark || log.HighWatermark > log.LogEndOffset)

@@ -1,3 +1,4 @@
+using Compat.Replication.Partitions;
 using Compat.Simulation.Nodes;
 
 namespace Compat.Simulation.Invariants;
@@ -7,7 +8,7 @@ internal sealed class OneControllerAnEpoch : Invariant
 {
     private readonly Dictionary<int, int> _leaders = [];
 
-    public override void Check(IReadOnlyList<SimulatedBroker> brokers)
+    protected override void Check(IReadOnlyList<SimulatedBroker> brokers, List<(SimulatedBroker Broker, Partition Partition)> replicas)
     {
         foreach (SimulatedBroker broker in brokers)
         {

@@ -9,9 +9,9 @@ internal sealed class OneLeaderAnEpoch : Invariant
 {
     private readonly Dictionary<(Uuid Topic, int Partition, int Epoch), (int Broker, int Start)> _leaders = [];
 
-    public override void Check(IReadOnlyList<SimulatedBroker> brokers)
+    protected override void Check(IReadOnlyList<SimulatedBroker> brokers, List<(SimulatedBroker Broker, Partition Partition)> replicas)
     {
-        foreach ((SimulatedBroker broker, Partition partition) in PartitionsOf(brokers).Where(each => each.Partition.IsLeader))
+        foreach ((SimulatedBroker broker, Partition partition) in replicas.Where(each => each.Partition.IsLeader))
         {
             (int Broker, int Start) now = (broker.Id, broker.Starts);
             (Uuid, int, int) epoch = (partition.TopicId, partition.TopicPartition.Partition, partition.LeaderEpoch);

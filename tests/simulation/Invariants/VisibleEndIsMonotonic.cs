@@ -9,9 +9,9 @@ internal sealed class VisibleEndIsMonotonic : Invariant
 {
     private readonly Dictionary<(Uuid Topic, int Partition), (int Epoch, long HighWatermark, long LastStable)> _seen = [];
 
-    public override void Check(IReadOnlyList<SimulatedBroker> brokers)
+    protected override void Check(IReadOnlyList<SimulatedBroker> brokers, List<(SimulatedBroker Broker, Partition Partition)> replicas)
     {
-        foreach ((SimulatedBroker broker, Partition partition) in PartitionsOf(brokers))
+        foreach ((SimulatedBroker broker, Partition partition) in replicas)
         {
             int epoch = partition.LeaderEpoch;
             long highWatermark = partition.HighWatermarkIn(epoch);
