@@ -40,6 +40,6 @@ public sealed record StorageConfig
         LogStartOffsetInterval = ConfigTime.Milliseconds(values.Required<int>("log.flush.start.offset.checkpoint.interval.ms")),
         HighWatermarkInterval = ConfigTime.Milliseconds(values.Required<long>("replica.high.watermark.checkpoint.interval.ms")),
         InitialTaskDelay = ConfigTime.Milliseconds(values.Required<long>("log.initial.task.delay.ms")),
-        CordonedEntries = values.List(CordonedDirectories.Name),
+        CordonedEntries = values.List("cordoned.log.dirs"),
     };
 }
