@@ -1,0 +1,145 @@
+using System.Globalization;
+
+namespace Compat.Load.Workloads;
+
+/// <summary>The command line of the load test.</summary>
+public sealed record LoadOptions
+{
+    /// <summary>Limits the ledger, which has an entry for each record of a scenario.</summary>
+    private const int MaxRecords = 20_000_000;
+
+    /// <summary>Limits the records of a scenario on in-process brokers, which keep them in memory.</summary>
+    private const int MaxInProcessMiB = 1024;
+
+    private static readonly string[] ReservedSettings = ["bootstrap.servers", "metadata.broker.list", "group.id", "transactional.id"];
+
+    public static string Help { get; } = $"""
+        Load tests of a Kafka broker with NBomber.
+
+          --scenario NAME[,NAME]     scenarios to run, one after the other (default: all)
+          --bootstrap-server LIST    HOST:PORT of the brokers (default: brokers in this process)
+          --setting NAME=VALUE       a librdkafka setting for all clients; repeatable
+          --rate N                   records a second (default: 200)
+          --duration SECONDS         length of each scenario (default: 10)
+          --size BYTES               size of a record (default: 256)
+          --timeout SECONDS          limit for each send, commit and wait (default: 30)
+          --max-p99 MS               threshold: 99th percentile of the latency (default: see below)
+          --max-failed PERCENT       threshold: failed steps (default: 0)
+          --max-lag RECORDS          threshold: lag of consumer-group (default: 3 times the rate)
+          --max-catch-up SECONDS     threshold: time for consumer-group to commit the rest after the run (default: 30)
+          --report-folder FOLDER     each run adds a subfolder (default: artifacts/nbomber)
+
+        Scenarios:
+        {string.Join('\n', LoadScenario.All.Select(scenario => $"  {scenario.Name,-16} {scenario.Description} (p99 up to {scenario.MaxP99Ms} ms)"))}
+
+        Exit codes: 0 passed, 1 threshold missed or check failed, 2 bad options, 3 brokers unavailable.
+        """;
+
+    /// <summary>The scenarios that the command line names. Empty selects all that can run on the target.</summary>
+    public IReadOnlyList<LoadScenario> Scenarios { get; init; } = [];
+
+    /// <summary>Null starts brokers in this process.</summary>
+    public string? BootstrapServers { get; init; }
+
+    public IReadOnlyList<KeyValuePair<string, string>> ClientSettings { get; init; } = [];
+
+    /// <summary>Records a second.</summary>
+    public int Rate { get; init; } = 200;
+
+    public TimeSpan Duration { get; init; } = TimeSpan.FromSeconds(10);
+
+    public int RecordSize { get; init; } = 256;
+
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>Null uses the threshold of each scenario.</summary>
+    public double? MaxP99Ms { get; init; }
+
+    public double MaxFailedPercent { get; init; }
+
+    /// <summary>Null allows the records of three seconds.</summary>
+    public int? MaxLag { get; init; }
+
+    public TimeSpan MaxCatchUp { get; init; } = TimeSpan.FromSeconds(30);
+
+    public string ReportFolder { get; init; } = Path.Combine("artifacts", "nbomber");
+
+    /// <summary>The records of a scenario with a fixed rate.</summary>
+    public long PlannedRecords => Rate * (long)Duration.TotalSeconds;
+
+    /// <exception cref="LoadException">An option is unknown or invalid.</exception>
+    public static LoadOptions Parse(IReadOnlyList<string> args)
+    {
+        var options = new LoadOptions();
+        for (int i = 0; i < args.Count; i += 2)
+        {
+            string name = args[i];
+            string? next = i + 1 < args.Count ? args[i + 1] : null;
+            options = name switch
+            {
+                "--scenario" => options with { Scenarios = [.. options.Scenarios.Union(Text().Split(',').Select(FindScenario))] },
+                "--bootstrap-server" => options with { BootstrapServers = Text() },
+                "--setting" => options with { ClientSettings = [.. options.ClientSettings, ParseSetting(Text())] },
+                "--rate" => options with { Rate = Integer(1, 100_000) },
+
+                // A ramp sends nothing in its first second.
+                "--duration" => options with { Duration = TimeSpan.FromSeconds(Integer(2, 86_400)) },
+                "--size" => options with { RecordSize = Integer(sizeof(int), 900_000) },
+
+                // NBomber waits 60 seconds for the steps that are running at the end of a scenario.
+                "--timeout" => options with { Timeout = TimeSpan.FromSeconds(Integer(1, 60)) },
+                "--max-p99" => options with { MaxP99Ms = Number(0, 600_000) },
+                "--max-failed" => options with { MaxFailedPercent = Number(0, 100) },
+                "--max-lag" => options with { MaxLag = Integer(0, MaxRecords) },
+                "--max-catch-up" => options with { MaxCatchUp = TimeSpan.FromSeconds(Integer(0, 3_600)) },
+                "--report-folder" => options with { ReportFolder = Text() },
+                _ => throw Invalid($"Unknown option '{name}'. --help lists the options."),
+            };
+
+            string Text() => string.IsNullOrWhiteSpace(next) || next.StartsWith("--", StringComparison.Ordinal) ? throw Invalid($"{name} needs a value.") : next;
+
+            int Integer(int min, int max) => int.TryParse(Text(), CultureInfo.InvariantCulture, out int value) && value >= min && value <= max
+                ? value
+                : throw Invalid($"{name} needs an integer from {min} to {max}, but got '{next}'.");
+
+            double Number(int min, int max) => double.TryParse(Text(), NumberStyles.Float, CultureInfo.InvariantCulture, out double value) && value >= min && value <= max
+                ? value
+                : throw Invalid($"{name} needs a number from {min} to {max}, but got '{next}'.");
+        }
+
+        options.Validate();
+        return options;
+    }
+
+    private void Validate()
+    {
+        if (BootstrapServers is not null && Scenarios.FirstOrDefault(scenario => scenario.NeedsInProcessCluster) is { } scenario)
+        {
+            throw Invalid($"{scenario.Name} needs the in-process cluster, because it controls the brokers. Run it without --bootstrap-server.");
+        }
+
+        if (PlannedRecords > MaxRecords)
+        {
+            throw Invalid($"A scenario can send {MaxRecords} records, not {PlannedRecords}. Lower --rate or --duration.");
+        }
+
+        if (BootstrapServers is null && PlannedRecords * RecordSize > MaxInProcessMiB * 1024L * 1024)
+        {
+            throw Invalid($"In-process brokers keep at most {MaxInProcessMiB} MiB of records. Lower --rate, --duration or --size, or use --bootstrap-server.");
+        }
+    }
+
+    private static LoadScenario FindScenario(string name) =>
+        LoadScenario.All.FirstOrDefault(scenario => scenario.Name == name)
+        ?? throw Invalid($"Unknown scenario '{name}'. The scenarios are {string.Join(", ", LoadScenario.All.Select(scenario => scenario.Name))}.");
+
+    private static KeyValuePair<string, string> ParseSetting(string text) => text.Split('=', 2) switch
+    {
+        [var name, _] when ReservedSettings.Contains(name) =>
+            throw Invalid($"--setting cannot set {name}. The scenarios choose their own ids, and --bootstrap-server selects the brokers."),
+        [{ Length: > 0 } name, var value] => new(name, value),
+        _ => throw Invalid("--setting needs NAME=VALUE, for example linger.ms=0."),
+    };
+
+    private static LoadException Invalid(string message) => new(ExitCode.BadOptions, message);
+}
