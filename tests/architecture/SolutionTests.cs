@@ -4,6 +4,8 @@ namespace Compat.Architecture.Tests;
 
 public class SolutionTests
 {
+    private const string NBomberProject = "tests/load/NBomber/Load.NBomber.csproj";
+
     public static TheoryData<string> Projects => Layers.Projects;
 
     [Fact]
@@ -15,9 +17,18 @@ public class SolutionTests
             Repository.Files.Where(path => path.EndsWith(".csproj", StringComparison.Ordinal))
                 // Samples are solutions of their own, as those of users are.
                 .Where(path => !path.StartsWith("samples/", StringComparison.Ordinal))
+                .Where(path => path != NBomberProject)
                 .Where(path => !solution.Contains($"\"{path}\"", StringComparison.Ordinal)),
             "Add the project to Compat.sln.");
     }
+
+    [Fact]
+    public void The_solution_does_not_restore_NBomber() =>
+        Rule.Holds(
+            Repository.Files.Where(path => path != NBomberProject && Path.GetExtension(path) is ".sln" or ".csproj" or ".props" or ".targets")
+                .Where(path => File.ReadAllText(Repository.PathOf(path)).Contains(Path.GetFileName(NBomberProject), StringComparison.Ordinal)
+                    || (Path.GetExtension(path) != ".sln" && PackagesOf(path).Any(package => package?.StartsWith("NBomber", StringComparison.OrdinalIgnoreCase) == true))),
+            $"Only {NBomberProject} references NBomber, and nothing references that project. Code that needs tests belongs in tests/load/Workloads.");
 
     [Theory]
     [MemberData(nameof(Projects))]
