@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text;
+using System.Text.RegularExpressions;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Platform;
@@ -13,28 +14,60 @@ internal static class ConfigurationDocument
     private const string Introduction = """
         # Configuration
 
-        Settings have Apache Kafka's names, types, defaults and valid values (Kafka 4.4). They are given, the weaker first,
+        Settings have the names, types, defaults and valid values of Apache Kafka 4.4. The broker reads three sources, and a
+        later source overrides an earlier one:
 
-        1. in a file in the form of `server.properties`: `--config FILE`, in UTF-8 or, as Java reads it, in Latin-1;
-        2. in environment variables, as Apache Kafka's image takes them: `KAFKA_LOG_RETENTION_MS=1000` is `log.retention.ms=1000`.
-           `_` is a point, `__` an underscore, `___` a hyphen. `CLUSTER_ID` is `cluster.id`;
-        3. on the command line: `--override log.retention.ms=1000`.
+        | source | example | notes |
+        |---|---|---|
+        | file | `--config server.properties` | UTF-8, UTF-16 or Latin-1 |
+        | environment | `KAFKA_LOG_RETENTION_MS=1000` | as in Apache Kafka's image: `_` is a dot, `__` an underscore and `___` a hyphen. `CLUSTER_ID` sets `cluster.id` |
+        | command line | `--override log.retention.ms=1000` | |
 
-        Names work in any letter case, and an unknown name is one warning. A value that a setting cannot have, or that contradicts another, is one
-        line that names the setting, the value and where it was given, and the process ends with an exit code that is not 0.
+        Names are case-insensitive, and an unknown name causes a warning. An invalid or conflicting value stops the start with a
+        non-zero exit code. The error names the setting, the value and its source.
 
-        The column *effect* says what a setting does here. *yes*: what it says. *none*: it is checked, kept and shown, and
-        changes nothing, for the reason given. *only the default*: any other value is refused, because ignoring it would be
-        a lie. Where *change* is not empty the setting can also be changed while the broker runs, by IncrementalAlterConfigs:
-        for one *broker*, or for the whole *cluster* as well.
+        A listener can override `max.connections` and the [TLS and SASL](SECURITY.md) settings with
+        `listener.name.{listener}.{setting}`.
 
-        A listener may have settings of its own, `listener.name.{listener}.{setting}`: `max.connections`, and those for
-        [TLS and SASL](SECURITY.md).
-
-        This page is written from the definitions by a test, which fails when the two differ; with `UPDATE_DOCS=1` in its
-        environment the test writes the page.
+        The page covers [broker](#broker-settings), [topic](#topic-settings), [group](#group-settings) and
+        [client-metrics](#client-metrics-settings) settings. A test generates it from the definitions and fails if it is outdated.
+        Run that test with `UPDATE_DOCS=1` to update the page.
 
         """;
+
+    /// <summary>Splits the long groups of definitions into short tables. The first matching pattern wins; other settings stay under their group's title.</summary>
+    private static readonly (string Title, string Pattern)[] BrokerSubjects =
+    [
+        ("Connections and requests", @"^(socket\.|max\.connection|connections\.max\.idle|connection\.|queued\.|max\.incremental|fetch\.|max\.request)"),
+        ("Log directories", @"^(log\.dir|cordoned\.)"),
+        ("Segments", @"^log\.(segment|roll|index|preallocate)"),
+        ("Retention", @"^log\.(retention|cleanup)"),
+        ("Flushing", @"^log\.flush"),
+        ("Writes", @"^(min\.insync|log\.message|message\.|max\.decompressed|compression\.)"),
+        ("Compaction", @"^log\.cleaner"),
+        ("Committed offsets", @"^offsets?\."),
+        ("Consumer groups", @"^group\.consumer\."),
+        ("Controller quorum", @"^controller\."),
+        ("TLS", @"^ssl\."),
+        ("Delegation tokens", @"^delegation\."),
+        ("OAUTHBEARER token validation", @"^sasl\.oauthbearer\.(jwks|expected|allow|clock|sub\.|scope\.claim|jwt\.validator)"),
+        ("OAUTHBEARER login of nodes", @"^sasl\.oauthbearer\."),
+        ("Share group delivery", @"^(group\.share\..*(delivery|lock)|errors\.)"),
+        ("Share coordinator", @"^share\.coordinator\."),
+    ];
+
+    private static readonly (string Title, string Pattern)[] TopicSubjects =
+    [
+        ("Topic retention and compaction", "retention|clean|compaction"),
+        ("Topic segments and flushing", "^(segment|index|file|flush|preallocate)"),
+        ("Topic replication", "replicas|election"),
+    ];
+
+    private static readonly (string Title, string Pattern)[] GroupSubjects =
+    [
+        ("Settings of a share group", @"^(share|errors)\."),
+        ("Settings of a streams group", @"^streams\."),
+    ];
 
     /// <summary>Where the document is.</summary>
     public static string Path([CallerFilePath] string here = "") =>
@@ -49,7 +82,7 @@ internal static class ConfigurationDocument
         const string Begin = "<!-- topic settings without effect -->\n";
         const string End = "<!-- end -->";
         int from = text.IndexOf(Begin, StringComparison.Ordinal) + Begin.Length;
-        StringBuilder table = new("\n| topic setting | why |\n|---|---|\n");
+        StringBuilder table = new("\n| topic setting | reason |\n|---|---|\n");
         foreach (IGrouping<string, ConfigDefinition> reason in TopicConfigs.Catalog.Public.Where(definition => !definition.Effect.IsImplemented).GroupBy(definition => definition.Effect.Reason))
         {
             table.Append($"| {string.Join(", ", reason.Select(definition => Code(definition.Name)))} | {reason.Key} |\n");
@@ -63,45 +96,91 @@ internal static class ConfigurationDocument
     {
         StringBuilder text = new(Introduction.ReplaceLineEndings("\n"));
         WriteDefaults(text);
-        text.Append("\n## Broker settings\n");
-        foreach ((string title, IReadOnlyList<ConfigDefinition> definitions) in BrokerConfigs.Groups)
-        {
-            text.Append($"\n### {title}\n\n");
-            WriteTable(text, definitions.Where(definition => !definition.IsInternal), isBroker: true);
-        }
+        text.Append("\n## Broker settings\n\nA setting with a *change* entry can be changed at run time with IncrementalAlterConfigs.\n")
+            .Append("*broker* means for one broker, and *cluster* means for one broker or for all.\n");
+        WriteSubjects(text, BrokerConfigs.Groups, BrokerSubjects, "change", ChangeOf);
+        WriteUnsupported(text, "Broker", BrokerConfigs.Catalog);
 
-        text.Append("\n## Topic settings\n\nA topic that does not set one has the value of the broker setting beside it.\n\n");
-        WriteTable(text, TopicConfigs.Catalog.Public, isBroker: false);
-        text.Append("\n## Group settings\n\nA group that does not set one has the value of the broker setting beside it.\n\n");
-        WriteTable(text, GroupConfigs.Catalog.Public, isBroker: false);
+        text.Append("\n## Topic settings\n\nThe broker setting in the same row supplies the value for topics that do not set their own.\n");
+        WriteSubjects(text, [("Topic records", [.. TopicConfigs.Catalog.Public])], TopicSubjects, "broker setting", SynonymsOf);
+        WriteUnsupported(text, "Topic", TopicConfigs.Catalog);
+
+        text.Append("\n## Group settings\n\nThe broker setting in the same row supplies the value for groups that do not set their own.\n");
+        WriteSubjects(text, [("Settings of a consumer group", [.. GroupConfigs.Catalog.Public])], GroupSubjects, "broker setting", SynonymsOf);
+        WriteUnsupported(text, "Group", GroupConfigs.Catalog);
+
         text.Append("\n## Client-metrics settings\n\n");
-        WriteTable(text, ClientMetricsConfigs.Catalog.Public, isBroker: false);
+        WriteTable(text, [.. ClientMetricsConfigs.Catalog.Public.Where(definition => definition.Effect.IsImplemented)], "broker setting", SynonymsOf);
+        WriteUnsupported(text, "Client-metrics", ClientMetricsConfigs.Catalog);
         return text.ToString();
     }
 
     private static void WriteDefaults(StringBuilder text)
     {
-        text.Append("\n## Without any configuration\n\nThese differ from Kafka's defaults, so that a broker without any configuration is a ready single node.\n\n");
-        text.Append("| setting | value | why |\n|---|---|---|\n");
+        text.Append("\n## Without any configuration\n\nThese defaults differ from Kafka's, so that an unconfigured broker runs as a single node.\n\n");
+        text.Append("| setting | value | reason |\n|---|---|---|\n");
         HostProfile host = new(IsContainer: false, DataDirectory: "{application data of the user}/compat/data");
         foreach ((string name, string value, string reason) in BrokerDefaults.On(host))
         {
             text.Append($"| `{name}` | `{value}` | {reason} |\n");
         }
 
-        text.Append("\nInside a container `listeners` is `PLAINTEXT://:9092` and `metrics.host` is not set.\n");
+        text.Append("\nInside a container, `listeners` is `PLAINTEXT://:9092` and `metrics.host` is not set.\n");
     }
 
-    private static void WriteTable(StringBuilder text, IEnumerable<ConfigDefinition> definitions, bool isBroker)
+    private static void WriteSubjects(
+        StringBuilder text,
+        IReadOnlyList<(string Title, IReadOnlyList<ConfigDefinition> Definitions)> groups,
+        (string Title, string Pattern)[] subjects,
+        string column,
+        Func<ConfigDefinition, string> cellOf)
     {
-        text.Append(isBroker
-            ? "| setting | type | default | valid | change | effect | |\n|---|---|---|---|---|---|---|\n"
-            : "| setting | type | default | valid | broker setting | effect | |\n|---|---|---|---|---|---|---|\n");
+        IEnumerable<IGrouping<string, ConfigDefinition>> tables =
+            from source in groups
+            from definition in source.Definitions
+            where !definition.IsInternal && definition.Effect.IsImplemented
+            group definition by subjects.FirstOrDefault(subject => Regex.IsMatch(definition.Name, subject.Pattern)).Title ?? source.Title;
+        foreach (IGrouping<string, ConfigDefinition> table in tables)
+        {
+            text.Append($"\n### {table.Key}\n\n");
+            WriteTable(text, [.. table], column, cellOf);
+        }
+    }
+
+    /// <summary>Omits <paramref name="column"/> if it would be empty in every row.</summary>
+    private static void WriteTable(StringBuilder text, ConfigDefinition[] definitions, string column, Func<ConfigDefinition, string> cellOf)
+    {
+        bool hasColumn = definitions.Any(definition => cellOf(definition).Length > 0);
+        text.Append(hasColumn
+            ? $"| setting | default | values | {column} | description |\n|---|---|---|---|---|\n"
+            : "| setting | default | values | description |\n|---|---|---|---|\n");
         foreach (ConfigDefinition definition in definitions)
         {
-            string fifth = isBroker ? ChangeOf(definition) : string.Join(", ", definition.Synonyms.Select(synonym => Code(synonym.Name)));
-            text.Append($"| `{definition.Name}` | {definition.Type.ToString().ToLowerInvariant()} | {DefaultOf(definition)} | {Escaped(definition.Rule?.Description ?? "")} ")
-                .Append($"| {fifth} | {EffectOf(definition.Effect)} | {Escaped(definition.Documentation)} |\n");
+            string values = $"{definition.Type.ToString().ToLowerInvariant()} {definition.Rule?.Description}".TrimEnd();
+            text.Append($"| `{definition.Name}` | {DefaultOf(definition)} | {Escaped(values)} ")
+                .Append(hasColumn ? $"| {cellOf(definition)} " : "")
+                .Append($"| {Escaped(definition.Documentation)} |\n");
+        }
+    }
+
+    private static void WriteUnsupported(StringBuilder text, string kind, ConfigCatalog catalog)
+    {
+        ILookup<bool, ConfigDefinition> byOnlyDefault = catalog.Public.Where(definition => !definition.Effect.IsImplemented).ToLookup(definition => definition.Effect.IsOnlyDefault);
+        WriteNames(text, $"{kind} settings without effect", "The broker validates, stores and reports these settings, but ignores their values.", [.. byOnlyDefault[false]]);
+        WriteNames(text, $"{kind} settings limited to their default", "The broker refuses any other value.", [.. byOnlyDefault[true]]);
+    }
+
+    private static void WriteNames(StringBuilder text, string title, string explanation, ConfigDefinition[] definitions)
+    {
+        if (definitions.Length == 0)
+        {
+            return;
+        }
+
+        text.Append($"\n### {title}\n\n{explanation}\n\n");
+        foreach (IGrouping<string, ConfigDefinition> reason in definitions.GroupBy(definition => definition.Effect.Reason))
+        {
+            text.Append($"- {string.Join(", ", reason.Select(definition => Code(definition.Name)))}: {reason.Key}\n");
         }
     }
 
@@ -115,8 +194,7 @@ internal static class ConfigurationDocument
         _ => "",
     };
 
-    private static string EffectOf(ConfigEffect effect) =>
-        effect.IsImplemented ? "yes" : effect.IsOnlyDefault ? $"only the default: {effect.Reason}" : $"none: {effect.Reason}";
+    private static string SynonymsOf(ConfigDefinition definition) => string.Join(", ", definition.Synonyms.Select(synonym => Code(synonym.Name)));
 
     private static string Code(string text) => $"`{text}`";
 

@@ -20,6 +20,16 @@ public partial class ConfigurationDocumentTests
     }
 
     [Fact]
+    public void Every_table_fits_on_a_screen()
+    {
+        IEnumerable<string> tooLong = ConfigurationDocument.Write().Split("\n#")
+            .Where(section => section.Split("\n| `").Length - 1 > 20)
+            .Select(section => section.Split('\n')[0].Trim('#', ' '));
+
+        Assert.All(tooLong, title => Assert.Fail($"The table '{title}' has more than 20 settings; add a subject to ConfigurationDocument."));
+    }
+
+    [Fact]
     public void The_compatibility_page_names_every_topic_setting_without_effect()
     {
         string page = File.ReadAllText(ConfigurationDocument.CompatibilityPath()).ReplaceLineEndings("\n");
