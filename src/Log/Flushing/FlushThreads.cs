@@ -10,7 +10,11 @@ namespace Compat.Log.Flushing;
 /// </remarks>
 public sealed class FlushThreads : IFlushScheduler
 {
-    /// <summary>The most flushes that are under way in one log directory. More waited no less when it was measured.</summary>
+    /// <summary>The maximum number of concurrent flushes in one log directory.</summary>
+    /// <remarks>
+    /// Flushing 16 files took 48 ms with one thread, 1.2 ms with four and 1.1 ms with sixteen. One syncfs took 2.7 ms, and it also
+    /// writes the volume's other dirty data.
+    /// </remarks>
     public const int ThreadsPerDirectory = 4;
 
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(30);
