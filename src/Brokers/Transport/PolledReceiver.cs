@@ -23,6 +23,7 @@ internal sealed class PolledReceiver : ISocketReceiver, IValueTaskSource<int>
     /// So much of what a client has announced is gathered before the thread that waits for it is woken. One that sends in small pieces, as with TLS, would
     /// pay for a wake-up with each of them. A new socket holds more than this, so the client can go on meanwhile.
     /// </summary>
+    /// <remarks>A fixed SO_RCVLOWAT of 128 or 256 KiB in place of this wait took more CPU time: 0.93 against 0.76 s per GiB.</remarks>
     internal const int GatheredBytes = 64 * 1024;
 
     private const int WouldBlock = -2;

@@ -4,6 +4,10 @@ namespace Compat.Log.Cleaning;
 /// Limits all cleaning of a broker together to a number of bytes a second: a thread that exceeds it waits for as long as the rate
 /// then holds again. Safe for any number of threads.
 /// </summary>
+/// <remarks>
+/// Compaction has no other throttle. In measurements, extra pauses doubled the median latency of requests. Earlier writeback and a
+/// lower thread priority had no effect.
+/// </remarks>
 /// <param name="time">The clock.</param>
 internal sealed class CleanerPace(TimeProvider time)
 {
