@@ -38,6 +38,8 @@ internal sealed class ShareWorker
         _coordinator = new CoordinatorClient(_client, SharedQueue.Group, type: 0);
     }
 
+    private static ConfigResource Group => new(ConfigResourceType.Group, SharedQueue.Group);
+
     private TimeSpan Now => _context.Timeline.Elapsed;
 
     private string MemberId => $"{_name}-{_process}";
@@ -48,6 +50,12 @@ internal sealed class ShareWorker
         while (!await TryConfigureAsync())
         {
             await _client.PauseAsync(50, 200);
+        }
+
+        // A leader that has not applied the setting yet starts the group at the end of its partition, as in Kafka.
+        while (_context.Brokers.Any(broker => broker.Ready?.Parts.Image.Configs.Of(Group).ContainsKey("share.auto.offset.reset") == false))
+        {
+            await _client.PauseAsync(1, 10);
         }
 
         while (!_queue.IsOver)
