@@ -40,6 +40,7 @@ internal static class GroupOptions
     {
         Partitions = config.Values.IsSet("num.partitions") ? config.Topics.NumPartitions : null,
         ReplicationFactor = config.Values.IsSet("default.replication.factor") ? (short)config.Topics.ReplicationFactor : null,
+        ReplicatesByDefault = config.Node.IsController && config.Quorum.HasOthers,
         Voters = config.Quorum.Voters.Count,
         InternalTopics = [OffsetsTopic(config), TransactionOptions.Topic(config), ShareOptions.Topic(config)],
     };

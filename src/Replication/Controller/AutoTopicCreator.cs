@@ -36,6 +36,12 @@ public sealed record AutoTopicOptions
     /// <summary>default.replication.factor if this broker sets it; null leaves it to the controller.</summary>
     public short? ReplicationFactor { get; init; }
 
+    /// <summary>
+    /// Whether topics get up to three replicas when <see cref="ReplicationFactor"/> is null, so that they survive the loss of a broker. Only a node
+    /// that is also a controller can know that the controllers have no default of their own.
+    /// </summary>
+    public bool ReplicatesByDefault { get; init; }
+
     /// <summary>The topics of this broker's coordinators.</summary>
     public IReadOnlyList<InternalTopic> InternalTopics { get; init; } = [];
 
@@ -166,8 +172,10 @@ public sealed partial class AutoTopicCreator(
 
     // Our controllers begin with the brokers that are there, and add replicas as others come. One of Apache Kafka goes by this number, and what
     // the first client finds stays for good there: so it is told to wait for a cluster that is still starting.
-    private short ReplicasOfInternalTopics() =>
-        (short)Math.Clamp(Math.Max(ReplicaPlacer.UsableOf(_loader.Image.Cluster).Length, _options.Voters), 1, InternalTopic.MostReplicas);
+    private short ReplicasOfInternalTopics() => Replicas(expectedBrokers: _options.Voters);
+
+    private short Replicas(int expectedBrokers = 0) =>
+        (short)Math.Clamp(Math.Max(ReplicaPlacer.UsableOf(_loader.Image.Cluster).Length, expectedBrokers), 1, InternalTopic.MostReplicas);
 
     private CreateTopicsRequest.CreatableTopic Describe(string name) => Internal(name) is { } topic
         ? new CreateTopicsRequest.CreatableTopic
@@ -178,7 +186,12 @@ public sealed partial class AutoTopicCreator(
             TargetReplicationFactor = topic.ReplicationFactor is null ? InternalTopic.MostReplicas : (short)0,
             Configs = [.. topic.Configs.Select(config => new CreateTopicsRequest.CreatableTopicConfig { Name = config.Key, Value = config.Value })],
         }
-        : new CreateTopicsRequest.CreatableTopic { Name = name, NumPartitions = _options.Partitions ?? -1, ReplicationFactor = _options.ReplicationFactor ?? -1 };
+        : new CreateTopicsRequest.CreatableTopic
+        {
+            Name = name,
+            NumPartitions = _options.Partitions ?? -1,
+            ReplicationFactor = _options.ReplicationFactor ?? (_options.ReplicatesByDefault ? Replicas() : (short)-1),
+        };
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Creating topic {Topic} on demand failed: {Code}, {Reason}")]
     private partial void LogNotCreated(string topic, ErrorCode? code, string? reason);

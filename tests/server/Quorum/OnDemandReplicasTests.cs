@@ -1,0 +1,24 @@
+using Compat.Server.Tests.Transport;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Server.Tests.Quorum;
+
+public class OnDemandReplicasTests
+{
+    [Theory]
+    [InlineData(3)]
+    [InlineData(1, "default.replication.factor=1")]
+    public async Task Three_nodes_replicate_an_on_demand_topic_unless_the_factor_is_set(int replicas, params string[] settings)
+    {
+        await using var cluster = new QuorumCluster(voters: 3, settings);
+        await cluster.StartAllAsync();
+        await Eventually.True(() => cluster.Running[1].Parts.Image.Cluster.Brokers.Count == 3);
+        using SocketClient client = await cluster.ConnectAsync(1);
+
+        await client.AskAsync<MetadataRequest, MetadataResponse>(new() { Topics = [new() { Name = "orders" }], AllowAutoTopicCreation = true }, 12);
+
+        await Eventually.True(() => cluster.Running[1].Parts.Image.Topics.TryGet("orders", out _));
+        Assert.Equal(replicas, cluster.Running[1].Parts.Image.Topics.Partition(new TopicPartition("orders", 0))!.Replicas.Length);
+    }
+}
