@@ -31,7 +31,7 @@ if (Environment.ProcessorCount != 1)
     again.Environment["DOTNET_TC_CallCountingDelayMs"] = "0";
 
     // Profile-guided compilation costs about 25 s at the start and then saves a quarter of each seed.
-    if (arguments.Seeds >= 200 || arguments.Duration >= TimeSpan.FromMinutes(3))
+    if (arguments.Seeds >= 1_000 || arguments.Duration >= TimeSpan.FromMinutes(3))
     {
         again.Environment["DOTNET_TieredPGO"] = "1";
     }
