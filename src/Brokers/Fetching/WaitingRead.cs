@@ -10,7 +10,7 @@ namespace Compat.Brokers.Fetching;
 /// the news, or by the pool (<see cref="BurstWork"/>): a producer is not kept waiting by those who read what it wrote.
 /// </summary>
 /// <typeparam name="TRead">What is read.</typeparam>
-internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork owed) : Deadline, IPartitionWaiter, IThreadPoolWorkItem
+internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork deferred) : Deadline, IPartitionWaiter, IThreadPoolWorkItem
     where TRead : class
 {
     private readonly TaskCompletionSource<TRead> _completion = new();
@@ -114,7 +114,7 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork ow
 
         try
         {
-            owed.Add(this);
+            deferred.Add(this);
         }
         catch (OutOfMemoryException e)
         {

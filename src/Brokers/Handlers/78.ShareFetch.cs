@@ -23,17 +23,17 @@ public sealed class ShareFetchHandler : ApiHandler<ShareFetchRequest, ShareFetch
     private readonly ShareSupport _support;
     private readonly ShareReader _reader;
     private readonly DeadlineQueue _deadlines;
-    private readonly BurstWork _owed;
+    private readonly BurstWork _deferred;
     private readonly TimeProvider _time;
     private readonly int _maxBytes;
 
-    internal ShareFetchHandler(PartitionLookup lookup, ShareSupport support, DeadlineQueue deadlines, BurstWork owed, TimeProvider time, int maxBytes)
+    internal ShareFetchHandler(PartitionLookup lookup, ShareSupport support, DeadlineQueue deadlines, BurstWork deferred, TimeProvider time, int maxBytes)
     {
         _lookup = lookup;
         _support = support;
         _reader = new ShareReader(support);
         _deadlines = deadlines;
-        _owed = owed;
+        _deferred = deferred;
         _time = time;
         _maxBytes = maxBytes;
     }
@@ -134,7 +134,7 @@ public sealed class ShareFetchHandler : ApiHandler<ShareFetchRequest, ShareFetch
         }
 
         read.Dispose();
-        return await new WaitingShareFetch(_reader, plan, _deadlines, _owed).WaitAsync(TimeSpan.FromMilliseconds(request.MaxWaitMs), context.ConnectionClosed);
+        return await new WaitingShareFetch(_reader, plan, _deadlines, _deferred).WaitAsync(TimeSpan.FromMilliseconds(request.MaxWaitMs), context.ConnectionClosed);
     }
 
     private ShareFetchResponse Answer(Dictionary<ShareTarget, PartitionData> partitions, List<(ShareTarget Target, ErrorCode Error)> acknowledged, RequestContext context)

@@ -11,8 +11,6 @@ namespace Compat.Brokers.Peers;
 /// </summary>
 internal sealed class PeerConnection : IPeerConnection
 {
-    private const int MostDoublings = 16;
-
     private readonly IChannelDialer _dialer;
     private readonly PeerOptions _options;
     private readonly TimeProvider _time;
@@ -190,8 +188,7 @@ internal sealed class PeerConnection : IPeerConnection
             return;
         }
 
-        TimeSpan pause = _options.FirstPause * (1 << Math.Min(failures - 1, MostDoublings));
-        TimeSpan left = (pause < _options.LongestPause ? pause : _options.LongestPause) - _time.GetElapsedTime(_lastAttemptEndedAt);
+        TimeSpan left = _options.Backoff.After(failures) - _time.GetElapsedTime(_lastAttemptEndedAt);
         if (left > TimeSpan.Zero)
         {
             await Task.Delay(left, _time, _disposed.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -1,3 +1,5 @@
+using Compat.Log.Timing;
+
 namespace Compat.Brokers.Peers;
 
 /// <summary>How a node connects to others.</summary>
@@ -24,9 +26,6 @@ internal sealed record PeerOptions
     /// </summary>
     public TimeSpan DialAgainAfter { get; init; } = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>The pause after a first failure; it doubles with every further one.</summary>
-    public TimeSpan FirstPause { get; init; } = TimeSpan.FromMilliseconds(20);
-
-    /// <summary>The longest pause.</summary>
-    public TimeSpan LongestPause { get; init; } = TimeSpan.FromMilliseconds(500);
+    /// <summary>The delay between attempts to connect.</summary>
+    public Backoff Backoff { get; init; } = Backoff.FromMilliseconds(20, 500);
 }

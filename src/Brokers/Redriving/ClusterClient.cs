@@ -1,3 +1,4 @@
+using Compat.Log.Timing;
 using Compat.Replication.Metadata;
 using Compat.Replication.Peers;
 using Compat.Wire;
@@ -14,8 +15,8 @@ internal sealed class ClusterClient : IAsyncDisposable
     private const short FirstWithoutCreation = 4;
     private const sbyte TransactionKey = 1;
     private const int NoBroker = -1;
-    private const int FirstPauseMs = 10;
-    private const int MaxPauseMs = 1_000;
+
+    private static Backoff Retries => Backoff.FromMilliseconds(10, 1_000);
 
     /// <summary>How long a broker may take to answer.</summary>
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
@@ -108,7 +109,7 @@ internal sealed class ClusterClient : IAsyncDisposable
         where TResponse : class, IWireMessage<TResponse>
     {
         long start = _time.GetTimestamp();
-        for (int pauseMs = FirstPauseMs; ; pauseMs = Math.Min(2 * pauseMs, MaxPauseMs))
+        for (int failures = 1; ; failures++)
         {
             string? problem = "it is not known";
             if (await findBroker() is { } broker)
@@ -132,7 +133,7 @@ internal sealed class ClusterClient : IAsyncDisposable
             // Others may be responsible by now.
             _topics.Clear();
             _coordinators.Clear();
-            var pause = TimeSpan.FromMilliseconds(pauseMs);
+            var pause = Retries.After(failures);
             await Task.Delay(pause, _time);
         }
     }

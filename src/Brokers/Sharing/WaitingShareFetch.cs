@@ -7,7 +7,7 @@ using Compat.Wire;
 namespace Compat.Brokers.Sharing;
 
 /// <summary>A ShareFetch that found nothing and waits: for new records, or for some that others give back.</summary>
-internal sealed class WaitingShareFetch(ShareReader reader, ShareFetchPlan plan, DeadlineQueue deadlines, BurstWork owed) : WaitingRead<ShareRead>(deadlines, owed)
+internal sealed class WaitingShareFetch(ShareReader reader, ShareFetchPlan plan, DeadlineQueue deadlines, BurstWork deferred) : WaitingRead<ShareRead>(deadlines, deferred)
 {
     protected override IEnumerable<Partition> FindPartitions()
     {

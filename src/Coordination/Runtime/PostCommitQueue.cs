@@ -53,7 +53,7 @@ internal sealed class PostCommitQueue(Action<PostCommitWork> finish, Action<Post
             {
                 if (failures > 0)
                 {
-                    TimeSpan pause = RetryDelay.After(failures);
+                    TimeSpan pause = RuntimeOptions.Retries.After(failures);
                     await Task.Delay(pause, time, stopped).ConfigureAwait(false);
                 }
 

@@ -1,3 +1,4 @@
+using Compat.Log.Timing;
 using Compat.Wire.Records;
 
 namespace Compat.Coordination.Runtime;
@@ -6,4 +7,8 @@ namespace Compat.Coordination.Runtime;
 /// <param name="Name">What log messages call the coordinator.</param>
 /// <param name="CommitTimeoutMs">Milliseconds an answer waits for its records to be committed (offsets.commit.timeout.ms).</param>
 /// <param name="Compression">How batches are compressed (offsets.topic.compression.codec).</param>
-internal sealed record RuntimeOptions(string Name, int CommitTimeoutMs, CompressionType Compression);
+internal sealed record RuntimeOptions(string Name, int CommitTimeoutMs, CompressionType Compression)
+{
+    /// <summary>The delay before failed work is repeated. A disk or peer that refuses everything must not be asked at the rate of requests.</summary>
+    public static Backoff Retries => Backoff.FromMilliseconds(100, 5_000);
+}

@@ -66,7 +66,7 @@ internal sealed partial class ShardHost<TShard>
         _load = null;
         _reloadTimer?.Dispose();
         _reloadTimer = _environment.TimeProvider.CreateTimer(
-            _ => Post(new HostTurn<TShard>("reload", Reload)), null, RetryDelay.After(_failures - 1), Timeout.InfiniteTimeSpan);
+            _ => Post(new HostTurn<TShard>("reload", Reload)), null, RuntimeOptions.Retries.After(_failures - 1), Timeout.InfiniteTimeSpan);
 
         // They may have come since the log refused.
         ReloadIfEnoughInSync(_log!);

@@ -1,4 +1,5 @@
 using Compat.Coordination.Transactions;
+using Compat.Log.Timing;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Replication.Peers;
@@ -10,8 +11,6 @@ namespace Compat.Coordination.Shares;
 /// <summary>Asks this broker's share coordinator, or another one over the network; again for a while when it is just moving.</summary>
 public sealed class ShareStates : IShareStates
 {
-    private const int FirstPauseMs = 10;
-    private const int MaxPauseMs = 500;
     private const short NewestWrite = 1;
     private const short NewestSummary = 1;
 
@@ -77,7 +76,7 @@ public sealed class ShareStates : IShareStates
         SharePartitionId id, TCall call, Func<TCall, ValueTask<ShareStateAnswer>> here, RequestBatcher<TCall, ShareStateAnswer> elsewhere)
     {
         long began = _time.GetTimestamp();
-        for (int pauseMs = FirstPauseMs; ; pauseMs = Math.Min(2 * pauseMs, MaxPauseMs))
+        for (int failures = 1; ; failures++)
         {
             int? leader = await FindLeaderAsync(id).ConfigureAwait(false);
             ShareStateAnswer answer = leader is null ? ShareStateAnswer.Refused(ErrorCode.CoordinatorNotAvailable)
@@ -88,10 +87,12 @@ public sealed class ShareStates : IShareStates
                 return answer;
             }
 
-            var pause = TimeSpan.FromMilliseconds(pauseMs);
+            TimeSpan pause = Retries.After(failures);
             await Task.Delay(pause, _time).ConfigureAwait(false);
         }
     }
+
+    private static Backoff Retries => Backoff.FromMilliseconds(10, 500);
 
     private static bool IsMoving(ErrorCode error) =>
         error is ErrorCode.CoordinatorNotAvailable or ErrorCode.NotCoordinator or ErrorCode.CoordinatorLoadInProgress or ErrorCode.NetworkException;

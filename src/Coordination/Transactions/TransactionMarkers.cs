@@ -1,3 +1,4 @@
+using Compat.Log.Timing;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Replication.Peers;
@@ -15,8 +16,6 @@ public delegate Task<ErrorCode> AppendMarker(TopicPartition partition, Transacti
 public sealed partial class TransactionMarkers : ITransactionMarkers
 {
     private const short VersionWithTransactionVersion = 2;
-    private const int FirstRetryMs = 10;
-    private const int MaxRetryMs = 1_000;
 
     private readonly int _nodeId;
     private readonly MetadataLoader _metadata;
@@ -52,6 +51,8 @@ public sealed partial class TransactionMarkers : ITransactionMarkers
     /// <summary>The markers that wait for their partition to have a leader.</summary>
     public int WithoutLeader => Volatile.Read(ref _withoutLeader);
 
+    private static Backoff Retries => Backoff.FromMilliseconds(10, 1_000);
+
     /// <inheritdoc/>
     public async Task WriteAsync(
         TransactionEnd end, IReadOnlyCollection<TopicPartition> partitions, Action<TopicPartition> onWritten, CancellationToken cancellation)
@@ -65,7 +66,7 @@ public sealed partial class TransactionMarkers : ITransactionMarkers
                 return;
             }
 
-            var pause = TimeSpan.FromMilliseconds(Math.Min(FirstRetryMs << Math.Min(attempt, 10), MaxRetryMs));
+            TimeSpan pause = Retries.After(attempt + 1);
             int withoutLeader = left.Count(partition => _metadata.Image.Topics.Partition(partition) is { Leader: < 0 });
             Interlocked.Add(ref _withoutLeader, withoutLeader);
             try

@@ -34,7 +34,7 @@ internal sealed partial class TransactionShard
     {
         TransactionState state = entry.State;
         bool isSameProcess = request.ProducerId != RecordBatch.NoProducerId;
-        if (isSameProcess && !MayGoOn(request, state))
+        if (isSameProcess && !MayContinue(request, state))
         {
             Confirm(entry.TransactionalId, turn);
             return Refused(ErrorCode.ProducerFenced);
@@ -91,7 +91,7 @@ internal sealed partial class TransactionShard
     /// Whether a process may still have the transactional id. An open transaction is that of the current epoch: another process, or this one after it has asked
     /// again, must not lose it to a question that comes late.
     /// </summary>
-    private static bool MayGoOn(InitProducerIdRequest request, TransactionState state) =>
+    private static bool MayContinue(InitProducerIdRequest request, TransactionState state) =>
         state.Status == TransactionStatus.Ongoing ? request.ProducerId == state.ProducerId && request.ProducerEpoch == state.ProducerEpoch
             : HasProducerId(request, state) || (state.IsEnding && state.IsFollowedBy(request.ProducerId, request.ProducerEpoch));
 

@@ -1,3 +1,5 @@
+using Compat.Log.Timing;
+
 namespace Compat.Log.Storage;
 
 /// <summary>
@@ -22,8 +24,7 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
     /// <summary>The same for a lock, which another broker may hold for good.</summary>
     private static readonly TimeSpan PatienceForLocks = TimeSpan.FromMilliseconds(100);
 
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(1);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(250);
+    private static readonly Backoff Retries = Backoff.FromMilliseconds(1, 250);
 
     private long _deletions;
 
@@ -169,14 +170,13 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
     /// <summary>Longer and longer pauses that take no more than a limit together.</summary>
     private struct Pauses(TimeSpan limit)
     {
-        private TimeSpan _next = FirstPause;
+        private int _failures;
         private TimeSpan _left = limit;
 
         public bool TryNext(out TimeSpan pause)
         {
-            pause = _next;
+            pause = Retries.After(++_failures);
             _left -= pause;
-            _next = pause * 2 < LongestPause ? pause * 2 : LongestPause;
             return _left >= TimeSpan.Zero;
         }
     }

@@ -1,3 +1,4 @@
+using Compat.Log.Timing;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Replication.Peers;
@@ -37,7 +38,7 @@ public sealed partial class BrokerLifecycle : IMetadataPublisher, IAsyncDisposab
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stopping = new();
     private Task _loop = Task.CompletedTask;
-    private TimeSpan _retry = FirstRetry;
+    private int _failures;
     private string? _failure;
     private MetadataImage _image = MetadataImage.Empty;
     private long _brokerEpoch = -1;
@@ -273,18 +274,18 @@ public sealed partial class BrokerLifecycle : IMetadataPublisher, IAsyncDisposab
 
     private TimeSpan Succeeded(TimeSpan rest)
     {
-        _retry = FirstRetry;
+        _failures = 0;
         _failure = null;
         return rest;
     }
 
     private TimeSpan Failed(string what, ErrorCode? error, string? reason)
     {
-        TimeSpan rest = _retry;
-        _retry = TimeSpan.FromTicks(Math.Min(_retry.Ticks * 2, _options.HeartbeatInterval.Ticks));
+        var retries = new Backoff(FirstRetry, _options.HeartbeatInterval);
+        TimeSpan rest = retries.After(++_failures);
         string failure = error is { } code ? $"the controller answers {code}" : reason ?? "no answer";
         // It may last for hours, and is said once.
-        if (_retry == _options.HeartbeatInterval && failure != _failure)
+        if (retries.After(_failures + 1) == retries.Longest && failure != _failure)
         {
             _failure = failure;
             LogFailed(_options.BrokerId, what, failure);

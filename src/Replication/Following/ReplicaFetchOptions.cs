@@ -1,3 +1,4 @@
+using Compat.Log.Timing;
 using Compat.Replication.Throttling;
 
 namespace Compat.Replication.Following;
@@ -6,7 +7,6 @@ namespace Compat.Replication.Following;
 public sealed record ReplicaFetchOptions
 {
     private const int FirstPauseMs = 10;
-    private const int MostDoublings = 20;
 
     // Larger answers are no faster, and keep the processors from others for longer.
     private const int MaxBytesBehind = 1024 * 1024;
@@ -43,5 +43,5 @@ public sealed record ReplicaFetchOptions
     /// of yet, and are over as soon as it has.
     /// </summary>
     /// <param name="earlier">How many errors there were just before.</param>
-    public long PauseMs(int earlier) => Math.Min(BackoffMs, (long)FirstPauseMs << Math.Min(earlier, MostDoublings));
+    public long PauseMs(int earlier) => (long)Backoff.FromMilliseconds(FirstPauseMs, BackoffMs).After(earlier + 1).TotalMilliseconds;
 }

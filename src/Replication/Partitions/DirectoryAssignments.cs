@@ -1,4 +1,5 @@
 using Compat.Log;
+using Compat.Log.Timing;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Replication.Peers;
@@ -25,8 +26,7 @@ public sealed class DirectoryAssignments(
     private const int MaxPerRequest = 2250;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
+    private static readonly Backoff Retries = Backoff.FromMilliseconds(100, 10_000);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<(Uuid TopicId, int Partition), Assignment> _untold = [];
@@ -166,7 +166,7 @@ public sealed class DirectoryAssignments(
     {
         // The thread that publishes an image must not wait for the next one.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        TimeSpan pause = FirstPause;
+        int failures = 0;
         try
         {
             while (NextToTell() is { Count: > 0 } next)
@@ -176,15 +176,15 @@ public sealed class DirectoryAssignments(
                 if (answer.IsAnswered && answer.Response.ErrorCode == ErrorCode.None)
                 {
                     Forget(next, Refused(answer.Response));
-                    pause = FirstPause;
+                    failures = 0;
                     continue;
                 }
                 if (answer.IsAnswered && answer.Response.ErrorCode == ErrorCode.UnsupportedVersion)
                 {
                     ConfirmMoves();
                 }
+                TimeSpan pause = Retries.After(++failures);
                 await Task.Delay(pause, _time, cancellation).ConfigureAwait(false);
-                pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
             }
         }
         catch (OperationCanceledException)

@@ -43,7 +43,7 @@ internal sealed class CoordinationModule
             options.GroupTime ?? node.Time,
             options.CreateRandom(),
             node.Logger<GroupCoordinator>(),
-            new GroupConfigsInForce(() => node.Settings.Current, () => metadata.Loader.Image));
+            new EffectiveGroupConfigs(() => node.Settings.Current, () => metadata.Loader.Image));
         _markers = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
         _participation = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
         Endings = new TransactionEndings(lookup, () => Coordinators!, config.Brokers.RequestTimeout);

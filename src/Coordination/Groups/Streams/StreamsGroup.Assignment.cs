@@ -34,7 +34,7 @@ internal sealed partial class StreamsGroup
                 ValidatedTopologyEpoch = _configured.IsReady ? _topology.Epoch : -1,
                 LastAssignmentConfigs = AssignmentConfigs(_config),
             };
-            if (hasChanged || !IsSame(_found, _logged) || (hasNewWarmUpRules && CanGoOn()))
+            if (hasChanged || !IsSame(_found, _logged) || (hasNewWarmUpRules && CanMoveWarmTasks()))
             {
                 RaiseEpoch(turn);
             }
@@ -117,7 +117,7 @@ internal sealed partial class StreamsGroup
     }
 
     /// <summary>Whether a state that was waited for is there, so that its task can move.</summary>
-    private bool CanGoOn() => _configured is { IsReady: true } && Epoch == TargetEpoch
+    private bool CanMoveWarmTasks() => _configured is { IsReady: true } && Epoch == TargetEpoch
         && Assign().Any(member => !member.Value.Equals(TargetOf(member.Key)));
 
     /// <inheritdoc/>

@@ -45,7 +45,7 @@ internal sealed partial class StreamsGroup
         }
 
         bool hasChanged = before is null || (said is not null && !(member.InstanceId is not null && StreamsMemberMetadata.IsAssignedAlike(before, said)));
-        hasChanged |= TakeOffsets(member, request, call.Context.ApiVersion) && CanGoOn();
+        hasChanged |= TakeOffsets(member, request, call.Context.ApiVersion) && CanMoveWarmTasks();
         Holding<TaskKey> had = member.Holding;
         NoteReport(member, report);
         Advance(member, hasChanged, report, turn);

@@ -1,21 +1,23 @@
+using Compat.Log.Timing;
+
 namespace Compat.Coordination.Shares.Delivery;
 
 /// <summary>Records that are given up.</summary>
 public sealed partial class SharePartition
 {
-    private const int MaxBurialPauseMs = 30_000;
+    private static Backoff DeadLetterRetries => Backoff.FromMilliseconds(20, 30_000);
 
     /// <summary>Sends records that are given up to the dead-letter topic. Until they are there they are kept here.</summary>
-    private void Bury(IReadOnlyList<DeliveredBatch> batches)
+    private void WriteDeadLetters(IReadOnlyList<DeliveredBatch> batches)
     {
         DeliveredBatch[] deadLetters = [.. batches.Where(batch => batch.State == DeliveryState.Archiving)];
         if (deadLetters.Length > 0)
         {
-            _ = BuryAsync(deadLetters);
+            _ = WriteDeadLettersAsync(deadLetters);
         }
     }
 
-    private async Task BuryAsync(DeliveredBatch[] deadLetters)
+    private async Task WriteDeadLettersAsync(DeliveredBatch[] deadLetters)
     {
         Task logged = Task.CompletedTask;
         foreach (DeliveredBatch batch in deadLetters)
@@ -23,7 +25,7 @@ public sealed partial class SharePartition
             for (long offset = batch.FirstOffset; offset <= batch.LastOffset; offset++)
             {
                 DeliveredBatch deadLetter = batch with { FirstOffset = offset, LastOffset = offset };
-                if (!await BuryAsync(deadLetter).ConfigureAwait(false))
+                if (!await WriteDeadLetterAsync(deadLetter).ConfigureAwait(false))
                 {
                     return;
                 }
@@ -37,20 +39,18 @@ public sealed partial class SharePartition
         await logged.ConfigureAwait(false);
     }
 
-    /// <summary>Writes a dead letter; false if somebody else leads by now.</summary>
-    private async Task<bool> BuryAsync(DeliveredBatch deadLetter)
+    /// <summary>Writes a dead letter; false if this broker no longer leads.</summary>
+    private async Task<bool> WriteDeadLetterAsync(DeliveredBatch deadLetter)
     {
         bool isRejected = deadLetter.DeliveryCount < Limits.DeliveryCount;
-        int pauseMs = FirstPauseMs;
+        int failures = 0;
         while (!await TryAsync(() => _environment.DeadLetters.TryWriteAsync(Id, deadLetter.FirstOffset, deadLetter.DeliveryCount, isRejected, _stopped.Token)).ConfigureAwait(false))
         {
-            await PauseAsync(pauseMs).ConfigureAwait(false);
+            await PauseAsync(DeadLetterRetries.After(++failures)).ConfigureAwait(false);
             if (_stopped.IsCancellationRequested)
             {
                 return false;
             }
-
-            pauseMs = Math.Min(2 * pauseMs, MaxBurialPauseMs);
         }
 
         return true;

@@ -1,3 +1,4 @@
+using Compat.Log.Timing;
 using Compat.Wire;
 using Microsoft.Extensions.Logging;
 
@@ -6,6 +7,8 @@ namespace Compat.Coordination.Shares.Delivery;
 /// <summary>Taking over what share coordinators know of the group.</summary>
 public sealed partial class SharePartition
 {
+    private static Backoff LoadRetries => Backoff.FromMilliseconds(20, 1_000);
+
     /// <summary>Takes over from the leader before.</summary>
     public Task LoadAsync() => RepeatAsync(TryLoadAsync);
 
@@ -25,7 +28,7 @@ public sealed partial class SharePartition
 
     private async Task RepeatAsync(Func<Task<bool>> attempt)
     {
-        for (int pauseMs = FirstPauseMs; !_stopped.IsCancellationRequested && !IsFenced; pauseMs = Math.Min(2 * pauseMs, MaxPauseMs))
+        for (int failures = 1; !_stopped.IsCancellationRequested && !IsFenced; failures++)
         {
             if (await TryAsync(attempt).ConfigureAwait(false))
             {
@@ -33,7 +36,7 @@ public sealed partial class SharePartition
                 return;
             }
 
-            await PauseAsync(pauseMs).ConfigureAwait(false);
+            await PauseAsync(LoadRetries.After(failures)).ConfigureAwait(false);
         }
     }
 
@@ -116,7 +119,7 @@ public sealed partial class SharePartition
             WakeWhenDue();
         }
 
-        Bury(state.Batches);
+        WriteDeadLetters(state.Batches);
         return true;
     }
 }

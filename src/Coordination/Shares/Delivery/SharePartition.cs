@@ -10,9 +10,6 @@ namespace Compat.Coordination.Shares.Delivery;
 /// </summary>
 public sealed partial class SharePartition : IDisposable
 {
-    private const int FirstPauseMs = 20;
-    private const int MaxPauseMs = 1_000;
-
     // Markers and aborted records go by one after the other, and most of the time a member says something soon.
     private const int SkipsLoggedAfterMs = 1_000;
 
@@ -191,7 +188,7 @@ public sealed partial class SharePartition : IDisposable
 
         if (answer.ErrorCode == ErrorCode.None)
         {
-            Bury(change.Batches);
+            WriteDeadLetters(change.Batches);
         }
 
         return IsOver(answer.ErrorCode) ? ErrorCode.NotLeaderOrFollower : answer.ErrorCode;
@@ -281,7 +278,7 @@ public sealed partial class SharePartition : IDisposable
             }
         }
 
-        Bury(change.Batches);
+        WriteDeadLetters(change.Batches);
     }
 
     /// <summary>Makes an attempt that is repeated if it fails, and that nobody hears of.</summary>
@@ -305,11 +302,7 @@ public sealed partial class SharePartition : IDisposable
     [LoggerMessage(Level = LogLevel.Error, Message = "Work on the share partition {Partition} failed and is tried again")]
     private static partial void LogRepeated(ILogger logger, SharePartitionId partition, Exception exception);
 
-    private Task PauseAsync(int pauseMs)
-    {
-        var pause = TimeSpan.FromMilliseconds(pauseMs);
-        return Task.Delay(pause, _environment.Time, _stopped.Token).ContinueWith(static _ => { }, TaskScheduler.Default);
-    }
+    private Task PauseAsync(TimeSpan pause) => Task.Delay(pause, _environment.Time, _stopped.Token).ContinueWith(static _ => { }, TaskScheduler.Default);
 
     private ShareStateWrite WriteOf(StateChange change)
     {

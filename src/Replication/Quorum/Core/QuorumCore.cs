@@ -68,7 +68,7 @@ internal sealed partial class QuorumCore
     public VoterHistory VoterHistory { get; }
 
     /// <summary>The voters as the end of the log has them.</summary>
-    public VoterSet Voters => Rules.VotersInForce(VoterHistory, HighWatermark);
+    public VoterSet Voters => Rules.EffectiveVoters(VoterHistory, HighWatermark);
 
     /// <summary>True if this node votes.</summary>
     public bool IsVoter => Options.CanBeVoter && Voters.Find(Self.Id) is { } voter && Rules.IsVoter(voter, Self);

@@ -58,7 +58,7 @@ internal class QuorumRules
     /// The last voters of the log count at once, committed or not: those before may not be able to commit them any more, and
     /// majorities of sets that differ by one voter overlap.
     /// </summary>
-    public virtual VoterSet VotersInForce(VoterHistory history, long highWatermark) => history.Last;
+    public virtual VoterSet EffectiveVoters(VoterHistory history, long highWatermark) => history.Last;
 
     /// <summary>What is cut off the log never was: the voters before it count again.</summary>
     public virtual void CutVoters(VoterHistory history, long offset) => history.TruncateTo(offset);

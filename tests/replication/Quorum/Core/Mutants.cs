@@ -100,7 +100,7 @@ internal sealed class NeverStepsDown : QuorumRules
 
 internal sealed class CountsOnlyCommittedVoters : QuorumRules
 {
-    public override VoterSet VotersInForce(VoterHistory history, long highWatermark) => history.Before(highWatermark);
+    public override VoterSet EffectiveVoters(VoterHistory history, long highWatermark) => history.Before(highWatermark);
 }
 
 internal sealed class KeepsCutVoters : QuorumRules

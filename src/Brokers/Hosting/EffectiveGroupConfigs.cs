@@ -12,9 +12,9 @@ namespace Compat.Brokers.Hosting;
 /// What groups have set for themselves in the metadata log, and the broker's configuration where they have not. A value that the broker has other bounds for by
 /// now counts as the nearest one within them.
 /// </summary>
-internal sealed class GroupConfigsInForce(Func<BrokerConfig> broker, Func<MetadataImage> image) : IGroupConfigs
+internal sealed class EffectiveGroupConfigs(Func<BrokerConfig> broker, Func<MetadataImage> image) : IGroupConfigs
 {
-    private readonly PerGroup<InForce> _configs = new(broker, image, static (broker, own) => new InForce(broker, own));
+    private readonly PerGroup<Effective> _configs = new(broker, image, static (broker, own) => new Effective(broker, own));
 
     /// <inheritdoc/>
     public ConsumerGroupConfig Consumer(string groupId) => _configs.Of(groupId).Consumer;
@@ -25,7 +25,7 @@ internal sealed class GroupConfigsInForce(Func<BrokerConfig> broker, Func<Metada
     /// <inheritdoc/>
     public StreamsGroupConfig Streams(string groupId) => _configs.Of(groupId).Streams;
 
-    private sealed class InForce(BrokerConfig broker, IReadOnlyDictionary<string, string> own)
+    private sealed class Effective(BrokerConfig broker, IReadOnlyDictionary<string, string> own)
     {
         public ConsumerGroupConfig Consumer { get; } = GroupOptions.Consumer(broker.ConsumerGroups) with
         {
