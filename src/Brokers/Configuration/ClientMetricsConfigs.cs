@@ -10,7 +10,7 @@ public static class ClientMetricsConfigs
 {
     /// <summary>All of them. Each can be changed at any time.</summary>
     public static ConfigCatalog Catalog { get; } = new(
-        List("metrics", "", ListOf(true, false), "Prefixes of the metrics that clients should push; * is all of them.").ClusterWide(),
-        Int("interval.ms", "300000", null, "Time in milliseconds between two pushes, 100 to 3600000.").ClusterWide(),
-        List("match", "", ListOf(true, false), "Which clients should push, as name=pattern; without it all of them.").ClusterWide());
+        List("metrics", "", ListOf(true, false), "Name prefixes of the metrics that clients should push; * selects all metrics.").ClusterWide(),
+        Int("interval.ms", "300000", null, "Push interval in milliseconds, from 100 to 3600000.").ClusterWide(),
+        List("match", "", ListOf(true, false), "Selects the clients that should push, as name=pattern entries. An empty list selects all clients.").ClusterWide());
 }

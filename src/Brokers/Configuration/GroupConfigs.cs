@@ -53,15 +53,15 @@ public static class GroupConfigs
             From(broker, "share.partition.max.record.locks", "group.share.partition.max.record.locks", AtLeast(100)),
             From(broker, "share.assignment.interval.ms", "group.share.assignment.interval.ms", AtLeast(0)),
             From(broker, "share.assignor.offload.enable", "group.share.assignor.offload.enable", null),
-            Text("share.auto.offset.reset", "latest", OffsetReset, "Where a share group begins in a partition it reads for the first time."),
-            Text("share.isolation.level", "read_uncommitted", OneOf("read_committed", "read_uncommitted"), "Whether a share group gets records of aborted transactions."),
+            Text("share.auto.offset.reset", "latest", OffsetReset, "Start position of a share group in a partition that it reads for the first time."),
+            Text("share.isolation.level", "read_uncommitted", OneOf("read_committed", "read_uncommitted"), "Whether a share group receives records of aborted transactions."),
             Bool("share.renew.acknowledge.enable", "true", "Whether members may renew the lock of a record."),
-            Text("errors.deadletterqueue.topic.name", "", null, "The topic a share group writes undeliverable records to; empty is none."),
-            Bool("errors.deadletterqueue.copy.record.enable", "false", "Whether the record itself is written there, or only what is known about it."),
-            Bool("errors.deadletterqueue.keep.record.enable", "false", "Whether it is written there as it was, with its headers and its timestamp. Not in Apache Kafka."),
-            Text("share.release.backoff.mode", "none", OneOf("none", "fixed", "exponential"), "Whether a released record waits before its next delivery, and whether longer each time. Not in Apache Kafka."),
-            Int("share.release.backoff.ms", "1000", AtLeast(1), "The pause in milliseconds, or the first one if it grows. Not in Apache Kafka."),
-            Int("share.release.backoff.max.ms", "60000", AtLeast(1), "The longest pause in milliseconds. Not in Apache Kafka."),
+            Text("errors.deadletterqueue.topic.name", "", null, "Dead-letter topic for a share group's undeliverable records; empty disables it."),
+            Bool("errors.deadletterqueue.copy.record.enable", "false", "Whether a dead letter includes the original key and value. If false, it only identifies the record."),
+            Bool("errors.deadletterqueue.keep.record.enable", "false", "Whether a dead letter preserves the original record, including its headers and timestamp. Not in Apache Kafka."),
+            Text("share.release.backoff.mode", "none", OneOf("none", "fixed", "exponential"), "Backoff before a released record is redelivered: none, fixed, or exponential. Not in Apache Kafka."),
+            Int("share.release.backoff.ms", "1000", AtLeast(1), "Redelivery backoff in milliseconds. In exponential mode, it is the initial backoff. Not in Apache Kafka."),
+            Int("share.release.backoff.max.ms", "60000", AtLeast(1), "Maximum redelivery backoff in milliseconds. Not in Apache Kafka."),
         ];
     }
 
@@ -80,7 +80,7 @@ public static class GroupConfigs
             From(broker, "streams.num.warmup.replicas", "group.streams.num.warmup.replicas", AtLeast(0)),
             From(broker, "streams.rack.aware.assignment.tags", "group.streams.rack.aware.assignment.tags", ListOf(true, false)),
             From(broker, "streams.acceptable.recovery.lag", "group.streams.acceptable.recovery.lag", AtLeast(0)),
-            Text("streams.assignor.name", null, null, "The task assignor of the group, one of group.streams.assignors; the first of those when not set.")
+            Text("streams.assignor.name", null, null, "Task assignor of the group, from group.streams.assignors. The default is the first in that list.")
                 .WithoutEffect(Reasons.OneAssignor) with { Synonyms = [new ConfigSynonym("group.streams.assignors", IsFirstOfList: true)] },
         ];
     }

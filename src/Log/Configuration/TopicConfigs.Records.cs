@@ -10,16 +10,16 @@ public static partial class TopicConfigs
     /// <summary>A century.</summary>
     private const long MaxDeliveryDelayMs = 3_155_760_000_000;
 
-    private const string NoRemoteStorage = "there is no remote storage";
+    private const string NoRemoteStorage = "remote storage is not supported";
 
     private static ConfigDefinition[] Records() =>
     [
         Define(TopicConfigNames.MaxMessageBytes, Int, "1048588", AtLeast(0), "message.max.bytes",
-            "Largest record batch in bytes, as compressed, that a producer may write."),
+            "Maximum size in bytes, after compression, of a record batch that a producer can write."),
         Define(TopicConfigNames.MaxDecompressedMessageBytes, Int, "2147483639", AtLeast(1), "max.decompressed.message.bytes",
-            "Largest record in bytes, once decompressed, that a compressed batch may hold. Checked while the batch is decompressed piece by piece."),
+            "Maximum decompressed size in bytes of a record in a compressed batch. The broker checks it during streaming decompression."),
         Define(TopicConfigNames.CompressionType, ConfigType.String, "producer", OneOf("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"), "compression.type",
-            "The codec batches are stored with: uncompressed, gzip, snappy, lz4 or zstd; producer keeps what the producer chose."),
+            "Codec for stored batches: uncompressed, gzip, snappy, lz4 or zstd. The value producer keeps the producer's codec."),
         Define(TopicConfigNames.CompressionGzipLevel, Int, "-1", BetweenOr(1, 9, -1), "compression.gzip.level",
             "Level used when compression.type is gzip; -1 is the codec's own default."),
         Define(TopicConfigNames.CompressionLz4Level, Int, "9", Between(1, 17), "compression.lz4.level",
@@ -27,43 +27,43 @@ public static partial class TopicConfigs
         Define(TopicConfigNames.CompressionZstdLevel, Int, "3", Between(-131072, 22), "compression.zstd.level",
             "Level used when compression.type is zstd."),
         Define(TopicConfigNames.MessageTimestampType, ConfigType.String, "CreateTime", OneOf("CreateTime", "LogAppendTime"), "log.message.timestamp.type",
-            "Whose clock dates a record: CreateTime keeps the producer's time, LogAppendTime puts the broker's in its place."),
+            "Source of record timestamps. CreateTime keeps the producer's timestamp. LogAppendTime replaces it with the broker's time."),
         Define(TopicConfigNames.MessageTimestampBeforeMaxMs, Long, "9223372036854775807", AtLeast(0), "log.message.timestamp.before.max.ms",
-            "How many milliseconds a record's own time may lie before the broker's; an older record is refused. Not used with LogAppendTime."),
+            "Maximum time in milliseconds that a record's timestamp can be behind the broker's clock. Older records are rejected. Not used with LogAppendTime."),
         Define(TopicConfigNames.MessageTimestampAfterMaxMs, Long, "3600000", AtLeast(0), "log.message.timestamp.after.max.ms",
-            "How many milliseconds a record's own time may lie after the broker's; a later record is refused. Not used with LogAppendTime."),
+            "Maximum time in milliseconds that a record's timestamp can be ahead of the broker's clock. Later records are rejected. Not used with LogAppendTime."),
         Define(TopicConfigNames.DeliveryDelayMs, Long, "-1", Between(-1, MaxDeliveryDelayMs), "",
-            "How many milliseconds after its timestamp consumers see a record, and those behind it; -1 for at once. Not in Apache Kafka."),
+            "Time in milliseconds after its timestamp until a record is visible to consumers; -1 disables the delay. A delayed record also holds back the records after it. Not in Apache Kafka."),
     ];
 
     private static ConfigDefinition[] Replication() =>
     [
         Define(TopicConfigNames.MinInsyncReplicas, Int, "1", AtLeast(1), "min.insync.replicas",
-            "Number of replicas, the leader included, that have to be in sync for a write with acks=all to be taken."),
+            "Minimum number of in-sync replicas, including the leader, required to accept a write with acks=all."),
         Define(TopicConfigNames.UncleanLeaderElectionEnable, ConfigType.Boolean, "false", null, "unclean.leader.election.enable",
-            "Whether a replica outside the in-sync set may become leader when there is no other, at the price of losing records."),
+            "Whether a replica outside the ISR can become leader if no in-sync replica is available. Such an election can lose records."),
         Define(TopicConfigNames.LeaderReplicationThrottledReplicas, List, "", ThrottledReplicas, "",
-            "The replicas whose leaders are throttled, as partition:broker pairs, or * for all of the topic."),
+            "Replicas throttled on the leader side, as partition:broker pairs, or * for all replicas of the topic."),
         Define(TopicConfigNames.FollowerReplicationThrottledReplicas, List, "", ThrottledReplicas, "",
-            "The replicas whose followers are throttled, as partition:broker pairs, or * for all of the topic."),
+            "Replicas throttled on the follower side, as partition:broker pairs, or * for all replicas of the topic."),
         Define(TopicConfigNames.ErrorsDeadLetterQueueGroupEnable, ConfigType.Boolean, "false", null, "",
-            "Whether share groups may write records they could not deliver to this topic (KIP-1191)."),
+            "Whether share groups can use this topic as a dead-letter topic (KIP-1191)."),
     ];
 
     private static ConfigDefinition[] Remote() =>
     [
         Define(TopicConfigNames.RemoteStorageEnable, ConfigType.Boolean, "false", null, "",
-            "Whether closed segments are copied to remote storage. Refused while remote.log.storage.system.enable is off.").WithoutEffect(NoRemoteStorage),
+            "Whether closed segments are copied to remote storage. The broker rejects true while remote.log.storage.system.enable is false.").WithoutEffect(NoRemoteStorage),
         Define(TopicConfigNames.LocalRetentionMs, Long, "-2", AtLeast(-2), "log.local.retention.ms",
-            "Age in milliseconds above which a segment that has been copied leaves the local disk; -2 takes retention.ms.").WithoutEffect(NoRemoteStorage),
+            "Age in milliseconds after which a copied segment is deleted from local disk; -2 uses retention.ms.").WithoutEffect(NoRemoteStorage),
         Define(TopicConfigNames.LocalRetentionBytes, Long, "-2", AtLeast(-2), "log.local.retention.bytes",
-            "Size in bytes above which segments that have been copied leave the local disk; -2 takes retention.bytes.").WithoutEffect(NoRemoteStorage),
+            "Size in bytes above which copied segments are deleted from local disk; -2 uses retention.bytes.").WithoutEffect(NoRemoteStorage),
         Define(TopicConfigNames.RemoteLogCopyDisable, ConfigType.Boolean, "false", null, "",
-            "Whether copying to remote storage has stopped; what is there stays readable.").WithoutEffect(NoRemoteStorage),
+            "Whether copying to remote storage is disabled. Existing remote data stays readable.").WithoutEffect(NoRemoteStorage),
         Define(TopicConfigNames.RemoteCopyLagMs, Long, "0", AtLeast(-1), "log.remote.copy.lag.ms",
-            "Age in milliseconds at which a closed segment may be copied; -1 takes the local retention time.").WithoutEffect(NoRemoteStorage),
+            "Age in milliseconds at which a closed segment can be copied; -1 uses the local retention time.").WithoutEffect(NoRemoteStorage),
         Define(TopicConfigNames.RemoteCopyLagBytes, Long, "-1", AtLeast(-1), "log.remote.copy.lag.bytes",
-            "Newer local bytes at which a closed segment may be copied; -1 takes the local retention size.").WithoutEffect(NoRemoteStorage),
+            "Bytes of newer local data required before a closed segment can be copied; -1 uses the local retention size.").WithoutEffect(NoRemoteStorage),
         Define(TopicConfigNames.RemoteLogDeleteOnDisable, ConfigType.Boolean, "false", null, "",
             "Whether remote data is deleted when remote storage is switched off for the topic.").WithoutEffect(NoRemoteStorage),
     ];

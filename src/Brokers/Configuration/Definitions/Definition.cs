@@ -40,7 +40,7 @@ internal static class Definition
     public static ConfigDefinition TopicDefault(string name)
     {
         ConfigDefinition topic = TopicBySynonym[name];
-        string documentation = topic.Name == name ? topic.Documentation : $"What topics have that do not set {topic.Name}. {topic.Documentation}";
+        string documentation = topic.Name == name ? topic.Documentation : $"Default for topics that do not set {topic.Name}. {topic.Documentation}";
         return topic with { Name = name, Documentation = documentation, Synonyms = [] };
     }
 
@@ -53,7 +53,7 @@ internal static class Definition
 
         public ConfigDefinition Internal() => definition with { IsInternal = true };
 
-        /// <summary>Kafka 4.4 does not have it yet: it is taken, and neither described nor documented.</summary>
+        /// <summary>Marks a setting that Kafka 4.4 does not list. The broker accepts it as an internal setting.</summary>
         public ConfigDefinition AfterKafka44() => definition.Internal();
 
         public ConfigDefinition DynamicOnly() => definition with { IsDynamicOnly = true };

@@ -16,13 +16,13 @@ internal static class OwnSettings
     /// <summary>The settings of the group.</summary>
     public static ConfigDefinition[] All() =>
     [
-        Text("cluster.id", null, NotEmpty(), "The cluster id a new data directory gets; one is made up without it. It has to match a data directory that already has one."),
-        Text("java.security.auth.login.config", null, null, "JAAS file with the login modules of SASL mechanisms that have no sasl.jaas.config of their own; empty for none. KAFKA_OPTS=-Djava.security.auth.login.config=FILE sets it too."),
-        Password(SecurityConfig.SystemPropertiesSetting, "Values for ${name} in that file, as -Dname=value with spaces between them. KAFKA_OPTS sets it too."),
-        Text(OAuthConfig.AllowedUrls, null, null, "URLs that the settings of OAUTHBEARER may name, with commas between them. Java has it as a system property, so that KAFKA_OPTS=-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=URL sets it too."),
-        Text(OAuthConfig.AllowedFiles, null, null, "The same for files: those of sasl.oauthbearer.assertion."),
-        Int("metrics.port", null, Port, "Port of the HTTP listener for /metrics, /health/live and /health/ready. Off when not set; 0 takes a free port."),
-        Bool("faults.enable", "false", "Whether tests may have this broker fail requests of its clients, by /faults on metrics.port. For tests only."),
-        Text("metrics.host", null, NotEmpty(), "Address of that listener; every address when not set."),
+        Text("cluster.id", null, NotEmpty(), "Cluster id for a new data directory. If not set, the broker generates one. It must match the id of an existing data directory."),
+        Text("java.security.auth.login.config", null, null, "JAAS file with login modules for SASL mechanisms that have no sasl.jaas.config; empty means no file. KAFKA_OPTS=-Djava.security.auth.login.config=FILE also sets it."),
+        Password(SecurityConfig.SystemPropertiesSetting, "Values for ${name} in the JAAS file, as space-separated -Dname=value entries. KAFKA_OPTS also sets it."),
+        Text(OAuthConfig.AllowedUrls, null, null, "Comma-separated URLs that OAUTHBEARER settings may use. It is a system property in Java, so KAFKA_OPTS=-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=URL also sets it."),
+        Text(OAuthConfig.AllowedFiles, null, null, "Comma-separated files that the sasl.oauthbearer.assertion settings may use. KAFKA_OPTS can also set it as a system property."),
+        Int("metrics.port", null, Port, "Port of the HTTP listener for /metrics, /health/live and /health/ready. If not set, the listener is disabled. Port 0 selects a free port."),
+        Bool("faults.enable", "false", "Whether /faults on metrics.port can inject failures into client requests. For tests only."),
+        Text("metrics.host", null, NotEmpty(), "Address of the HTTP listener on metrics.port. If not set, it binds all addresses."),
     ];
 }

@@ -9,26 +9,26 @@ namespace Compat.Brokers.Configuration.Sources;
 public static class BrokerDefaults
 {
     private static readonly (string Name, string Value, string Reason)[] MetricsOnLoopback =
-        [("metrics.host", "localhost", "outside of a container only this machine should reach it; inside, only the container's network can")];
+        [("metrics.host", "localhost", "the HTTP listener should accept only local connections; in a container, the container's network limits access")];
 
     /// <summary>The differing defaults with their reasons.</summary>
     public static IReadOnlyList<(string Name, string Value, string Reason)> On(HostProfile host) =>
     [
         ("node.id", "1", "Kafka has no default, and every node needs one"),
-        ("process.roles", "broker,controller", "Kafka has no default; a single node is both"),
-        ("controller.listener.names", "CONTROLLER", "Kafka has no default; the name users give by custom"),
+        ("process.roles", "broker,controller", "Kafka has no default; a single node has both roles"),
+        ("controller.listener.names", "CONTROLLER", "Kafka has no default; this is the conventional name"),
         ("listeners", host.IsContainer ? "PLAINTEXT://:9092" : "PLAINTEXT://localhost:9092",
-            "outside of a container only this machine should reach an unprotected broker; inside, only the container's network can"),
+            "an unsecured broker should accept only local connections; in a container, the container's network limits access"),
         ("log.dir", host.DataDirectory, "Kafka's /tmp/kafka-logs does not survive a restart of the machine"),
-        ("group.initial.rebalance.delay.ms", "0", "a developer's consumer should not wait 3 s for others that will not come"),
+        ("group.initial.rebalance.delay.ms", "0", "a single consumer in development should not wait 3 s for more members"),
         ("group.consumer.assignment.interval.ms", "0",
-            "a new member should not wait for its partitions; with Kafka's 1000 it waits up to a second longer"),
+            "a new member should not wait for its partitions; Kafka's default of 1000 adds up to a second"),
         ("group.share.assignment.interval.ms", "0", "a new member should not wait for its partitions, as above"),
-        ("group.streams.initial.rebalance.delay.ms", "0", "a developer's application should not wait 3 s for others that will not come"),
+        ("group.streams.initial.rebalance.delay.ms", "0", "a single instance in development should not wait 3 s for more members"),
         ("group.streams.assignment.interval.ms", "0",
-            "a new instance should not wait for its tasks; with Kafka's 1000 it waits up to a second longer"),
-        ("socket.send.buffer.bytes", "-1", "the operating system sizes it as the client reads; with Kafka's 100 KiB a fetch of a megabyte is sent in ten pieces"),
-        ("socket.receive.buffer.bytes", "-1", "the operating system sizes it as the broker reads; with Kafka's 100 KiB a produced megabyte comes in ten pieces, with a wait for each"),
+            "a new instance should not wait for its tasks; Kafka's default of 1000 adds up to a second"),
+        ("socket.send.buffer.bytes", "-1", "the operating system sizes the buffer automatically; with Kafka's 100 KiB, a 1 MB fetch response takes ten writes"),
+        ("socket.receive.buffer.bytes", "-1", "the operating system sizes the buffer automatically; with Kafka's 100 KiB, a 1 MB produce request takes ten reads, each with a wait"),
         .. host.IsContainer ? [] : MetricsOnLoopback,
     ];
 }
