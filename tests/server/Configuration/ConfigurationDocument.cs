@@ -99,14 +99,17 @@ internal static class ConfigurationDocument
         text.Append("\n## Broker settings\n\nA setting with a *change* entry can be changed at run time with IncrementalAlterConfigs.\n")
             .Append("*broker* means for one broker, and *cluster* means for one broker or for all.\n");
         WriteSubjects(text, BrokerConfigs.Groups, BrokerSubjects, "change", ChangeOf);
+        WriteInternal(text, "broker", BrokerConfigs.Catalog, "change", ChangeOf);
         WriteUnsupported(text, "Broker", BrokerConfigs.Catalog);
 
         text.Append("\n## Topic settings\n\nThe broker setting in the same row supplies the value for topics that do not set their own.\n");
         WriteSubjects(text, [("Topic records", [.. TopicConfigs.Catalog.Public])], TopicSubjects, "broker setting", SynonymsOf);
+        WriteInternal(text, "topic", TopicConfigs.Catalog, "broker setting", SynonymsOf);
         WriteUnsupported(text, "Topic", TopicConfigs.Catalog);
 
         text.Append("\n## Group settings\n\nThe broker setting in the same row supplies the value for groups that do not set their own.\n");
         WriteSubjects(text, [("Settings of a consumer group", [.. GroupConfigs.Catalog.Public])], GroupSubjects, "broker setting", SynonymsOf);
+        WriteInternal(text, "group", GroupConfigs.Catalog, "broker setting", SynonymsOf);
         WriteUnsupported(text, "Group", GroupConfigs.Catalog);
 
         text.Append("\n## Client-metrics settings\n\n");
@@ -161,6 +164,12 @@ internal static class ConfigurationDocument
                 .Append(hasColumn ? $"| {cellOf(definition)} " : "")
                 .Append($"| {Escaped(definition.Documentation)} |\n");
         }
+    }
+
+    private static void WriteInternal(StringBuilder text, string kind, ConfigCatalog catalog, string column, Func<ConfigDefinition, string> cellOf)
+    {
+        text.Append($"\n### Internal {kind} settings\n\nThese settings take effect. DescribeConfigs lists an internal setting only for a topic or group that sets it.\n\n");
+        WriteTable(text, [.. catalog.All.Where(definition => definition.IsInternal && definition.Effect.IsImplemented)], column, cellOf);
     }
 
     private static void WriteUnsupported(StringBuilder text, string kind, ConfigCatalog catalog)
