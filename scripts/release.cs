@@ -1,8 +1,8 @@
 // Makes what a release publishes, in artifacts/release: an archive for each platform, the packages of the SDK's tool `compat`, the packages Compat.Testing
 // and Compat.Aspire, and SHA256SUMS.
 //
-//   dotnet run release.cs                      everything
-//   dotnet run release.cs -- win-x64 any       the archives and packages of these platforms
+//   dotnet run scripts/release.cs                      everything
+//   dotnet run scripts/release.cs -- win-x64 any       the archives and packages of these platforms
 //
 // A binary is native where the SDK can compile it, and that is for its own operating system and C library only. On Linux with glibc those are linux-x64 and
 // linux-arm64 (one of them with Debian's gcc-aarch64-linux-gnu and libc6-dev-arm64-cross, or their x86-64 counterparts); the others contain the runtime and
@@ -13,7 +13,7 @@ using System.IO.Compression;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 
-string root = Path.GetDirectoryName(ThisFile())!;
+string root = Path.GetDirectoryName(Path.GetDirectoryName(ThisFile()))!;
 string output = Path.Combine(root, "artifacts", "release");
 string[] archived = ["linux-x64", "linux-arm64", "linux-musl-x64", "osx-x64", "osx-arm64", "win-x64", "win-arm64"];
 string[] packed = Property("ToolPackageRuntimeIdentifiers").Split(';');

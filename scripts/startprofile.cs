@@ -1,10 +1,10 @@
 // Writes which generic methods a first test with the package Compat.Testing runs, to src/Testing/Start.mibc. `dotnet pack src/Testing` compiles them in advance.
 // The compiler finds the others by itself, but not these: the code is the framework's, the types are the broker's, and the call is a virtual one.
 //
-//   dotnet run -c Release startprofile.cs
+//   dotnet run -c Release scripts/startprofile.cs
 //
 // Worth a run when a first start has become slower. A method that exists no more is ignored.
-#:project src/Testing/Testing.csproj
+#:project ../src/Testing/Testing.csproj
 #:package Confluent.Kafka
 #:property PublishAot=false
 #:property RunAnalyzers=false
@@ -28,7 +28,7 @@ await using (TestKafka kafka = await TestKafka.StartAsync())
     await kafka.Topic("orders").ShouldReceiveAsync(key: "42");
 }
 
-string path = Path.Combine(Path.GetDirectoryName(ThisFile())!, "src", "Testing", "Start.mibc");
+string path = Path.Combine(Path.GetDirectoryName(ThisFile())!, "..", "src", "Testing", "Start.mibc");
 int count = Profile.Write(path, compiled.All());
 Console.WriteLine($"{count} methods, {new FileInfo(path).Length / 1024} KB: {path}");
 
