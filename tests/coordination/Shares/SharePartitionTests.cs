@@ -283,6 +283,20 @@ public sealed class SharePartitionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_record_that_is_rejected_on_its_last_delivery_counts_as_rejected()
+    {
+        _limits = new DeliveryLimits { HasDeadLetters = true, DeliveryCount = 2 };
+        SharePartition partition = await LoadAsync(1);
+        _graves.IsOpen = true;
+        Deliver(partition);
+        Assert.Equal(ErrorCode.None, await partition.AcknowledgeAsync("m", [new(0, 2, [2]), new(3, 9, [1])]));
+        Assert.Equal([(0L, 2L)], Deliver(partition));
+        Assert.Equal(ErrorCode.None, await partition.AcknowledgeAsync("m", [new(0, 1, [3, 2]), new(2, 2, [3])]));
+        await TransactionFixture.UntilAsync(() => partition.InFlightCount == 0);
+        Assert.Equal([(0L, 2, true), (1L, 2, false), (2L, 2, true)], _graves.Written);
+    }
+
+    [Fact]
     public async Task Dead_letters_that_are_written_are_not_written_again_by_the_next_leader()
     {
         _limits = new DeliveryLimits { HasDeadLetters = true };

@@ -13,6 +13,9 @@ public readonly record struct Acknowledgement(long FirstOffset, long LastOffset,
     /// <summary>What it says of one record.</summary>
     public AcknowledgeType TypeOf(long offset) => (AcknowledgeType)(Types.Count == 1 ? Types[0] : Types[(int)(offset - FirstOffset)]);
 
+    /// <summary>Whether it covers a record and rejects it.</summary>
+    public bool Rejects(long offset) => FirstOffset <= offset && offset <= LastOffset && TypeOf(offset) == AcknowledgeType.Reject;
+
     /// <summary>The last offset from this one on of which it says the same.</summary>
     public long EndOfType(long offset)
     {

@@ -7,17 +7,19 @@ public sealed partial class SharePartition
 {
     private static Backoff DeadLetterRetries => Backoff.FromMilliseconds(20, 30_000);
 
-    /// <summary>Sends records that are given up to the dead-letter topic. Until they are there they are kept here.</summary>
-    private void WriteDeadLetters(IReadOnlyList<DeliveredBatch> batches)
+    /// <summary>Writes dead letters. Their records stay in flight until that has succeeded.</summary>
+    /// <param name="batches">The records whose state has changed.</param>
+    /// <param name="acknowledgements">The acknowledgements that caused the change, if any.</param>
+    private void WriteDeadLetters(IReadOnlyList<DeliveredBatch> batches, IReadOnlyList<Acknowledgement>? acknowledgements = null)
     {
         DeliveredBatch[] deadLetters = [.. batches.Where(batch => batch.State == DeliveryState.Archiving)];
         if (deadLetters.Length > 0)
         {
-            _ = WriteDeadLettersAsync(deadLetters);
+            _ = WriteDeadLettersAsync(deadLetters, acknowledgements ?? []);
         }
     }
 
-    private async Task WriteDeadLettersAsync(DeliveredBatch[] deadLetters)
+    private async Task WriteDeadLettersAsync(DeliveredBatch[] deadLetters, IReadOnlyList<Acknowledgement> acknowledgements)
     {
         Task logged = Task.CompletedTask;
         foreach (DeliveredBatch batch in deadLetters)
@@ -25,7 +27,7 @@ public sealed partial class SharePartition
             for (long offset = batch.FirstOffset; offset <= batch.LastOffset; offset++)
             {
                 DeliveredBatch deadLetter = batch with { FirstOffset = offset, LastOffset = offset };
-                if (!await WriteDeadLetterAsync(deadLetter).ConfigureAwait(false))
+                if (!await WriteDeadLetterAsync(deadLetter, acknowledgements).ConfigureAwait(false))
                 {
                     return;
                 }
@@ -40,9 +42,10 @@ public sealed partial class SharePartition
     }
 
     /// <summary>Writes a dead letter; false if this broker no longer leads.</summary>
-    private async Task<bool> WriteDeadLetterAsync(DeliveredBatch deadLetter)
+    private async Task<bool> WriteDeadLetterAsync(DeliveredBatch deadLetter, IReadOnlyList<Acknowledgement> acknowledgements)
     {
-        bool isRejected = deadLetter.DeliveryCount < Limits.DeliveryCount;
+        // The stored state has no reason, so after a leader change only the delivery count is known.
+        bool isRejected = deadLetter.DeliveryCount < Limits.DeliveryCount || acknowledgements.Any(each => each.Rejects(deadLetter.FirstOffset));
         int failures = 0;
         while (!await TryAsync(() => _environment.DeadLetters.TryWriteAsync(Id, deadLetter.FirstOffset, deadLetter.DeliveryCount, isRejected, _stopped.Token)).ConfigureAwait(false))
         {

@@ -188,7 +188,7 @@ public sealed partial class SharePartition : IDisposable
 
         if (answer.ErrorCode == ErrorCode.None)
         {
-            WriteDeadLetters(change.Batches);
+            WriteDeadLetters(change.Batches, acknowledgements);
         }
 
         return IsOver(answer.ErrorCode) ? ErrorCode.NotLeaderOrFollower : answer.ErrorCode;
