@@ -1,4 +1,5 @@
 using System.Globalization;
+using Compat.Brokers.Sharing;
 using Compat.Replication.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -13,9 +14,6 @@ internal sealed class Redrive(ClusterClient cluster, RedriveOptions options, Tex
 {
     /// <summary>Well below what topics accept in a batch unless told otherwise (max.message.bytes).</summary>
     private const int MaxBytes = 512 * 1024;
-
-    /// <summary>How far a producer's clock may be ahead of the broker's.</summary>
-    private const int ClockSkewMs = 60_000;
 
     /// <summary>How many dead letters are remembered to find one that is there twice. A leader that takes over writes the last one or two again.</summary>
     private const int MaxRemembered = 10_000;
@@ -172,7 +170,7 @@ internal sealed class Redrive(ClusterClient cluster, RedriveOptions options, Tex
         }
 
         // Either its producer's clock is ahead or the topic is newer than the dead letter. An older record in the partition rules out the second.
-        return found.Timestamp <= diedMs + ClockSkewMs
+        return found.Timestamp <= diedMs + DeadLetterQueue.ClockSkewMs
             && await _reader.FindAsync(letter.Source, await _reader.FindOffsetAsync(letter.Source, PartitionReader.Earliest), isOptional: false) is { } first
             && first.Timestamp <= diedMs ? found : null;
     }

@@ -20,6 +20,9 @@ namespace Compat.Brokers.Sharing;
 /// <summary>Writes records that share groups have given up to their dead-letter topics (KIP-1191), with the headers that Kafka gives them.</summary>
 internal sealed partial class DeadLetterQueue : IDeadLetters
 {
+    /// <summary>How far a producer's clock may be ahead of the broker's for redrive to find its records.</summary>
+    public const int ClockSkewMs = 60_000;
+
     private const short MinProduceVersion = 9;
     private const short AllInSync = -1;
 
@@ -98,16 +101,19 @@ internal sealed partial class DeadLetterQueue : IDeadLetters
         SharePartitionId partition, string topic, long offset, int deliveryCount, bool isRejected, ShareGroupConfig config, CancellationToken stopped)
     {
         // Without its partition there is nothing to copy now, and another attempt or leader may have it.
-        Partition? source = null;
-        if (config.CopiesDeadLetters && _lookup.Find(partition.TopicId, partition.Partition, out source) is not ErrorCode.None and var unreadable)
+        ErrorCode unreadable = _lookup.Find(partition.TopicId, partition.Partition, out Partition? led);
+        if (config.CopiesDeadLetters && unreadable != ErrorCode.None)
         {
             return unreadable.Message();
         }
 
+        Partition? source = config.CopiesDeadLetters ? led : null;
+        long nowMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
+        long timestamp = led is null ? nowMs : ChooseTimestamp(led, offset, nowMs);
         byte[] batch;
         try
         {
-            batch = Encode(partition, topic, source, offset, deliveryCount, isRejected, config);
+            batch = Encode(partition, topic, source, offset, deliveryCount, isRejected, timestamp, config);
         }
         catch (Exception e) when (e is IOException or WireFormatException)
         {
@@ -115,15 +121,49 @@ internal sealed partial class DeadLetterQueue : IDeadLetters
         }
 
         ErrorCode error = await WriteAsync(config.DeadLetterTopic, partition.Partition, batch, stopped).ConfigureAwait(false);
+        if (error == ErrorCode.InvalidTimestamp && timestamp != nowMs)
+        {
+            // The dead-letter topic has a stricter message.timestamp.after.max.ms than the source.
+            timestamp = nowMs;
+            batch = Encode(partition, topic, source, offset, deliveryCount, isRejected, timestamp, config);
+            error = await WriteAsync(config.DeadLetterTopic, partition.Partition, batch, stopped).ConfigureAwait(false);
+        }
+
         if (source is not null && error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge)
         {
             // It would never be written, and the group would stand still once enough records are behind it. Its own topic still has it.
             LogTooLarge(partition.GroupId, new TopicPartition(topic, partition.Partition), offset, config.DeadLetterTopic);
-            batch = Encode(partition, topic, source: null, offset, deliveryCount, isRejected, config);
+            batch = Encode(partition, topic, source: null, offset, deliveryCount, isRejected, timestamp, config);
             error = await WriteAsync(config.DeadLetterTopic, partition.Partition, batch, stopped).ConfigureAwait(false);
         }
 
         return error == ErrorCode.None ? null : error.Message();
+    }
+
+    /// <summary>
+    /// The current time, or the time of the record's batch if that is slightly later. Redrive takes a record that is newer than its dead letter
+    /// for one of a recreated topic.
+    /// </summary>
+    private static long ChooseTimestamp(Partition source, long offset, long nowMs)
+    {
+        try
+        {
+            using LogReadResult read = source.Log.Read(offset, 1, FetchIsolation.LogEnd, minOneBatch: true);
+            if (read.Records.Source is not { Size: >= RecordBatch.HeaderSize } records)
+            {
+                return nowMs;
+            }
+
+            Span<byte> header = stackalloc byte[RecordBatch.HeaderSize];
+            records.Read(0, header);
+            long written = RecordBatchHeader.Read(header).MaxTimestamp;
+            return written > nowMs && written <= nowMs + ClockSkewMs ? written : nowMs;
+        }
+        catch (IOException)
+        {
+            // A dead letter without a copy does not need the record.
+            return nowMs;
+        }
     }
 
     private static RecordHeader Header(string name, string value) => new(name, Encoding.UTF8.GetBytes(value));
@@ -173,7 +213,8 @@ internal sealed partial class DeadLetterQueue : IDeadLetters
             : $"the topic does not have {TopicConfigNames.ErrorsDeadLetterQueueGroupEnable}=true";
     }
 
-    private byte[] Encode(SharePartitionId partition, string topic, Partition? source, long offset, int deliveryCount, bool isRejected, ShareGroupConfig config)
+    private static byte[] Encode(
+        SharePartitionId partition, string topic, Partition? source, long offset, int deliveryCount, bool isRejected, long timestamp, ShareGroupConfig config)
     {
         List<RecordHeader> headers =
         [
@@ -184,7 +225,7 @@ internal sealed partial class DeadLetterQueue : IDeadLetters
             Header("__dlq.errors.delivery.count", deliveryCount.ToString(CultureInfo.InvariantCulture)),
             Header("__dlq.errors.message", isRejected ? "Offset rejected by client." : "Offset delivery count exceeded the threshold."),
         ];
-        return (source is null ? null : Copy(source, offset, config, headers)) ?? Build(_time.GetUtcNow().ToUnixTimeMilliseconds(), null, null, headers, Compression.None);
+        return (source is null ? null : Copy(source, offset, timestamp, config, headers)) ?? Build(timestamp, null, null, headers, Compression.None);
     }
 
     private static byte[] Build(long timestamp, byte[]? key, byte[]? value, List<RecordHeader> headers, Compression compression)
@@ -196,7 +237,7 @@ internal sealed partial class DeadLetterQueue : IDeadLetters
 
     /// <summary>The dead letter with the record itself; null if the log no longer has it.</summary>
     /// <exception cref="IOException">The device fails.</exception>
-    private byte[]? Copy(Partition source, long offset, ShareGroupConfig config, List<RecordHeader> headers)
+    private static byte[]? Copy(Partition source, long offset, long timestamp, ShareGroupConfig config, List<RecordHeader> headers)
     {
         // It was delivered, even if a new leader does not know yet that it is committed.
         using LogReadResult read = source.Log.Read(offset, 1, FetchIsolation.LogEnd, minOneBatch: true);
@@ -218,7 +259,6 @@ internal sealed partial class DeadLetterQueue : IDeadLetters
                 continue;
             }
 
-            long timestamp = _time.GetUtcNow().ToUnixTimeMilliseconds();
             if (config.KeepsDeadLetters)
             {
                 timestamp = record.Timestamp;

@@ -156,15 +156,18 @@ public class RedriveTests
     }
 
     [Theory]
-    [InlineData("errors.deadletterqueue.copy.record.enable")]
-    [InlineData("errors.deadletterqueue.keep.record.enable")]
-    public async Task Headers_and_timestamp_come_back_with_either_setting(string setting)
+    [InlineData("errors.deadletterqueue.copy.record.enable", "true", -5_000)]
+    [InlineData("errors.deadletterqueue.keep.record.enable", "true", -5_000)]
+    [InlineData("errors.deadletterqueue.copy.record.enable", "true", 50_000)]
+    [InlineData("errors.deadletterqueue.keep.record.enable", "true", 50_000)]
+    [InlineData("errors.deadletterqueue.copy.record.enable", "false", 50_000)]
+    public async Task Headers_and_timestamp_come_back_with_any_setting(string setting, string value, int clockAheadMs)
     {
         await using MemoryBroker broker = await StartAsync();
         using TestClient client = await broker.ConnectAsync();
         var member = new ShareMember(broker, client, "m");
-        await member.ConfigureAsync(("errors.deadletterqueue.topic.name", Topic), (setting, "true"), ("share.auto.offset.reset", "earliest"));
-        long timestamp = broker.Time.GetUtcNow().ToUnixTimeMilliseconds() - 5_000;
+        await member.ConfigureAsync(("errors.deadletterqueue.topic.name", Topic), (setting, value), ("share.auto.offset.reset", "earliest"));
+        long timestamp = broker.Time.GetUtcNow().ToUnixTimeMilliseconds() + clockAheadMs;
         await WriteAsync(client, MemoryBroker.Topic, 0, new StoredRecord(0, timestamp, null, Bytes("a"), [new("null", null), new("empty", Bytes(""))]));
         await member.JoinAsync();
         await member.ReadSomeAsync();
@@ -174,6 +177,41 @@ public class RedriveTests
         StoredRecord sent = (await ReadAsync(client, MemoryBroker.Topic, 0))[1];
         Assert.Equal(timestamp, sent.Timestamp);
         Assert.Equal([("null", null), ("empty", (int?)0)], sent.Headers.Select(header => (header.Key, header.Value?.Length)));
+    }
+
+    [Fact]
+    public async Task A_dead_letter_topic_that_refuses_future_timestamps_gets_the_current_time()
+    {
+        await using MemoryBroker broker = await StartAsync();
+        using TestClient client = await broker.ConnectAsync();
+        CreateTopicsResponse created = await client.AskAsync<CreateTopicsRequest, CreateTopicsResponse>(
+            new()
+            {
+                Topics =
+                [
+                    new()
+                    {
+                        Name = "dlq.strict",
+                        NumPartitions = 1,
+                        ReplicationFactor = 1,
+                        Configs =
+                        [
+                            new() { Name = "errors.deadletterqueue.group.enable", Value = "true" },
+                            new() { Name = "message.timestamp.after.max.ms", Value = "1000" },
+                        ],
+                    },
+                ],
+            },
+            7);
+        Assert.Equal(ErrorCode.None, created.Topics[0].ErrorCode);
+        var member = new ShareMember(broker, client, "m");
+        await member.ConfigureAsync(("errors.deadletterqueue.topic.name", "dlq.strict"), ("share.auto.offset.reset", "earliest"));
+        await WriteAsync(client, MemoryBroker.Topic, 0, new StoredRecord(0, broker.Time.GetUtcNow().ToUnixTimeMilliseconds() + 50_000, null, Bytes("a"), []));
+        await member.JoinAsync();
+        await member.ReadSomeAsync();
+        Assert.Equal(ErrorCode.None, await member.AcknowledgeAsync(2, 0, 0, 3));
+        await Eventually.True(async () => (await ReadAsync(client, "dlq.strict", 0)).Count == 1);
+        Assert.InRange((await ReadAsync(client, "dlq.strict", 0))[0].Timestamp, 0, broker.Time.GetUtcNow().ToUnixTimeMilliseconds());
     }
 
     [Fact]
