@@ -41,6 +41,16 @@ public static class HostMachine
     /// <summary>The home directory and the files of this machine, for paths that users type.</summary>
     public static UserPaths Paths => new(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify), Path.Exists);
 
+    /// <summary>The value of a system property that Java defines by itself on this machine; null for another name.</summary>
+    internal static string? FindJavaProperty(string name) => name switch
+    {
+        "/" or "file.separator" => $"{Path.DirectorySeparatorChar}",
+        "user.home" => Paths.Home,
+        "user.name" => Environment.UserName,
+        "user.dir" => Environment.CurrentDirectory,
+        _ => null,
+    };
+
     private static byte[] Read(string option, string path, Func<Stream> open)
     {
         try

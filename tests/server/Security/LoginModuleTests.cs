@@ -56,6 +56,15 @@ public class LoginModuleTests
     public void The_file_refers_to_system_properties(string value, string expected) => Assert.Equal(
         expected, PasswordOfA($"KafkaServer {{ {Module} user_a=\"{value}\"; }}; Client {{ x.Y required z=\"${{undefined}}\"; }};", ("KAFKA_OPTS", "-Dpw=wrong -Xmx1g -Dpw=right")));
 
+    [Fact]
+    public void The_file_refers_to_properties_that_Java_defines_and_unused_modules_are_not_expanded()
+    {
+        const string Text = $$"""KafkaServer { Krb5LoginModule required keyTab="${java.home}/k"; {{Module}} user_a="${user.name}:${user.dir}"; };""";
+
+        Assert.Equal($"{Environment.UserName}:{Environment.CurrentDirectory}", PasswordOfA(Text));
+        Assert.Equal("a:b", PasswordOfA(Text, ("KAFKA_OPTS", "-Duser.name=a -Duser.dir=b")));
+    }
+
     [Theory]
     [InlineData("${secret}", "add -DNAME=VALUE to KAFKA_OPTS")]
     [InlineData("${empty}", "is empty")]

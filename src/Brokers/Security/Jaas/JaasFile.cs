@@ -34,11 +34,12 @@ internal sealed class JaasFile
     public static JaasFile? Read(SecurityConfig config, SettingFiles files) =>
         config.JaasFile is { } path ? new JaasFile(path, files.ReadText(path), config.SystemProperties) : null;
 
-    /// <summary>The login modules of a listener. Properties are expanded only here, because other sections belong to other programs.</summary>
+    /// <summary>The login modules of one class for a listener. Properties are expanded only here, because the broker does not use the other modules.</summary>
     /// <exception cref="FormatException">A property is not defined.</exception>
-    public IReadOnlyList<JaasEntry> ModulesOf(string listener) =>
+    public IReadOnlyList<JaasEntry> ModulesOf(string listener, string className) =>
     [
         .. (_sections.GetValueOrDefault($"{listener.ToLowerInvariant()}.{ServerSection}") ?? _sections.GetValueOrDefault(ServerSection) ?? [])
+            .Where(entry => entry.Is(className))
             .Select(entry => entry.WithOptions(entry.Options.ToDictionary(option => option.Key, option => Expand(option.Key, option.Value)))),
     ];
 
@@ -66,7 +67,7 @@ internal sealed class JaasFile
     }
 
     // The message omits the property's name, which may be part of a password.
-    private string ValueOf(string property, string option) => property is "/" or "file.separator" ? $"{Path.DirectorySeparatorChar}"
-        : _properties.GetValueOrDefault(property)
-            ?? throw new FormatException($"{_path}: the option {option} has a ${{NAME}} that is not defined; add -DNAME=VALUE to KAFKA_OPTS");
+    private string ValueOf(string property, string option) => _properties.GetValueOrDefault(property)
+        ?? HostMachine.FindJavaProperty(property)
+        ?? throw new FormatException($"{_path}: the option {option} has a ${{NAME}} that is not defined; add -DNAME=VALUE to KAFKA_OPTS");
 }

@@ -18,7 +18,7 @@ internal sealed class LoginModules(string listener, SaslConfig config, JaasFile?
     /// <summary>The module of a mechanism in the places that Kafka reads, or null.</summary>
     /// <exception cref="FormatException">A text is not valid.</exception>
     public JaasEntry? FindAsKafka(string mechanism) =>
-        Among(config.JaasByMechanism.TryGetValue(mechanism, out JaasSetting? own) ? Read(own) : file?.ModulesOf(listener) ?? [], mechanism);
+        Among(config.JaasByMechanism.TryGetValue(mechanism, out JaasSetting? own) ? Read(own) : file?.ModulesOf(listener, ClassOf(mechanism)) ?? [], mechanism);
 
     /// <summary>The error for a mechanism that needs a module and has none.</summary>
     public FormatException Missing(string mechanism, string purpose) => new(
