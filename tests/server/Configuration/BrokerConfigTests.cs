@@ -85,7 +85,7 @@ public class BrokerConfigTests
     [InlineData("remote.log.storage.system.enable=FALSE")]
     [InlineData("num.io.threads=16")]
     [InlineData("ssl.keystore.location=/etc/keys")]
-    [InlineData("listener.name.sasl_ssl.scram-sha-256.sasl.jaas.config=x")]
+    [InlineData("listener.name.plaintext.scram-sha-256.sasl.jaas.config=x")]
     public void A_setting_without_effect_is_accepted(string setting) => Assert.Empty(TestConfig.Load(setting).Warnings);
 
     [Fact]

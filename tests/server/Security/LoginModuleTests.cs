@@ -94,6 +94,13 @@ public class LoginModuleTests
         $"{variable}) is ignored: {expected}", Assert.Single(TestConfig.LoadEnvironment([.. Listener, (variable, "required")]).Warnings), StringComparison.Ordinal);
 
     [Theory]
+    [InlineData("SASL__SSL", 1)]
+    [InlineData("SSL", 0)]
+    [InlineData("CONTROLLER", 0)]
+    public void The_name_of_a_protocol_is_no_listener_by_itself(string listener, int warnings) => Assert.Equal(
+        warnings, TestConfig.LoadEnvironment(("KAFKA_LISTENERS", "PLAINTEXT://:9092,SSL://:9094"), ($"KAFKA_LISTENER_NAME_{listener}_SSL_CLIENT_AUTH", "required")).Warnings.Count);
+
+    [Theory]
     [InlineData]
     [InlineData("listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config=PlainLoginModule required;")]
     [InlineData("sasl.jaas.config=OAuthBearerLoginModule required;", "listener.name.other.oauthbearer.sasl.oauthbearer.jwks.endpoint.url=file:/keys")]

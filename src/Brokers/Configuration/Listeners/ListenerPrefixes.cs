@@ -1,4 +1,5 @@
 using Compat.Brokers.Configuration.Sources;
+using Compat.Log.Configuration;
 
 namespace Compat.Brokers.Configuration.Listeners;
 
@@ -10,6 +11,12 @@ internal static class ListenerPrefixes
     /// <summary>One warning for each such setting.</summary>
     public static IEnumerable<string> FindUnused(StaticSettings settings, ListenerConfig listeners)
     {
+        string[] own = [.. listeners.Listeners.Concat(listeners.ControllerListeners).Select(listener => listener.Name)];
+
+        // A user's protocol map also has the listeners of other nodes, which may share this node's file. The default map has every protocol's name.
+        string[] known = settings.Origins.Find("listener.security.protocol.map") is not null
+            ? [.. listeners.Protocols.Keys]
+            : [.. own, listeners.InterBrokerListenerName, .. ConfigText.SplitLoosely(settings.Values.GetValueOrDefault("controller.listener.names", "").ToUpperInvariant())];
         foreach (string name in settings.Values.Keys.Where(name => name.StartsWith(Prefix, StringComparison.Ordinal)))
         {
             string setting = StaticSettings.BaseNameOf(name);
@@ -18,9 +25,8 @@ internal static class ListenerPrefixes
                 continue;
             }
 
-            // The protocol map also has the listeners of other nodes, which may share this node's file.
             string[] parts = name[Prefix.Length..^(setting.Length + 1)].ToUpperInvariant().Split('.');
-            string? problem = !listeners.Protocols.ContainsKey(parts[0]) ? $"there is no listener {parts[0]}, only {string.Join(", ", listeners.Listeners.Concat(listeners.ControllerListeners).Select(listener => listener.Name))}"
+            string? problem = !known.Contains(parts[0]) ? $"there is no listener {parts[0]}, only {string.Join(", ", own)}"
                 : parts is [_, var mechanism] && !SaslConfig.Mechanisms.Contains(mechanism) ? $"there is no SASL mechanism {mechanism}, only {string.Join(", ", SaslConfig.Mechanisms)}"
                 : null;
             if (problem is not null)
