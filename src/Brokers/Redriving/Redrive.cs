@@ -1,5 +1,5 @@
 using System.Globalization;
-using Compat.Brokers.Sharing;
+using Compat.Coordination.Shares.Delivery;
 using Compat.Replication.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -170,7 +170,7 @@ internal sealed class Redrive(ClusterClient cluster, RedriveOptions options, Tex
         }
 
         // Either its producer's clock is ahead or the topic is newer than the dead letter. An older record in the partition rules out the second.
-        return found.Timestamp <= diedMs + DeadLetterQueue.ClockSkewMs
+        return found.Timestamp <= diedMs + IDeadLetters.ClockSkewMs
             && await _reader.FindAsync(letter.Source, await _reader.FindOffsetAsync(letter.Source, PartitionReader.Earliest), isOptional: false) is { } first
             && first.Timestamp <= diedMs ? found : null;
     }

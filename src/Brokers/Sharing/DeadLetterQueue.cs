@@ -20,9 +20,6 @@ namespace Compat.Brokers.Sharing;
 /// <summary>Writes records that share groups have given up to their dead-letter topics (KIP-1191), with the headers that Kafka gives them.</summary>
 internal sealed partial class DeadLetterQueue : IDeadLetters
 {
-    /// <summary>How far a producer's clock may be ahead of the broker's for redrive to find its records.</summary>
-    public const int ClockSkewMs = 60_000;
-
     private const short MinProduceVersion = 9;
     private const short AllInSync = -1;
 
@@ -157,7 +154,7 @@ internal sealed partial class DeadLetterQueue : IDeadLetters
             Span<byte> header = stackalloc byte[RecordBatch.HeaderSize];
             records.Read(0, header);
             long written = RecordBatchHeader.Read(header).MaxTimestamp;
-            return written > nowMs && written <= nowMs + ClockSkewMs ? written : nowMs;
+            return written > nowMs && written <= nowMs + IDeadLetters.ClockSkewMs ? written : nowMs;
         }
         catch (IOException)
         {
