@@ -157,6 +157,11 @@ public sealed partial class PartitionLog
             if (batch.HasProducerId)
             {
                 ErrorCode code = _producers.Check(batch, origin, transactionVersion, out duplicate);
+                if (code == ErrorCode.UnknownProducerId && ReplacesEndedBatch(batch))
+                {
+                    code = ErrorCode.None;
+                }
+
                 if (code is ErrorCode.None or ErrorCode.OutOfOrderSequenceNumber or ErrorCode.UnknownProducerId
                     && batch is { IsTransactional: true, IsControl: false }
                     && origin is AppendOrigin.Client or AppendOrigin.Coordinator
@@ -174,6 +179,33 @@ public sealed partial class PartitionLog
 
         duplicate = default;
         return ErrorCode.None;
+    }
+
+    // Whether a batch opens a transaction with other records than the ended batch of its first sequence number. A retry has the timestamp of
+    // its original, which is read from the log because snapshots store the append time instead.
+    private bool ReplacesEndedBatch(in RecordBatch batch)
+    {
+        if (batch.TimestampType != TimestampType.CreateTime
+            || _producers.Find(batch.ProducerId) is not { IsInTransaction: false } producer
+            || producer.BatchAt(batch.BaseSequence) is not { } ended)
+        {
+            return false;
+        }
+
+        try
+        {
+            // Retention or compaction may have removed the original or some of its records.
+            using IEnumerator<RecordBatch> stored = ReadBatches(ended.FirstOffset).GetEnumerator();
+            return stored.MoveNext()
+                && stored.Current is { TimestampType: TimestampType.CreateTime } original
+                && original.BaseOffset == ended.FirstOffset
+                && original.RecordCount == ended.OffsetDelta + 1
+                && original.MaxTimestamp != batch.MaxTimestamp;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
     }
 
     private AppendResult Write(ReadOnlyMemory<byte> batches, long firstOffset, long appendTimeMs, LogConfig config)

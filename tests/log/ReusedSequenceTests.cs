@@ -1,3 +1,4 @@
+using Compat.Log.Configuration;
 using Compat.Wire;
 
 namespace Compat.Log.Tests;
@@ -6,14 +7,66 @@ namespace Compat.Log.Tests;
 public class ReusedSequenceTests
 {
     private const long Producer = 7;
+    private const long Earlier = 1_700_000_000_000;
+    private const long Later = Earlier + 1;
 
-    private readonly LogFixture _fixture = new();
+    private LogFixture _fixture = new();
+
+    [Theory]
+    [InlineData(3, 3, false)]
+    [InlineData(3, 1, false)]
+    [InlineData(1, 3, false)]
+    [InlineData(3, 1, true)]
+    public void Records_with_another_timestamp_take_over_the_sequences_of_aborted_batches(int abortedCount, int nextCount, bool crashes)
+    {
+        Write(sequence: 0);
+        Write(sequence: 1, abortedCount);
+        Write(sequence: 1 + abortedCount);
+        End(commit: false);
+        _fixture.Restart();
+        long end = _fixture.Log.LogEndOffset;
+
+        AppendResult first = Write(sequence: 1, nextCount, timestamp: Later);
+        if (crashes)
+        {
+            _fixture.Crash();
+        }
+
+        AppendResult second = Write(sequence: 1 + nextCount, timestamp: Later);
+        AppendResult retry = Write(sequence: 1, nextCount, timestamp: Later);
+
+        Assert.Equal((ErrorCode.None, false, end), (first.ErrorCode, first.IsDuplicate, first.FirstOffset));
+        Assert.Equal((ErrorCode.None, false, end + nextCount), (second.ErrorCode, second.IsDuplicate, second.FirstOffset));
+        Assert.Equal((ErrorCode.None, true, end), (retry.ErrorCode, retry.IsDuplicate, retry.FirstOffset));
+    }
+
+    [Fact]
+    public void A_new_batch_is_refused_after_its_successor_has_overtaken_it()
+    {
+        Write(sequence: 0);
+        Write(sequence: 1);
+        End(commit: false);
+
+        Assert.Equal(ErrorCode.None, Write(sequence: 1, timestamp: Later).ErrorCode);
+        Assert.Equal(ErrorCode.UnknownProducerId, Write(sequence: 0, timestamp: Later).ErrorCode);
+    }
+
+    [Fact]
+    public void A_timestamp_that_the_broker_sets_does_not_prove_other_records()
+    {
+        _fixture = new(config: LogConfig.Default with { MessageTimestampType = MessageTimestampType.LogAppendTime });
+        Write(sequence: 0);
+        End(commit: false);
+        _fixture.Time.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(ErrorCode.UnknownProducerId, Write(sequence: 0).ErrorCode);
+    }
 
     [Theory]
     [InlineData(3, 3)]
     [InlineData(3, 1)]
     [InlineData(1, 3)]
-    public void The_next_transaction_cannot_reuse_the_sequence_of_an_aborted_batch(int abortedCount, int nextCount)
+    public void A_batch_that_may_repeat_an_aborted_one_is_refused(int abortedCount, int nextCount)
     {
         Write(sequence: 0);
         Write(sequence: 1, abortedCount);
@@ -81,8 +134,8 @@ public class ReusedSequenceTests
         Assert.Equal(ErrorCode.UnknownProducerId, Write(sequence: int.MaxValue).ErrorCode);
     }
 
-    private AppendResult Write(int sequence, int count = 1, short epoch = 0) =>
-        _fixture.Append(Batches.FromProducer(Producer, epoch, sequence, count, transactional: true));
+    private AppendResult Write(int sequence, int count = 1, short epoch = 0, long timestamp = Earlier) =>
+        _fixture.Append(Batches.FromProducer(Producer, epoch, sequence, count, transactional: true, timestamp));
 
     private void End(bool commit) =>
         Assert.Equal(ErrorCode.None, _fixture.Append(Batches.Marker(commit, Producer, 0), origin: AppendOrigin.Coordinator).ErrorCode);

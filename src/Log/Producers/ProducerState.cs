@@ -100,6 +100,29 @@ internal sealed class ProducerState(long producerId)
         return epoch == Epoch && lastEnded != RecordBatch.NoSequence && ProducerBatch.IsAtOrBefore(sequence, lastEnded);
     }
 
+    /// <summary>The remembered batch that begins at a sequence number, or null.</summary>
+    public ProducerBatch? BatchAt(int firstSequence)
+    {
+        for (int index = 0; index < _count; index++)
+        {
+            if (Batch(index) is { IsExact: true } batch && batch.FirstSequence == firstSequence)
+            {
+                return batch;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Forgets the batches from a sequence number on, because the producer uses their numbers again.</summary>
+    public void Rewind(int sequence)
+    {
+        while (LastBatch is { } last && ProducerBatch.IsAtOrBefore(sequence, last.LastSequence))
+        {
+            _count--;
+        }
+    }
+
     /// <summary>The remembered batch of exactly these sequence numbers, if the epoch is the current one.</summary>
     public bool TryFindDuplicate(short epoch, int firstSequence, int lastSequence, out ProducerBatch duplicate)
     {

@@ -195,14 +195,15 @@ internal sealed class ProducerStates
     private EndedTransaction? ApplyData(in RecordBatchHeader header, long appendedMs)
     {
         ProducerState state = GetOrAdd(header.ProducerId);
-        state.Add(header.ProducerEpoch, new ProducerBatch(
-            header.LastSequence, header.LastOffset, header.LastOffsetDelta, header.MaxTimestamp), appendedMs);
         if (header.IsTransactional && !state.IsInTransaction)
         {
+            state.Rewind(header.BaseSequence);
             state.BeginTransaction(header.BaseOffset);
             _transactions.Begin(header.ProducerId, header.BaseOffset);
         }
 
+        state.Add(header.ProducerEpoch, new ProducerBatch(
+            header.LastSequence, header.LastOffset, header.LastOffsetDelta, header.MaxTimestamp), appendedMs);
         return null;
     }
 
