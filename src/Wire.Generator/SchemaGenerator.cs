@@ -65,6 +65,11 @@ public sealed class SchemaGenerator : IIncrementalGenerator
 
     private static void AddPage(SourceProductionContext output, PageSchema page)
     {
+        if (page.Errors.Count > 0)
+        {
+            Add(output, page.Name + ".Codes", CatalogEmitter.EmitErrors(page.Errors));
+        }
+
         if (MessageEmitter.Emit(page) is { } code)
         {
             Add(output, page.Name, code);

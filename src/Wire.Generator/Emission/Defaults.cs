@@ -28,7 +28,7 @@ internal static class Defaults
 
         return field.Type switch
         {
-            FieldType.String => $" = {Quote(field.Default ?? "")};",
+            FieldType.String => $" = {CodeWriter.Quote(field.Default ?? "")};",
             FieldType.Bytes when !field.Nullable.IsEmpty => " = ReadOnlyMemory<byte>.Empty;",
             _ when IsZero(field) => "",
             _ => $" = {Literal(field)};",
@@ -60,7 +60,7 @@ internal static class Defaults
             FieldType.Struct when IsLazy(field) => $"{BackingField(field)}?.IsDefault() == false",
             FieldType.Struct => canBeNull ? $"{name} is null || !{name}.IsDefault()" : $"!{name}.IsDefault()",
             FieldType.Bool => Literal(field) == "true" ? $"!{name}" : name,
-            FieldType.String => $"{name} != {Quote(field.Default ?? "")}",
+            FieldType.String => $"{name} != {CodeWriter.Quote(field.Default ?? "")}",
             FieldType.Bytes => canBeNull ? $"{name} is not {{ Length: 0 }}" : $"{name}.Length != 0",
             FieldType.Uuid => $"{name} != Uuid.Zero",
             _ => $"{name} != {Literal(field)}",
@@ -85,6 +85,4 @@ internal static class Defaults
         string number = field.Default is null or "" ? "0" : field.Default;
         return field.EnumName is { } name ? $"({name})({number})" : field.Type == FieldType.Int64 ? number + "L" : number;
     }
-
-    private static string Quote(string text) => "\"" + text.Replace("\\", "\\\\").Replace("\"", "\\\"") + "\"";
 }

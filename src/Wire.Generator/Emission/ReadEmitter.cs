@@ -3,75 +3,64 @@ using Compat.Wire.Generator.Model;
 namespace Compat.Wire.Generator.Emission;
 
 /// <summary>Emits the method that reads the fields of a class in every version.</summary>
-internal sealed class ReadEmitter
+internal sealed class ReadEmitter(CodeWriter code, StructContext context)
 {
-    private readonly CodeWriter _code;
-    private readonly StructContext _context;
-
-    private ReadEmitter(CodeWriter code, StructContext context)
+    public void Emit()
     {
-        _code = code;
-        _context = context;
-    }
-
-    public static void Emit(CodeWriter code, StructContext context) => new ReadEmitter(code, context).EmitMethod();
-
-    private void EmitMethod()
-    {
-        _code.Open("internal void ReadFields(ref WireReader reader, short version)");
-        if (_context.NeedsFlexibleVariable)
+        code.Open("internal void ReadFields(ref WireReader reader, short version)");
+        if (context.NeedsFlexibleVariable)
         {
-            _code.Line($"bool flexible = version >= {_context.Message.Flexible.Low};");
+            code.Line($"bool flexible = version >= {context.Message.Flexible.Low};");
         }
 
-        foreach (FieldSchema field in _context.Fields)
+        foreach (FieldSchema field in context.Fields)
         {
-            string? condition = _context.Condition(field.PlainVersions);
+            string? condition = context.Condition(field.PlainVersions);
             if (condition != "false")
             {
-                _code.When(condition, () => ReadField(field, field.PlainVersions));
+                code.When(condition, () => ReadField(field, field.PlainVersions));
             }
         }
 
-        if (_context.HasFlexiblePart)
+        if (context.HasFlexiblePart)
         {
-            _code.When(_context.Flexible == "true" ? null : "flexible", ReadTags);
+            code.When(context.Flexible == "true" ? null : "flexible", ReadTags);
         }
 
-        _code.Close();
+        code.Close();
     }
 
     private void ReadTags()
     {
-        if (!_context.TaggedFields.Any())
+        if (!context.TaggedFields.Any())
         {
-            _code.Line("reader.SkipTaggedFields();");
+            code.Line("reader.SkipTaggedFields();");
             return;
         }
 
-        _code.Line("int tag = -1;");
-        _code.Open("for (uint tags = reader.ReadUnsignedVarint(); tags > 0; tags--)");
-        _code.Line("tag = reader.ReadTag(tag);");
-        _code.Line("int size = reader.ReadTaggedSize();");
-        _code.Line("int end = reader.Position + size;");
-        _code.Open("switch (tag)");
-        VersionRange flexible = _context.FlexibleVersions;
-        foreach (FieldSchema field in _context.TaggedFields)
+        code.Line("int tag = -1;");
+        code.Open("for (uint tags = reader.ReadUnsignedVarint(); tags > 0; tags--)");
+        code.Line("tag = reader.ReadTag(tag);");
+        code.Line("int size = reader.ReadTaggedSize();");
+        code.Line("int end = reader.Position + size;");
+        code.Open("switch (tag)");
+        VersionRange flexible = context.FlexibleVersions;
+        foreach (FieldSchema field in context.TaggedFields)
         {
             string? condition = StructContext.Condition(field.TaggedVersions, flexible);
-            _code.Open($"case {field.Tag}{(condition is null ? "" : " when " + condition)}:");
+            code.Open($"case {field.Tag}{(condition is null ? "" : " when " + condition)}:");
             ReadField(field, field.TaggedVersions);
-            _code.Line("break;");
-            _code.Close();
+            code.Line("break;");
+            code.Close();
         }
 
-        _code.Open("default:");
-        _code.Line("reader.Skip(size);");
-        _code.Line("break;");
-        _code.Close();
-        _code.Close();
-        _code.Line("reader.CheckTaggedEnd(end);");
-        _code.Close();
+        code.Open("default:");
+        code.Line("reader.Skip(size);");
+        code.Line("break;");
+        code.Close();
+        code.Close();
+        code.Line("reader.CheckTaggedEnd(end);");
+        code.Close();
     }
 
     private void ReadField(FieldSchema field, VersionRange versions)
@@ -86,95 +75,93 @@ internal sealed class ReadEmitter
         }
         else if (field.Type is FieldType.String or FieldType.Bytes or FieldType.Records)
         {
-            _code.Line($"{field.Name} = {NullableCall(field, versions, $"Read{field.Type}", $"ReadNullable{field.Type}", _context.FlexibleOf(field))};");
+            code.Line($"{field.Name} = {NullableCall(field, versions, $"Read{field.Type}", $"ReadNullable{field.Type}", context.FlexibleOf(field))};");
         }
         else
         {
             string cast = field.EnumName is { } name ? $"({name})" : "";
-            _code.Line($"{field.Name} = {cast}reader.Read{MethodOf(field.Type)}();");
+            code.Line($"{field.Name} = {cast}reader.Read{field.Type.MethodName()}();");
         }
     }
 
     private void ReadStruct(FieldSchema field, VersionRange versions)
     {
-        string? canBeNull = StructContext.Condition(field.Nullable, versions.And(_context.Versions));
+        string? canBeNull = StructContext.Condition(field.Nullable, versions.And(context.Versions));
         bool isTagged = field.TaggedVersions == versions && field.Tag >= 0;
         string presence = isTagged ? "reader.ReadUnsignedVarint() != 0" : "reader.ReadStructPresence()";
         if (canBeNull != "false")
         {
-            _code.Open(canBeNull is null ? $"if ({presence})" : $"if (!({canBeNull}) || {presence})");
+            code.Open(canBeNull is null ? $"if ({presence})" : $"if (!({canBeNull}) || {presence})");
         }
 
         if (!field.Nullable.IsEmpty)
         {
-            _code.Line($"{field.Name} = new();");
+            code.Line($"{field.Name} = new();");
         }
 
-        _code.Line($"{field.Name}.ReadFields(ref reader, version);");
+        code.Line($"{field.Name}.ReadFields(ref reader, version);");
         if (canBeNull != "false")
         {
-            _code.Close();
-            _code.Open("else");
-            _code.Line($"{field.Name} = null;");
-            _code.Close();
+            code.Close();
+            code.Open("else");
+            code.Line($"{field.Name} = null;");
+            code.Close();
         }
     }
 
     private void ReadArray(FieldSchema field, VersionRange versions)
     {
-        string arguments = $"{_context.FlexibleOf(field)}, {SizeEstimate.WireSize(field, _context)}, {SizeEstimate.HeapSize(field, _context)}";
-        string? canBeNull = StructContext.Condition(field.Nullable, versions.And(_context.Versions));
-        _code.Open();
-        _code.Line($"int count = {NullableCall(field, versions, "ReadArrayCount", "ReadNullableArrayCount", arguments)};");
+        string arguments = $"{context.FlexibleOf(field)}, {SizeEstimate.WireSize(field, context)}, {SizeEstimate.HeapSize(field, context)}";
+        string? canBeNull = StructContext.Condition(field.Nullable, versions.And(context.Versions));
+        code.Open();
+        code.Line($"int count = {NullableCall(field, versions, "ReadArrayCount", "ReadNullableArrayCount", arguments)};");
         if (canBeNull == "false")
         {
-            _code.Line($"List<{_context.ElementType(field)}> list = {(field.Nullable.IsEmpty ? field.Name : "new()")};");
+            code.Line($"List<{context.ElementType(field)}> list = {(field.Nullable.IsEmpty ? field.Name : "new()")};");
             ReadElements(field);
         }
         else
         {
-            _code.Open("if (count < 0)");
-            _code.Line($"{field.Name} = null;");
-            _code.Close();
-            _code.Open("else");
-            _code.Line($"List<{_context.ElementType(field)}> list = new();");
+            code.Open("if (count < 0)");
+            code.Line($"{field.Name} = null;");
+            code.Close();
+            code.Open("else");
+            code.Line($"List<{context.ElementType(field)}> list = new();");
             ReadElements(field);
-            _code.Line($"{field.Name} = list;");
-            _code.Close();
+            code.Line($"{field.Name} = list;");
+            code.Close();
         }
 
         if (canBeNull == "false" && !field.Nullable.IsEmpty)
         {
-            _code.Line($"{field.Name} = list;");
+            code.Line($"{field.Name} = list;");
         }
 
-        _code.Close();
+        code.Close();
     }
 
     private void ReadElements(FieldSchema field)
     {
         if (field.Type != FieldType.Struct)
         {
-            string flexible = field.Type == FieldType.String ? $", {_context.FlexibleOf(field)}" : "";
-            _code.Line($"reader.Read{MethodOf(field.Type)}List(list, count{flexible});");
+            string flexible = field.Type == FieldType.String ? $", {context.FlexibleOf(field)}" : "";
+            code.Line($"reader.Read{field.Type.MethodName()}List(list, count{flexible});");
             return;
         }
 
-        _code.Line("list.Capacity = reader.InitialCapacity(count);");
-        _code.Open("for (int i = 0; i < count; i++)");
-        _code.Line($"{_context.ElementType(field)} element = new();");
-        _code.Line("element.ReadFields(ref reader, version);");
-        _code.Line("list.Add(element);");
-        _code.Close();
+        code.Line("list.Capacity = reader.InitialCapacity(count);");
+        code.Open("for (int i = 0; i < count; i++)");
+        code.Line($"{context.ElementType(field)} element = new();");
+        code.Line("element.ReadFields(ref reader, version);");
+        code.Line("list.Add(element);");
+        code.Close();
     }
 
     private string NullableCall(FieldSchema field, VersionRange versions, string plain, string nullable, string arguments) =>
-        StructContext.Condition(field.Nullable, versions.And(_context.Versions)) switch
+        StructContext.Condition(field.Nullable, versions.And(context.Versions)) switch
         {
             null => $"reader.{nullable}({arguments})",
             "false" => $"reader.{plain}({arguments})",
             { } condition => $"{condition} ? reader.{nullable}({arguments}) : reader.{plain}({arguments})",
         };
-
-    private static string MethodOf(FieldType type) => type == FieldType.Bool ? "Boolean" : type.ToString();
 }

@@ -3,34 +3,18 @@ using Compat.Wire.Generator.Model;
 namespace Compat.Wire.Generator.Emission;
 
 /// <summary>What emitting the code of one class needs to know: its fields, its versions, and the message around it.</summary>
-internal sealed class StructContext
+/// <param name="message">The message.</param>
+/// <param name="declared">A structure inside it, or null for the message's own fields.</param>
+internal sealed class StructContext(MessageSchema message, StructSchema? declared = null)
 {
-    /// <summary>The context of the message's own fields.</summary>
-    public StructContext(MessageSchema message)
-    {
-        Message = message;
-        ClassName = message.Name;
-        Fields = message.Fields;
-        Versions = message.Versions;
-    }
+    public MessageSchema Message => message;
 
-    /// <summary>The context of a structure inside the message.</summary>
-    public StructContext(MessageSchema message, StructSchema declared)
-    {
-        Message = message;
-        ClassName = $"{message.Name}.{declared.ClassName}";
-        Fields = declared.Fields;
-        Versions = declared.Versions.And(message.Versions);
-    }
+    public string ClassName => declared is null ? message.Name : $"{message.Name}.{declared.ClassName}";
 
-    public MessageSchema Message { get; }
-
-    public string ClassName { get; }
-
-    public EquatableArray<FieldSchema> Fields { get; }
+    public EquatableArray<FieldSchema> Fields => declared?.Fields ?? message.Fields;
 
     /// <summary>The versions in which the code is called at all.</summary>
-    public VersionRange Versions { get; }
+    public VersionRange Versions => declared?.Versions.And(message.Versions) ?? message.Versions;
 
     /// <summary>The versions in the flexible encoding.</summary>
     public VersionRange FlexibleVersions => Message.Flexible.And(Versions);
@@ -64,25 +48,11 @@ internal sealed class StructContext
     public string FlexibleOf(FieldSchema field) => field.IsNeverFlexible ? "false" : Flexible;
 
     /// <summary>The structure that a field has.</summary>
-    public StructSchema StructOf(FieldSchema field) => Message.Structs.First(declared => declared.Name == field.TypeName);
+    public StructSchema StructOf(FieldSchema field) => Message.StructOf(field)!;
 
     /// <summary>The C# type of one element of a field, or of the field when it is no array.</summary>
-    public string ElementType(FieldSchema field) => field.EnumName ?? field.Type switch
-    {
-        FieldType.Bool => "bool",
-        FieldType.Int8 => "sbyte",
-        FieldType.Int16 => "short",
-        FieldType.UInt16 => "ushort",
-        FieldType.Int32 => "int",
-        FieldType.UInt32 => "uint",
-        FieldType.Int64 => "long",
-        FieldType.Float64 => "double",
-        FieldType.Uuid => "Uuid",
-        FieldType.String => "string",
-        FieldType.Bytes => "ReadOnlyMemory<byte>",
-        FieldType.Records => "RecordsPayload",
-        _ => $"{Message.Name}.{StructOf(field).ClassName}",
-    };
+    public string ElementType(FieldSchema field) =>
+        field.EnumName ?? (field.Type == FieldType.Struct ? $"{Message.Name}.{StructOf(field).ClassName}" : field.Type.CSharpName());
 
     /// <summary>The condition under which a version is in the range: null for always, <c>false</c> for never.</summary>
     public string? Condition(VersionRange range) => Condition(range, Versions);

@@ -6,8 +6,9 @@ namespace Compat.Wire.Generator.Model;
 /// <param name="Types">The domain types it declares.</param>
 /// <param name="Api">The API whose request and response it holds, or null.</param>
 /// <param name="Messages">Its messages in order.</param>
+/// <param name="Errors">The error codes it declares.</param>
 public sealed record PageDeclaration(
-    EquatableArray<TypeDeclaration> Types, ApiDeclaration? Api, EquatableArray<MessageDeclaration> Messages);
+    EquatableArray<TypeDeclaration> Types, ApiDeclaration? Api, EquatableArray<MessageDeclaration> Messages, EquatableArray<ErrorSchema> Errors);
 
 /// <summary>A domain type: a name for what a primitive type means.</summary>
 /// <param name="Name">The name that fields use.</param>
@@ -100,4 +101,8 @@ public sealed record FieldDeclaration(
     bool IsMapKey,
     bool IsNeverFlexible,
     EquatableArray<FieldDeclaration> Fields,
-    SourceSpan Span);
+    SourceSpan Span)
+{
+    /// <summary>The field's part in error responses.</summary>
+    public ErrorMarks ErrorMarks { get; init; }
+}

@@ -46,24 +46,32 @@ public enum FieldType
 /// <summary>What is the same for all fields of a type.</summary>
 public static class FieldTypes
 {
-    private static readonly Dictionary<string, FieldType> ByName = new()
-    {
-        ["bool"] = FieldType.Bool,
-        ["int8"] = FieldType.Int8,
-        ["int16"] = FieldType.Int16,
-        ["uint16"] = FieldType.UInt16,
-        ["int32"] = FieldType.Int32,
-        ["uint32"] = FieldType.UInt32,
-        ["int64"] = FieldType.Int64,
-        ["float64"] = FieldType.Float64,
-        ["uuid"] = FieldType.Uuid,
-        ["string"] = FieldType.String,
-        ["bytes"] = FieldType.Bytes,
-        ["records"] = FieldType.Records,
-    };
+    // Pages write each primitive type as its name in lower case.
+    private static readonly Dictionary<string, FieldType> ByName =
+        Enum.GetValues(typeof(FieldType)).Cast<FieldType>().Where(type => type != FieldType.Struct).ToDictionary(type => type.ToString().ToLowerInvariant());
 
     /// <summary>Finds a primitive type by the name that pages use.</summary>
     public static bool TryParse(string name, out FieldType type) => ByName.TryGetValue(name, out type);
+
+    /// <summary>The C# type of a primitive type.</summary>
+    public static string CSharpName(this FieldType type) => type switch
+    {
+        FieldType.Bool => "bool",
+        FieldType.Int8 => "sbyte",
+        FieldType.Int16 => "short",
+        FieldType.UInt16 => "ushort",
+        FieldType.Int32 => "int",
+        FieldType.UInt32 => "uint",
+        FieldType.Int64 => "long",
+        FieldType.Float64 => "double",
+        FieldType.Uuid => "Uuid",
+        FieldType.String => "string",
+        FieldType.Bytes => "ReadOnlyMemory<byte>",
+        _ => "RecordsPayload",
+    };
+
+    /// <summary>The type's name in the methods of WireReader and WireWriter.</summary>
+    public static string MethodName(this FieldType type) => type == FieldType.Bool ? "Boolean" : type.ToString();
 
     /// <summary>True for whole numbers.</summary>
     public static bool IsInteger(this FieldType type) => type is >= FieldType.Int8 and <= FieldType.Int64;

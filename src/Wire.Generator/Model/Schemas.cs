@@ -21,7 +21,12 @@ public sealed record MessageSchema(
     bool IsLatestUnstable,
     string Summary,
     EquatableArray<FieldSchema> Fields,
-    EquatableArray<StructSchema> Structs);
+    EquatableArray<StructSchema> Structs)
+{
+    /// <summary>The structure of a field, or null if the field has a primitive type.</summary>
+    public StructSchema? StructOf(FieldSchema field) =>
+        field.Type == FieldType.Struct ? Structs.First(declared => declared.Name == field.TypeName) : null;
+}
 
 /// <summary>A structure inside a message.</summary>
 /// <param name="Name">The name on the page.</param>
@@ -59,6 +64,12 @@ public sealed record FieldSchema(
     bool IsMapKey,
     bool IsNeverFlexible)
 {
+    /// <summary>The field's part in error responses.</summary>
+    public ErrorMarks ErrorMarks { get; init; }
+
+    /// <summary>True for a single error code.</summary>
+    public bool IsErrorCode => EnumName == "ErrorCode" && !IsArray;
+
     /// <summary>True when the field is null unless it is set.</summary>
     public bool IsNullByDefault => Default == "null";
 
@@ -66,6 +77,20 @@ public sealed record FieldSchema(
     public VersionRange PlainVersions =>
         TaggedVersions.IsEmpty ? Versions : Versions.And(new VersionRange(0, TaggedVersions.Low - 1));
 }
+
+/// <summary>The marks of a field that the generated error response and the names of a request depend on.</summary>
+/// <param name="From">The request fields that a response field mirrors, separated by commas; null if the domain types decide.</param>
+/// <param name="Value">The value of a response field in an error response; null for its default.</param>
+/// <param name="IsDistinct">True for a response list that has one entry per name, even if the request repeats the name.</param>
+/// <param name="IsSecondary">True for a request field whose topics are not the subject of the request.</param>
+public readonly record struct ErrorMarks(string? From, string? Value, bool IsDistinct, bool IsSecondary);
+
+/// <summary>An error code.</summary>
+/// <param name="Code">Its number.</param>
+/// <param name="Name">Its name in the enum.</param>
+/// <param name="IsRetriable">True when clients repeat the request.</param>
+/// <param name="Message">The sentence that explains it.</param>
+public sealed record ErrorSchema(int Code, string Name, bool IsRetriable, string Message);
 
 /// <summary>The row of an API in the catalog.</summary>
 /// <param name="Key">The API's key.</param>
@@ -98,4 +123,12 @@ public sealed record ApiSchema(
 /// <param name="Name">The page's file name without its extension.</param>
 /// <param name="Api">The row of its API, or null.</param>
 /// <param name="Messages">Its messages.</param>
-public sealed record PageSchema(string Name, ApiSchema? Api, EquatableArray<MessageSchema> Messages);
+/// <param name="Errors">Its error codes.</param>
+public sealed record PageSchema(string Name, ApiSchema? Api, EquatableArray<MessageSchema> Messages, EquatableArray<ErrorSchema> Errors)
+{
+    /// <summary>The request of the page's API.</summary>
+    internal MessageSchema Request => Messages.First(message => message.Kind == MessageKind.Request);
+
+    /// <summary>The response of the page's API.</summary>
+    internal MessageSchema Response => Messages.First(message => message.Kind == MessageKind.Response);
+}

@@ -42,6 +42,11 @@ internal static class FieldChecks
         {
             yield return new Problem(ProblemKind.Field, $"'{value}' cannot be the default of {field.Name}.", span);
         }
+
+        if (field.ErrorMarks.Value is { } inError && (field.Type == FieldType.String || !IsDefaultOf(field, inError)))
+        {
+            yield return new Problem(ProblemKind.Field, $"'{inError}' cannot be the value of {field.Name} in an error response.", span);
+        }
     }
 
     private static bool IsDefaultOf(FieldSchema field, string value)

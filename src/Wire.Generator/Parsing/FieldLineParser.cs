@@ -60,8 +60,16 @@ internal static class FieldLineParser
                 return field with { IsIgnorable = true };
             case "inflexible":
                 return field with { IsNeverFlexible = true };
+            case "from":
+                return field with { ErrorMarks = field.ErrorMarks with { From = words.Take("the request's field") } };
+            case "error":
+                return field with { ErrorMarks = field.ErrorMarks with { Value = words.Take("the value in an error response") } };
+            case "distinct":
+                return field with { ErrorMarks = field.ErrorMarks with { IsDistinct = true } };
+            case "secondary":
+                return field with { ErrorMarks = field.ErrorMarks with { IsSecondary = true } };
             default:
-                words.Report(ProblemKind.Syntax, "The word is none of the marks of a field: = (default), tag, key, ignorable, inflexible.", words.LastSpan);
+                words.Report(ProblemKind.Syntax, "The word is none of the marks of a field: = (default), tag, key, ignorable, inflexible, from, error, distinct, secondary.", words.LastSpan);
                 return field;
         }
     }

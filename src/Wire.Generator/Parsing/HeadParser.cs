@@ -3,20 +3,15 @@ using Compat.Wire.Generator.Model;
 namespace Compat.Wire.Generator.Parsing;
 
 /// <summary>Reads the lines that begin something: a type, an API, a message or a structure.</summary>
-internal sealed class HeadParser
+internal sealed class HeadParser(SourceLine line, List<Problem> problems)
 {
-    private readonly SourceLine _line;
-    private readonly WordReader _words;
-
-    public HeadParser(SourceLine line, List<Problem> problems)
-    {
-        _line = line;
-        _words = new WordReader(line, problems);
-    }
+    private readonly WordReader _words = new(line, problems);
 
     public bool IsType => _words.Peek() == "type";
 
     public bool IsApi => _words.Peek() == "api";
+
+    public bool IsError => _words.Peek() == "error";
 
     /// <summary>Reads <c>struct Name versions</c> and takes the fields below it.</summary>
     public static StructDeclaration ParseStruct(SourceLine line, EquatableArray<FieldDeclaration> fields, List<Problem> problems)
@@ -47,7 +42,22 @@ internal sealed class HeadParser
         }
 
         _words.ExpectEnd();
-        return new TypeDeclaration(name, type, enumName, _line.Span);
+        return new TypeDeclaration(name, type, enumName, line.Span);
+    }
+
+    /// <summary>Reads <c>error 7 RequestTimedOut retriable : The message.</c></summary>
+    public ErrorSchema ParseError()
+    {
+        _words.Take();
+        int code = _words.TryTake("-1") ? -1 : _words.TakeNumber("the error's code");
+        string name = _words.TakeName("the error's name");
+        bool isRetriable = _words.TryTake("retriable");
+        if (!_words.TryTake(":") || !_words.HasMore)
+        {
+            _words.Report(ProblemKind.Syntax, "An error ends with a colon and its message.", line.Span);
+        }
+
+        return new ErrorSchema(code, name, isRetriable, _words.TakeRest());
     }
 
     /// <summary>Reads <c>api 19 CreateTopics on broker controller forwarded needs Create:Cluster Create:Topic</c>.</summary>
@@ -67,7 +77,7 @@ internal sealed class HeadParser
 
         if (!onBroker && !onController)
         {
-            _words.Report(ProblemKind.Syntax, "The API should say which listeners serve it: on broker, on controller, or on broker controller.", _line.Span);
+            _words.Report(ProblemKind.Syntax, "The API should say which listeners serve it: on broker, on controller, or on broker controller.", line.Span);
         }
 
         bool isForwarded = _words.TryTake("forwarded");
@@ -87,32 +97,21 @@ internal sealed class HeadParser
         }
 
         _words.ExpectEnd();
-        return new ApiDeclaration(key, name, onBroker, onController, isForwarded, new(permissions), advertisedFrom, _line.Comment, _line.Span);
+        return new ApiDeclaration(key, name, onBroker, onController, isForwarded, new(permissions), advertisedFrom, line.Comment, line.Span);
     }
 
     /// <summary>Reads the head of a message, for example <c>request 3-13 flexible 9+</c>; null when the line is none.</summary>
-    public MessageDeclaration? TryParseMessage(ApiDeclaration? api)
+    public MessageDeclaration? TryParseMessage(ApiDeclaration? api) => _words.Peek() switch
     {
-        switch (_words.Peek())
-        {
-            case "request":
-                return ParseOfApi(MessageKind.Request, api, "Request");
-            case "response":
-                return ParseOfApi(MessageKind.Response, api, "Response");
-            case "metadata":
-                return ParseNumbered(MessageKind.Metadata, "the record's type");
-            case "record-key":
-                return ParseNumbered(MessageKind.RecordKey, "the record's type");
-            case "record-value":
-                return ParseNumbered(MessageKind.RecordValue, "the record's type");
-            case "header":
-                return ParseNamed(MessageKind.Header);
-            case "data":
-                return ParseNamed(MessageKind.Data);
-            default:
-                return null;
-        }
-    }
+        "request" => ParseOfApi(MessageKind.Request, api, "Request"),
+        "response" => ParseOfApi(MessageKind.Response, api, "Response"),
+        "metadata" => ParseNumbered(MessageKind.Metadata),
+        "record-key" => ParseNumbered(MessageKind.RecordKey),
+        "record-value" => ParseNumbered(MessageKind.RecordValue),
+        "header" => ParseNamed(MessageKind.Header),
+        "data" => ParseNamed(MessageKind.Data),
+        _ => null,
+    };
 
     private PermissionDeclaration ParsePermission()
     {
@@ -131,17 +130,17 @@ internal sealed class HeadParser
         _words.Take();
         if (api is null)
         {
-            _words.Report(ProblemKind.Syntax, "A request or response should stand below the line of its api.", _line.Span);
+            _words.Report(ProblemKind.Syntax, "A request or response should stand below the line of its api.", line.Span);
         }
 
         MessageDeclaration message = ParseVersions(kind, api?.Key ?? -1, api?.Name + suffix);
         return message with { Summary = $"{suffix} of {api?.Name}. {api?.Summary}" };
     }
 
-    private MessageDeclaration ParseNumbered(MessageKind kind, string number)
+    private MessageDeclaration ParseNumbered(MessageKind kind)
     {
         _words.Take();
-        int key = _words.TakeNumber(number);
+        int key = _words.TakeNumber("the record's type");
         return ParseVersions(kind, key, _words.TakeName("the message's name"));
     }
 
@@ -158,6 +157,6 @@ internal sealed class HeadParser
         bool isUnstable = _words.TryTake("latest") && _words.TryTake("unstable");
         _words.ExpectEnd();
         return new MessageDeclaration(
-            kind, key, name, versions, flexible, isUnstable, _line.Comment, default, default, _line.Span);
+            kind, key, name, versions, flexible, isUnstable, line.Comment, default, default, line.Span);
     }
 }

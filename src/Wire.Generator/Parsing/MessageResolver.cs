@@ -3,65 +3,53 @@ using Compat.Wire.Generator.Model;
 namespace Compat.Wire.Generator.Parsing;
 
 /// <summary>Resolves one message: gives every field its type and its versions, and every structure its class name.</summary>
-internal sealed class MessageResolver
+internal sealed class MessageResolver(MessageDeclaration message, Dictionary<string, TypeDeclaration> types, List<Problem> problems)
 {
     // Members that every message's class has.
     private static readonly string[] ReservedNames =
-        ["Read", "Write", "MinVersion", "MaxVersion", "FirstFlexibleVersion", "RecordType", "ReadFields", "WriteFields", "IsDefault"];
+        ["Read", "Write", "MinVersion", "MaxVersion", "FirstFlexibleVersion", "RecordType", "ReadFields", "WriteFields", "IsDefault", "ErrorResponse", "AddErrors", "AddNames"];
 
-    private readonly MessageDeclaration _message;
-    private readonly Dictionary<string, TypeDeclaration> _types;
-    private readonly List<Problem> _problems;
-    private readonly StructNames _names;
-    private readonly VersionRange _versions;
+    private readonly StructNames _names = new(message, types, problems);
+
+    // Later versions will have what the last one has, unless a line says otherwise.
+    private readonly VersionRange _versions = new(message.Versions.Low, VersionRange.Open);
     private readonly List<StructSchema> _structs = [];
-
-    public MessageResolver(MessageDeclaration message, Dictionary<string, TypeDeclaration> types, List<Problem> problems)
-    {
-        _message = message;
-        _types = types;
-        _problems = problems;
-        _names = new StructNames(message, types, problems);
-
-        // Later versions will have what the last one has, unless a line says otherwise.
-        _versions = new VersionRange(message.Versions.Low, VersionRange.Open);
-    }
 
     public MessageSchema Resolve()
     {
         CheckMessage();
         _names.Check();
-        foreach (StructDeclaration declared in _message.Structs)
+        foreach (StructDeclaration declared in message.Structs)
         {
             AddStruct(declared.Name, declared.Fields, declared.Versions ?? _versions);
         }
 
-        EquatableArray<FieldSchema> fields = ResolveFields(_message.Fields, _versions, _message.Name);
+        EquatableArray<FieldSchema> fields = ResolveFields(message.Fields, _versions, message.Name);
         return new MessageSchema(
-            _message.Kind,
-            _message.Key,
-            _message.Name,
-            _message.Versions,
-            _message.Flexible,
-            _message.IsLatestUnstable,
-            _message.Summary,
+            message.Kind,
+            message.Key,
+            message.Name,
+            message.Versions,
+            message.Flexible,
+            message.IsLatestUnstable,
+            message.Summary,
             fields,
             new(_structs));
     }
 
     private void CheckMessage()
     {
-        if (_message.Versions.IsEmpty || _message.Versions.High == VersionRange.Open)
+        if (message.Versions.IsEmpty || message.Versions.High == VersionRange.Open)
         {
-            Report(ProblemKind.Versions, "A message should have a first and a last version.", _message.Span);
+            Report(ProblemKind.Versions, "A message should have a first and a last version.", message.Span);
         }
 
-        if (!_message.Flexible.IsEmpty && _message.Flexible.High != VersionRange.Open)
+        if (!message.Flexible.IsEmpty && message.Flexible.High != VersionRange.Open)
         {
-            Report(ProblemKind.Versions, "A message that is flexible stays so: write the first flexible version and a plus sign.", _message.Span);
+            Report(ProblemKind.Versions, "A message that is flexible stays so: write the first flexible version and a plus sign.", message.Span);
         }
 
-        foreach (FieldDeclaration field in _message.Fields.Where(field => ReservedNames.Contains(field.Name)))
+        foreach (FieldDeclaration field in message.Fields.Where(field => ReservedNames.Contains(field.Name)))
         {
             Report(ProblemKind.Name, $"{field.Name} is the name of a member that every message has.", field.Span);
         }
@@ -81,7 +69,7 @@ internal sealed class MessageResolver
     // A class cannot share its name with a member beside it or inside it.
     private string ClassName(string name, EquatableArray<FieldDeclaration> fields)
     {
-        bool isTaken = name == _message.Name || _message.Fields.Concat(fields).Any(field => field.Name == name);
+        bool isTaken = name == message.Name || message.Fields.Concat(fields).Any(field => field.Name == name);
         return isTaken ? name + "Data" : name;
     }
 
@@ -116,7 +104,7 @@ internal sealed class MessageResolver
             Report(ProblemKind.Versions, $"{field.Name} is in {versions}, and what it is part of only in {parent}.", field.Span);
         }
 
-        _types.TryGetValue(field.TypeName, out TypeDeclaration? domain);
+        types.TryGetValue(field.TypeName, out TypeDeclaration? domain);
         FieldType type = domain?.Type ?? (FieldTypes.TryParse(field.TypeName, out FieldType primitive) ? primitive : FieldType.Struct);
         if (type == FieldType.Struct)
         {
@@ -136,8 +124,11 @@ internal sealed class MessageResolver
             field.Default,
             field.IsIgnorable,
             field.IsMapKey,
-            field.IsNeverFlexible);
-        _problems.AddRange(FieldChecks.Find(resolved, _message, field.Span));
+            field.IsNeverFlexible)
+        {
+            ErrorMarks = field.ErrorMarks,
+        };
+        problems.AddRange(FieldChecks.Find(resolved, message, field.Span));
         return resolved;
     }
 
@@ -157,5 +148,5 @@ internal sealed class MessageResolver
         }
     }
 
-    private void Report(ProblemKind kind, string message, SourceSpan span) => _problems.Add(new Problem(kind, message, span));
+    private void Report(ProblemKind kind, string text, SourceSpan span) => problems.Add(new Problem(kind, text, span));
 }

@@ -14,6 +14,7 @@ public sealed class PageParser
     private readonly List<Problem> _problems = [];
     private readonly List<TypeDeclaration> _types = [];
     private readonly List<MessageDeclaration> _messages = [];
+    private readonly List<ErrorSchema> _errors = [];
     private readonly IReadOnlyList<SourceLine> _lines;
     private ApiDeclaration? _api;
     private int _next;
@@ -34,7 +35,7 @@ public sealed class PageParser
             parser.ParseHead();
         }
 
-        PageDeclaration page = new(new(parser._types), parser._api, new(parser._messages));
+        PageDeclaration page = new(new(parser._types), parser._api, new(parser._messages), new(parser._errors));
         return new ParsedPage(path, page, new(parser._problems.OrderBy(problem => problem.Span.Line)));
     }
 
@@ -51,6 +52,10 @@ public sealed class PageParser
         {
             _types.Add(head.ParseType());
         }
+        else if (head.IsError)
+        {
+            _errors.Add(head.ParseError());
+        }
         else if (head.IsApi)
         {
             _api = head.ParseApi();
@@ -61,7 +66,7 @@ public sealed class PageParser
         }
         else
         {
-            Report(line, $"'{line.Words[0].Text}' begins neither a type, an api nor a message.");
+            Report(line, $"'{line.Words[0].Text}' begins neither a type, an error, an api nor a message.");
             SkipBelow(0);
         }
     }

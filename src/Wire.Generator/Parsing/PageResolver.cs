@@ -8,32 +8,26 @@ namespace Compat.Wire.Generator.Parsing;
 public sealed record ResolvedPage(PageSchema? Page, EquatableArray<Problem> Problems);
 
 /// <summary>Looks up the types that a page's fields name, and checks that its fields fit together.</summary>
-public sealed class PageResolver
+public static class PageResolver
 {
-    private readonly Dictionary<string, TypeDeclaration> _types;
-    private readonly List<Problem> _problems;
-
-    private PageResolver(Dictionary<string, TypeDeclaration> types, List<Problem> problems)
-    {
-        _types = types;
-        _problems = problems;
-    }
-
     /// <summary>Resolves a page.</summary>
     /// <param name="parsed">The page as it was read.</param>
     /// <param name="types">The domain types of all pages.</param>
     public static ResolvedPage Resolve(ParsedPage parsed, EquatableArray<TypeDeclaration> types)
     {
         List<Problem> problems = [.. parsed.Problems];
-        PageResolver resolver = new(TypesByName(parsed, types, problems), problems);
-        List<MessageSchema> messages = [];
-        foreach (MessageDeclaration message in parsed.Page.Messages)
+        Dictionary<string, TypeDeclaration> byName = TypesByName(parsed, types, problems);
+        EquatableArray<MessageSchema> messages = new(parsed.Page.Messages.Select(message => new MessageResolver(message, byName, problems).Resolve()));
+        ApiSchema? api = parsed.Page.Api is { } declared ? ResolveApi(declared, parsed.Page.Messages, problems) : null;
+        PageSchema page = new(NameOf(parsed.Path), api, messages, parsed.Page.Errors);
+        if (api is not null && problems.Count == 0)
         {
-            messages.Add(new MessageResolver(message, resolver._types, problems).Resolve());
+            List<FieldSchema> unknown = [];
+            ErrorShape.Of(page, unknown);
+            problems.AddRange(unknown.Select(field => new Problem(
+                ProblemKind.Name, $"{field.Name} is from {field.ErrorMarks.From}, and the request has no such field at that level.", parsed.Page.Api!.Span)));
         }
 
-        ApiSchema? api = parsed.Page.Api is { } declared ? resolver.ResolveApi(declared, parsed.Page.Messages) : null;
-        PageSchema page = new(NameOf(parsed.Path), api, new(messages));
         return new ResolvedPage(problems.Count == 0 ? page : null, new(problems.OrderBy(problem => problem.Span.Line)));
     }
 
@@ -62,19 +56,19 @@ public sealed class PageResolver
         return file.EndsWith(".kapi", StringComparison.Ordinal) ? file.Substring(0, file.Length - ".kapi".Length) : file;
     }
 
-    private ApiSchema? ResolveApi(ApiDeclaration api, EquatableArray<MessageDeclaration> messages)
+    private static ApiSchema? ResolveApi(ApiDeclaration api, EquatableArray<MessageDeclaration> messages, List<Problem> problems)
     {
         MessageDeclaration? request = messages.FirstOrDefault(message => message.Kind == MessageKind.Request);
         MessageDeclaration? response = messages.FirstOrDefault(message => message.Kind == MessageKind.Response);
         if (request is null || response is null || messages.Count != 2)
         {
-            _problems.Add(new Problem(ProblemKind.Syntax, $"The page of {api.Name} should have one request and one response.", api.Span));
+            problems.Add(new Problem(ProblemKind.Syntax, $"The page of {api.Name} should have one request and one response.", api.Span));
             return null;
         }
 
         if (request.Versions != response.Versions)
         {
-            _problems.Add(new Problem(
+            problems.Add(new Problem(
                 ProblemKind.Versions, $"The response has versions {response.Versions}, and the request has {request.Versions}.", response.Span));
         }
 

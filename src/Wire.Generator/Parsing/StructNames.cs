@@ -3,31 +3,21 @@ using Compat.Wire.Generator.Model;
 namespace Compat.Wire.Generator.Parsing;
 
 /// <summary>The structures that a message declares, by name and in place, before their fields are looked at.</summary>
-internal sealed class StructNames
+internal sealed class StructNames(MessageDeclaration message, Dictionary<string, TypeDeclaration> types, List<Problem> problems)
 {
-    private readonly MessageDeclaration _message;
-    private readonly Dictionary<string, TypeDeclaration> _types;
-    private readonly List<Problem> _problems;
     private readonly Dictionary<string, StructDeclaration> _structs = [];
     private readonly List<string> _open = [];
-
-    public StructNames(MessageDeclaration message, Dictionary<string, TypeDeclaration> types, List<Problem> problems)
-    {
-        _message = message;
-        _types = types;
-        _problems = problems;
-    }
 
     /// <summary>Gathers the names and notes those that are declared twice, are types already, or contain themselves.</summary>
     public void Check()
     {
-        foreach (StructDeclaration declared in _message.Structs)
+        foreach (StructDeclaration declared in message.Structs)
         {
             Add(declared);
             AddInPlace(declared.Fields);
         }
 
-        AddInPlace(_message.Fields);
+        AddInPlace(message.Fields);
         foreach (StructDeclaration declared in _structs.Values)
         {
             CheckNotRecursive(declared);
@@ -46,9 +36,9 @@ internal sealed class StructNames
     {
         foreach (FieldDeclaration field in fields.Where(field => field.Fields.Count > 0))
         {
-            if (_types.ContainsKey(field.TypeName) || FieldTypes.TryParse(field.TypeName, out _))
+            if (types.ContainsKey(field.TypeName) || FieldTypes.TryParse(field.TypeName, out _))
             {
-                _problems.Add(new Problem(ProblemKind.Field, $"{field.TypeName} is not a structure and cannot have fields below it.", field.Span));
+                problems.Add(new Problem(ProblemKind.Field, $"{field.TypeName} is not a structure and cannot have fields below it.", field.Span));
             }
             else
             {
@@ -63,7 +53,7 @@ internal sealed class StructNames
     {
         if (_structs.ContainsKey(declared.Name))
         {
-            _problems.Add(new Problem(ProblemKind.Name, $"The structure {declared.Name} is declared twice in {_message.Name}.", declared.Span));
+            problems.Add(new Problem(ProblemKind.Name, $"The structure {declared.Name} is declared twice in {message.Name}.", declared.Span));
         }
         else
         {
@@ -75,7 +65,7 @@ internal sealed class StructNames
     {
         if (_open.Contains(declared.Name))
         {
-            _problems.Add(new Problem(ProblemKind.Name, $"The structure {declared.Name} contains itself.", declared.Span));
+            problems.Add(new Problem(ProblemKind.Name, $"The structure {declared.Name} contains itself.", declared.Span));
             return;
         }
 

@@ -3,26 +3,18 @@ using Compat.Wire.Generator.Model;
 namespace Compat.Wire.Generator.Parsing;
 
 /// <summary>Takes the words of one line in order and notes what is wrong with them.</summary>
-internal sealed class WordReader
+internal sealed class WordReader(SourceLine line, List<Problem> problems)
 {
-    private readonly SourceLine _line;
-    private readonly List<Problem> _problems;
     private int _next;
 
-    public WordReader(SourceLine line, List<Problem> problems)
-    {
-        _line = line;
-        _problems = problems;
-    }
-
-    public bool HasMore => _next < _line.Words.Count;
+    public bool HasMore => _next < line.Words.Count;
 
     /// <summary>The word last taken, or the whole line before the first.</summary>
-    public SourceSpan LastSpan => _next == 0 ? _line.Span : _line.Words[_next - 1].Span;
+    public SourceSpan LastSpan => _next == 0 ? line.Span : line.Words[_next - 1].Span;
 
-    public string Peek() => HasMore ? _line.Words[_next].Text : "";
+    public string Peek() => HasMore ? line.Words[_next].Text : "";
 
-    public string Take() => _line.Words[_next++].Text;
+    public string Take() => line.Words[_next++].Text;
 
     public string Take(string what)
     {
@@ -31,8 +23,16 @@ internal sealed class WordReader
             return Take();
         }
 
-        Report(ProblemKind.Syntax, $"The line ends where {what} should be.", _line.Span);
+        Report(ProblemKind.Syntax, $"The line ends where {what} should be.", line.Span);
         return "";
+    }
+
+    /// <summary>Takes the remaining words as one text.</summary>
+    public string TakeRest()
+    {
+        string rest = string.Join(" ", line.Words.Skip(_next).Select(word => word.Text));
+        _next = line.Words.Count;
+        return rest;
     }
 
     public bool TryTake(string word)
@@ -88,5 +88,5 @@ internal sealed class WordReader
         }
     }
 
-    public void Report(ProblemKind kind, string message, SourceSpan span) => _problems.Add(new Problem(kind, message, span));
+    public void Report(ProblemKind kind, string message, SourceSpan span) => problems.Add(new Problem(kind, message, span));
 }

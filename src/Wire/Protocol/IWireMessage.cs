@@ -28,6 +28,12 @@ public interface IRequest : IWireMessage
 {
     /// <summary>The API's key.</summary>
     static abstract ApiKey Key { get; }
+
+    /// <summary>The response that fails the whole request.</summary>
+    IResponse ErrorResponse(short version, ErrorCode error, string? message = null);
+
+    /// <summary>Adds the topics, groups and transactional ids that the request names in a version.</summary>
+    void AddNames(RequestNames names, short version);
 }
 
 /// <summary>The request of an API whose response is known. It has no static members, so it can be a type argument.</summary>
@@ -36,6 +42,9 @@ public interface IRequest<TResponse> : IWireMessage
 {
     /// <summary>The API's key.</summary>
     ApiKey RequestKey { get; }
+
+    /// <summary>The response that fails the whole request.</summary>
+    TResponse ErrorResponse(short version, ErrorCode error, string? message = null);
 }
 
 /// <summary>The response of an API.</summary>
@@ -49,6 +58,14 @@ public interface IResponse : IWireMessage
 
     /// <summary>How long the client has to wait before its next request; stays 0 in a response that cannot say it.</summary>
     int ThrottleTimeMs { get => 0; set { } }
+}
+
+/// <summary>A response that has an entry for each topic, group or other entry of its request.</summary>
+/// <typeparam name="TEntry">The request's entry.</typeparam>
+public interface IEntryResponse<TEntry>
+{
+    /// <summary>Adds the entry that fails an entry of the request, with all its partitions.</summary>
+    void AddError(TEntry source, ErrorCode error, string? message = null);
 }
 
 /// <summary>A record of the metadata log.</summary>

@@ -1,9 +1,10 @@
 using System.Buffers.Binary;
+using System.Numerics;
 
 namespace Compat.Wire.Records;
 
 /// <summary>
-/// The arithmetic of CRC-32C without the instruction: eight bytes a step by tables, and the shift of a checksum over a
+/// The arithmetic of CRC-32C without the instruction: the framework's table-driven checksum, and the shift of a checksum over a
 /// fixed number of zero bytes, which is what joins checksums of adjacent ranges.
 /// </summary>
 internal static class Crc32CTables
@@ -12,27 +13,17 @@ internal static class Crc32CTables
     private const uint Polynomial = 0x82F63B78;
     private const uint One = 0x80000000;
 
-    // Eight tables of 256: table k advances a byte over k further bytes.
-    private static readonly uint[] Slices = BuildSlices();
-
     /// <summary>Advances the raw (inverted) state over <paramref name="data"/>.</summary>
     internal static uint Append(uint state, ReadOnlySpan<byte> data)
     {
-        uint[] slices = Slices;
-        while (data.Length >= 8)
+        for (; data.Length >= sizeof(ulong); data = data[sizeof(ulong)..])
         {
-            uint low = BinaryPrimitives.ReadUInt32LittleEndian(data) ^ state;
-            uint high = BinaryPrimitives.ReadUInt32LittleEndian(data[4..]);
-            state = slices[0x700 + (byte)low] ^ slices[0x600 + (byte)(low >> 8)]
-                ^ slices[0x500 + (byte)(low >> 16)] ^ slices[0x400 + (int)(low >> 24)]
-                ^ slices[0x300 + (byte)high] ^ slices[0x200 + (byte)(high >> 8)]
-                ^ slices[0x100 + (byte)(high >> 16)] ^ slices[(int)(high >> 24)];
-            data = data[8..];
+            state = BitOperations.Crc32C(state, BinaryPrimitives.ReadUInt64LittleEndian(data));
         }
 
         foreach (byte value in data)
         {
-            state = slices[(byte)(state ^ value)] ^ (state >> 8);
+            state = BitOperations.Crc32C(state, value);
         }
 
         return state;
@@ -59,26 +50,6 @@ internal static class Crc32CTables
         ^ table[0x100 + (byte)(state >> 8)]
         ^ table[0x200 + (byte)(state >> 16)]
         ^ table[0x300 + (int)(state >> 24)];
-
-    private static uint[] BuildSlices()
-    {
-        uint[] slices = new uint[8 * 256];
-        for (uint value = 0; value < 256; value++)
-        {
-            uint state = value;
-            for (int slice = 0; slice < 8; slice++)
-            {
-                for (int bit = 0; bit < 8; bit++)
-                {
-                    state = MultiplyByX(state);
-                }
-
-                slices[(slice * 256) + value] = state;
-            }
-        }
-
-        return slices;
-    }
 
     // Polynomials over GF(2) modulo the CRC's; the highest bit is the coefficient of x^0.
     private static uint MultiplyByX(uint value) => (value & 1) != 0 ? (value >> 1) ^ Polynomial : value >> 1;

@@ -87,6 +87,10 @@ public class OutOfMemoryTests
             MaybeFail(Place.Encoding);
         }
 
+        public IResponse ErrorResponse(short version, ErrorCode error, string? message) => throw new NotSupportedException();
+
+        public void AddNames(RequestNames names, short version) => throw new NotSupportedException();
+
         public bool HasError(ErrorCode error) => false;
 
         public void MaybeFail(Place place)

@@ -19,12 +19,10 @@ internal static class Lz4Framing
     internal const int IndependentBlocks = 0x20;
     internal const int BlockChecksums = 0x10;
     internal const int ContentSize = 0x08;
-    internal const int ContentChecksum = 0x04;
     internal const int Unsupported = 0x03;
 
     /// <summary>The code of 64 KiB blocks; each step up is four times as much, to 4 MiB at 7.</summary>
     internal const int SmallestBlockCode = 4;
-    internal const int LargestBlockCode = 7;
 
     internal static int BlockSize(int code) => 1 << ((2 * code) + 8);
 

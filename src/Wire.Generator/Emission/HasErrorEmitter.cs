@@ -3,7 +3,7 @@ using Compat.Wire.Generator.Model;
 namespace Compat.Wire.Generator.Emission;
 
 /// <summary>Emits the method that tells whether an error is anywhere in a response.</summary>
-internal static class ErrorEmitter
+internal static class HasErrorEmitter
 {
     private const string ErrorCode = "ErrorCode";
 
@@ -36,7 +36,7 @@ internal static class ErrorEmitter
             return field.IsArray ? $"{field.Name}.Contains(error)" : $"{field.Name} == error";
         }
 
-        if (field.Type != FieldType.Struct || ExpressionOf(response, response.Structs.First(declared => declared.Name == field.TypeName).Fields).Length == 0)
+        if (field.Type != FieldType.Struct || ExpressionOf(response, response.StructOf(field)!.Fields).Length == 0)
         {
             return "";
         }
