@@ -2,6 +2,7 @@ using System.Globalization;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Platform;
 using Compat.Brokers.Redriving;
+using Compat.Platform;
 
 namespace Compat.Server;
 

@@ -3,8 +3,9 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Platform;
-using Compat.Brokers.Security.Tls;
 using Compat.Log.Configuration;
+using Compat.Platform;
+using Compat.Security.Tls;
 
 namespace Compat.Server;
 

@@ -1,4 +1,5 @@
 using Compat.Brokers.Platform;
+using Compat.Platform;
 
 namespace Compat.Server;
 

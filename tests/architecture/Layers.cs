@@ -10,14 +10,16 @@ internal static class Layers
     {
         ["Wire.Generator"] = [],
         ["Wire"] = ["Wire.Generator"],
-        ["Log"] = ["Wire"],
-        ["Replication"] = ["Wire", "Log"],
-        ["Coordination"] = ["Wire", "Log", "Replication"],
-        ["Brokers"] = ["Wire", "Log", "Replication", "Coordination"],
-        ["Server"] = ["Wire", "Log", "Replication", "Coordination", "Brokers"],
+        ["Platform"] = ["Wire"],
+        ["Security"] = ["Wire", "Platform"],
+        ["Log"] = ["Wire", "Platform"],
+        ["Replication"] = ["Wire", "Platform", "Security", "Log"],
+        ["Coordination"] = ["Wire", "Platform", "Security", "Log", "Replication"],
+        ["Brokers"] = ["Wire", "Platform", "Security", "Log", "Replication", "Coordination"],
+        ["Server"] = ["Wire", "Platform", "Security", "Log", "Replication", "Coordination", "Brokers"],
         // It starts the program and knows nothing of what is in it.
         ["Aspire"] = [],
-        ["Testing"] = ["Wire", "Log", "Replication", "Coordination", "Brokers"],
+        ["Testing"] = ["Wire", "Platform", "Security", "Log", "Replication", "Coordination", "Brokers"],
     };
 
     public static string AssemblyNameOf(string project) => project == "Server" ? "compat" : "Compat." + project;

@@ -1,5 +1,5 @@
 using System.Net;
-using Compat.Brokers.Transport;
+using Compat.Platform;
 
 namespace Compat.Benchmarks.Tests;
 

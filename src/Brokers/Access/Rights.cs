@@ -1,6 +1,7 @@
 using System.Net;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 

@@ -1,5 +1,5 @@
 using Compat.Brokers.Requests;
-using Compat.Brokers.Security.Sasl;
+using Compat.Brokers.Security;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

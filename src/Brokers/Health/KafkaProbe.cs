@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using Compat.Brokers.Configuration.Listeners;
-using Compat.Brokers.Transport;
+using Compat.Platform;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

@@ -6,6 +6,7 @@ using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Log.Flushing;
 using Compat.Log.Storage;
+using Compat.Platform;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Hosting;

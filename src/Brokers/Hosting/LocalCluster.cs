@@ -3,9 +3,9 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Platform;
-using Compat.Brokers.Transport;
 using Compat.Log;
 using Compat.Log.Storage;
+using Compat.Platform;
 using Compat.Wire;
 
 namespace Compat.Brokers.Hosting;

@@ -1,5 +1,5 @@
 using Compat.Brokers.Configuration;
-using Compat.Brokers.Transport;
+using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;
 using Microsoft.Extensions.Logging;
@@ -79,7 +79,7 @@ internal sealed partial class StartProgress(BrokerParts parts, IChannelDialer di
     {
         using var limit = new CancellationTokenSource(DialLimit, parts.Options.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
-        DialResult dialled = await dialer.DialAsync(endpoint, either.Token);
+        DialResult dialled = await dialer.DialAsync(endpoint.Host, endpoint.Port, either.Token);
         dialled.Channel?.Dispose();
         return dialled.Reason;
     }

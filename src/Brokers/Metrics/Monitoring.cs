@@ -5,8 +5,8 @@ using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Health;
 using Compat.Brokers.Http;
 using Compat.Brokers.Requests;
-using Compat.Brokers.Transport;
 using Compat.Brokers.Views;
+using Compat.Platform;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Metrics;

@@ -1,6 +1,6 @@
 using Compat.Brokers.Platform;
-using Compat.Brokers.Transport;
 using Compat.Brokers.Views;
+using Compat.Platform;
 
 namespace Compat.Brokers.Metrics;
 

@@ -1,4 +1,4 @@
-using Compat.Brokers.Transport;
+using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Replication.Peers;
 using Compat.Wire;
@@ -235,7 +235,7 @@ internal sealed class PeerConnection : IPeerConnection
 
     private async Task<Attempt> ConnectOnceAsync(CancellationToken cancellation)
     {
-        DialResult dialled = await _dialer.DialAsync(Endpoint, cancellation);
+        DialResult dialled = await _dialer.DialAsync(Endpoint.Host, Endpoint.Port, cancellation);
         if (dialled.Channel is null)
         {
             return new(null, null, PeerFailure.Unreachable, dialled.Reason);

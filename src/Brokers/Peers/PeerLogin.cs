@@ -1,4 +1,4 @@
-using Compat.Brokers.Transport;
+using Compat.Platform;
 using Compat.Replication.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;

@@ -1,26 +1,20 @@
 using Compat.Brokers.Configuration;
-using Compat.Brokers.Platform;
-using Compat.Brokers.Security.Jaas;
-using Compat.Brokers.Security.OAuth;
-using Compat.Brokers.Security.Sasl;
-using Compat.Brokers.Security.Tls;
-using Compat.Brokers.Transport;
 using Compat.Log.Configuration;
-using Compat.Replication.Metadata;
+using Compat.Platform;
+using Compat.Security;
+using Compat.Security.Configuration;
+using Compat.Security.Jaas;
+using Compat.Security.OAuth;
+using Compat.Security.Sasl;
+using Compat.Security.Tls;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Compat.Brokers.Redriving;
 
 /// <summary>Connects as Kafka's client settings say: <c>security.protocol</c>, <c>ssl.*</c>, <c>sasl.mechanism</c> and <c>sasl.jaas.config</c>.</summary>
-internal sealed class ClientSecurity : IChannelDialer
+internal static class ClientSecurity
 {
     private const string Name = "client";
-
-    private readonly IChannelDialer _dialer;
-    private readonly TlsSettings? _tls;
-    private readonly SaslClient? _login;
-
-    private ClientSecurity(IChannelDialer dialer, TlsSettings? tls, SaslClient? login) => (_dialer, _tls, _login) = (dialer, tls, login);
 
     /// <summary>Protects the connections of a dialer, if the settings ask for it.</summary>
     /// <exception cref="ConfigException">They cannot be used.</exception>
@@ -35,48 +29,15 @@ internal sealed class ClientSecurity : IChannelDialer
         try
         {
             TlsSettings? tls = protocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl
-                ? new TlsSettings(Name, TlsConfig.From(new ConfigValues(settings, new HashSet<string>()), Name, protocol), isServed: false, new SettingFiles(), time, NullLogger.Instance)
+                ? new TlsSettings(Name, TlsConfig.From(SecurityValues.OfClient(settings)), isServed: false, new SettingFiles(), time, NullLogger.Instance)
                 : null;
             SaslClient? login = protocol is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl ? new SaslClient(LoginOf(settings, dialer, time), clientId) : null;
-            return protocol == SecurityProtocol.Plaintext ? dialer : new ClientSecurity(dialer, tls, login);
+            return protocol == SecurityProtocol.Plaintext ? dialer : new SecuredDialer(dialer, tls, login is null ? null : login.LogInAsync);
         }
         catch (Exception e) when (e is StoreException or FormatException)
         {
             throw new RedriveException($"{chosen}: {e.Message}");
         }
-    }
-
-    /// <inheritdoc/>
-    public async ValueTask<DialResult> DialAsync(BrokerEndpoint endpoint, CancellationToken cancellation)
-    {
-        DialResult dialled = await _dialer.DialAsync(endpoint, cancellation);
-        if (dialled.Channel is not { } channel)
-        {
-            return dialled;
-        }
-
-        using CancellationTokenRegistration tooLate = cancellation.Register(channel.Abort);
-        string? problem = null;
-        if (_tls is not null)
-        {
-            var encrypted = new TlsChannel(channel, _tls);
-            channel = encrypted;
-            problem = await encrypted.ConnectAsync(endpoint.Host);
-        }
-
-        IRenewableLogin? login = null;
-        if (problem is null && _login is not null)
-        {
-            (problem, login) = await _login.LogInAsync(channel);
-        }
-
-        if (problem is null)
-        {
-            return new DialResult(channel, null, login);
-        }
-
-        channel.Dispose();
-        return new DialResult(null, problem);
     }
 
     private static OwnLogin LoginOf(IReadOnlyDictionary<string, string> settings, IChannelDialer dialer, TimeProvider time)
@@ -85,8 +46,8 @@ internal sealed class ClientSecurity : IChannelDialer
         JaasEntry? module = settings.TryGetValue("sasl.jaas.config", out string? text) ? JaasText.ReadEntries(text).FirstOrDefault() : null;
         if (mechanism == OAuthConfig.Mechanism)
         {
-            OAuthConfig config = OAuthConfig.From(new ConfigValues(settings, new HashSet<string>()), Name, isServed: false);
-            return new OAuthParts(Name, new SettingFiles(), dialer, time, NullLogger.Instance).LoginOf(config, module);
+            OAuthConfig config = OAuthConfig.From(SecurityValues.OfClient(settings), isServed: false);
+            return new OwnLogin(new OAuthParts(Name, new SettingFiles(), dialer, time, NullLogger.Instance).TokensOf(config, module));
         }
 
         return !SaslConfig.Mechanisms.Contains(mechanism) ? throw new ConfigException("sasl.mechanism", mechanism, $"only {string.Join(", ", SaslConfig.Mechanisms)} are known")

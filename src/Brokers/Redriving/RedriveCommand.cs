@@ -1,6 +1,5 @@
 using Compat.Brokers.Peers;
-using Compat.Brokers.Transport;
-using Compat.Replication.Metadata;
+using Compat.Platform;
 
 namespace Compat.Brokers.Redriving;
 
@@ -34,7 +33,7 @@ public static class RedriveCommand
         foreach ((string host, int port) in options.BootstrapServers)
         {
             using var tooLate = new CancellationTokenSource(ConnectTimeout, time);
-            DialResult dialled = await dialer.DialAsync(new BrokerEndpoint("", host, port, 0), tooLate.Token);
+            DialResult dialled = await dialer.DialAsync(host, port, tooLate.Token);
             if (dialled.Channel is not null)
             {
                 dialled.Channel.Dispose();

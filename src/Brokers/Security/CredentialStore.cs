@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
-using Compat.Brokers.Security.Sasl;
 using Compat.Replication.Metadata;
+using Compat.Security.Sasl;
 using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Security;
@@ -54,9 +54,3 @@ internal sealed class CredentialStore(Func<MetadataImage> image, DelegationToken
             new(() => ScramCredential.Of(hash, password, RandomNumberGenerator.GetBytes(SaltBytes), ScramHash.LeastIterations));
     }
 }
-
-/// <summary>A delegation token as a credential.</summary>
-/// <param name="Credential">What checks its password.</param>
-/// <param name="Owner">Who its client is.</param>
-/// <param name="Until">When it ends.</param>
-internal readonly record struct TokenCredential(ScramCredential Credential, string Owner, DateTimeOffset Until);

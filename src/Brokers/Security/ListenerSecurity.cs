@@ -1,6 +1,6 @@
-using Compat.Brokers.Security.Sasl;
-using Compat.Brokers.Security.Tls;
 using Compat.Brokers.Transport;
+using Compat.Platform;
+using Compat.Security.Tls;
 
 namespace Compat.Brokers.Security;
 

@@ -1,10 +1,11 @@
 using Compat.Brokers.Configuration;
-using Compat.Brokers.Security.Jaas;
-using Compat.Brokers.Security.OAuth;
-using Compat.Brokers.Security.Sasl;
-using Compat.Brokers.Security.Tls;
-using Compat.Brokers.Transport;
-using Compat.Replication.Metadata;
+using Compat.Platform;
+using Compat.Security;
+using Compat.Security.Configuration;
+using Compat.Security.Jaas;
+using Compat.Security.OAuth;
+using Compat.Security.Sasl;
+using Compat.Security.Tls;
 
 namespace Compat.Brokers.Security;
 
@@ -61,25 +62,9 @@ internal sealed class SecuredListener
     /// <summary>Ends it.</summary>
     public void Stop() => _oauth.Dispose();
 
-    /// <summary>Encrypts a new channel to another node and logs in; returns why that failed, or null, and the login if it ends.</summary>
-    public async ValueTask<(IByteChannel Channel, string? Problem, IRenewableLogin? Login)> ConnectAsync(IByteChannel channel, string host, string clientId)
-    {
-        string? problem = null;
-        if (Tls is not null)
-        {
-            var encrypted = new TlsChannel(channel, Tls);
-            channel = encrypted;
-            problem = await encrypted.ConnectAsync(host);
-        }
-
-        IRenewableLogin? login = null;
-        if (problem is null && _state is { } state)
-        {
-            (problem, login) = state.Own is { } own ? await new SaslClient(own, clientId).LogInAsync(channel) : (state.WhyNoLogin, null);
-        }
-
-        return (channel, problem, login);
-    }
+    /// <summary>Connects to this listener on other nodes.</summary>
+    public IChannelDialer Secure(IChannelDialer dialer, string clientId) => new SecuredDialer(dialer, Tls, _state is null ? null
+        : channel => _state is var state && state.Own is { } own ? new SaslClient(own, clientId).LogInAsync(channel) : new((state.WhyNoLogin, null)));
 
     /// <summary>This node's login at others, or why it has none. A node that knows of no others starts without one.</summary>
     private (OwnLogin? Login, string? Problem) FindOwnLogin(ListenerSecurityConfig config, SaslConfig sasl, LoginModules modules)
@@ -97,7 +82,7 @@ internal sealed class SecuredListener
     }
 
     private OwnLogin LoginOf(string mechanism, SaslConfig sasl, JaasEntry? module) =>
-        mechanism == OAuthConfig.Mechanism ? _oauth.LoginOf(sasl.OAuth!, module)
+        mechanism == OAuthConfig.Mechanism ? new OwnLogin(_oauth.TokensOf(sasl.OAuth!, module))
         : module?.Own is var (user, password) ? new OwnLogin(mechanism, user, password)
         : throw new FormatException($"{mechanism}, by which nodes log in at each other, needs a username and a password among its options");
 
@@ -108,7 +93,7 @@ internal sealed class SecuredListener
         {
             // Unsigned tokens let any client claim any name, so a listener must not get them by omission.
             OAuthConfig oauth = sasl.OAuth!;
-            return oauth.Keys is not null || oauth.AsksForUnsignedTokens || (oauth.HasKeysElsewhere ? modules.FindAsKafka(name) : module) is not null
+            return oauth.Keys is not null || oauth.AsksForUnsignedTokens || (sasl.HasKeysElsewhere ? modules.FindAsKafka(name) : module) is not null
                 ? new OAuthMechanism(_oauth.CheckOf(oauth, module))
                 : throw modules.Missing(name, "and no sasl.oauthbearer.jwks.endpoint.url");
         }

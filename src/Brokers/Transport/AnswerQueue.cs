@@ -1,3 +1,4 @@
+using Compat.Platform;
 using Compat.Wire;
 
 namespace Compat.Brokers.Transport;

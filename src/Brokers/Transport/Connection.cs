@@ -1,3 +1,4 @@
+using Compat.Platform;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Transport;

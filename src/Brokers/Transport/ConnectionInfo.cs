@@ -1,4 +1,5 @@
 using System.Net;
+using Compat.Platform;
 using Compat.Replication.Controller;
 
 namespace Compat.Brokers.Transport;

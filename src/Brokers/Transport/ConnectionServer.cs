@@ -1,4 +1,5 @@
 using System.Net;
+using Compat.Platform;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Transport;

@@ -1,4 +1,5 @@
 using System.Text;
+using Compat.Platform;
 
 namespace Compat.Brokers.Transport;
 

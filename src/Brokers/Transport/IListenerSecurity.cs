@@ -1,3 +1,5 @@
+using Compat.Platform;
+
 namespace Compat.Brokers.Transport;
 
 /// <summary>What a listener that is not PLAINTEXT does before the first request of a connection.</summary>

@@ -1,3 +1,5 @@
+using Compat.Platform;
+
 namespace Compat.Brokers.Transport;
 
 /// <summary>Turns a frame into a request that is under way.</summary>

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Threading.Channels;
+using Compat.Platform;
 
 namespace Compat.Brokers.Transport;
 

@@ -1,3 +1,5 @@
+using Compat.Platform;
+
 namespace Compat.Brokers.Transport;
 
 /// <summary>

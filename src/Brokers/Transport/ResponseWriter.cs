@@ -1,4 +1,5 @@
 using System.Buffers;
+using Compat.Platform;
 using Compat.Wire;
 
 namespace Compat.Brokers.Transport;

@@ -1,14 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
+using Compat.Platform;
 
 namespace Compat.Brokers.Transport;
-
-/// <summary>How the sockets of a listener are set up. The names are those of Kafka's settings.</summary>
-/// <param name="ReceiveBufferBytes">socket.receive.buffer.bytes; -1 leaves it to the operating system.</param>
-/// <param name="SendBufferBytes">socket.send.buffer.bytes; -1 leaves it to the operating system.</param>
-/// <param name="BacklogSize">socket.listen.backlog.size.</param>
-/// <param name="Poller">The threads that receive; null leaves that to the runtime.</param>
-internal sealed record SocketOptions(int ReceiveBufferBytes, int SendBufferBytes, int BacklogSize, SocketPoller? Poller = null);
 
 /// <summary>
 /// A bound TCP socket. Bound to "any" address it serves IPv4 and IPv6. A client that connects before <see cref="Listen"/> is refused by the

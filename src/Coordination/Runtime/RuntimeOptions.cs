@@ -1,4 +1,4 @@
-using Compat.Log.Timing;
+using Compat.Platform;
 using Compat.Wire.Records;
 
 namespace Compat.Coordination.Runtime;

@@ -1,4 +1,4 @@
-using Compat.Log.Timing;
+using Compat.Platform;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Replication.Peers;

@@ -1,4 +1,5 @@
 using Compat.Replication.Metadata;
+using Compat.Security.Sasl;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Deletion = Compat.Wire.Messages.AlterUserScramCredentialsRequest.ScramCredentialDeletion;

@@ -1,4 +1,4 @@
-using Compat.Log.Timing;
+using Compat.Platform;
 using Compat.Replication.Throttling;
 
 namespace Compat.Replication.Following;

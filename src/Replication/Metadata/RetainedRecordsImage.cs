@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Compat.Security.Sasl;
 using Compat.Wire.Messages;
 
 namespace Compat.Replication.Metadata;

@@ -1,5 +1,5 @@
 using Compat.Log;
-using Compat.Log.Timing;
+using Compat.Platform;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Replication.Peers;

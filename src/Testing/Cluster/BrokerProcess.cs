@@ -1,7 +1,7 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
-using Compat.Brokers.Transport;
+using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Testing.Traffic;
 using Compat.Testing.Versions;

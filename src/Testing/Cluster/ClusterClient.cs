@@ -1,7 +1,7 @@
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Peers;
 using Compat.Brokers.Platform;
-using Compat.Brokers.Transport;
+using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Replication.Peers;
 using Compat.Wire;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
-using Compat.Brokers.Transport;
-using Compat.Replication.Metadata;
+using Compat.Platform;
 
 namespace Compat.Testing.Cluster;
 
@@ -33,8 +32,8 @@ internal sealed class ClusterNetwork : IChannelDialer
     public ProcessListener? Find(int port) => _listeners.GetValueOrDefault(port);
 
     /// <summary>Connects the test, which reaches every broker.</summary>
-    public async ValueTask<DialResult> DialAsync(BrokerEndpoint endpoint, CancellationToken cancellation) =>
-        Find(endpoint.Port) is { } listener ? new DialResult(await listener.ConnectTestAsync(), null) : new DialResult(null, "Connection refused");
+    public async ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation) =>
+        Find(port) is { } listener ? new DialResult(await listener.ConnectTestAsync(), null) : new DialResult(null, "Connection refused");
 
     /// <summary>Breaks the connections of machines that were isolated.</summary>
     public void BreakLinks()

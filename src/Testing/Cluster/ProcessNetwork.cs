@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using Compat.Brokers.Transport;
-using Compat.Replication.Metadata;
+using Compat.Platform;
 
 namespace Compat.Testing.Cluster;
 
@@ -41,10 +41,10 @@ internal sealed class ProcessNetwork : INetwork, IChannelDialer
         return new ProcessListener(clients, clients.EndPoint, this);
     }
 
-    public async ValueTask<DialResult> DialAsync(BrokerEndpoint endpoint, CancellationToken cancellation)
+    public async ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation)
     {
         await _gate.PassAsync();
-        if (_isEnded || _cluster.Find(endpoint.Port) is not { } listener)
+        if (_isEnded || _cluster.Find(port) is not { } listener)
         {
             return new DialResult(null, "Connection refused");
         }

@@ -5,6 +5,7 @@ using Compat.Brokers.Platform;
 using Compat.Brokers.Transport;
 using Compat.Log;
 using Compat.Log.Storage;
+using Compat.Platform;
 using Compat.Replication.Brokers;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;

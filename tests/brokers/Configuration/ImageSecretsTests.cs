@@ -1,5 +1,6 @@
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Platform;
+using Compat.Platform;
 
 namespace Compat.Brokers.Tests.Configuration;
 

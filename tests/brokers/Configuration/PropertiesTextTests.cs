@@ -1,7 +1,7 @@
 using System.Text;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Brokers.Platform;
 using Compat.Log.Configuration;
+using Compat.Platform;
 
 namespace Compat.Brokers.Tests.Configuration;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using Compat.Brokers.Transport;
-using Compat.Replication.Metadata;
+using Compat.Platform;
 
 namespace Compat.Brokers.Tests.Peers;
 
@@ -17,7 +17,7 @@ public sealed class SocketDialTests : IDisposable
     {
         using var listener = SocketChannelListener.Bind(new IPEndPoint(IPAddress.Loopback, 0), Options);
         listener.Listen();
-        DialResult dialled = await _dialer.DialAsync(new BrokerEndpoint("L", "localhost", listener.EndPoint.Port, 0), default);
+        DialResult dialled = await _dialer.DialAsync("localhost", listener.EndPoint.Port, default);
         using IByteChannel client = dialled.Channel!;
         using IByteChannel? server = (await listener.AcceptAsync()).Channel;
         Assert.True(server!.TryOpen());
@@ -35,7 +35,7 @@ public sealed class SocketDialTests : IDisposable
         listener.Listen();
         int port = listener.EndPoint.Port;
         listener.Dispose();
-        DialResult dialled = await _dialer.DialAsync(new BrokerEndpoint("L", "127.0.0.1", port, 0), default);
+        DialResult dialled = await _dialer.DialAsync("127.0.0.1", port, default);
         Assert.Null(dialled.Channel);
         Assert.NotEmpty(dialled.Reason!);
     }

@@ -1,4 +1,4 @@
-using Compat.Log.Configuration;
+using Compat.Platform;
 
 namespace Compat.Log.Tests.Configuration;
 

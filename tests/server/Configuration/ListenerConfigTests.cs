@@ -1,7 +1,7 @@
 using System.Net;
 using Compat.Brokers.Configuration.Listeners;
-using Compat.Brokers.Transport;
 using Compat.Log.Configuration;
+using Compat.Platform;
 
 namespace Compat.Server.Tests.Configuration;
 

@@ -2,6 +2,7 @@ using System.Text;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Platform;
+using Compat.Platform;
 
 namespace Compat.Server.Tests.Configuration;
 

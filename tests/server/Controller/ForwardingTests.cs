@@ -4,6 +4,7 @@ using Compat.Brokers.Hosting;
 using Compat.Brokers.Peers;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Platform;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;

@@ -8,6 +8,7 @@ using Compat.Brokers.Transport;
 using Compat.Log.Storage;
 using Compat.Log.Tests;
 using Compat.Log.Tests.Faults;
+using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Server.Tests.Transport;
 using Compat.Wire;

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Threading.Channels;
 using Compat.Brokers.Transport;
+using Compat.Platform;
 using Compat.Replication.Metadata;
 
 namespace Compat.Server.Tests.Peers;
@@ -27,7 +28,7 @@ internal sealed class MemoryDialer : IChannelDialer
         return listener;
     }
 
-    public async ValueTask<DialResult> DialAsync(BrokerEndpoint endpoint, CancellationToken cancellation)
+    public async ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation)
     {
         if (Interlocked.Increment(ref _attempts) <= Lost)
         {
@@ -38,7 +39,7 @@ internal sealed class MemoryDialer : IChannelDialer
         MemoryChannelListener? listener;
         lock (_listeners)
         {
-            _listeners.TryGetValue((endpoint.Host, endpoint.Port), out listener);
+            _listeners.TryGetValue((host, port), out listener);
         }
 
         try

@@ -1,6 +1,5 @@
 using System.Net;
-using Compat.Brokers.Transport;
-using Compat.Replication.Metadata;
+using Compat.Platform;
 using Compat.Server.Tests.Hosting;
 
 namespace Compat.Server.Tests.Redriving;
@@ -16,7 +15,7 @@ internal sealed class MortalDialer(MemoryBroker broker, int requests = int.MaxVa
 
     private bool IsDead => Volatile.Read(ref _left) <= 0;
 
-    public async ValueTask<DialResult> DialAsync(BrokerEndpoint endpoint, CancellationToken cancellation) =>
+    public async ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation) =>
         IsDead ? new DialResult(null, "dead") : new DialResult(new MortalChannel(this, (await broker.ConnectAsync()).Channel), null);
 
     private sealed class MortalChannel(MortalDialer process, IByteChannel channel) : IByteChannel

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Compat.Log.Configuration;
+using Compat.Platform;
 
 namespace Compat.Server.Tests.Security;
 

@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Compat.Brokers.Security.Jaas;
-using Compat.Brokers.Security.Sasl;
-using Compat.Brokers.Security.Tls;
-using Compat.Replication.Metadata;
+using Compat.Brokers.Security;
+using Compat.Security.Jaas;
+using Compat.Security.Sasl;
+using Compat.Security.Tls;
 
 namespace Compat.Server.Tests.Security;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Compat.Replication.Metadata;
+using Compat.Security.Sasl;
 using Compat.Server.Tests.Coverage;
 using Compat.Server.Tests.Hosting;
 using Compat.Server.Tests.Transport;

@@ -1,9 +1,10 @@
 using System.Text;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Security.Jaas;
+using Compat.Brokers.Security;
 using Compat.Log.Storage;
-using Compat.Replication.Metadata;
+using Compat.Security.Jaas;
+using Compat.Security.Sasl;
 using Compat.Server.Tests.Configuration;
 using Compat.Server.Tests.Data;
 using Compat.Server.Tests.Hosting;

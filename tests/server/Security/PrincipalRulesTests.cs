@@ -1,4 +1,4 @@
-using Compat.Brokers.Security.Tls;
+using Compat.Brokers.Security;
 
 namespace Compat.Server.Tests.Security;
 

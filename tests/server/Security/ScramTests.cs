@@ -1,6 +1,5 @@
 using System.Text;
-using Compat.Brokers.Security.Sasl;
-using Compat.Replication.Metadata;
+using Compat.Security.Sasl;
 using Compat.Server.Tests.Coverage;
 using Compat.Server.Tests.Hosting;
 using Compat.Server.Tests.Transport;

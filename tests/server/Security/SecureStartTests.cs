@@ -3,8 +3,8 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Compat.Brokers.Platform;
-using Compat.Brokers.Security.Tls;
+using Compat.Platform;
+using Compat.Security.Tls;
 using Compat.Server.Tests.Hosting;
 using Microsoft.Extensions.Time.Testing;
 

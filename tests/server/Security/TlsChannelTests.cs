@@ -1,8 +1,7 @@
 using System.Net;
-using Compat.Brokers.Configuration;
-using Compat.Brokers.Platform;
-using Compat.Brokers.Security.Tls;
-using Compat.Brokers.Transport;
+using Compat.Platform;
+using Compat.Security.Configuration;
+using Compat.Security.Tls;
 using Compat.Server.Tests.Configuration;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -5,6 +5,7 @@ using Compat.Brokers.Handlers;
 using Compat.Brokers.Platform;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Platform;
 using Compat.Wire.Messages;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,5 +1,6 @@
 using System.Net;
 using Compat.Brokers.Transport;
+using Compat.Platform;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Compat.Server.Tests.Transport;

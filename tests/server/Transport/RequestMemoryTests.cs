@@ -1,5 +1,6 @@
 using Compat.Brokers.Transport;
 using Compat.Log.Configuration;
+using Compat.Platform;
 using Compat.Server.Tests.Data;
 using Compat.Wire;
 using Compat.Wire.Messages;

@@ -1,5 +1,5 @@
 using System.Net;
-using Compat.Brokers.Transport;
+using Compat.Platform;
 using Compat.Simulation.Time;
 
 namespace Compat.Simulation.Network;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Compat.Brokers.Transport;
-using Compat.Replication.Metadata;
+using Compat.Platform;
 using Compat.Simulation.Time;
 
 namespace Compat.Simulation.Network;
@@ -30,13 +30,13 @@ internal sealed class NodeNetwork(SimulatedNetwork network, IPAddress address, N
         return _listeners.TryAdd(endPoint.Port, listener) ? listener : throw new SocketException((int)SocketError.AddressAlreadyInUse);
     }
 
-    public ValueTask<DialResult> DialAsync(BrokerEndpoint endpoint, CancellationToken cancellation)
+    public ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation)
     {
         var done = new TaskCompletionSource<DialResult>(TaskCreationOptions.RunContinuationsAsynchronously);
         CancellationTokenRegistration registration = cancellation.Register(() => done.TrySetResult(new DialResult(null, "no answer in time")));
         _ = done.Task.ContinueWith(_ => registration.Dispose(), TaskScheduler.Default);
         var local = new IPEndPoint(address, FirstClientPort + (_dialled++ % (IPEndPoint.MaxPort - FirstClientPort)));
-        Ask(local, new IPEndPoint(IPAddress.Parse(endpoint.Host), endpoint.Port), done);
+        Ask(local, new IPEndPoint(IPAddress.Parse(host), port), done);
         return new ValueTask<DialResult>(done.Task);
     }
 

@@ -1,5 +1,6 @@
 using System.Net;
 using Compat.Brokers.Transport;
+using Compat.Platform;
 
 namespace Compat.Simulation.Network;
 

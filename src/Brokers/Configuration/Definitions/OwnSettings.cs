@@ -1,4 +1,5 @@
 using Compat.Log.Configuration;
+using Compat.Security.Configuration;
 using static Compat.Brokers.Configuration.Definitions.Definition;
 using static Compat.Log.Configuration.ConfigRule;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using Compat.Brokers.Transport;
+using Compat.Platform;
 
 namespace Compat.Brokers.Configuration.Listeners;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using Compat.Brokers.Transport;
 using Compat.Log.Configuration;
+using Compat.Platform;
 
 namespace Compat.Brokers.Configuration.Listeners;
 

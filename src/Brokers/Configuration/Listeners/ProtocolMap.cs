@@ -1,5 +1,5 @@
-using Compat.Brokers.Transport;
 using Compat.Log.Configuration;
+using Compat.Platform;
 
 namespace Compat.Brokers.Configuration.Listeners;
 

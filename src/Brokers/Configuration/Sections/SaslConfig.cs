@@ -1,4 +1,6 @@
 using Compat.Log.Configuration;
+using Compat.Security.Configuration;
+using Compat.Security.Sasl;
 
 namespace Compat.Brokers.Configuration;
 
@@ -8,7 +10,7 @@ internal sealed class SaslConfig
     private const string Jaas = "sasl.jaas.config";
 
     /// <summary>What this broker offers, in the order in which Kafka names it.</summary>
-    public static IReadOnlyList<string> Mechanisms { get; } = ["PLAIN", "SCRAM-SHA-512", "SCRAM-SHA-256", OAuthConfig.Mechanism];
+    public static IReadOnlyList<string> Mechanisms => OwnLogin.Mechanisms;
 
     /// <summary>sasl.enabled.mechanisms; none for a listener that only other nodes have.</summary>
     public required IReadOnlyList<string> Enabled { get; init; }
@@ -25,6 +27,9 @@ internal sealed class SaslConfig
     /// <summary>How tokens are checked and made; null without OAUTHBEARER.</summary>
     public required OAuthConfig? OAuth { get; init; }
 
+    /// <summary>Whether OAuth keys are set for any listener. One without keys has then probably been overlooked.</summary>
+    public required bool HasKeysElsewhere { get; init; }
+
     /// <summary>sasl.server.max.receive.size: the largest message before a client is logged in.</summary>
     public required int MaxReceiveBytes { get; init; }
 
@@ -40,6 +45,8 @@ internal sealed class SaslConfig
     internal static SaslConfig From(ConfigValues values, string listener, bool isServed, string? clientMechanism, Func<string, bool> isFromEnvironment)
     {
         JaasSetting? JaasIn(string name) => values.Given(name) is { } text ? new JaasSetting(name, text, isFromEnvironment(name)) : null;
+        object? OAuthSetting(string name) => name is OAuthConfig.AllowedUrls or OAuthConfig.AllowedFiles
+            ? values.Optional<object>(name) : values.ForMechanism<object>(listener, OAuthConfig.Mechanism, name);
         string[] enabled = values.ForListener<string[]>(listener, "sasl.enabled.mechanisms")!;
         string[] unknown = [.. enabled.Except(Mechanisms)];
         if (isServed && (unknown.Length > 0 || enabled.Length == 0))
@@ -62,7 +69,8 @@ internal sealed class SaslConfig
                 .ToDictionary(entry => entry.Mechanism, entry => entry.Setting!),
             SharedJaas = JaasIn($"listener.name.{listener.ToLowerInvariant()}.{Jaas}") ?? JaasIn(Jaas),
             OAuth = enabled.Append(clientMechanism).Contains(OAuthConfig.Mechanism)
-                ? OAuthConfig.From(values, listener, isServed && enabled.Contains(OAuthConfig.Mechanism)) : null,
+                ? OAuthConfig.From(SecurityConfig.SettingsOf(OAuthSetting), isServed && enabled.Contains(OAuthConfig.Mechanism)) : null,
+            HasKeysElsewhere = values.ByListener<string>(OAuthConfig.KeysSetting).Count > 0,
             MaxReceiveBytes = values.ForListener<int>(listener, "sasl.server.max.receive.size"),
             FailureDelay = ConfigTime.Milliseconds(values.Required<int>("connection.failed.authentication.delay.ms")),
             MaxSession = maxSessionMs > 0 ? ConfigTime.Milliseconds(maxSessionMs) : null,

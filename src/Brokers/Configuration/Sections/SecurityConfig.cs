@@ -1,7 +1,8 @@
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Brokers.Transport;
 using Compat.Log.Configuration;
+using Compat.Platform;
+using Compat.Security.Configuration;
 
 namespace Compat.Brokers.Configuration;
 
@@ -44,7 +45,7 @@ internal sealed class SecurityConfig
                     Protocol = protocol,
                     IsBetweenNodes = isOfNodes,
                     NeedsOwnLogin = isOfNodes && quorum.HasOthers,
-                    Tls = protocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl ? TlsConfig.From(values, name, protocol) : null,
+                    Tls = protocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl ? TlsOf(values, name, protocol) : null,
                     Sasl = protocol is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl
                         ? SaslConfig.From(values, name, own.Contains(name), isOfNodes ? MechanismOfNodes(values, name, quorum) : null, isFromEnvironment)
                         : null,
@@ -58,6 +59,13 @@ internal sealed class SecurityConfig
             SystemProperties = JavaOptions.PropertiesIn(values.Optional<string>(SystemPropertiesSetting) ?? ""),
         };
     }
+
+    /// <summary>A setting reader for src/Security that rejects values with the broker's exception.</summary>
+    public static SecurityValues SettingsOf(Func<string, object?> find) => new(find, (name, value, problem) => new ConfigException(name, value, problem));
+
+    // With SASL the client has a name already, so only the listener's own setting asks for a certificate too (KIP-684).
+    private static TlsConfig TlsOf(ConfigValues values, string listener, SecurityProtocol protocol) => TlsConfig.From(
+        SettingsOf(name => values.ForListener<object>(listener, name)), protocol == SecurityProtocol.Ssl || values.IsSetForListener(listener, "ssl.client.auth"));
 
     /// <summary>Java also takes a file: URL, and a second equals sign that makes the file the only one.</summary>
     private static string? PathOf(string? location) => location?.TrimStart('=') is not { Length: > 0 } path ? null

@@ -1,3 +1,5 @@
+using Compat.Security.Configuration;
+
 namespace Compat.Brokers.Configuration.Sources;
 
 /// <summary>

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Peers;
-using Compat.Brokers.Transport;
+using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Microsoft.Extensions.Logging;
@@ -19,7 +19,7 @@ internal sealed class NodeContext
     {
         Options = options;
         Security = SecurityModule.Create(options);
-        _dialer = Security?.Secure(dialer) ?? dialer;
+        _dialer = dialer;
         Advertised = new AdvertisedAddresses(Config, listeners.Select(listener => listener.Endpoint), options.FindMachineName);
         Endpoints = [.. listeners.Select(listener => Advertised.Of(listener.Endpoint))];
         ControllerEndpoints = [.. controllerListeners.Select(listener => Advertised.Of(listener.Endpoint))];
@@ -66,7 +66,7 @@ internal sealed class NodeContext
 
     /// <summary>The network to other nodes, with its requests counted.</summary>
     public PeerNetwork ConnectPeers(PeerTraffic? traffic) =>
-        new(_dialer, new PeerOptions { ClientId = $"{NodeId}", SoftwareVersion = StartLine.Version, Traffic = traffic }, Time);
+        new(_dialer, new PeerOptions { ClientId = $"{NodeId}", SoftwareVersion = StartLine.Version, Traffic = traffic }, Time, Security is null ? null : Security.Secure);
 
     public ILogger<T> Logger<T>() => Options.Loggers.CreateLogger<T>();
 }

@@ -1,12 +1,12 @@
 using System.Globalization;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Security;
-using Compat.Brokers.Security.Jaas;
-using Compat.Brokers.Security.OAuth;
-using Compat.Brokers.Security.Sasl;
-using Compat.Brokers.Security.Tls;
 using Compat.Brokers.Transport;
+using Compat.Platform;
 using Compat.Replication.Metadata;
+using Compat.Security.Configuration;
+using Compat.Security.OAuth;
+using Compat.Security.Tls;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Hosting.Modules;
@@ -34,7 +34,8 @@ internal sealed partial class SecurityModule
         {
             try
             {
-                TlsSettings? tls = listener.Tls is null ? null : new TlsSettings(name, listener.Tls, served.Contains(name), options.Files, options.Time, _logger);
+                TlsSettings? tls = listener.Tls is null ? null
+                    : new TlsSettings(name, listener.Tls, served.Contains(name), options.Files, options.Time, _logger, rules => PrincipalRules.Parse(rules).Apply);
                 var oauth = new OAuthParts(name, options.Files, _outside, options.Time, _logger);
                 _listeners[name] = new SecuredListener(listener, tls, JaasFile.Read(config, options.Files), _credentials, oauth, options.Time);
                 if (served.Contains(name) && listener.Sasl is { OAuth.Keys: null } sasl && sasl.Enabled.Contains(OAuthConfig.Mechanism))
@@ -81,9 +82,9 @@ internal sealed partial class SecurityModule
         _outside.Dispose();
     }
 
-    /// <summary>Connects to other nodes as their listeners demand it.</summary>
-    public IChannelDialer Secure(IChannelDialer dialer) =>
-        new SecuredDialer(dialer, _listeners, _options.Config.Node.NodeId.ToString(CultureInfo.InvariantCulture));
+    /// <summary>The dialer for a listener of other nodes.</summary>
+    public IChannelDialer Secure(IChannelDialer dialer, string listenerName) =>
+        _listeners.GetValueOrDefault(listenerName)?.Secure(dialer, _options.Config.Node.NodeId.ToString(CultureInfo.InvariantCulture)) ?? dialer;
 
     /// <summary>What protects a listener of this node; null if it is PLAINTEXT.</summary>
     public IListenerSecurity? Of(string listenerName, VersionsAnswer versions) =>

@@ -1,4 +1,4 @@
-using Compat.Log.Timing;
+using Compat.Platform;
 
 namespace Compat.Coordination.Shares.Delivery;
 

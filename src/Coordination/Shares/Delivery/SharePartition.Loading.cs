@@ -1,4 +1,4 @@
-using Compat.Log.Timing;
+using Compat.Platform;
 using Compat.Wire;
 using Microsoft.Extensions.Logging;
 

@@ -1,9 +1,8 @@
 using System.Text;
-using Compat.Brokers.Configuration;
-using Compat.Brokers.Platform;
-using Compat.Brokers.Security.OAuth;
-using Compat.Brokers.Security.Tls;
-using Compat.Brokers.Transport;
+using Compat.Platform;
+using Compat.Security.Configuration;
+using Compat.Security.OAuth;
+using Compat.Security.Tls;
 using Compat.Server.Tests.Configuration;
 using Compat.Server.Tests.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -93,7 +92,7 @@ public sealed class FetchTests : IDisposable
     {
         FakeTimeProvider time = new();
         using FetchedKeys keys = new(
-            new KeysConfig(new Uri("http://127.0.0.1:9/"), TimeSpan.FromHours(1), TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(1)), new HttpCaller(new NobodyDialer(), null, time), time, NullLogger.Instance);
+            new KeysConfig(new Uri("http://127.0.0.1:9/"), TimeSpan.FromHours(1), new Backoff(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(1))), new HttpCaller(new NobodyDialer(), null, time), time, NullLogger.Instance);
         ValueTask<IReadOnlyList<SigningKey>> waiting = FindAsync(keys, TestSigningKey.Rsa("k").Sign(IdentityProvider.Claims("a", time.GetUtcNow(), TimeSpan.FromHours(1))));
         await Eventually.True(() => waiting.IsCompleted, time, TimeSpan.FromMilliseconds(100));
         Assert.Empty(await waiting);
@@ -128,7 +127,7 @@ public sealed class FetchTests : IDisposable
     {
         await using IdentityProvider provider = new(TestStores.Stranger);
         Dictionary<string, string> options = store is null ? [] : new() { ["ssl.truststore.location"] = TestStores.PathOf(store), ["ssl.truststore.password"] = TestStores.Password };
-        var tls = new TlsSettings("test", TlsConfig.From(new ConfigValues(options, new HashSet<string>()), "x", SecurityProtocol.Ssl), isServed: false, new SettingFiles(), TimeProvider.System, NullLogger.Instance);
+        var tls = new TlsSettings("test", TlsConfig.From(SecurityValues.OfClient(options)), isServed: false, new SettingFiles(), TimeProvider.System, NullLogger.Instance);
         HttpReply reply = await new HttpCaller(_dialer, tls, TimeProvider.System).SendAsync(new HttpCall(new Uri($"{provider.Url}/keys")), CancellationToken.None);
         Assert.Equal(isTrusted, reply.Problem is null);
         Assert.Equal(isTrusted ? 1 : 0, provider.Requests.Count);
@@ -142,7 +141,7 @@ public sealed class FetchTests : IDisposable
     {
         var nobody = new NobodyDialer();
         await new HttpCaller(nobody, null, TimeProvider.System).SendAsync(new HttpCall(new Uri(url)), CancellationToken.None);
-        Assert.Equal((host, port), (nobody.Dialled!.Host, nobody.Dialled.Port));
+        Assert.Equal((host, port), nobody.Dialled);
     }
 
     [Fact]
@@ -251,7 +250,7 @@ public sealed class FetchTests : IDisposable
     private static ValueTask<IReadOnlyList<SigningKey>> FindAsync(IKeySource keys, string token) => keys.FindAsync(WebToken.TryRead(token)!, Algorithm);
 
     private FetchedKeys Fetch(IdentityProvider provider, FakeTimeProvider time) => new(
-        new KeysConfig(new Uri($"{provider.Url}/keys"), TimeSpan.FromHours(1), TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(1)),
+        new KeysConfig(new Uri($"{provider.Url}/keys"), TimeSpan.FromHours(1), new Backoff(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(1))),
         new HttpCaller(_dialer, null, TimeProvider.System), time, _loggers.CreateLogger(""));
 
     private TokenSource SourceOf(IdentityProvider provider, TimeProvider time, params string[] settings)
@@ -260,16 +259,16 @@ public sealed class FetchTests : IDisposable
         OAuthConfig config = TestConfig.Load(
             ["listeners=SASL_PLAINTEXT://:9092", "inter.broker.listener.name=SASL_PLAINTEXT", "sasl.enabled.mechanisms=OAUTHBEARER", $"sasl.oauthbearer.token.endpoint.url={url}",
                 $"{OAuthConfig.AllowedUrls}={url}", .. settings]).Security!.ByListener["SASL_PLAINTEXT"].Sasl!.OAuth!;
-        return new OAuthParts("test", new SettingFiles(), _dialer, time, NullLogger.Instance).LoginOf(config, null).Tokens!;
+        return new OAuthParts("test", new SettingFiles(), _dialer, time, NullLogger.Instance).TokensOf(config, null);
     }
 
     private sealed class NobodyDialer : IChannelDialer
     {
-        public Compat.Replication.Metadata.BrokerEndpoint? Dialled { get; private set; }
+        public (string Host, int Port) Dialled { get; private set; }
 
-        public ValueTask<DialResult> DialAsync(Compat.Replication.Metadata.BrokerEndpoint endpoint, CancellationToken cancellation)
+        public ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation)
         {
-            Dialled = endpoint;
+            Dialled = (host, port);
             return new(new DialResult(null, "nobody listens"));
         }
     }

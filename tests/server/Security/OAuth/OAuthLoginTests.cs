@@ -1,13 +1,12 @@
 using System.Text;
-using Compat.Brokers.Configuration;
 using Compat.Brokers.Peers;
-using Compat.Brokers.Platform;
-using Compat.Brokers.Security.Jaas;
-using Compat.Brokers.Security.OAuth;
-using Compat.Brokers.Security.Sasl;
-using Compat.Brokers.Transport;
+using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Replication.Peers;
+using Compat.Security.Configuration;
+using Compat.Security.Jaas;
+using Compat.Security.OAuth;
+using Compat.Security.Sasl;
 using Compat.Server.Tests.Configuration;
 using Compat.Server.Tests.Hosting;
 using Compat.Server.Tests.Transport;
@@ -134,7 +133,7 @@ public class OAuthLoginTests
             .Security!.ByListener["SASL_PLAINTEXT"].Sasl!.OAuth!;
         var module = new JaasEntry("OAuthBearerLoginModule", new Dictionary<string, string> { ["unsecuredLoginStringClaim_sub"] = "node", ["unsecuredLoginLifetimeSeconds"] = "3" });
         using var parts = new OAuthParts("test", new SettingFiles(), dialer, TimeProvider.System, NullLogger.Instance);
-        var client = new SaslClient(parts.LoginOf(config, module), "1");
+        var client = new SaslClient(new OwnLogin(parts.TokensOf(config, module)), "1");
         var network = new PeerNetwork(new LoggingInDialer(dialer, client), new PeerOptions { ClientId = "1", SoftwareVersion = "1" }, TimeProvider.System);
         await using IPeerConnection peer = network.Open(new BrokerEndpoint("x", "127.0.0.1", broker.Broker.Listeners[0].Port, 0), null);
         DateTimeOffset end = TimeProvider.System.GetUtcNow().AddSeconds(5);
@@ -184,9 +183,9 @@ public class OAuthLoginTests
 
     private sealed class LoggingInDialer(IChannelDialer dialer, SaslClient client) : IChannelDialer
     {
-        public async ValueTask<DialResult> DialAsync(BrokerEndpoint endpoint, CancellationToken cancellation)
+        public async ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation)
         {
-            DialResult dialled = await dialer.DialAsync(endpoint, cancellation);
+            DialResult dialled = await dialer.DialAsync(host, port, cancellation);
             (string? problem, IRenewableLogin? login) = await client.LogInAsync(dialled.Channel!);
             return new DialResult(problem is null ? dialled.Channel : null, problem, login);
         }

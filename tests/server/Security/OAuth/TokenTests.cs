@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
-using Compat.Brokers.Configuration;
-using Compat.Brokers.Security.OAuth;
+using Compat.Security.Configuration;
+using Compat.Security.OAuth;
 using Compat.Server.Tests.Configuration;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,8 +1,0 @@
-namespace Compat.Brokers.Security.OAuth;
-
-/// <summary>Where a node has its own tokens from.</summary>
-internal interface ITokenGiver
-{
-    /// <summary>Gets a token, or says in a line without secrets why there is none.</summary>
-    ValueTask<(string? Token, string? Problem)> AskAsync();
-}

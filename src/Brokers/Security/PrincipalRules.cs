@@ -1,0 +1,89 @@
+using System.Text.RegularExpressions;
+using Compat.Coordination.Patterns;
+using Compat.Security.Tls;
+
+namespace Compat.Brokers.Security;
+
+/// <summary>
+/// ssl.principal.mapping.rules: turns the name in a certificate into a user by the first rule that fits. A rule is
+/// <c>RULE:pattern/replacement/</c>, with an L or U at the end for a result in lower or upper case, or <c>DEFAULT</c>, the name as it is.
+/// </summary>
+internal sealed partial class PrincipalRules
+{
+    private readonly IReadOnlyList<Rule> _rules;
+
+    private PrincipalRules(IReadOnlyList<Rule> rules) => _rules = rules;
+
+    /// <summary>Reads the rules.</summary>
+    /// <exception cref="StoreException">They cannot be read.</exception>
+    public static PrincipalRules Parse(string text)
+    {
+        List<Rule> rules = [];
+        int position = 0;
+        while (position < text.Length)
+        {
+            Match match = OneRule().Match(text, position);
+            if (!match.Success)
+            {
+                throw new StoreException($"ssl.principal.mapping.rules: {text[position..]} is no rule; one is DEFAULT or RULE:pattern/replacement/[LU]");
+            }
+
+            if (match.Groups["rule"].Success)
+            {
+                rules.Add(RuleOf(match));
+            }
+
+            position = match.Index + match.Length;
+        }
+
+        return new PrincipalRules(rules.Count > 0 ? rules : [new Rule(null, "", "")]);
+    }
+
+    /// <summary>The user for a name; null if no rule matches.</summary>
+    public string? Apply(string name)
+    {
+        foreach (Rule rule in _rules)
+        {
+            if (rule.Pattern is null)
+            {
+                return name;
+            }
+
+            bool? isMatch = rule.Pattern.Matches(name);
+            if (isMatch == false)
+            {
+                continue;
+            }
+
+            // A rule that times out refuses the client, because a later rule could give it another user.
+            string? user = isMatch is null ? null : rule.Pattern.ReplaceAll(name, rule.Replacement);
+            return rule.Case switch
+            {
+                "L" => user?.ToLowerInvariant(),
+                "U" => user?.ToUpperInvariant().Replace("\u00DF", "SS", StringComparison.Ordinal),
+                _ => user,
+            };
+        }
+
+        return null;
+    }
+
+    private static Rule RuleOf(Match match)
+    {
+        if (!match.Groups["pattern"].Success)
+        {
+            return new Rule(null, "", "");
+        }
+
+        string text = match.Groups["pattern"].Value;
+        return UserPattern.TryParse(text, PatternDialect.Java, out UserPattern? pattern, out string? error)
+            ? new Rule(pattern, match.Groups["replacement"].Value, match.Groups["case"].Value)
+            : throw new StoreException($"ssl.principal.mapping.rules: {text} is not a valid Java regular expression: {error}");
+    }
+
+    // Kafka ignores empty entries between commas.
+    [GeneratedRegex(@"\G\s*(?<rule>DEFAULT|RULE:(?<pattern>(?:\\.|[^\\/])*)/(?<replacement>(?:\\.|[^\\/])*)/(?<case>[LU]?))?\s*(?:,|\z)", RegexOptions.CultureInvariant)]
+    private static partial Regex OneRule();
+
+    private sealed record Rule(UserPattern? Pattern, string Replacement, string Case);
+}

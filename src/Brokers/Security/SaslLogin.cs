@@ -1,0 +1,189 @@
+using System.Buffers.Binary;
+using Compat.Brokers.Transport;
+using Compat.Platform;
+using Compat.Security.Sasl;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Brokers.Security;
+
+/// <summary>Answers ApiVersions, with what the listener serves.</summary>
+internal delegate ApiVersionsResponse VersionsAnswer(ApiVersionsRequest request, short version, ConnectionInfo connection);
+
+/// <summary>
+/// What a client of a SASL listener may say before it is logged in: ApiVersions once, SaslHandshake, and the messages of the mechanism. Those follow in
+/// SaslAuthenticate requests or, after SaslHandshake v0, without any header. Everything else ends the connection.
+/// </summary>
+internal sealed class SaslLogin(Func<SaslServer> server, VersionsAnswer versions, Connection connection, IByteChannel channel, FrameReader reader)
+{
+    private readonly SaslServer _server = server();
+    private SaslConversation? _conversation;
+    private bool _hasVersions;
+    private bool _isWithoutHeaders;
+
+    /// <summary>Talks to the client until it is logged in; false if its connection has to end.</summary>
+    public async ValueTask<bool> RunAsync()
+    {
+        while (await ReceiveAsync() is { } frame)
+        {
+            try
+            {
+                if (!await AnswerAsync(frame.Memory))
+                {
+                    return false;
+                }
+            }
+            catch (WireFormatException e)
+            {
+                connection.Close($"what it sent before it was logged in cannot be read: {e.Message}");
+                return false;
+            }
+            finally
+            {
+                frame.Buffer.Release();
+            }
+
+            if (_conversation?.Principal is { } principal)
+            {
+                connection.Info.Principal = principal;
+                connection.Info.IsByToken = _conversation.TokenId is not null;
+                connection.Info.Session = _conversation.Session is { } session ? new SaslSession(server, principal, session, _conversation.TokenId) : null;
+                return true;
+            }
+        }
+
+        if (_conversation is { Refusal: null, Doubt: { } doubt })
+        {
+            // Many clients leave without acknowledging that they were refused.
+            connection.Close($"its login failed: {doubt}");
+        }
+
+        return false;
+    }
+
+    private async ValueTask<Frame?> ReceiveAsync()
+    {
+        while (true)
+        {
+            if (reader.TryRead(_server.MaxReceiveBytes, out Frame frame))
+            {
+                return frame;
+            }
+
+            if (reader.RefusedBytes is int refused)
+            {
+                connection.Close(ForeignProtocol.Describe(refused, connection.Info.Protocol)
+                    ?? $"a message of {refused} bytes was announced before it was logged in, 1 to {_server.MaxReceiveBytes} are allowed by sasl.server.max.receive.size");
+                return null;
+            }
+
+            if (await reader.ReceiveAsync() != ReceiveStatus.Received)
+            {
+                return null;
+            }
+        }
+    }
+
+    private ValueTask<bool> AnswerAsync(ReadOnlyMemory<byte> frame)
+    {
+        if (_isWithoutHeaders)
+        {
+            return AnswerBareAsync(frame);
+        }
+
+        var request = new WireReader(frame);
+        RequestHeader header = RequestHeader.Read(ref request);
+        bool isKnown = ApiCatalog.TryGet(header.Key, out ApiInfo api) && header.Version >= api.MinVersion && header.Version <= api.LatestStableVersion;
+        return header.Key switch
+        {
+            ApiKey.ApiVersions when !_hasVersions && _conversation is null => AnswerVersionsAsync(header, isKnown ? ApiVersionsRequest.Read(ref request, header.Version) : null),
+            ApiKey.SaslHandshake when isKnown && _conversation is null => ChooseAsync(header, SaslHandshakeRequest.Read(ref request, header.Version)),
+            ApiKey.SaslAuthenticate when isKnown && _conversation is not null => AnswerMessageAsync(header, SaslAuthenticateRequest.Read(ref request, header.Version)),
+            _ => RefuseAsync(header, isKnown),
+        };
+    }
+
+    private async ValueTask<bool> AnswerVersionsAsync(RequestHeader header, ApiVersionsRequest? request)
+    {
+        if (request is null)
+        {
+            // Which versions of this one request there are is all that a stranger needs.
+            ApiInfo api = ApiCatalog.Get(ApiKey.ApiVersions);
+            ApiVersionsResponse unknown = new()
+            {
+                ErrorCode = ErrorCode.UnsupportedVersion,
+                ApiKeys = [new() { ApiKey = (short)api.Key, MinVersion = api.MinVersion, MaxVersion = api.LatestStableVersion }],
+            };
+            return await SendAsync(header, unknown, version: 0);
+        }
+
+        ApiVersionsResponse answer = versions(request, header.Version, connection.Info);
+        _hasVersions = answer.ErrorCode == ErrorCode.None;
+        return await SendAsync(header, answer, header.Version);
+    }
+
+    private async ValueTask<bool> ChooseAsync(RequestHeader header, SaslHandshakeRequest request)
+    {
+        _conversation = new SaslConversation(_server, former: null);
+        SaslHandshakeResponse response = await _conversation.ChooseAsync(request.Mechanism);
+        _isWithoutHeaders = header.Version == 0;
+        return await SendAsync(header, response, header.Version) && !EndIfRefused();
+    }
+
+    private async ValueTask<bool> AnswerMessageAsync(RequestHeader header, SaslAuthenticateRequest request)
+    {
+        SaslAuthenticateResponse response = await _conversation!.AnswerAsync(request);
+        return await SendAsync(header, response, header.Version) && !EndIfRefused();
+    }
+
+    private async ValueTask<bool> AnswerBareAsync(ReadOnlyMemory<byte> message)
+    {
+        SaslReply reply = await _conversation!.AnswerAsync(message);
+        if (EndIfRefused())
+        {
+            // There is no form in which it could be told.
+            return false;
+        }
+
+        byte[] answer = new byte[sizeof(int) + reply.Message.Length];
+        BinaryPrimitives.WriteInt32BigEndian(answer, reply.Message.Length);
+        reply.Message.CopyTo(answer.AsMemory(sizeof(int)));
+        return await channel.SendAsync([answer]);
+    }
+
+    private bool EndIfRefused()
+    {
+        if (_conversation?.Refusal is { } reason)
+        {
+            connection.Close($"its login failed: {reason}");
+        }
+
+        return _conversation?.Refusal is not null;
+    }
+
+    /// <summary>Ends the connection; what asks for the state of a login is told so first.</summary>
+    private async ValueTask<bool> RefuseAsync(RequestHeader header, bool isKnown)
+    {
+        if (isKnown && _conversation is not null && header.Key is ApiKey.SaslHandshake or ApiKey.ApiVersions)
+        {
+            await _server.HoldBackAsync();
+            IWireMessage response = header.Key == ApiKey.SaslHandshake
+                ? new SaslHandshakeResponse { ErrorCode = ErrorCode.IllegalSaslState }
+                : new ApiVersionsResponse { ErrorCode = ErrorCode.IllegalSaslState };
+            await SendAsync(header, response, header.Version);
+        }
+
+        if (_conversation?.Doubt is { } doubt)
+        {
+            connection.Close($"its login failed: {doubt}");
+            return false;
+        }
+
+        string protocol = SecurityProtocols.NameOf(connection.Info.Protocol);
+        connection.Close($"it sent {header.Key} v{header.Version} before it was logged in (clients need security.protocol={protocol})");
+        return false;
+    }
+
+    private ValueTask<bool> SendAsync(RequestHeader header, IWireMessage response, short version) =>
+        channel.SendAsync([ResponseFrame.Encode(header, response, version)]);
+}

@@ -1,0 +1,58 @@
+using Compat.Brokers.Transport;
+using Compat.Platform;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Brokers.Security;
+
+/// <summary>
+/// A login that ends, after connections.max.reauth.ms or with the client's token, unless the client proves itself again on the same connection (KIP-368). It
+/// may do so at any time, with no other request between the two of it. A delegation token may also end before its time, by request of its owner.
+/// </summary>
+internal sealed class SaslSession(Func<SaslServer> server, Principal principal, TimeSpan lifetime, string? tokenId) : IClientSession
+{
+    private long _since = server().Time.GetTimestamp();
+    private TimeSpan? _lifetime = lifetime;
+    private string? _tokenId = tokenId;
+    private SaslConversation? _renewal;
+
+    /// <inheritdoc/>
+    public string? Refuse(ApiKey key) =>
+        _renewal is not null && key != ApiKey.SaslAuthenticate ? $"it sent {key} before it was authenticated again"
+        : key is ApiKey.SaslHandshake or ApiKey.SaslAuthenticate || !IsOver ? null
+        : "its login has ended (connections.max.reauth.ms, or the end of its token), and it did not authenticate again";
+
+    private bool IsOver => (_lifetime is { } most && server().Time.GetElapsedTime(_since) > most) || (_tokenId is not null && !server().IsToken(_tokenId));
+
+    /// <summary>Whether the last login was by a delegation token.</summary>
+    public bool IsByToken => _tokenId is not null;
+
+    /// <summary>Begins to prove the client again; the second value says why its connection has to end, or is null.</summary>
+    public async ValueTask<(SaslHandshakeResponse Response, string? Refusal)> ChooseAsync(SaslHandshakeRequest request)
+    {
+        var renewal = new SaslConversation(server(), principal);
+        SaslHandshakeResponse response = await renewal.ChooseAsync(request.Mechanism);
+        _renewal = renewal;
+        return (response, renewal.Refusal);
+    }
+
+    /// <summary>Goes on with that; null if it was not begun.</summary>
+    public async ValueTask<(SaslAuthenticateResponse Response, string? Refusal)?> AnswerAsync(SaslAuthenticateRequest request)
+    {
+        if (_renewal is not { } renewal)
+        {
+            return null;
+        }
+
+        SaslAuthenticateResponse response = await renewal.AnswerAsync(request);
+        if (renewal.Principal is not null)
+        {
+            _since = server().Time.GetTimestamp();
+            _lifetime = renewal.Session;
+            _tokenId = renewal.TokenId;
+            _renewal = null;
+        }
+
+        return (response, renewal.Refusal);
+    }
+}

@@ -1,0 +1,278 @@
+using System.Buffers.Binary;
+using Compat.Wire;
+
+namespace Compat.Platform;
+
+/// <summary>What became of an attempt to receive more of a connection's requests.</summary>
+public enum ReceiveStatus
+{
+    /// <summary>Bytes arrived.</summary>
+    Received,
+
+    /// <summary>The client has finished sending.</summary>
+    Ended,
+
+    /// <summary>The stream failed.</summary>
+    Failed,
+}
+
+/// <summary>
+/// Cuts a stream of bytes into frames: a length of four bytes, big-endian, then that many bytes. A connection that
+/// waits for a request holds the four bytes of the length and no buffer. Small frames share one read; a large one is
+/// received straight into a contiguous buffer of its own. Nothing of a declared size is allocated before bytes of it
+/// arrive: the buffer starts at what this connection has shown itself good for and doubles as it fills. A large frame also
+/// takes its size from the <see cref="RequestMemory"/>; until it has it, it gets no more than a small buffer.
+/// </summary>
+public sealed class FrameReader
+{
+    /// <summary>Frames up to this size share a buffer of this size.</summary>
+    public const int SharedReadBytes = 8 * 1024;
+
+    /// <summary>The first buffer of a large frame on a connection that has not sent one before.</summary>
+    internal const int UnprovenBytes = SharedReadBytes;
+
+    /// <summary>The largest first buffer, however large the frames were that the connection sent before.</summary>
+    internal const int ProvenLimitBytes = 2 * 1024 * 1024;
+
+    private const int LengthBytes = 4;
+    private const int NoFrame = -1;
+
+    private readonly IByteChannel _channel;
+    private readonly byte[] _length = new byte[LengthBytes];
+    private int _lengthFilled;
+    private FrameBuffer? _buffer;
+    private int _start;
+    private int _end;
+    private int _frameBytes = NoFrame;
+    private int _provenBytes = UnprovenBytes;
+    private readonly RequestMemory? _memory;
+    private RequestMemory? _takenFrom;
+    private int _takenBytes;
+    private long _takenAt;
+    private RequestMemory.Wait? _wait;
+    private volatile bool _isAborted;
+
+    /// <summary>Reads from a channel.</summary>
+    /// <param name="channel">The channel.</param>
+    /// <param name="memory">What large frames take their size from; null if they need not.</param>
+    public FrameReader(IByteChannel channel, RequestMemory? memory = null)
+    {
+        _channel = channel;
+        _memory = memory;
+    }
+
+    /// <summary>Whether a frame took memory before a time, and is still on its way.</summary>
+    public bool HoldsMemorySince(long timestamp) =>
+        Volatile.Read(ref _takenBytes) > 0 && Volatile.Read(ref _takenAt) < timestamp && Volatile.Read(ref _end) - Volatile.Read(ref _start) < _frameBytes;
+
+    /// <summary>Whether nothing of the next frame is there but a part of its length, as far as <see cref="TryPeek"/> has looked.</summary>
+    public bool IsBetweenFrames => _frameBytes == NoFrame;
+
+    /// <summary>The size that the client declared, when <see cref="TryRead"/> has refused it; otherwise null.</summary>
+    public int? RefusedBytes { get; private set; }
+
+    /// <summary>
+    /// Takes the next frame that is complete. False when more has to be received first, or when the declared size is
+    /// not in 1..<paramref name="maxFrameBytes"/>, which <see cref="RefusedBytes"/> then tells.
+    /// </summary>
+    public bool TryRead(int maxFrameBytes, out Frame frame)
+    {
+        frame = default;
+        if (!TryPeek(maxFrameBytes, out _))
+        {
+            return false;
+        }
+
+        _buffer!.AddReference();
+        frame = new Frame(_buffer, _buffer.Array.AsMemory(_start, _frameBytes));
+        _provenBytes = Math.Clamp(_frameBytes, _provenBytes, ProvenLimitBytes);
+        if (_takenBytes > 0)
+        {
+            // A large frame is alone in its buffer, so they go together.
+            _buffer.ReturnsTo(_takenFrom!, _takenBytes);
+            _takenBytes = 0;
+        }
+
+        _start += _frameBytes;
+        _frameBytes = NoFrame;
+        _lengthFilled = 0;
+        return true;
+    }
+
+    /// <summary>Shows the frame that <see cref="TryRead"/> takes next, and leaves it where it is.</summary>
+    public bool TryPeek(int maxFrameBytes, out ReadOnlySpan<byte> frame)
+    {
+        bool isComplete = (_frameBytes != NoFrame || TryReadLength(maxFrameBytes)) && _end - _start >= _frameBytes;
+        frame = isComplete ? _buffer!.Array.AsSpan(_start, _frameBytes) : default;
+        return isComplete;
+    }
+
+    /// <summary>Receives once: the length if that is what is missing, otherwise as much as the buffer takes.</summary>
+    public async ValueTask<ReceiveStatus> ReceiveAsync()
+    {
+        int received;
+        if (_frameBytes == NoFrame)
+        {
+            ReleaseBuffer();
+            received = await _channel.ReceiveAsync(_length.AsMemory(_lengthFilled));
+            _lengthFilled += Math.Max(received, 0);
+        }
+        else if (!MayGrow() && !await TakeMemoryAsync())
+        {
+            return ReceiveStatus.Failed;
+        }
+        else
+        {
+            Memory<byte> room = RoomForFrame();
+            received = await (room.Length <= _frameBytes - (_end - _start) ? _channel.ReceiveAnnouncedAsync(room) : _channel.ReceiveAsync(room));
+            _end += Math.Max(received, 0);
+        }
+
+        return received > 0 ? ReceiveStatus.Received : received == 0 ? ReceiveStatus.Ended : ReceiveStatus.Failed;
+    }
+
+    /// <summary>Ends a wait for memory, now and for good. The channel ends all others.</summary>
+    public void Abort()
+    {
+        _isAborted = true;
+        Volatile.Read(ref _wait)?.TrySetResult(false);
+    }
+
+    /// <summary>Gives the buffer up if all that it holds was taken, as before a wait that may be long.</summary>
+    public void ReleaseEmptyBuffer()
+    {
+        if (_frameBytes == NoFrame && _start == _end)
+        {
+            ReleaseBuffer();
+        }
+    }
+
+    /// <summary>Gives the buffer up when the connection is over.</summary>
+    public void ReleaseBuffer()
+    {
+        if (_takenBytes > 0)
+        {
+            _takenFrom!.Return(_takenBytes);
+            _takenBytes = 0;
+        }
+
+        _buffer?.Release();
+        _buffer = null;
+        _start = _end = 0;
+    }
+
+    private bool TryReadLength(int maxFrameBytes)
+    {
+        int taken = Math.Min(LengthBytes - _lengthFilled, _end - _start);
+        if (taken > 0)
+        {
+            _buffer!.Array.AsSpan(_start, taken).CopyTo(_length.AsSpan(_lengthFilled));
+            _start += taken;
+            _lengthFilled += taken;
+        }
+
+        if (_lengthFilled < LengthBytes || RefusedBytes is not null)
+        {
+            return false;
+        }
+
+        int declared = BinaryPrimitives.ReadInt32BigEndian(_length);
+        if (declared < 1 || declared > maxFrameBytes)
+        {
+            RefusedBytes = declared;
+            return false;
+        }
+
+        _frameBytes = declared;
+        return true;
+    }
+
+    /// <summary>Whether the frame under way has the memory that it needs for what is received next, or gets it without waiting.</summary>
+    private bool MayGrow()
+    {
+        if (_memory is null || _takenBytes > 0 || _frameBytes <= SharedReadBytes)
+        {
+            return true;
+        }
+
+        // A frame as large as others before it is believed. Of any other, and when memory is short, the first piece has to be there.
+        if (_frameBytes <= _provenBytes && _memory.TryTake(_frameBytes))
+        {
+            NoteTaken(_memory);
+            return true;
+        }
+
+        return _end - _start < UnprovenBytes;
+    }
+
+    private async ValueTask<bool> TakeMemoryAsync()
+    {
+        bool isProduce = BinaryPrimitives.ReadInt16BigEndian(_buffer!.Array.AsSpan(_start)) == (short)ApiKey.Produce;
+        if (!isProduce && _memory!.TryTake(_frameBytes))
+        {
+            NoteTaken(_memory);
+            return true;
+        }
+
+        RequestMemory memory = isProduce ? _memory! : _memory!.WithoutRecords;
+        RequestMemory.Wait wait = memory.Take(_frameBytes);
+        Volatile.Write(ref _wait, wait);
+        if (_isAborted)
+        {
+            wait.TrySetResult(false);
+        }
+
+        bool isTaken = await wait.Task;
+        _wait = null;
+        if (isTaken)
+        {
+            NoteTaken(memory);
+        }
+
+        return isTaken;
+    }
+
+    private void NoteTaken(RequestMemory memory)
+    {
+        _takenFrom = memory;
+        _takenAt = memory.Timestamp;
+        Volatile.Write(ref _takenBytes, _frameBytes);
+    }
+
+    /// <summary>Free space for the frame under way, in a buffer that is made, or replaced by a larger one, if need be.</summary>
+    private Memory<byte> RoomForFrame()
+    {
+        // Without memory of its own a large frame begins in a buffer as small as others share.
+        bool isShared = _frameBytes <= SharedReadBytes;
+        bool isSmall = isShared || (_memory is not null && _takenBytes == 0);
+        if (_buffer is null)
+        {
+            _buffer = FrameBuffer.Rent(isSmall ? SharedReadBytes : Math.Min(_frameBytes, _provenBytes));
+        }
+        else if (_end == _buffer.Capacity || (isShared && _start + _frameBytes > _buffer.Capacity))
+        {
+            Move(isSmall ? SharedReadBytes : GrownBytes(_end - _start));
+        }
+        else if (!isShared && _start > 0)
+        {
+            Move(isSmall ? SharedReadBytes : GrownBytes(_end - _start));
+        }
+
+        // A large frame is received exactly, so that the next one starts in a buffer of its own.
+        int limit = isShared ? _buffer.Capacity : Math.Min(_buffer.Capacity, _start + _frameBytes);
+        return _buffer.Array.AsMemory(_end, limit - _end);
+    }
+
+    private int GrownBytes(int arrived) =>
+        (int)Math.Min(_frameBytes, Math.Max(2L * arrived, _provenBytes));
+
+    private void Move(int capacity)
+    {
+        FrameBuffer larger = FrameBuffer.Rent(Math.Max(capacity, _end - _start));
+        _buffer!.Array.AsSpan(_start, _end - _start).CopyTo(larger.Array);
+        _buffer.Release();
+        _buffer = larger;
+        _end -= _start;
+        _start = 0;
+    }
+}

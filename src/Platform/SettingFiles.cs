@@ -1,0 +1,102 @@
+// Like HostMachine, it is what the banned names are replaced by.
+#pragma warning disable RS0030
+
+namespace Compat.Platform;
+
+/// <summary>Files that settings name, such as key stores. They belong to the user, often on a read-only volume, and are only read.</summary>
+public class SettingFiles
+{
+    private const int MostBytes = 16 * 1024 * 1024;
+
+    /// <summary>The content of a file.</summary>
+    /// <exception cref="IOException">It cannot be read; the message is one line for the user.</exception>
+    public virtual byte[] Read(string path)
+    {
+        try
+        {
+            using FileStream file = File.OpenRead(path);
+            if (file.Length > MostBytes)
+            {
+                throw new IOException($"{path} has more than {MostBytes} bytes");
+            }
+
+            byte[] content = new byte[file.Length];
+            file.ReadExactly(content);
+            return content;
+        }
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException or UnauthorizedAccessException)
+        {
+            string reason = Directory.Exists(path) ? "it is a directory and not a file"
+                : e is UnauthorizedAccessException ? "this process may not read it"
+                : "there is no such file";
+            throw new IOException($"{path}: {reason}", e);
+        }
+    }
+
+    /// <summary>The text of a file, in whatever encoding an editor has saved it.</summary>
+    /// <exception cref="IOException">It cannot be read; the message is one line for the user.</exception>
+    public string ReadText(string path) => SavedText.Decode(Read(path));
+
+    /// <summary>Whether there is a file.</summary>
+    public virtual bool Exists(string path) => File.Exists(path);
+
+    /// <summary>Writes or replaces a file.</summary>
+    /// <param name="path">Where it is.</param>
+    /// <param name="content">What is in it.</param>
+    /// <param name="isSecret">Whether only its owner may read it.</param>
+    /// <exception cref="IOException">It cannot be written.</exception>
+    public virtual void Write(string path, ReadOnlySpan<byte> content, bool isSecret)
+    {
+        string temporary = $"{path}.tmp";
+        File.Delete(temporary);
+        using (FileStream file = new(temporary, OptionsOf(FileMode.CreateNew, isSecret)))
+        {
+            file.Write(content);
+        }
+
+        File.Move(temporary, path, overwrite: true);
+    }
+
+    /// <summary>Keeps other processes from what this one does meanwhile, if they ask for the same file too; null while one of them does. Its directory is made.</summary>
+    /// <exception cref="IOException">The directory cannot be had.</exception>
+    public virtual IDisposable? TryLock(string path)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        try
+        {
+            return new FileStream(path, OptionsOf(FileMode.OpenOrCreate, isSecret: true));
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+
+    private static FileStreamOptions OptionsOf(FileMode mode, bool isSecret)
+    {
+        FileStreamOptions options = new() { Mode = mode, Access = FileAccess.Write, Share = FileShare.None };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | (isSecret ? UnixFileMode.None : UnixFileMode.GroupRead | UnixFileMode.OtherRead);
+        }
+
+        return options;
+    }
+
+    /// <summary>
+    /// Something that changes when the file does. Behind a link it is the file that counts: Kubernetes renews a secret by leading the links to it elsewhere, and
+    /// the links themselves stay.
+    /// </summary>
+    public virtual long AgeOf(string path)
+    {
+        try
+        {
+            FileInfo file = new(path);
+            return (file.LinkTarget is null ? file : file.ResolveLinkTarget(returnFinalTarget: true)!).LastWriteTimeUtc.Ticks;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return 0;
+        }
+    }
+}

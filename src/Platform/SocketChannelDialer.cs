@@ -1,0 +1,49 @@
+using System.Net.Sockets;
+
+namespace Compat.Platform;
+
+/// <summary>Connects by TCP, to the first address of the host that answers.</summary>
+public sealed class SocketChannelDialer(SocketOptions options) : IChannelDialer, IDisposable
+{
+    private readonly SocketTransferPool _senders = new();
+
+    /// <inheritdoc/>
+    public async ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation)
+    {
+        Socket? socket = null;
+        try
+        {
+            // Even this can fail, for want of file handles.
+            socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            await socket.ConnectAsync(host, port, cancellation);
+            if (IsConnectedToItself(socket))
+            {
+                socket.Dispose();
+                return new DialResult(null, "nobody listens");
+            }
+
+            var channel = new SocketChannel(socket, options, _senders);
+            if (channel.TryOpen())
+            {
+                return new DialResult(channel, null);
+            }
+
+            channel.Dispose();
+            return new DialResult(null, "the connection ended as soon as it was made");
+        }
+        catch (Exception e) when (e is SocketException or OperationCanceledException)
+        {
+            socket?.Dispose();
+            return new DialResult(null, e is SocketException ? e.Message : "no answer in time");
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _senders.Dispose();
+
+    /// <summary>
+    /// A port that nobody listens on can be given to the very socket that dials it: TCP then connects it to itself, and
+    /// a node that restarts could not have its port back.
+    /// </summary>
+    private static bool IsConnectedToItself(Socket socket) => Equals(socket.LocalEndPoint, socket.RemoteEndPoint);
+}

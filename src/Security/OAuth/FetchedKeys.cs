@@ -1,0 +1,166 @@
+using Compat.Security.Configuration;
+using Microsoft.Extensions.Logging;
+
+namespace Compat.Security.OAuth;
+
+/// <summary>
+/// Keys that an identity provider serves. They are read again and again, so that a key it has withdrawn is not taken for long. A failure leaves the former
+/// keys in force and is repeated with growing pauses. A token with an unknown key has them read at once, but not again and again.
+/// </summary>
+internal sealed partial class FetchedKeys(KeysConfig config, HttpCaller http, TimeProvider time, ILogger logger) : IKeySource
+{
+    /// <summary>The shortest time between two readings for the sake of unknown keys.</summary>
+    internal static readonly TimeSpan LeastPause = TimeSpan.FromSeconds(10);
+
+    // A client waits so long at most; its login has to be over within 30 s.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _lock = new();
+    private readonly CancellationTokenSource _stop = new();
+    private IReadOnlyList<SigningKey>? _keys;
+    private TaskCompletionSource _reading = NewSignal();
+    private TaskCompletionSource _wanted = NewSignal();
+    private long _wantedAt;
+
+    // The readings are counted: how many have begun and ended, and which one somebody has last asked for.
+    private int _begun;
+    private int _ended;
+    private int _wantedReading;
+    private bool _isBegun;
+
+    public string? Problem { get; private set; }
+
+    public void Begin()
+    {
+        lock (_lock)
+        {
+            if (_isBegun)
+            {
+                return;
+            }
+
+            _isBegun = true;
+        }
+
+        _ = Task.Run(RunAsync);
+    }
+
+    public async ValueTask<IReadOnlyList<SigningKey>> FindAsync(WebToken token, SigningAlgorithm algorithm)
+    {
+        Begin();
+        long start = time.GetTimestamp();
+        while (true)
+        {
+            Task reading;
+            lock (_lock)
+            {
+                List<SigningKey> fitting = [.. (_keys ?? []).Where(key => key.Fits(token, algorithm))];
+                if (fitting.Count > 0 || (_keys is not null && !WantUnderLock()))
+                {
+                    return fitting;
+                }
+
+                reading = _reading.Task;
+            }
+
+            if (Patience - time.GetElapsedTime(start) is var left && left <= TimeSpan.Zero)
+            {
+                return [];
+            }
+
+            await reading.WaitAsync(left, time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (_stop.IsCancellationRequested)
+            {
+                return [];
+            }
+        }
+    }
+
+    public void Dispose() => _stop.Cancel();
+
+    private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>
+    /// Has the keys read now, unless that has just been done for somebody. True while it is not done: a reading that is under way may have begun before
+    /// the provider had the key.
+    /// </summary>
+    private bool WantUnderLock()
+    {
+        if (_wantedAt == 0 || time.GetElapsedTime(_wantedAt) >= LeastPause)
+        {
+            _wantedAt = time.GetTimestamp();
+            _wantedReading = _begun + 1;
+            _wanted.TrySetResult();
+        }
+
+        return _ended < _wantedReading;
+    }
+
+    private async Task RunAsync()
+    {
+        int failures = 0;
+        while (!_stop.IsCancellationRequested)
+        {
+            Task wanted;
+            lock (_lock)
+            {
+                _wanted = NewSignal();
+                wanted = _wanted.Task;
+                _begun++;
+            }
+
+            failures = await TryReadAsync() ? 0 : failures + 1;
+            TimeSpan pause = failures == 0 ? config.Refresh : config.Backoff.After(failures);
+            TaskCompletionSource reading;
+            lock (_lock)
+            {
+                (reading, _reading) = (_reading, NewSignal());
+                _ended = _begun;
+            }
+
+            reading.TrySetResult();
+            await wanted.WaitAsync(pause, time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task<bool> TryReadAsync()
+    {
+        string? problem;
+        try
+        {
+            HttpReply reply = await http.SendAsync(new HttpCall(config.Url), _stop.Token);
+            problem = reply.Problem;
+            if (problem is null)
+            {
+                IReadOnlyList<SigningKey> keys = SigningKey.ReadSet(reply.Body);
+                lock (_lock)
+                {
+                    _keys = keys;
+                }
+            }
+        }
+        catch (FormatException e)
+        {
+            problem = e.Message;
+        }
+
+        // Each trouble once, however often it is tried.
+        if (problem is not null && Problem is null && !_stop.IsCancellationRequested)
+        {
+            LogNoKeys(logger, config.Url, problem);
+        }
+        else if (problem is null && Problem is not null)
+        {
+            LogKeysAgain(logger, config.Url);
+        }
+
+        Problem = problem is null ? null : $"the keys of the identity provider cannot be read: {problem}";
+        return problem is null;
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The keys of the identity provider cannot be read from {Url}: {Problem}")]
+    private static partial void LogNoKeys(ILogger logger, Uri url, string problem);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "The keys of the identity provider can be read again from {Url}")]
+    private static partial void LogKeysAgain(ILogger logger, Uri url);
+}

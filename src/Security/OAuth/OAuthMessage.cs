@@ -1,0 +1,63 @@
+using System.Text;
+
+namespace Compat.Security.OAuth;
+
+/// <summary>The message by which a client shows its token (RFC 7628): <c>n,a=user,^Aauth=Bearer token^Aname=value^A^A</c>.</summary>
+/// <param name="Token">The token.</param>
+/// <param name="AuthorizationId">Who the client says it is; null if it leaves that to the token.</param>
+internal sealed record OAuthMessage(string Token, string? AuthorizationId)
+{
+    private const char Separator = '\u0001';
+    private const string TokenName = "auth";
+
+    /// <summary>Reads a message; null if it is none. Extensions have to be well-formed and mean nothing here (KIP-342).</summary>
+    public static OAuthMessage? TryRead(ReadOnlySpan<byte> message)
+    {
+        string[] parts = Encoding.UTF8.GetString(message).Split(Separator);
+        string[] header = parts[0].Split(',');
+        if (parts.Length < 4 || parts[^1].Length > 0 || parts[^2].Length > 0 || header is not ["n", var id, ""] || (id.Length > 0 && !id.StartsWith("a=", StringComparison.Ordinal)))
+        {
+            return null;
+        }
+
+        string? token = null;
+        foreach (string pair in parts[1..^2])
+        {
+            int equals = pair.IndexOf('=', StringComparison.Ordinal);
+            if (equals < 0 || !IsExtension(pair[..equals], pair[(equals + 1)..]))
+            {
+                return null;
+            }
+
+            if (pair[..equals] == TokenName)
+            {
+                token = token is null ? TokenIn(pair[(equals + 1)..]) : null;
+            }
+        }
+
+        return token is null ? null : new OAuthMessage(token, id.Length > 0 ? Sasl.ScramText.DecodeName(id[2..]) ?? "" : null);
+    }
+
+    /// <summary>Writes a message with extensions.</summary>
+    public static byte[] Write(string token, IEnumerable<(string Name, string Value)> extensions)
+    {
+        var text = new StringBuilder($"n,,{Separator}{TokenName}=Bearer {token}{Separator}");
+        foreach ((string name, string value) in extensions)
+        {
+            text.Append(name).Append('=').Append(value).Append(Separator);
+        }
+
+        return Encoding.UTF8.GetBytes(text.Append(Separator).ToString());
+    }
+
+    /// <summary>Whether a name and a value may be an extension. The name of the token is none of one's own.</summary>
+    public static bool IsExtension(string name, string value) =>
+        name.Length > 0 && name.All(char.IsAsciiLetter) && value.Length > 0 && value.All(character => character is >= ' ' and <= '~' or '\t' or '\r' or '\n');
+
+    private static string? TokenIn(string value)
+    {
+        const string Scheme = "bearer ";
+        string token = value.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) ? value[Scheme.Length..].TrimStart(' ') : "";
+        return token.Length > 0 && token.All(character => char.IsAsciiLetterOrDigit(character) || "-_~+/.=".Contains(character)) ? token : null;
+    }
+}

@@ -1,0 +1,85 @@
+using Compat.Platform;
+using Compat.Security.Configuration;
+using Compat.Security.Jaas;
+using Compat.Security.Tls;
+using Microsoft.Extensions.Logging;
+
+namespace Compat.Security.OAuth;
+
+/// <summary>Makes what one listener needs for OAUTHBEARER of its settings. Keys that were fetched outlive a change of other settings.</summary>
+/// <param name="name">The listener.</param>
+/// <param name="files">The files that settings name.</param>
+/// <param name="dialer">The way to identity providers.</param>
+/// <param name="time">The clock.</param>
+/// <param name="logger">Where it is said that keys cannot be had.</param>
+public sealed class OAuthParts(string name, SettingFiles files, IChannelDialer dialer, TimeProvider time, ILogger logger) : IDisposable
+{
+    private const string ExtensionPrefix = "extension_";
+    private const string UnsecuredExtensionPrefix = "unsecuredLoginExtension_";
+
+    private static readonly IReadOnlyDictionary<string, string> NoOptions = new Dictionary<string, string>().AsReadOnly();
+
+    private (KeysConfig Config, TlsConfig? Tls)? _keysOf;
+    private IKeySource? _keys;
+
+    /// <summary>What checks the tokens of clients.</summary>
+    /// <exception cref="FormatException">An option of the login module, or a key set, cannot be used.</exception>
+    /// <exception cref="IOException">A file cannot be read.</exception>
+    public ITokenCheck CheckOf(OAuthConfig config, JaasEntry? module)
+    {
+        if (config.Keys is not { } keys)
+        {
+            return new UnsecuredTokens(module?.Options ?? NoOptions, time);
+        }
+
+        TlsConfig? tls = TlsOf(keys.Url, module);
+        if (_keys is null || _keysOf != (keys, tls))
+        {
+            IKeySource former = _keys!;
+            _keys = keys.Url.IsFile ? new KeyFile(files, keys.Url.LocalPath) : new FetchedKeys(keys, CallerOf(tls), time, logger);
+            _keysOf = (keys, tls);
+            former?.Dispose();
+        }
+
+        return new SignedTokens(config, _keys, time);
+    }
+
+    /// <summary>Begins to fetch keys, so that the first client need not wait for them.</summary>
+    public void Begin() => _keys?.Begin();
+
+    /// <summary>This node's own tokens, for its logins at others.</summary>
+    /// <exception cref="FormatException">The settings do not say who it is.</exception>
+    public TokenSource TokensOf(OAuthConfig config, JaasEntry? module)
+    {
+        IReadOnlyDictionary<string, string> options = module?.Options ?? NoOptions;
+        TokenRequestConfig? request = config.Request;
+        ITokenGiver giver = request is null ? new OwnTokens(options, time)
+            : request.Url.IsFile ? new TokenFile(files, request.Url.LocalPath)
+            : new TokenEndpoint(request, options, CallerOf(TlsOf(request.Url, module)), request.Assertion is { } assertion ? new Assertion(assertion, files, time) : null, time);
+        string prefix = request is null ? UnsecuredExtensionPrefix : ExtensionPrefix;
+        (string Name, string Value)[] extensions =
+            [.. options.Where(option => option.Key.StartsWith(prefix, StringComparison.Ordinal)).Select(option => (option.Key[prefix.Length..], option.Value))];
+        return extensions.All(extension => OAuthMessage.IsExtension(extension.Name, extension.Value) && extension.Name != "auth")
+            ? new TokenSource(giver, config.Renewal, extensions, time)
+            : throw new FormatException($"the name of a SASL extension ({prefix}*) has letters only, and its value no special characters");
+    }
+
+    /// <summary>Stops looking after keys.</summary>
+    public void Dispose() => _keys?.Dispose();
+
+    private HttpCaller CallerOf(TlsConfig? tls) =>
+        new(dialer, tls is null ? null : new TlsSettings($"The identity provider of {name}", tls, isServed: false, files, time, logger), time);
+
+    /// <summary>Whom to trust with https, by the options <c>ssl.*</c> of the login module, as in Kafka; without them whom the operating system trusts.</summary>
+    private TlsConfig? TlsOf(Uri url, JaasEntry? module)
+    {
+        try
+        {
+            return url.Scheme == "https" ? TlsConfig.From(SecurityValues.OfClient(module?.Options ?? NoOptions)) : null;
+        }
+        catch (FormatException e)
+        {
+            throw new FormatException($"a login module has an option that it cannot have: {e.Message}", e);
+        }
+    }
+}

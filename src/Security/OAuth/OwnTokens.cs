@@ -1,0 +1,103 @@
+using System.Globalization;
+using System.Text.Json;
+using Compat.Platform;
+
+namespace Compat.Security.OAuth;
+
+/// <summary>
+/// Makes a node's own tokens, without a signature, from the options of its login module: <c>unsecuredLoginStringClaim_sub="node"</c>. For tests, like those who
+/// take them (<see cref="UnsecuredTokens"/>).
+/// </summary>
+internal sealed class OwnTokens : ITokenGiver
+{
+    private const string Prefix = "unsecuredLogin";
+    private const string TextPrefix = $"{Prefix}StringClaim_";
+    private const string NumberPrefix = $"{Prefix}NumberClaim_";
+    private const string ListPrefix = $"{Prefix}ListClaim_";
+
+    private readonly IReadOnlyDictionary<string, string> _options;
+    private readonly TimeProvider _time;
+    private readonly long _lifeSeconds;
+
+    /// <exception cref="FormatException">An option has a value that it cannot have, or there is no user.</exception>
+    public OwnTokens(IReadOnlyDictionary<string, string> options, TimeProvider time)
+    {
+        _options = options;
+        _time = time;
+        UserClaim = options.GetValueOrDefault($"{Prefix}PrincipalClaimName")?.Trim() is { Length: > 0 } claim ? claim : "sub";
+        if (string.IsNullOrWhiteSpace(options.GetValueOrDefault(TextPrefix + UserClaim)))
+        {
+            throw new FormatException(
+                $"OAUTHBEARER, by which nodes log in at each other, needs sasl.oauthbearer.token.endpoint.url, or {TextPrefix}{UserClaim} among the options of an OAuthBearerLoginModule");
+        }
+
+        if (!long.TryParse(options.GetValueOrDefault($"{Prefix}LifetimeSeconds", "3600"), NumberStyles.None, CultureInfo.InvariantCulture, out _lifeSeconds)
+            || _lifeSeconds is 0 or > int.MaxValue
+            || options.Any(option => option.Key.StartsWith(NumberPrefix, StringComparison.Ordinal) && !double.TryParse(option.Value, CultureInfo.InvariantCulture, out _)))
+        {
+            throw new FormatException($"{Prefix}LifetimeSeconds and {NumberPrefix}* are numbers");
+        }
+
+        if (options.ContainsKey($"{NumberPrefix}exp") || options.ContainsKey($"{NumberPrefix}iat"))
+        {
+            throw new FormatException("the claims exp and iat are made for each token");
+        }
+    }
+
+    /// <summary>The claim that names the user.</summary>
+    public string UserClaim { get; }
+
+    public ValueTask<(string? Token, string? Problem)> AskAsync()
+    {
+        long now = _time.GetUtcNow().ToUnixTimeSeconds();
+        byte[] claims = JsonText.WriteObject(json =>
+        {
+            json.WriteNumber("exp", now + _lifeSeconds);
+            json.WriteNumber("iat", now);
+            WriteOptions(json);
+        });
+        return new(($"{WebToken.Write("""{"alg":"none"}"""u8, claims)}.", null));
+    }
+
+    private void WriteOptions(Utf8JsonWriter json)
+    {
+        foreach ((string name, string value) in _options)
+        {
+            if (name.StartsWith(TextPrefix, StringComparison.Ordinal))
+            {
+                json.WriteString(name[TextPrefix.Length..], value);
+            }
+            else if (name.StartsWith(NumberPrefix, StringComparison.Ordinal))
+            {
+                json.WriteNumber(name[NumberPrefix.Length..], double.Parse(value, CultureInfo.InvariantCulture));
+            }
+            else if (name.StartsWith(ListPrefix, StringComparison.Ordinal))
+            {
+                // The first character says what stands between the elements.
+                json.WriteStartArray(name[ListPrefix.Length..]);
+                foreach (string element in value.Length > 1 ? value[1..].Split(value[0]) : [])
+                {
+                    json.WriteStringValue(element);
+                }
+
+                json.WriteEndArray();
+            }
+        }
+    }
+}
+
+/// <summary>A node's own token in a file, which somebody else renews.</summary>
+internal sealed class TokenFile(SettingFiles files, string path) : ITokenGiver
+{
+    public ValueTask<(string? Token, string? Problem)> AskAsync()
+    {
+        try
+        {
+            return new((files.ReadText(path).Trim(), null));
+        }
+        catch (IOException e)
+        {
+            return new((null, e.Message));
+        }
+    }
+}

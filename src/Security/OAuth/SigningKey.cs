@@ -1,0 +1,102 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text.Json;
+
+namespace Compat.Security.OAuth;
+
+/// <summary>A public key of an identity provider, from its key set (RFC 7517).</summary>
+internal sealed class SigningKey
+{
+    /// <summary>The most keys of a set that are used. Each costs time for a token that does not name its key.</summary>
+    internal const int MostKeys = 100;
+
+    private const int LeastRsaBytes = 2048 / 8;
+
+    private readonly string? _id;
+    private readonly string? _algorithm;
+    private readonly string? _curve;
+    private readonly RSAParameters _rsa;
+    private readonly ECParameters _point;
+
+    private SigningKey(JsonElement key, string? curve, RSAParameters rsa, ECParameters point)
+    {
+        _id = key.Text("kid");
+        _algorithm = key.Text("alg");
+        _curve = curve;
+        _rsa = rsa;
+        _point = point;
+    }
+
+    /// <summary>The keys of a set that can check tokens. Others in it are for other purposes.</summary>
+    /// <exception cref="FormatException">It is no key set.</exception>
+    public static IReadOnlyList<SigningKey> ReadSet(ReadOnlyMemory<byte> json) =>
+        JsonText.TryReadObject(json) is { } set && set.TryGetProperty("keys", out JsonElement keys) && keys.ValueKind == JsonValueKind.Array
+            ? [.. keys.EnumerateArray().Select(TryRead).OfType<SigningKey>().Take(MostKeys)]
+            : throw new FormatException("it is no JSON web key set");
+
+    /// <summary>Whether a token may be signed with it.</summary>
+    public bool Fits(WebToken token, SigningAlgorithm algorithm) =>
+        (token.KeyId is null || token.KeyId == _id) && (_algorithm is null || _algorithm == algorithm.Name) && _curve == algorithm.Curve;
+
+    /// <summary>Whether a token is signed with it.</summary>
+    public bool HasSigned(WebToken token, SigningAlgorithm algorithm)
+    {
+        // Made each time, because they are not for several threads.
+        if (algorithm.Padding is { } padding)
+        {
+            using RSA rsa = RSA.Create(_rsa);
+            return rsa.VerifyData(token.SignedText, token.Signature, algorithm.Hash, padding);
+        }
+
+        using ECDsa ecdsa = ECDsa.Create(_point);
+        return ecdsa.VerifyData(token.SignedText, token.Signature, algorithm.Hash);
+    }
+
+    private static SigningKey? TryRead(JsonElement key)
+    {
+        if (key.Text("use") is not (null or "sig"))
+        {
+            return null;
+        }
+
+        try
+        {
+            return key.Text("kty") switch
+            {
+                "RSA" => ReadRsa(key),
+                "EC" => ReadPoint(key),
+                _ => null,
+            };
+        }
+        catch (Exception e) when (e is CryptographicException or FormatException or PlatformNotSupportedException)
+        {
+            return null;
+        }
+    }
+
+    private static SigningKey? ReadRsa(JsonElement key)
+    {
+        var parameters = new RSAParameters { Modulus = Bytes(key, "n"), Exponent = Bytes(key, "e") };
+        RSA.Create(parameters).Dispose();
+        return parameters.Modulus.AsSpan().TrimStart((byte)0).Length >= LeastRsaBytes ? new SigningKey(key, null, parameters, default) : null;
+    }
+
+    private static SigningKey? ReadPoint(JsonElement key)
+    {
+        string? name = key.Text("crv");
+        if (name is not ("P-256" or "P-384" or "P-521"))
+        {
+            return null;
+        }
+
+        var parameters = new ECParameters
+        {
+            Curve = name == "P-256" ? ECCurve.NamedCurves.nistP256 : name == "P-384" ? ECCurve.NamedCurves.nistP384 : ECCurve.NamedCurves.nistP521,
+            Q = new ECPoint { X = Bytes(key, "x"), Y = Bytes(key, "y") },
+        };
+        ECDsa.Create(parameters).Dispose();
+        return new SigningKey(key, name, default, parameters);
+    }
+
+    private static byte[] Bytes(JsonElement key, string name) => Base64Url.DecodeFromChars(key.Text(name) ?? "");
+}

@@ -1,0 +1,29 @@
+using Compat.Security.Configuration;
+using Compat.Security.OAuth;
+
+namespace Compat.Security.Sasl;
+
+/// <summary>By what this node logs in at others: a name and a password, or tokens. Holds secrets, so it is no record, which would print them.</summary>
+public sealed class OwnLogin
+{
+    /// <summary>A login by a password.</summary>
+    public OwnLogin(string mechanism, string user, string password) => (Mechanism, User, Password) = (mechanism, user, password);
+
+    /// <summary>A login by tokens, which say who it is.</summary>
+    public OwnLogin(TokenSource tokens) => (Mechanism, Tokens) = (OAuthConfig.Mechanism, tokens);
+
+    /// <summary>The supported mechanisms, in the order in which Kafka names them.</summary>
+    public static IReadOnlyList<string> Mechanisms { get; } = ["PLAIN", "SCRAM-SHA-512", "SCRAM-SHA-256", OAuthConfig.Mechanism];
+
+    /// <summary>The mechanism's name.</summary>
+    public string Mechanism { get; }
+
+    /// <summary>The name; null with tokens.</summary>
+    public string? User { get; }
+
+    /// <summary>The password; empty with tokens.</summary>
+    public string Password { get; } = "";
+
+    /// <summary>The tokens; null with a password.</summary>
+    public TokenSource? Tokens { get; }
+}

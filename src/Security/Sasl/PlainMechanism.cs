@@ -1,0 +1,45 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Compat.Security.Sasl;
+
+/// <summary>PLAIN (RFC 4616): the client sends its name and password. There is no second message, so an exchange keeps nothing.</summary>
+public sealed class PlainMechanism(IReadOnlyDictionary<string, string> passwords) : ISaslMechanism, ISaslExchange
+{
+    private const int Parts = 3;
+
+    /// <inheritdoc/>
+    public string Name => "PLAIN";
+
+    /// <inheritdoc/>
+    public ISaslExchange Begin() => this;
+
+    /// <summary>Takes an authorization id, a name and a password, with a zero between them.</summary>
+    public ValueTask<SaslReply> AnswerAsync(ReadOnlyMemory<byte> message) => new(Answer(message.Span));
+
+    private SaslReply Answer(ReadOnlySpan<byte> message)
+    {
+        string[] parts = Encoding.UTF8.GetString(message).Split('\0');
+        if (parts.Length != Parts)
+        {
+            return SaslReply.Refuse($"Invalid SASL/PLAIN response: expected {Parts} tokens, got {parts.Length}");
+        }
+
+        (string authorizationId, string user, string password) = (parts[0], parts[1], parts[2]);
+        return user.Length == 0 ? SaslReply.Refuse("Authentication failed: username not specified")
+            : password.Length == 0 ? SaslReply.Refuse("Authentication failed: password not specified")
+            : !IsRight(user, password) ? SaslReply.Refuse("Authentication failed: Invalid username or password")
+            : authorizationId.Length > 0 && authorizationId != user
+                ? SaslReply.Refuse("Authentication failed: Client requested an authorization id that is different from username")
+            : new SaslReply(default, user);
+    }
+
+    /// <summary>Takes as long for a wrong password as for the right one, and for a user that does not exist: hashes of one length are compared.</summary>
+    private bool IsRight(string user, string password)
+    {
+        bool exists = passwords.TryGetValue(user, out string? expected);
+        bool isSame = CryptographicOperations.FixedTimeEquals(
+            SHA256.HashData(Encoding.UTF8.GetBytes(password)), SHA256.HashData(Encoding.UTF8.GetBytes(expected ?? "")));
+        return exists & isSame;
+    }
+}

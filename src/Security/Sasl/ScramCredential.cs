@@ -1,0 +1,21 @@
+namespace Compat.Security.Sasl;
+
+/// <summary>What is kept of a password for SCRAM (RFC 5802): enough to check it, and not to log in with.</summary>
+public readonly record struct ScramCredential(ReadOnlyMemory<byte> Salt, ReadOnlyMemory<byte> StoredKey, ReadOnlyMemory<byte> ServerKey, int Iterations)
+{
+    /// <summary>Makes it from a password.</summary>
+    public static ScramCredential Of(ScramHash hash, string password, ReadOnlyMemory<byte> salt, int iterations)
+    {
+        byte[] salted = hash.SaltedPassword(password, salt.Span, iterations);
+        return new ScramCredential(salt, hash.StoredKey(salted), hash.ServerKey(salted), iterations);
+    }
+
+    /// <summary>Without the keys.</summary>
+    public override string ToString() => $"{Iterations} iterations";
+}
+
+/// <summary>A delegation token as a credential.</summary>
+/// <param name="Credential">What checks its password.</param>
+/// <param name="Owner">Who its client is.</param>
+/// <param name="Until">When it ends.</param>
+public readonly record struct TokenCredential(ScramCredential Credential, string Owner, DateTimeOffset Until);

@@ -1,0 +1,88 @@
+using System.Formats.Asn1;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+
+namespace Compat.Security.Tls;
+
+/// <summary>The name in a certificate as Java writes it (RFC 2253), because access rules and super.users name it so.</summary>
+internal static class DistinguishedName
+{
+    /// <summary>Writes a name: <c>CN=alice,OU=Dev,O=Test</c>.</summary>
+    /// <exception cref="CryptographicException">It is damaged.</exception>
+    public static string Format(X500DistinguishedName name)
+    {
+        try
+        {
+            List<string> parts = [];
+            AsnReader sequence = new AsnReader(name.RawData, AsnEncodingRules.BER).ReadSequence();
+            while (sequence.HasData)
+            {
+                parts.Add(FormatPart(sequence.ReadSetOf(skipSortOrderValidation: true)));
+            }
+
+            parts.Reverse();
+            return string.Join(',', parts);
+        }
+        catch (AsnContentException e)
+        {
+            throw new CryptographicException("The name in the certificate is damaged.", e);
+        }
+    }
+
+    private static string FormatPart(AsnReader set)
+    {
+        List<string> attributes = [];
+        while (set.HasData)
+        {
+            AsnReader attribute = set.ReadSequence();
+            string type = attribute.ReadObjectIdentifier();
+            ReadOnlyMemory<byte> value = attribute.ReadEncodedValue();
+            attributes.Add(KeywordOf(type) is { } keyword && TextOf(value) is { } text ? $"{keyword}={Escape(text)}" : $"{type}=#{Convert.ToHexStringLower(value.Span)}");
+        }
+
+        return string.Join('+', attributes);
+    }
+
+    // Those that RFC 2253 names; of all others the type is a number and the value in hexadecimal.
+    private static string? KeywordOf(string type) => type switch
+    {
+        "2.5.4.3" => "CN",
+        "2.5.4.6" => "C",
+        "2.5.4.7" => "L",
+        "2.5.4.8" => "ST",
+        "2.5.4.9" => "STREET",
+        "2.5.4.10" => "O",
+        "2.5.4.11" => "OU",
+        "0.9.2342.19200300.100.1.1" => "UID",
+        "0.9.2342.19200300.100.1.25" => "DC",
+        _ => null,
+    };
+
+    private static string? TextOf(ReadOnlyMemory<byte> value)
+    {
+        var reader = new AsnReader(value, AsnEncodingRules.BER);
+        Asn1Tag tag = reader.PeekTag();
+        return tag.TagClass == TagClass.Universal && (UniversalTagNumber)tag.TagValue is UniversalTagNumber.UTF8String or UniversalTagNumber.PrintableString
+                or UniversalTagNumber.T61String or UniversalTagNumber.IA5String or UniversalTagNumber.BMPString
+            ? reader.ReadCharacterString((UniversalTagNumber)tag.TagValue)
+            : null;
+    }
+
+    private static string Escape(string text)
+    {
+        var escaped = new StringBuilder(text.Length);
+        for (int i = 0; i < text.Length; i++)
+        {
+            bool isBlankAtEdge = text[i] == ' ' && (i == 0 || i == text.Length - 1);
+            if (isBlankAtEdge || ",=+<>#;\"\\".Contains(text[i], StringComparison.Ordinal))
+            {
+                escaped.Append('\\');
+            }
+
+            escaped.Append(text[i]);
+        }
+
+        return escaped.ToString();
+    }
+}

@@ -1,0 +1,184 @@
+using System.Globalization;
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Compat.Platform;
+
+namespace Compat.Security.Tls;
+
+/// <summary>
+/// A certificate authority of one machine, for brokers that nobody has given certificates to. It is made once and kept, so that clients that trust it go on
+/// trusting; the certificate of the broker is made again when it ends soon or the machine has other names.
+/// </summary>
+/// <param name="files">Where its files are read and written.</param>
+/// <param name="directory">Their directory.</param>
+/// <param name="time">The clock.</param>
+public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvider time)
+{
+    private const string Name = "Compat on this machine";
+
+    private static readonly TimeSpan LifeOfAuthority = TimeSpan.FromDays(3650);
+
+    // Some systems trust no longer ones.
+    private static readonly TimeSpan LifeOfServer = TimeSpan.FromDays(397);
+    private static readonly TimeSpan Renewal = TimeSpan.FromDays(30);
+
+    // Five seconds: far longer than another process writes.
+    private const int MostAttempts = 250;
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+
+    // Clocks differ, also between a container and its host.
+    private static readonly TimeSpan Tolerance = TimeSpan.FromDays(1);
+
+    /// <summary>The certificate that clients have to trust.</summary>
+    public string AuthorityFile => Path.Combine(directory, "ca.pem");
+
+    /// <summary>The key store of the broker.</summary>
+    public string ServerFile => Path.Combine(directory, "server.pem");
+
+    private string KeyFile => Path.Combine(directory, "ca.key");
+
+    private string LockFile => Path.Combine(directory, "ca.lock");
+
+    /// <summary>Makes what is missing.</summary>
+    /// <param name="names">Host names and addresses by which clients reach the broker.</param>
+    /// <exception cref="IOException">A file cannot be read or written.</exception>
+    public async Task PrepareAsync(IReadOnlyCollection<string> names)
+    {
+        names = [.. names.Select(Normalize).OfType<string>()];
+        if (!IsComplete(names))
+        {
+            // Several brokers may start at once, and clients know one authority.
+            using IDisposable alone = await LockAsync();
+            using X509Certificate2 authority = ReadAuthority() ?? MakeAuthority();
+            if (!IsGood(authority, names))
+            {
+                MakeServer(authority, names);
+            }
+        }
+    }
+
+    /// <summary>A name as certificates have it; null if no client could ask for it, such as a machine's with more than 63 letters.</summary>
+    private static string? Normalize(string name)
+    {
+        if (IPAddress.TryParse(name, out IPAddress? address))
+        {
+            // Without the interface that it is on.
+            return new IPAddress(address.GetAddressBytes()).ToString();
+        }
+
+        try
+        {
+            string ascii = new IdnMapping().GetAscii(name);
+            return Uri.CheckHostName(ascii) == UriHostNameType.Dns ? ascii : null;
+        }
+        catch (ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<IDisposable> LockAsync()
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            if (files.TryLock(LockFile) is { } alone)
+            {
+                return alone;
+            }
+
+            await (attempt < MostAttempts ? Task.Delay(Pause, time) : throw new IOException($"{LockFile} cannot be locked"));
+        }
+    }
+
+    private bool IsComplete(IReadOnlyCollection<string> names)
+    {
+        using X509Certificate2? authority = ReadAuthority();
+        return authority is not null && IsGood(authority, names);
+    }
+
+    private X509Certificate2? ReadAuthority()
+    {
+        try
+        {
+            X509Certificate2? kept = !files.Exists(AuthorityFile) || !files.Exists(KeyFile) ? null
+                : X509Certificate2.CreateFromPem(Read(AuthorityFile), Read(KeyFile));
+            return kept is not null && kept.NotAfter - Renewal > time.GetUtcNow().LocalDateTime ? kept : null;
+        }
+        catch (CryptographicException)
+        {
+            return null;
+        }
+    }
+
+    private X509Certificate2 MakeAuthority()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest($"CN={Name}", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: true, pathLengthConstraint: 0, critical: true));
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
+        DateTimeOffset now = time.GetUtcNow();
+        X509Certificate2 authority = request.CreateSelfSigned(now - Tolerance, now + LifeOfAuthority);
+
+        // Its key first: without it the certificate would be of no use.
+        files.Write(KeyFile, Encoding.ASCII.GetBytes(key.ExportPkcs8PrivateKeyPem()), isSecret: true);
+        files.Write(AuthorityFile, Encoding.ASCII.GetBytes(authority.ExportCertificatePem()), isSecret: false);
+        return authority;
+    }
+
+    private bool IsGood(X509Certificate2 authority, IReadOnlyCollection<string> names)
+    {
+        if (!files.Exists(ServerFile))
+        {
+            return false;
+        }
+
+        try
+        {
+            using X509Certificate2 kept = X509Certificate2.CreateFromPem(Read(ServerFile));
+            return kept.IssuerName.RawData.AsSpan().SequenceEqual(authority.SubjectName.RawData)
+                && kept.Extensions.OfType<X509AuthorityKeyIdentifierExtension>().Any(extension =>
+                    extension.KeyIdentifier is { } id && id.Span.SequenceEqual(authority.Extensions.OfType<X509SubjectKeyIdentifierExtension>().Single().SubjectKeyIdentifierBytes.Span))
+                && kept.NotAfter - Renewal > time.GetUtcNow().LocalDateTime
+                && names.All(name => kept.MatchesHostname(name));
+        }
+        catch (CryptographicException)
+        {
+            return false;
+        }
+    }
+
+    private void MakeServer(X509Certificate2 authority, IReadOnlyCollection<string> names)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=localhost", key, HashAlgorithmName.SHA256);
+        var alternatives = new SubjectAlternativeNameBuilder();
+        foreach (string name in names)
+        {
+            if (IPAddress.TryParse(name, out IPAddress? address))
+            {
+                alternatives.AddIpAddress(address);
+            }
+            else
+            {
+                alternatives.AddDnsName(name);
+            }
+        }
+
+        request.CertificateExtensions.Add(alternatives.Build());
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, critical: true));
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
+
+        // Brokers connect to each other with the same certificate.
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1"), new Oid("1.3.6.1.5.5.7.3.2")], critical: false));
+        request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(authority, includeKeyIdentifier: true, includeIssuerAndSerial: false));
+        DateTimeOffset now = time.GetUtcNow();
+        using X509Certificate2 made = request.Create(authority, now - Tolerance, now + LifeOfServer, RandomNumberGenerator.GetBytes(16));
+        files.Write(
+            ServerFile, Encoding.ASCII.GetBytes($"{made.ExportCertificatePem()}\n{authority.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n"), isSecret: true);
+    }
+
+    private string Read(string path) => Encoding.ASCII.GetString(files.Read(path));
+}

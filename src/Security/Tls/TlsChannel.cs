@@ -1,0 +1,272 @@
+using System.Net;
+using System.Net.Security;
+using System.Runtime.CompilerServices;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using Compat.Platform;
+using Compat.Security.Configuration;
+
+namespace Compat.Security.Tls;
+
+/// <summary>A channel with TLS around another one, on either side of the connection.</summary>
+public sealed class TlsChannel : IByteChannel
+{
+    /// <summary>So much is encrypted before it is sent: some records, each of at most 16 KiB.</summary>
+    internal const int PieceBytes = 64 * 1024;
+
+    private const byte HandshakeRecord = 22;
+
+    private readonly IByteChannel _channel;
+    private readonly ChannelStream _stream;
+    private readonly SslStream _tls;
+    private readonly TlsSettings _settings;
+    private readonly TlsUse _use = new();
+    private OpenSslAlerts? _alerts;
+    private string? _distrust;
+    private volatile bool _isReady;
+    private int _isAborted;
+
+    /// <summary>Wraps an open channel. <see cref="AuthenticateAsync"/> or <see cref="ConnectAsync"/> performs the handshake.</summary>
+    public TlsChannel(IByteChannel channel, TlsSettings settings)
+    {
+        _channel = channel;
+        _settings = settings;
+        _stream = new ChannelStream(channel, _use);
+        _tls = new SslStream(_stream, leaveInnerStreamOpen: false, Validate);
+    }
+
+    /// <inheritdoc/>
+    public IPEndPoint LocalEndPoint => _channel.LocalEndPoint;
+
+    /// <inheritdoc/>
+    public IPEndPoint RemoteEndPoint => _channel.RemoteEndPoint;
+
+    /// <inheritdoc/>
+    public string? Refusal { get; private set; }
+
+    /// <inheritdoc/>
+    public bool TryOpen() => true;
+
+    /// <summary>Answers the handshake of a client. One that does not speak TLS gets no answer: the alert would be a length to it, and cost it 352 MB.</summary>
+    public async ValueTask<Principal?> AuthenticateAsync()
+    {
+        switch (await _stream.PeekAsync())
+        {
+            case null:
+                // Somebody looked whether the port is open.
+                return null;
+            case not HandshakeRecord:
+                Refusal = "it does not speak TLS, which this listener does (clients need security.protocol=SSL or SASL_SSL)";
+                return null;
+        }
+
+        _stream.SendingHandshake = AttachAlerts;
+        if (!await ShakeHandsAsync(() => _tls.AuthenticateAsServerAsync(_settings.ForServer())))
+        {
+            return null;
+        }
+
+        Principal? principal = _settings.PrincipalOf(_tls.RemoteCertificate);
+        Refusal = principal is null ? "no rule of ssl.principal.mapping.rules fits the name in its certificate" : null;
+        return principal;
+    }
+
+    /// <summary>Begins the handshake with another node; null if it succeeds, else why not.</summary>
+    public async ValueTask<string?> ConnectAsync(string host) =>
+        await ShakeHandsAsync(() => _tls.AuthenticateAsClientAsync(_settings.ForClient(host))) ? null : Refusal;
+
+    /// <inheritdoc/>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<int> ReceiveAsync(Memory<byte> buffer)
+    {
+        try
+        {
+            _use.Enter();
+            return await _tls.ReadAsync(buffer);
+        }
+        catch (Exception e) when (IsEndOfConnection(e))
+        {
+            return IByteChannel.Failed;
+        }
+        finally
+        {
+            _use.Leave();
+        }
+    }
+
+    /// <summary>Decrypts everything that was received together before it returns: what waits after that is the connection, with no buffer.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<int> ReceiveAnnouncedAsync(Memory<byte> buffer)
+    {
+        try
+        {
+            _use.Enter();
+            int received = 0;
+            int piece;
+            do
+            {
+                _stream.AnnouncedBytes = buffer.Length - received;
+                piece = await _tls.ReadAsync(buffer[received..]);
+                received += piece;
+            }
+            while (piece > 0 && received < buffer.Length && _stream.HasAhead);
+            return received;
+        }
+        catch (Exception e) when (IsEndOfConnection(e))
+        {
+            return IByteChannel.Failed;
+        }
+        finally
+        {
+            _stream.AnnouncedBytes = 0;
+            _use.Leave();
+        }
+    }
+
+    /// <summary>
+    /// Takes all but the last byte at most, and holds what it has encrypted and the channel did not take: whoever asked sends the rest by
+    /// <see cref="SendAsync"/>, which waits until nothing is held.
+    /// </summary>
+    public int TrySend(ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            int taken = 0;
+            while (taken < bytes.Length - 1 && _stream.TrySendHeld())
+            {
+                int piece = Math.Min(bytes.Length - 1 - taken, PieceBytes);
+                Encrypt(bytes.Slice(taken, piece));
+                taken += piece;
+            }
+
+            return taken;
+        }
+        catch (Exception e) when (IsEndOfConnection(e))
+        {
+            return IByteChannel.Failed;
+        }
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<bool> SendAsync(IReadOnlyList<ReadOnlyMemory<byte>> segments)
+    {
+        try
+        {
+            foreach (ReadOnlyMemory<byte> segment in segments)
+            {
+                for (int sent = 0; sent < segment.Length; sent += PieceBytes)
+                {
+                    Encrypt(segment.Span.Slice(sent, Math.Min(segment.Length - sent, PieceBytes)));
+                    if (_stream.HeldBytes >= PieceBytes && !await _stream.SendHeldAsync())
+                    {
+                        return false;
+                    }
+                }
+            }
+
+            return await _stream.SendHeldAsync();
+        }
+        catch (Exception e) when (IsEndOfConnection(e))
+        {
+            return false;
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Abort()
+    {
+        if (Interlocked.Exchange(ref _isAborted, 1) == 0)
+        {
+            SayGoodbye();
+            _channel.Abort();
+        }
+    }
+
+    /// <summary>Called when nothing is under way any more.</summary>
+    public void Dispose()
+    {
+        Abort();
+        _tls.Dispose();
+        _stream.Drop();
+        _channel.Dispose();
+    }
+
+    private void Encrypt(ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            _use.Enter();
+            _tls.Write(bytes);
+        }
+        finally
+        {
+            _use.Leave();
+        }
+    }
+
+    private async ValueTask<bool> ShakeHandsAsync(Func<Task> shakeHands)
+    {
+        try
+        {
+            await shakeHands();
+            _stream.EndHandshake();
+            _isReady = true;
+            return true;
+        }
+        catch (Exception e) when (IsEndOfConnection(e))
+        {
+            Refusal = $"the TLS handshake failed: {_distrust ?? _alerts?.Refusal ?? Explain(e)}";
+            return false;
+        }
+    }
+
+    /// <summary>Tells the other side that nothing was cut off, if nobody is sending or at work just now.</summary>
+    private void SayGoodbye()
+    {
+        if (!_isReady || !_stream.IsQuiet || !_use.TryEnd())
+        {
+            return;
+        }
+
+        try
+        {
+            // It only writes to the stream, which holds what is written.
+            if (_tls.ShutdownAsync().IsCompletedSuccessfully)
+            {
+                _stream.TrySendHeld();
+            }
+        }
+        catch (Exception e) when (IsEndOfConnection(e))
+        {
+            // Nobody is left to be told.
+        }
+    }
+
+    private void AttachAlerts()
+    {
+        _stream.SendingHandshake = null;
+        if (_settings.ClientCertificates is var clients and not ClientCertificates.None)
+        {
+            _alerts = OpenSslAlerts.TryAttach(_tls, _settings.Anchors, clients == ClientCertificates.Required);
+        }
+    }
+
+    private bool Validate(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+    {
+        _distrust = _settings.FindProblem(certificate, chain, errors, isServer: _tls.IsServer);
+        return _distrust is null;
+    }
+
+    private static bool IsEndOfConnection(Exception e) =>
+        e is IOException or AuthenticationException or ObjectDisposedException or InvalidOperationException or NotSupportedException or System.ComponentModel.Win32Exception;
+
+    // The innermost one says what the TLS library said.
+    private string Explain(Exception e)
+    {
+        string reason = e.GetBaseException().Message;
+        return reason.Contains("unexpected EOF", StringComparison.OrdinalIgnoreCase) || reason.Contains("0 bytes from the transport", StringComparison.Ordinal)
+            ? $"the other side ended it, as those do who do not trust the certificate{(_settings.WhyNotInForce() is { } end ? $", which {end}" : "")}"
+            : reason.Contains("peer did not return a certificate", StringComparison.Ordinal) ? TlsSettings.NoCertificate
+            : reason.TrimEnd('.');
+    }
+}

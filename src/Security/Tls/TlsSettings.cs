@@ -1,0 +1,252 @@
+using System.Globalization;
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using Compat.Platform;
+using Compat.Security.Configuration;
+using Microsoft.Extensions.Logging;
+
+namespace Compat.Security.Tls;
+
+/// <summary>
+/// What a listener needs for TLS, for its own clients and to connect to the same listener of other nodes. Stores that change are read again, so that a
+/// new certificate needs no restart; one that cannot be read leaves the former in force.
+/// </summary>
+public sealed partial class TlsSettings
+{
+    /// <summary>The reason for refusing a peer without a certificate.</summary>
+    internal const string NoCertificate = "it showed no certificate";
+
+    private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(10);
+
+    private readonly string _listener;
+    private readonly bool _isServed;
+    private readonly SettingFiles _files;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly Func<string, Func<string, string?>> _parseRules;
+
+    // Guards the changes of what is wanted and loaded.
+    private readonly Lock _lock = new();
+    private volatile Loaded _loaded;
+    private volatile Wanted _wanted;
+    private long _lookedAt;
+
+    /// <summary>Reads the stores. A listener passes <c>parseRules</c>, which turns ssl.principal.mapping.rules into a function from name to user.</summary>
+    /// <exception cref="StoreException">One cannot be used.</exception>
+    public TlsSettings(string listener, TlsConfig config, bool isServed, SettingFiles files, TimeProvider time, ILogger logger, Func<string, Func<string, string?>>? parseRules = null)
+    {
+        _parseRules = parseRules ?? (_ => name => name);
+        _listener = listener;
+        _isServed = isServed;
+        _files = files;
+        _time = time;
+        _logger = logger;
+        _lookedAt = time.GetTimestamp();
+        _wanted = Want(config);
+        _loaded = Load(config);
+        WarnIfNotInForce();
+    }
+
+    /// <summary>The trust store as of now.</summary>
+    internal TrustAnchors Anchors => _loaded.Anchors;
+
+    /// <summary>ssl.client.auth as of now.</summary>
+    public ClientCertificates ClientCertificates => _loaded.Config.ClientCertificates;
+
+    /// <summary>What the next client is shown.</summary>
+    public SslServerAuthenticationOptions ForServer()
+    {
+        MaybeReload();
+        return _loaded.Server;
+    }
+
+    /// <summary>What is shown to another node.</summary>
+    public SslClientAuthenticationOptions ForClient(string host)
+    {
+        MaybeReload();
+        Loaded loaded = _loaded;
+        return new SslClientAuthenticationOptions
+        {
+            TargetHost = host,
+            AllowTlsResume = false,
+            ClientCertificateContext = loaded.Server.ServerCertificateContext,
+            EnabledSslProtocols = loaded.Server.EnabledSslProtocols,
+            CipherSuitesPolicy = loaded.Server.CipherSuitesPolicy,
+            CertificateChainPolicy = loaded.Server.CertificateChainPolicy,
+        };
+    }
+
+    /// <summary>Checks that a change of the settings could be applied.</summary>
+    /// <param name="config">The new settings.</param>
+    /// <param name="isBetweenNodes">Whether nodes connect to this listener, and so have to keep trusting its certificate.</param>
+    /// <exception cref="StoreException">It could not.</exception>
+    public void Validate(TlsConfig config, bool isBetweenNodes)
+    {
+        Loaded changed = Load(config);
+        if (isBetweenNodes && _loaded.TrustsItself && !changed.TrustsItself)
+        {
+            throw new StoreException("brokers would no longer trust each other, because the trust store does not accept the key store's certificate; add its issuer to the trust store first");
+        }
+    }
+
+    /// <summary>Applies a change of the settings, and of the files that they name.</summary>
+    public void Apply(TlsConfig config)
+    {
+        Wanted wanted = Want(config);
+        if (wanted != _wanted)
+        {
+            Reload(wanted, before: null);
+        }
+    }
+
+    /// <summary>Who shows a certificate; null if the rules know no name for it.</summary>
+    public Principal? PrincipalOf(X509Certificate? certificate)
+    {
+        if (certificate is null || _loaded.Config.ClientCertificates == ClientCertificates.None)
+        {
+            return Principal.Anonymous;
+        }
+
+        string name = DistinguishedName.Format(new X500DistinguishedName(((X509Certificate2)certificate).SubjectName.RawData));
+        return _loaded.UserOf(name) is { } mapped ? new Principal(Principal.Anonymous.Type, mapped) : null;
+    }
+
+    /// <summary>When the certificate of this node ended, or will begin; null if it is in force. Nobody trusts it then.</summary>
+    public string? WhyNotInForce()
+    {
+        DateTime now = _time.GetUtcNow().UtcDateTime;
+        return _loaded.Server.ServerCertificateContext?.TargetCertificate is not { } own ? null
+            : own.NotAfter.ToUniversalTime() < now ? string.Create(CultureInfo.InvariantCulture, $"ended on {own.NotAfter.ToUniversalTime():yyyy-MM-dd HH:mm} UTC")
+            : own.NotBefore.ToUniversalTime() > now ? string.Create(CultureInfo.InvariantCulture, $"begins on {own.NotBefore.ToUniversalTime():yyyy-MM-dd HH:mm} UTC")
+            : null;
+    }
+
+    /// <summary>Why the certificate of the other side is not good enough; null if it is, or need not be there.</summary>
+    public string? FindProblem(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors, bool isServer)
+    {
+        Loaded loaded = _loaded;
+        if (certificate is null)
+        {
+            return isServer && loaded.Config.ClientCertificates != ClientCertificates.Required ? null : NoCertificate;
+        }
+
+        if (!isServer && loaded.Config.ChecksHosts && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
+        {
+            return "its certificate is for another host (ssl.endpoint.identification.algorithm)";
+        }
+
+        X509ChainStatusFlags faults = !errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors) ? X509ChainStatusFlags.NoError
+            : chain is null ? X509ChainStatusFlags.PartialChain
+            : loaded.Anchors.FaultsOf(chain);
+        return faults == X509ChainStatusFlags.NoError ? null : TrustAnchors.Describe(faults);
+    }
+
+    private void MaybeReload()
+    {
+        long lookedAt = Interlocked.Read(ref _lookedAt);
+        if (_time.GetElapsedTime(lookedAt) < LookAgain || Interlocked.CompareExchange(ref _lookedAt, _time.GetTimestamp(), lookedAt) != lookedAt)
+        {
+            return;
+        }
+
+        Wanted before = _wanted;
+        Wanted wanted = Want(before.Config);
+        if (wanted != before)
+        {
+            Reload(wanted, before);
+        }
+    }
+
+    /// <summary>
+    /// Reads the stores, unless something else is wanted by now. The ages are those before the files are read. One that is still being written then has another
+    /// age afterwards, and is read again.
+    /// </summary>
+    /// <param name="wanted">What to read.</param>
+    /// <param name="before">What has to be wanted still; null if that does not matter, since the settings have changed.</param>
+    private void Reload(Wanted wanted, Wanted? before)
+    {
+        lock (_lock)
+        {
+            if (before is not null && !ReferenceEquals(_wanted, before))
+            {
+                return;
+            }
+
+            _wanted = wanted;
+        }
+
+        try
+        {
+            Loaded loaded = Load(wanted.Config);
+            lock (_lock)
+            {
+                if (!ReferenceEquals(_wanted, wanted))
+                {
+                    return;
+                }
+
+                _loaded = loaded;
+            }
+
+            LogReloaded(_listener, wanted.Config.KeyStore);
+            WarnIfNotInForce();
+        }
+        catch (StoreException e)
+        {
+            LogNotReloaded(_listener, e.Message);
+        }
+    }
+
+    private void WarnIfNotInForce()
+    {
+        if (WhyNotInForce() is { } reason)
+        {
+            LogNotInForce(_listener, reason, _loaded.Config.KeyStore);
+        }
+    }
+
+    private Wanted Want(TlsConfig config) => new(config, AgeOf(config.KeyStore), AgeOf(config.TrustStore));
+
+    private long AgeOf(StoreConfig store) => store.Location is { } path ? _files.AgeOf(path) : 0;
+
+    private Loaded Load(TlsConfig config)
+    {
+        KeyAndChain? own = config.KeyStore.IsSet ? StoreReader.ReadKey(config.KeyStore, _files)
+            : _isServed ? throw new StoreException("there is no key store (ssl.keystore.location, or ssl.keystore.key and ssl.keystore.certificate.chain)")
+            : null;
+        var anchors = new TrustAnchors(config.TrustStore.IsSet ? StoreReader.ReadTrusted(config.TrustStore, _files) : null);
+        bool asksForCertificate = config.ClientCertificates != ClientCertificates.None;
+        SslCertificateTrust? named = OperatingSystem.IsLinux() && asksForCertificate && anchors.Advertised is { } advertised
+            ? SslCertificateTrust.CreateForX509Collection(advertised, sendTrustInHandshake: true) : null;
+        var server = new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = own is null ? null : SslStreamCertificateContext.Create(own.Certificate, own.Chain, offline: true, named),
+            ClientCertificateRequired = asksForCertificate,
+
+            // A resumed session has the client's certificate but not its issuers, so the certificate could not be validated again.
+            AllowTlsResume = !asksForCertificate,
+            EnabledSslProtocols = (config.Offers12 ? SslProtocols.Tls12 : 0) | (config.Offers13 ? SslProtocols.Tls13 : 0),
+            CipherSuitesPolicy = CipherSuites.PolicyOf(config.CipherSuites),
+            CertificateChainPolicy = anchors.CreatePolicy(),
+        };
+        return new Loaded(config, server, anchors, _parseRules(config.PrincipalRules));
+    }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "{Listener} has new certificates, from {Store}")]
+    private partial void LogReloaded(string listener, StoreConfig store);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Clients will not trust the certificate of {Listener}, because it {Reason} ({Store})")]
+    private partial void LogNotInForce(string listener, string reason, StoreConfig store);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "{Listener} keeps its former certificates, because the new ones cannot be used: {Problem}")]
+    private partial void LogNotReloaded(string listener, string problem);
+
+    private sealed record Loaded(TlsConfig Config, SslServerAuthenticationOptions Server, TrustAnchors Anchors, Func<string, string?> UserOf)
+    {
+        public bool TrustsItself => Server.ServerCertificateContext is { } own && Anchors.TrustsServer(own.TargetCertificate, [.. own.IntermediateCertificates]);
+    }
+
+    /// <summary>The settings that should be in force, and which state of their files was read or tried.</summary>
+    private sealed record Wanted(TlsConfig Config, long AgeOfKeys, long AgeOfTrusted);
+}
