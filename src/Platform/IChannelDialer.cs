@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+
 namespace Compat.Platform;
 
 /// <summary>Connects to other nodes: over sockets, or in memory for tests.</summary>
@@ -11,7 +13,11 @@ public interface IChannelDialer
 /// <param name="Channel">The open channel, or null.</param>
 /// <param name="Reason">Why there is none, in a line; null if there is one.</param>
 /// <param name="Login">The login that was made on it, if that ends before the channel does.</param>
-public readonly record struct DialResult(IByteChannel? Channel, string? Reason, IRenewableLogin? Login = null);
+public readonly record struct DialResult(IByteChannel? Channel, string? Reason, IRenewableLogin? Login = null)
+{
+    /// <summary>The socket's error, if that is the reason.</summary>
+    public SocketError Error { get; init; }
+}
 
 /// <summary>A login that ends unless it is proved again, with one message, on the same channel (KIP-368).</summary>
 public interface IRenewableLogin

@@ -34,7 +34,7 @@ public sealed class SocketChannelDialer(SocketOptions options) : IChannelDialer,
         catch (Exception e) when (e is SocketException or OperationCanceledException)
         {
             socket?.Dispose();
-            return new DialResult(null, e is SocketException ? e.Message : "no answer in time");
+            return e is SocketException failed ? new DialResult(null, e.Message) { Error = failed.SocketErrorCode } : new DialResult(null, "no answer in time");
         }
     }
 

@@ -1,4 +1,4 @@
-using Compat.Replication.Peers;
+using Compat.Client.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

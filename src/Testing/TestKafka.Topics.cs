@@ -1,7 +1,7 @@
+using Compat.Client.Peers;
 using Compat.Log;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
-using Compat.Replication.Peers;
 using Compat.Testing.Cluster;
 using Compat.Testing.Records;
 using Compat.Wire;

@@ -12,14 +12,15 @@ internal static class Layers
         ["Wire"] = ["Wire.Generator"],
         ["Platform"] = ["Wire"],
         ["Security"] = ["Wire", "Platform"],
+        ["Client"] = ["Wire", "Platform", "Security"],
         ["Log"] = ["Wire", "Platform"],
-        ["Replication"] = ["Wire", "Platform", "Security", "Log"],
-        ["Coordination"] = ["Wire", "Platform", "Security", "Log", "Replication"],
-        ["Brokers"] = ["Wire", "Platform", "Security", "Log", "Replication", "Coordination"],
-        ["Server"] = ["Wire", "Platform", "Security", "Log", "Replication", "Coordination", "Brokers"],
+        ["Replication"] = ["Wire", "Platform", "Security", "Client", "Log"],
+        ["Coordination"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication"],
+        ["Brokers"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination"],
+        ["Server"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination", "Brokers"],
         // It starts the program and knows nothing of what is in it.
         ["Aspire"] = [],
-        ["Testing"] = ["Wire", "Platform", "Security", "Log", "Replication", "Coordination", "Brokers"],
+        ["Testing"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination", "Brokers"],
     };
 
     public static string AssemblyNameOf(string project) => project == "Server" ? "compat" : "Compat." + project;

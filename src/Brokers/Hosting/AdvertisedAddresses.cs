@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Transport;
-using Compat.Replication.Metadata;
+using Compat.Client.Peers;
 
 namespace Compat.Brokers.Hosting;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Compat.Brokers.Configuration;
+using Compat.Client.Peers;
 using Compat.Log;
 using Compat.Replication.Brokers;
 using Compat.Replication.Controller;

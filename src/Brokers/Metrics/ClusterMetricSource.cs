@@ -1,5 +1,6 @@
 using System.Globalization;
 using Compat.Brokers.Views;
+using Compat.Client.Peers;
 using Compat.Log;
 using Compat.Replication.Metadata;
 

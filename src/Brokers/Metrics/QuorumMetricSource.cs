@@ -1,5 +1,5 @@
-using Compat.Brokers.Peers;
 using Compat.Brokers.Views;
+using Compat.Client.Peers;
 using Compat.Replication.Quorum;
 
 namespace Compat.Brokers.Metrics;

@@ -1,6 +1,5 @@
+using Compat.Client.Peers;
 using Compat.Platform;
-using Compat.Replication.Metadata;
-using Compat.Replication.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
+using Compat.Client.Peers;
 using Compat.Coordination.Shares.Delivery;
-using Compat.Replication.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

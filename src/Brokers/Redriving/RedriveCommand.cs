@@ -1,4 +1,4 @@
-using Compat.Brokers.Peers;
+using Compat.Client.Peers;
 using Compat.Platform;
 
 namespace Compat.Brokers.Redriving;

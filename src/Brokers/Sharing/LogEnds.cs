@@ -1,8 +1,8 @@
 using Compat.Brokers.Cluster;
+using Compat.Client.Peers;
 using Compat.Log;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
-using Compat.Replication.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

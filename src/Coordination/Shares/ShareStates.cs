@@ -1,8 +1,8 @@
+using Compat.Client.Peers;
 using Compat.Coordination.Transactions;
 using Compat.Platform;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
-using Compat.Replication.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

@@ -1,7 +1,7 @@
+using Compat.Client.Peers;
 using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
-using Compat.Replication.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging;

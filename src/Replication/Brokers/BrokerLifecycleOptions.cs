@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Compat.Replication.Metadata;
+using Compat.Client.Peers;
 using Compat.Wire;
 
 namespace Compat.Replication.Brokers;

@@ -1,6 +1,6 @@
+using Compat.Client.Peers;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
-using Compat.Replication.Peers;
 using Compat.Wire.Messages;
 
 namespace Compat.Replication.Brokers;

@@ -1,5 +1,4 @@
-using Compat.Replication.Metadata;
-using Compat.Replication.Peers;
+using Compat.Client.Peers;
 using Compat.Replication.Quorum;
 using Compat.Wire;
 

@@ -1,6 +1,6 @@
+using Compat.Client.Peers;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
-using Compat.Replication.Peers;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Replication.Following;

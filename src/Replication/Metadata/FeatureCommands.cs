@@ -1,3 +1,5 @@
+using Compat.Client.Peers;
+
 namespace Compat.Replication.Metadata;
 
 /// <summary>The commands of Kafka's tool for features that a message tells an administrator to type.</summary>

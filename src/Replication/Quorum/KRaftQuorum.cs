@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
+using Compat.Client.Peers;
 using Compat.Log;
 using Compat.Log.Storage;
 using Compat.Replication.Metadata;
-using Compat.Replication.Peers;
 using Compat.Replication.Quorum.Core;
 using Compat.Wire;
 using Compat.Wire.Messages;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
-using Compat.Replication.Metadata;
-using Compat.Replication.Peers;
+using Compat.Client.Peers;
 using Compat.Replication.Quorum.Core;
 using Compat.Wire;
 using Compat.Wire.Messages;

@@ -24,6 +24,9 @@ public sealed class OwnLogin
     /// <summary>The password; empty with tokens.</summary>
     public string Password { get; } = "";
 
+    /// <summary>Whether name and password are the id and HMAC of a delegation token, which SCRAM has to announce.</summary>
+    public bool IsDelegationToken { get; init; }
+
     /// <summary>The tokens; null with a password.</summary>
     public TokenSource? Tokens { get; }
 }

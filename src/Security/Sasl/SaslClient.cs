@@ -10,6 +10,9 @@ namespace Compat.Security.Sasl;
 /// <summary>Logs this node in at another one, over a new channel and before its first request.</summary>
 public sealed class SaslClient(OwnLogin login, string clientId)
 {
+    /// <summary>The start of the problem when the other side has rejected the credentials.</summary>
+    public const string Refused = "it refused";
+
     private const int MaxAnswerBytes = 1024 * 1024;
     private const short HandshakeVersion = 1;
     private const short AuthenticateVersion = 1;
@@ -52,14 +55,14 @@ public sealed class SaslClient(OwnLogin login, string clientId)
             channel, reader, new() { AuthBytes = message }, AuthenticateVersion);
         return answer is null ? ("it closed the connection during the login", null)
             : answer.ErrorCode != ErrorCode.None || answer.AuthBytes.Length > 0
-                ? ($"it refused this node's token: {answer.ErrorMessage}{Encoding.UTF8.GetString(answer.AuthBytes.Span)}", null)
+                ? ($"{Refused} this node's token: {answer.ErrorMessage}{Encoding.UTF8.GetString(answer.AuthBytes.Span)}", null)
             : (null, answer.SessionLifetimeMs > 0 ? new TokenLogin(tokens, TimeSpan.FromMilliseconds(answer.SessionLifetimeMs)) : null);
     }
 
     private async ValueTask<string?> ProveAsync(IByteChannel channel, FrameReader reader, ScramHash hash)
     {
         string nonce = Convert.ToBase64String(RandomNumberGenerator.GetBytes(hash.Bytes));
-        string first = $"n={ScramText.EncodeName(login.User!)},r={nonce}";
+        string first = $"n={ScramText.EncodeName(login.User!)},r={nonce}{(login.IsDelegationToken ? ",tokenauth=true" : "")}";
         (string challenge, string? problem) = await SendAsync(channel, reader, $"n,,{first}");
         string[] parts = challenge.Split(',');
         if (problem is not null || parts.Length < 3 || ScramText.Value(parts[0], 'r') is not { } both || !both.StartsWith(nonce, StringComparison.Ordinal)
@@ -85,7 +88,7 @@ public sealed class SaslClient(OwnLogin login, string clientId)
         SaslAuthenticateResponse? answer = await AskAsync<SaslAuthenticateRequest, SaslAuthenticateResponse>(
             channel, reader, new() { AuthBytes = Encoding.UTF8.GetBytes(message) }, AuthenticateVersion);
         return answer is null ? ("", "it closed the connection during the login")
-            : answer.ErrorCode != ErrorCode.None ? ("", $"it refused the login of {login.User}: {answer.ErrorMessage}")
+            : answer.ErrorCode != ErrorCode.None ? ("", $"{Refused} the login of {login.User}: {answer.ErrorMessage}")
             : (Encoding.UTF8.GetString(answer.AuthBytes.Span), null);
     }
 

@@ -1,9 +1,8 @@
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Peers;
 using Compat.Brokers.Platform;
+using Compat.Client.Peers;
 using Compat.Platform;
 using Compat.Replication.Metadata;
-using Compat.Replication.Peers;
 using Compat.Wire;
 
 namespace Compat.Testing.Cluster;

@@ -1,8 +1,8 @@
 using System.Net;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Peers;
 using Compat.Brokers.Platform;
 using Compat.Brokers.Transport;
+using Compat.Client.Peers;
 using Compat.Log;
 using Compat.Log.Storage;
 using Compat.Platform;

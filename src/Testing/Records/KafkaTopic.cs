@@ -1,8 +1,8 @@
 using System.ComponentModel;
 using System.Text;
 using Compat.Brokers.Platform;
+using Compat.Client.Peers;
 using Compat.Replication.Metadata;
-using Compat.Replication.Peers;
 using Compat.Testing.Cluster;
 using Compat.Testing.Records;
 using Compat.Wire;

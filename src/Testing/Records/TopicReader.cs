@@ -1,6 +1,6 @@
+using Compat.Client.Peers;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
-using Compat.Replication.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Compat.Wire.Records;

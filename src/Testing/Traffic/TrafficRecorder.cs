@@ -1,6 +1,6 @@
 using Compat.Brokers.Faults;
-using Compat.Brokers.Peers;
 using Compat.Brokers.Requests;
+using Compat.Client.Peers;
 using Compat.Testing.Cluster;
 using Compat.Wire;
 using Compat.Wire.Messages;

@@ -1,6 +1,6 @@
-using Compat.Brokers.Peers;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Client.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

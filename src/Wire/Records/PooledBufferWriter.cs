@@ -3,35 +3,42 @@ using System.Buffers;
 namespace Compat.Wire.Records;
 
 /// <summary>A growing array out of the shared pool; what was written lies in one piece. Belongs to one thread.</summary>
-internal sealed class PooledBufferWriter : IBufferWriter<byte>, IDisposable
+public sealed class PooledBufferWriter : IBufferWriter<byte>, IDisposable
 {
     private const int FirstSize = 4096;
 
     private byte[] _array;
 
-    internal PooledBufferWriter(int capacity = FirstSize)
+    /// <summary>Rents the first array.</summary>
+    public PooledBufferWriter(int capacity = FirstSize)
     {
         _array = ArrayPool<byte>.Shared.Rent(capacity);
     }
 
-    internal int Count { get; private set; }
+    /// <summary>The number of bytes written.</summary>
+    public int Count { get; private set; }
 
-    internal Span<byte> Written => _array.AsSpan(0, Count);
+    /// <summary>The bytes written.</summary>
+    public Span<byte> Written => _array.AsSpan(0, Count);
 
-    internal ReadOnlyMemory<byte> WrittenMemory => _array.AsMemory(0, Count);
+    /// <summary>The bytes written, as memory.</summary>
+    public ReadOnlyMemory<byte> WrittenMemory => _array.AsMemory(0, Count);
 
+    /// <inheritdoc/>
     public void Advance(int count)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan((uint)count, (uint)(_array.Length - Count), nameof(count));
         Count += count;
     }
 
+    /// <inheritdoc/>
     public Memory<byte> GetMemory(int sizeHint = 0)
     {
         EnsureRoom(Math.Max(sizeHint, 1));
         return _array.AsMemory(Count);
     }
 
+    /// <inheritdoc/>
     public Span<byte> GetSpan(int sizeHint = 0)
     {
         EnsureRoom(Math.Max(sizeHint, 1));
@@ -40,6 +47,7 @@ internal sealed class PooledBufferWriter : IBufferWriter<byte>, IDisposable
 
     internal void Clear() => Count = 0;
 
+    /// <inheritdoc/>
     public void Dispose()
     {
         if (_array.Length > 0)

@@ -98,12 +98,13 @@ public sealed class RecordBatchBuilder : IDisposable
         Added(offsetDelta, timestamp);
     }
 
-    /// <summary>Appends a copy of a record of another batch at its own offset.</summary>
+    /// <summary>Appends a copy of a record of another batch.</summary>
     /// <param name="record">The record.</param>
+    /// <param name="offset">Its new offset; by default it keeps its own.</param>
     /// <exception cref="ArgumentOutOfRangeException">The offset does not follow, or is too far from the first.</exception>
-    public void Append(scoped in Record record)
+    public void Append(scoped in Record record, long? offset = null)
     {
-        int offsetDelta = NextDelta(record.Offset);
+        int offsetDelta = NextDelta(offset ?? record.Offset);
         StartAt(record.Timestamp);
         RecordEncoder.Write(_records, offsetDelta, record.Timestamp - _baseTimestamp, record);
         Added(offsetDelta, record.Timestamp);

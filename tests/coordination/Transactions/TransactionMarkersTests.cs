@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
+using Compat.Client.Peers;
 using Compat.Coordination.Transactions;
-using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
-using Compat.Replication.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging.Abstractions;

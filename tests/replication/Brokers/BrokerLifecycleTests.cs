@@ -1,3 +1,4 @@
+using Compat.Client.Peers;
 using Compat.Replication.Brokers;
 using Compat.Replication.Metadata;
 using Compat.Replication.Tests.Metadata;

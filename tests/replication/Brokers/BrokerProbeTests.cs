@@ -1,7 +1,7 @@
+using Compat.Client.Peers;
 using Compat.Replication.Brokers;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
-using Compat.Replication.Peers;
 using Compat.Replication.Tests.Controller;
 using Compat.Replication.Tests.Quorum;
 using Compat.Wire;

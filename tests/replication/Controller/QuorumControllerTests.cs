@@ -1,6 +1,6 @@
+using Compat.Client.Peers;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
-using Compat.Replication.Peers;
 using Compat.Replication.Quorum;
 using Compat.Replication.Tests.Quorum;
 using Compat.Wire;

@@ -1,3 +1,4 @@
+using Compat.Client.Peers;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Wire;

@@ -1,6 +1,6 @@
 using System.Threading.Channels;
+using Compat.Client.Peers;
 using Compat.Replication.Following;
-using Compat.Replication.Metadata;
 using Compat.Replication.Tests.Partitions;
 using Compat.Replication.Tests.Peers;
 using Compat.Wire.Messages;

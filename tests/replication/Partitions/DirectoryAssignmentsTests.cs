@@ -1,3 +1,4 @@
+using Compat.Client.Peers;
 using Compat.Log;
 using Compat.Log.Configuration;
 using Compat.Log.Storage;
@@ -5,7 +6,6 @@ using Compat.Log.Tests.Faults;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
-using Compat.Replication.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging.Abstractions;

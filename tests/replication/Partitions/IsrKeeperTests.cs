@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Collections.Immutable;
+using Compat.Client.Peers;
 using Compat.Replication.Controller;
 using Compat.Replication.Partitions;
-using Compat.Replication.Peers;
 using Compat.Replication.Tests.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;

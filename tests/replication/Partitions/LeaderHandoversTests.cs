@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
+using Compat.Client.Peers;
 using Compat.Replication.Controller;
 using Compat.Replication.Partitions;
-using Compat.Replication.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging.Abstractions;

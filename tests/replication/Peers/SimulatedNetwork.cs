@@ -1,6 +1,5 @@
 using System.Buffers;
-using Compat.Replication.Metadata;
-using Compat.Replication.Peers;
+using Compat.Client.Peers;
 using Compat.Wire;
 
 namespace Compat.Replication.Tests.Peers;

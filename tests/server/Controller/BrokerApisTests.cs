@@ -1,3 +1,4 @@
+using Compat.Client.Peers;
 using Compat.Replication.Metadata;
 using Compat.Server.Tests.Transport;
 using Compat.Wire;

@@ -1,12 +1,11 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Handlers;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Peers;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Client.Peers;
 using Compat.Platform;
 using Compat.Replication.Controller;
-using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;
 using Compat.Server.Tests.Configuration;
 using Compat.Wire;

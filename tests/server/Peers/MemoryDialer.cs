@@ -1,8 +1,8 @@
 using System.Net;
 using System.Threading.Channels;
 using Compat.Brokers.Transport;
+using Compat.Client.Peers;
 using Compat.Platform;
-using Compat.Replication.Metadata;
 
 namespace Compat.Server.Tests.Peers;
 

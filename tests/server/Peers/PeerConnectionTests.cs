@@ -1,10 +1,8 @@
 using Compat.Brokers.Handlers;
-using Compat.Brokers.Peers;
 using Compat.Brokers.Platform;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
-using Compat.Replication.Metadata;
-using Compat.Replication.Peers;
+using Compat.Client.Peers;
 using Compat.Server.Tests.Transport;
 using Compat.Wire;
 using Compat.Wire.Messages;

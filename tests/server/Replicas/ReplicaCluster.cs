@@ -1,10 +1,10 @@
 using Compat.Brokers.Cluster;
 using Compat.Brokers.Fetching;
 using Compat.Brokers.Handlers;
-using Compat.Brokers.Peers;
 using Compat.Brokers.Platform;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Client.Peers;
 using Compat.Log;
 using Compat.Log.Configuration;
 using Compat.Log.Storage;

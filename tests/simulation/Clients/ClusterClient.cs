@@ -1,7 +1,5 @@
 using System.Net;
-using Compat.Brokers.Peers;
-using Compat.Replication.Metadata;
-using Compat.Replication.Peers;
+using Compat.Client.Peers;
 using Compat.Simulation.Network;
 using Compat.Simulation.Nodes;
 using Compat.Simulation.Time;

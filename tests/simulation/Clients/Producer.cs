@@ -1,5 +1,5 @@
+using Compat.Client.Peers;
 using Compat.Cluster.Tests.Histories;
-using Compat.Replication.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Compat.Wire.Records;

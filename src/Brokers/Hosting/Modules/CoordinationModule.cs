@@ -1,6 +1,7 @@
 using Compat.Brokers.Cluster;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Producing;
+using Compat.Client.Peers;
 using Compat.Coordination;
 using Compat.Coordination.Groups;
 using Compat.Coordination.Shares;
@@ -9,7 +10,6 @@ using Compat.Replication.Brokers;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
-using Compat.Replication.Peers;
 using Compat.Wire;
 
 namespace Compat.Brokers.Hosting.Modules;

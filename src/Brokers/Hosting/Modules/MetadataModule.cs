@@ -1,7 +1,7 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Handlers;
 using Compat.Brokers.Metrics;
-using Compat.Brokers.Peers;
+using Compat.Client.Peers;
 using Compat.Log;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;

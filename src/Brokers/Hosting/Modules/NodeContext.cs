@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
 using Compat.Brokers.Configuration;
-using Compat.Brokers.Peers;
+using Compat.Client.Peers;
 using Compat.Platform;
-using Compat.Replication.Metadata;
 using Compat.Wire;
 using Microsoft.Extensions.Logging;
 

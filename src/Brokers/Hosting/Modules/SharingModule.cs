@@ -1,10 +1,10 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Sharing;
+using Compat.Client.Peers;
 using Compat.Coordination.Shares.Delivery;
 using Compat.Log;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
-using Compat.Replication.Peers;
 
 namespace Compat.Brokers.Hosting.Modules;
 

@@ -1,3 +1,4 @@
+using Compat.Client.Peers;
 using Compat.Wire;
 
 namespace Compat.Replication.Quorum.Core;
@@ -136,9 +137,9 @@ internal sealed partial class QuorumCore
 
     private bool IsForThisNode(ReplicaKey voter) => !voter.IsSome || voter.Covers(Self);
 
-    private QuorumNode? NodeOf(int leaderId, IEnumerable<Metadata.BrokerEndpoint> endpoints)
+    private QuorumNode? NodeOf(int leaderId, IEnumerable<BrokerEndpoint> endpoints)
     {
-        foreach (Metadata.BrokerEndpoint endpoint in endpoints)
+        foreach (BrokerEndpoint endpoint in endpoints)
         {
             if (endpoint.ListenerName == Options.ControllerListener)
             {

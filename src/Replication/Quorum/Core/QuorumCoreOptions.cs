@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Compat.Replication.Metadata;
+using Compat.Client.Peers;
 
 namespace Compat.Replication.Quorum.Core;
 

@@ -1,3 +1,4 @@
+using Compat.Client.Peers;
 using Compat.Log;
 using Compat.Log.Storage;
 using Compat.Replication.Metadata;

@@ -1,8 +1,6 @@
 using System.Text;
-using Compat.Brokers.Peers;
+using Compat.Client.Peers;
 using Compat.Platform;
-using Compat.Replication.Metadata;
-using Compat.Replication.Peers;
 using Compat.Security.Configuration;
 using Compat.Security.Jaas;
 using Compat.Security.OAuth;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Compat.Client.Peers;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 

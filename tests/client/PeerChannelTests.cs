@@ -1,9 +1,8 @@
-using Compat.Replication.Metadata;
-using Compat.Replication.Peers;
+using Compat.Client.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
-namespace Compat.Replication.Tests.Peers;
+namespace Compat.Client.Tests;
 
 public class PeerChannelTests
 {

@@ -1,39 +1,29 @@
 using Compat.Platform;
-using Compat.Replication.Peers;
 using Compat.Wire;
+using Compat.Wire.Messages;
+using Compat.Wire.Records;
 
-namespace Compat.Brokers.Peers;
+namespace Compat.Client.Peers;
 
 /// <summary>
 /// One live channel to another node: requests leave in the order of the calls, those that wait leave together, and
 /// answers come in that order. It always receives, so a node whose process ends is noticed at once. Once broken it
 /// stays so.
 /// </summary>
-internal sealed class PeerLink
+internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffic? traffic = null)
 {
     /// <summary>The largest answer that is taken. Nothing of it is allocated before it arrives.</summary>
     internal const int MaxAnswerBytes = 512 * 1024 * 1024;
 
-    private readonly IByteChannel _channel;
-    private readonly string _clientId;
-    private readonly PeerTraffic? _traffic;
-    private readonly FrameReader _reader;
+    private readonly FrameReader _reader = new(channel);
     private readonly Lock _gate = new();
     private readonly Queue<PeerExchange> _waiting = new();
     private readonly TaskCompletionSource<string> _broken = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private List<ReadOnlyMemory<byte>> _unsent = [];
+    private List<PooledBufferWriter> _unsent = [];
     private int _lastCorrelationId;
     private bool _isSending;
     private long _receptions;
     private string? _brokenBy;
-
-    public PeerLink(IByteChannel channel, string clientId, PeerTraffic? traffic = null)
-    {
-        _traffic = traffic;
-        _channel = channel;
-        _clientId = clientId;
-        _reader = new FrameReader(channel);
-    }
 
     /// <summary>Completes when the channel is broken, with the reason in a line.</summary>
     public Task<string> Broken => _broken.Task;
@@ -61,7 +51,7 @@ internal sealed class PeerLink
 
         Break(reason);
         _reader.ReleaseBuffer();
-        _channel.Dispose();
+        channel.Dispose();
     }
 
     /// <summary>Sends a request in a version and waits for its answer.</summary>
@@ -121,7 +111,7 @@ internal sealed class PeerLink
             _waiting.Clear();
         }
 
-        _channel.Abort();
+        channel.Abort();
         foreach (PeerExchange exchange in waiting)
         {
             exchange.Fail(PeerFailure.Disconnected, reason);
@@ -139,9 +129,15 @@ internal sealed class PeerLink
         }
 
         var exchange = new PeerExchange<TResponse>(request.RequestKey, version, ++_lastCorrelationId);
-        ReadOnlyMemory<byte> frame = exchange.Encode(request, _clientId);
-        _traffic?.CountRequest(frame.Length);
+        PooledBufferWriter frame = RequestFrame.EncodePooled(new RequestHeader(request.RequestKey, version, _lastCorrelationId, clientId), request);
+        traffic?.CountRequest(frame.Count);
         _unsent.Add(frame);
+        if (request is ProduceRequest { Acks: 0 })
+        {
+            // The broker sends no response.
+            return Task.FromResult(PeerAnswer<TResponse>.Of((TResponse)(object)new ProduceResponse(), version));
+        }
+
         _waiting.Enqueue(exchange);
         return exchange.Answer;
     }
@@ -166,15 +162,17 @@ internal sealed class PeerLink
     {
         while (TakeUnsent() is { } frames)
         {
-            if (!await _channel.SendAsync(frames))
+            if (!await channel.SendAsync(frames.ConvertAll(frame => frame.WrittenMemory)))
             {
                 Break("the connection failed");
                 return;
             }
+
+            frames.ForEach(frame => frame.Dispose());
         }
     }
 
-    private List<ReadOnlyMemory<byte>>? TakeUnsent()
+    private List<PooledBufferWriter>? TakeUnsent()
     {
         lock (_gate)
         {
@@ -184,7 +182,7 @@ internal sealed class PeerLink
                 return null;
             }
 
-            (List<ReadOnlyMemory<byte>> frames, _unsent) = (_unsent, []);
+            (List<PooledBufferWriter> frames, _unsent) = (_unsent, []);
             return frames;
         }
     }
@@ -201,7 +199,7 @@ internal sealed class PeerLink
                     return "it answered what was not asked";
                 }
 
-                _traffic?.CountAnswer(sizeof(int) + frame.Memory.Length);
+                traffic?.CountAnswer(sizeof(int) + frame.Memory.Length);
                 exchange.Complete(frame);
             }
 

@@ -1,30 +1,34 @@
-namespace Compat.Brokers.Peers;
+namespace Compat.Client.Peers;
 
 /// <summary>What went over a group of connections to other nodes. Any number of threads count and read.</summary>
-internal sealed class PeerTraffic
+public sealed class PeerTraffic
 {
     private long _requests;
     private long _bytesSent;
     private long _answers;
     private long _bytesReceived;
 
+    /// <summary>The requests sent.</summary>
     public long Requests => Interlocked.Read(ref _requests);
 
+    /// <summary>Their bytes.</summary>
     public long BytesSent => Interlocked.Read(ref _bytesSent);
 
+    /// <summary>The responses received.</summary>
     public long Answers => Interlocked.Read(ref _answers);
 
+    /// <summary>Their bytes.</summary>
     public long BytesReceived => Interlocked.Read(ref _bytesReceived);
 
     /// <summary>Counts a request of so many bytes, its length included.</summary>
-    public void CountRequest(long bytes)
+    internal void CountRequest(long bytes)
     {
         Interlocked.Increment(ref _requests);
         Interlocked.Add(ref _bytesSent, bytes);
     }
 
     /// <summary>Counts an answer of so many bytes, its length included.</summary>
-    public void CountAnswer(long bytes)
+    internal void CountAnswer(long bytes)
     {
         Interlocked.Increment(ref _answers);
         Interlocked.Add(ref _bytesReceived, bytes);

@@ -1,7 +1,6 @@
-using Compat.Replication.Metadata;
 using Compat.Wire;
 
-namespace Compat.Replication.Peers;
+namespace Compat.Client.Peers;
 
 /// <summary>A connection to each of the other brokers that was asked something. What must not wait behind other requests has channels of its own.</summary>
 /// <param name="peers">The other nodes.</param>
@@ -10,7 +9,8 @@ public sealed class BrokerChannels(IPeers peers, Func<int, BrokerEndpoint?> endp
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<int, PeerChannel> _channels = [];
-    private bool _isDisposed;
+
+    internal bool IsDisposed { get; private set; }
 
     /// <summary>Sends a request to a broker and waits for its answer.</summary>
     public ValueTask<PeerAnswer<TResponse>> SendAsync<TResponse>(int brokerId, PeerRequest<TResponse> request, CancellationToken cancellation = default)
@@ -23,7 +23,7 @@ public sealed class BrokerChannels(IPeers peers, Func<int, BrokerEndpoint?> endp
     {
         lock (_gate)
         {
-            _isDisposed = true;
+            IsDisposed = true;
         }
         foreach (PeerChannel channel in _channels.Values)
         {
@@ -35,7 +35,7 @@ public sealed class BrokerChannels(IPeers peers, Func<int, BrokerEndpoint?> endp
     {
         lock (_gate)
         {
-            if (!_channels.TryGetValue(brokerId, out PeerChannel? channel) && !_isDisposed)
+            if (!_channels.TryGetValue(brokerId, out PeerChannel? channel) && !IsDisposed)
             {
                 channel = _channels[brokerId] = new PeerChannel(peers, () => endpointOf(brokerId), $"broker {brokerId} is not known");
             }

@@ -1,8 +1,7 @@
-using Compat.Replication.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
-namespace Compat.Brokers.Peers;
+namespace Compat.Client.Peers;
 
 /// <summary>What another node serves, as its ApiVersions answer says.</summary>
 internal sealed class PeerVersions
@@ -16,12 +15,12 @@ internal sealed class PeerVersions
     /// (KIP-511), and the highest version in common is asked for again.
     /// </summary>
     /// <returns>The versions, or null and why there are none.</returns>
-    public static async ValueTask<(PeerVersions? Versions, PeerFailure Failure, string? Reason)> AskAsync(PeerLink link, string softwareVersion)
+    public static async ValueTask<(PeerVersions? Versions, PeerFailure Failure, string? Reason)> AskAsync(PeerLink link, PeerOptions options)
     {
         short version = ApiCatalog.Get(ApiKey.ApiVersions).LatestStableVersion;
         while (true)
         {
-            var request = new ApiVersionsRequest { ClientSoftwareName = PeerOptions.SoftwareName, ClientSoftwareVersion = softwareVersion };
+            var request = new ApiVersionsRequest { ClientSoftwareName = options.Software, ClientSoftwareVersion = options.SoftwareVersion };
             using PeerAnswer<ApiVersionsResponse> answer = await link.AskAsync(request, version);
             if (!answer.IsAnswered)
             {

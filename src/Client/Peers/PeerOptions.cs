@@ -1,15 +1,18 @@
 using Compat.Platform;
 
-namespace Compat.Brokers.Peers;
+namespace Compat.Client.Peers;
 
 /// <summary>How a node connects to others.</summary>
-internal sealed record PeerOptions
+public sealed record PeerOptions
 {
     /// <summary>The software name by which a node tells another that it is no client (KIP-511).</summary>
     public const string SoftwareName = "compat";
 
     /// <summary>The client id that requests name.</summary>
     public required string ClientId { get; init; }
+
+    /// <summary>The software name that this side reports.</summary>
+    public string Software { get; init; } = SoftwareName;
 
     /// <summary>This node's software version.</summary>
     public required string SoftwareVersion { get; init; }
@@ -21,8 +24,8 @@ internal sealed record PeerOptions
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// After how long without an answer another attempt is made beside those under way. TCP tries ever more seldom, so that an attempt of
-    /// before a cut was mended may be the last to succeed.
+    /// The time without an answer after which another attempt starts in parallel. TCP retransmits less and less often, so an attempt from before
+    /// the network recovered may be the last to succeed.
     /// </summary>
     public TimeSpan DialAgainAfter { get; init; } = TimeSpan.FromSeconds(1.5);
 

@@ -1,20 +1,14 @@
 using Compat.Platform;
-using Compat.Replication.Metadata;
-using Compat.Replication.Peers;
 using Compat.Wire;
 
-namespace Compat.Brokers.Peers;
+namespace Compat.Client.Peers;
 
 /// <summary>
 /// A connection to another node: makes a <see cref="PeerLink"/> when a request needs one. Every attempt counts as a
 /// failure until a request is answered, and pauses grow with the failures; requests that come meanwhile share what it makes.
 /// </summary>
-internal sealed class PeerConnection : IPeerConnection
+internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dialer, PeerOptions options, TimeProvider time, IPeerObserver? observer) : IPeerConnection
 {
-    private readonly IChannelDialer _dialer;
-    private readonly PeerOptions _options;
-    private readonly TimeProvider _time;
-    private readonly IPeerObserver? _observer;
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _disposed = new();
     private Task<Connected>? _connecting;
@@ -23,17 +17,8 @@ internal sealed class PeerConnection : IPeerConnection
     private int _failures;
     private long _lastAttemptEndedAt;
 
-    public PeerConnection(BrokerEndpoint endpoint, IChannelDialer dialer, PeerOptions options, TimeProvider time, IPeerObserver? observer)
-    {
-        Endpoint = endpoint;
-        _dialer = dialer;
-        _options = options;
-        _time = time;
-        _observer = observer;
-    }
-
     /// <inheritdoc/>
-    public BrokerEndpoint Endpoint { get; }
+    public BrokerEndpoint Endpoint => endpoint;
 
     /// <inheritdoc/>
     public bool IsConnected
@@ -60,7 +45,7 @@ internal sealed class PeerConnection : IPeerConnection
     public async ValueTask<PeerAnswer<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation)
         where TResponse : class, IWireMessage<TResponse>
     {
-        using var timeout = new CancellationTokenSource(request.Timeout, _time);
+        using var timeout = new CancellationTokenSource(request.Timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         PeerLink? link = null;
         try
@@ -89,8 +74,8 @@ internal sealed class PeerConnection : IPeerConnection
         }
         catch (Exception e) when (e is TimeoutException || (e is OperationCanceledException && !cancellation.IsCancellationRequested))
         {
-            TimeSpan patience = e is TimeoutException ? request.MostSilence!.Value : request.Timeout;
-            string reason = $"no answer to {request.Key} within {patience.TotalMilliseconds:F0} ms";
+            TimeSpan limit = e is TimeoutException ? request.MostSilence!.Value : request.Timeout;
+            string reason = $"no answer to {request.Key} within {limit.TotalMilliseconds:F0} ms";
             link?.GiveUp(reason);
             return PeerAnswer<TResponse>.Failed(link is null ? PeerFailure.Unreachable : PeerFailure.TimedOut, reason);
         }
@@ -114,6 +99,13 @@ internal sealed class PeerConnection : IPeerConnection
         }
     }
 
+    /// <summary>A reason that names the address, once.</summary>
+    public static string WithAddress(BrokerEndpoint endpoint, string reason)
+    {
+        string address = $"{endpoint.Host}:{endpoint.Port}";
+        return reason.Contains(address, StringComparison.Ordinal) ? reason : $"{address}: {reason}";
+    }
+
     /// <summary>Waits for an answer for as long as bytes arrive.</summary>
     /// <exception cref="TimeoutException">None arrived for too long.</exception>
     private async Task<PeerAnswer<TResponse>> AnswerAsync<TResponse>(
@@ -125,7 +117,7 @@ internal sealed class PeerConnection : IPeerConnection
             long receptions = link.Receptions;
             try
             {
-                return await answer.WaitAsync(mostSilence, _time, cancellation);
+                return await answer.WaitAsync(mostSilence, time, cancellation);
             }
             catch (TimeoutException) when (link.Receptions != receptions)
             {
@@ -161,7 +153,7 @@ internal sealed class PeerConnection : IPeerConnection
         lock (_gate)
         {
             _failures++;
-            _lastAttemptEndedAt = _time.GetTimestamp();
+            _lastAttemptEndedAt = time.GetTimestamp();
             _connecting = null;
             (_link, _versions) = (link, versions);
             if (_disposed.IsCancellationRequested)
@@ -173,7 +165,7 @@ internal sealed class PeerConnection : IPeerConnection
 
         if (link is null)
         {
-            return new Connected(null, null, failure, $"{Endpoint.Host}:{Endpoint.Port}: {reason}");
+            return new Connected(null, null, failure, WithAddress(endpoint, reason!));
         }
 
         _ = ObserveAsync(link);
@@ -188,17 +180,17 @@ internal sealed class PeerConnection : IPeerConnection
             return;
         }
 
-        TimeSpan left = _options.Backoff.After(failures) - _time.GetElapsedTime(_lastAttemptEndedAt);
+        TimeSpan left = options.Backoff.After(failures) - time.GetElapsedTime(_lastAttemptEndedAt);
         if (left > TimeSpan.Zero)
         {
-            await Task.Delay(left, _time, _disposed.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(left, time, _disposed.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
     /// <summary>Makes one attempt after the other, without giving the earlier ones up, until the first of them ends.</summary>
     private async Task<Attempt> RaceAsync()
     {
-        using var timeout = new CancellationTokenSource(_options.ConnectTimeout, _time);
+        using var timeout = new CancellationTokenSource(options.ConnectTimeout, time);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _disposed.Token);
         List<Task<Attempt>> attempts = [];
         Task<Task<Attempt>> first;
@@ -206,7 +198,7 @@ internal sealed class PeerConnection : IPeerConnection
         {
             attempts.Add(TryConnectAsync(over.Token));
             first = Task.WhenAny(attempts);
-            await ((Task)first).WaitAsync(_options.DialAgainAfter, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ((Task)first).WaitAsync(options.DialAgainAfter, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         while (!first.IsCompleted);
 
@@ -235,27 +227,27 @@ internal sealed class PeerConnection : IPeerConnection
 
     private async Task<Attempt> ConnectOnceAsync(CancellationToken cancellation)
     {
-        DialResult dialled = await _dialer.DialAsync(Endpoint.Host, Endpoint.Port, cancellation);
+        DialResult dialled = await dialer.DialAsync(Endpoint.Host, Endpoint.Port, cancellation);
         if (dialled.Channel is null)
         {
             return new(null, null, PeerFailure.Unreachable, dialled.Reason);
         }
 
-        var link = new PeerLink(dialled.Channel, _options.ClientId, _options.Traffic);
+        var link = new PeerLink(dialled.Channel, options.ClientId, options.Traffic);
         using CancellationTokenRegistration tooLate = cancellation.Register(() => link.Break("no answer to ApiVersions in time"));
         _ = link.RunAsync();
-        (PeerVersions? versions, PeerFailure failure, string? reason) = await PeerVersions.AskAsync(link, _options.SoftwareVersion);
+        (PeerVersions? versions, PeerFailure failure, string? reason) = await PeerVersions.AskAsync(link, options);
         if (versions is null)
         {
             link.Break(reason!);
 
-            // Whoever gives an answer that is of no use is there all the same.
+            // A node that sends an unusable response is still reachable.
             return new(null, null, failure == PeerFailure.Malformed ? failure : PeerFailure.Unreachable, reason);
         }
 
         if (dialled.Login is { } login)
         {
-            _ = PeerLogin.KeepAsync(link, login, _time);
+            _ = PeerLogin.KeepAsync(link, login, time);
         }
 
         return new(link, versions, PeerFailure.None, null);
@@ -263,11 +255,11 @@ internal sealed class PeerConnection : IPeerConnection
 
     private async Task ObserveAsync(PeerLink link)
     {
-        _observer?.OnConnected(this);
+        observer?.OnConnected(this);
         string reason = await link.Broken;
         if (!_disposed.IsCancellationRequested && !link.IsGivenUp)
         {
-            _observer?.OnDisconnected(this, reason);
+            observer?.OnDisconnected(this, reason);
         }
     }
 

@@ -1,28 +1,11 @@
 using Compat.Platform;
-using Compat.Replication.Peers;
 using Compat.Wire;
 
-namespace Compat.Brokers.Peers;
+namespace Compat.Client.Peers;
 
 /// <summary>A request that was sent to another node and waits for its answer.</summary>
-internal abstract class PeerExchange
+internal abstract class PeerExchange(ApiKey key, short requestVersion, int correlationId)
 {
-    private readonly short _version;
-
-    protected PeerExchange(ApiKey key, short version, int correlationId)
-    {
-        Key = key;
-        _version = version;
-        CorrelationId = correlationId;
-    }
-
-    public ApiKey Key { get; }
-
-    public int CorrelationId { get; }
-
-    /// <summary>The request as it is sent, with its length and header.</summary>
-    public byte[] Encode(IWireMessage request, string clientId) => RequestFrame.Encode(new RequestHeader(Key, _version, CorrelationId, clientId), request);
-
     /// <summary>Ends the exchange with the answer; takes over the frame.</summary>
     /// <exception cref="WireFormatException">The frame is not the answer.</exception>
     public void Complete(Frame frame)
@@ -30,13 +13,13 @@ internal abstract class PeerExchange
         try
         {
             var reader = new WireReader(frame.Memory);
-            ResponseHeader header = ResponseHeader.Read(ref reader, Key, _version);
-            if (header.CorrelationId != CorrelationId)
+            ResponseHeader header = ResponseHeader.Read(ref reader, key, requestVersion);
+            if (header.CorrelationId != correlationId)
             {
-                throw new WireFormatException($"request {CorrelationId} ({Key}) was answered with {header.CorrelationId}");
+                throw new WireFormatException($"request {correlationId} ({key}) was answered with {header.CorrelationId}");
             }
 
-            Complete(ref reader, IsRefusedVersion(reader) ? (short)0 : _version, new FrameLease(frame.Buffer));
+            Complete(ref reader, IsRefusedVersion(reader) ? (short)0 : requestVersion, new FrameLease(frame.Buffer));
         }
         catch (WireFormatException e)
         {
@@ -53,7 +36,7 @@ internal abstract class PeerExchange
 
     /// <summary>A node that does not know the version of an ApiVersions request answers in version 0, and begins with this error (KIP-511).</summary>
     private bool IsRefusedVersion(WireReader answer) =>
-        Key == ApiKey.ApiVersions && (ErrorCode)answer.ReadInt16() == ErrorCode.UnsupportedVersion;
+        key == ApiKey.ApiVersions && (ErrorCode)answer.ReadInt16() == ErrorCode.UnsupportedVersion;
 
     /// <summary>The reference to a frame's buffer that an answer has.</summary>
     private sealed class FrameLease(FrameBuffer buffer) : IDisposable
@@ -63,15 +46,10 @@ internal abstract class PeerExchange
 }
 
 /// <summary>A request whose answer is known.</summary>
-internal sealed class PeerExchange<TResponse> : PeerExchange
+internal sealed class PeerExchange<TResponse>(ApiKey key, short requestVersion, int correlationId) : PeerExchange(key, requestVersion, correlationId)
     where TResponse : class, IWireMessage<TResponse>
 {
     private readonly TaskCompletionSource<PeerAnswer<TResponse>> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    public PeerExchange(ApiKey key, short version, int correlationId)
-        : base(key, version, correlationId)
-    {
-    }
 
     public Task<PeerAnswer<TResponse>> Answer => _answer.Task;
 

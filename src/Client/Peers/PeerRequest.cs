@@ -1,6 +1,6 @@
 using Compat.Wire;
 
-namespace Compat.Replication.Peers;
+namespace Compat.Client.Peers;
 
 /// <summary>A request to another node, and how long its answer is waited for.</summary>
 /// <typeparam name="TResponse">The answer.</typeparam>

@@ -1,14 +1,13 @@
-using Compat.Replication.Metadata;
 using Compat.Wire;
 
-namespace Compat.Replication.Peers;
+namespace Compat.Client.Peers;
 
 /// <summary>The connection to another node at its present address. A node that moves gets a new connection.</summary>
 /// <param name="peers">The other nodes.</param>
 /// <param name="findEndpoint">Where the node listens now, or null if that is not known.</param>
 /// <param name="unknown">The reason of a failure when it is not known.</param>
 /// <param name="observer">Notified of the connection's life; may be null.</param>
-internal sealed class PeerChannel(IPeers peers, Func<BrokerEndpoint?> findEndpoint, string unknown, IPeerObserver? observer = null) : IAsyncDisposable
+public sealed class PeerChannel(IPeers peers, Func<BrokerEndpoint?> findEndpoint, string unknown, IPeerObserver? observer = null) : IAsyncDisposable
 {
     private readonly Lock _gate = new();
     private IPeerConnection? _connection;

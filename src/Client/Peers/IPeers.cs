@@ -1,7 +1,6 @@
-using Compat.Replication.Metadata;
 using Compat.Wire;
 
-namespace Compat.Replication.Peers;
+namespace Compat.Client.Peers;
 
 /// <summary>The other nodes of the cluster, as this node asks them: Kafka requests over Kafka's protocol.</summary>
 public interface IPeers

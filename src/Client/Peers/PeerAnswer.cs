@@ -1,6 +1,6 @@
 using Compat.Wire;
 
-namespace Compat.Replication.Peers;
+namespace Compat.Client.Peers;
 
 /// <summary>Why another node did not answer.</summary>
 public enum PeerFailure

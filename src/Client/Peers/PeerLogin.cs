@@ -1,9 +1,8 @@
 using Compat.Platform;
-using Compat.Replication.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
-namespace Compat.Brokers.Peers;
+namespace Compat.Client.Peers;
 
 /// <summary>
 /// Keeps the login of a link that would end before the link does. A node whose connection breaks counts as gone, so it proves itself again in time, between

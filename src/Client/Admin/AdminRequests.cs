@@ -1,0 +1,57 @@
+using Compat.Client.Cluster;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Client.Admin;
+
+/// <summary>Admin calls with more than one user. Any other call is one <c>SendAsync</c> with its request.</summary>
+public static class AdminRequests
+{
+    /// <summary>Creates a topic. A count of -1 takes the broker's default, from Kafka 2.4 on.</summary>
+    public static async Task CreateTopicAsync(
+        this KafkaClient client,
+        string name,
+        int partitions = -1,
+        short replicationFactor = -1,
+        IReadOnlyDictionary<string, string>? settings = null,
+        CancellationToken cancellation = default)
+    {
+        var topic = new CreateTopicsRequest.CreatableTopic
+        {
+            Name = name,
+            NumPartitions = partitions,
+            ReplicationFactor = replicationFactor,
+            Configs = [.. settings?.Select(setting => new CreateTopicsRequest.CreatableTopicConfig { Name = setting.Key, Value = setting.Value }) ?? []],
+        };
+        CreateTopicsResponse response = await client.SendAsync(Destination.Controller, new CreateTopicsRequest { Topics = [topic], TimeoutMs = TimeoutMsOf(client) }, cancellation);
+        client.Metadata.Invalidate(name);
+        response.Topics.ForEach(result => KafkaException.ThrowIfError(result.ErrorCode, $"Topic {name} cannot be created", result.ErrorMessage));
+    }
+
+    /// <summary>Deletes topics, and returns the result for each.</summary>
+    public static async Task<List<DeleteTopicsResponse.DeletableTopicResult>> DeleteTopicsAsync(
+        this KafkaClient client, IReadOnlyCollection<string> names, CancellationToken cancellation = default)
+    {
+        // Version 6 only adds deletion by id.
+        var request = new DeleteTopicsRequest { TopicNames = [.. names], TimeoutMs = TimeoutMsOf(client) };
+        DeleteTopicsResponse response = await client.SendAsync(Destination.Controller, client.Request(request, maxVersion: 5), errorOf: null, cancellation);
+        request.TopicNames.ForEach(client.Metadata.Invalidate);
+        return response.Responses;
+    }
+
+    /// <summary>The groups of all brokers. State and type are empty before Kafka 2.6 and 3.8.</summary>
+    public static async Task<List<ListGroupsResponse.ListedGroup>> ListGroupsAsync(this KafkaClient client, CancellationToken cancellation = default)
+    {
+        List<ListGroupsResponse.ListedGroup> groups = [];
+        foreach ((int broker, ListGroupsResponse response) in await client.SendToAllAsync(client.Request(new ListGroupsRequest()), cancellation))
+        {
+            KafkaException.ThrowIfError(response.ErrorCode, $"the groups of broker {broker}");
+            groups.AddRange(response.Groups);
+        }
+
+        // Two brokers may list a group that is moving.
+        return [.. groups.DistinctBy(group => group.GroupId)];
+    }
+
+    private static int TimeoutMsOf(KafkaClient client) => (int)client.Options.RequestTimeout.TotalMilliseconds;
+}

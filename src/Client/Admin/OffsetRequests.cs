@@ -1,0 +1,107 @@
+using Compat.Client.Cluster;
+using Compat.Client.Peers;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Client.Admin;
+
+/// <summary>The offsets of partitions, and those that groups have committed.</summary>
+public static class OffsetRequests
+{
+    /// <summary>The timestamp that asks for the end of a partition.</summary>
+    public const long Latest = -1;
+
+    /// <summary>The timestamp that asks for the start of a partition.</summary>
+    public const long Earliest = -2;
+
+    private const short FirstBatchedOffsetFetch = 8;
+    private const short LastWithTopicNames = 9;
+
+    /// <summary>Finds the first offset at or after a timestamp in each partition. Negative timestamps have Kafka's special meanings.</summary>
+    /// <param name="client">The client.</param>
+    /// <param name="partitions">The partitions.</param>
+    /// <param name="timestamp">Milliseconds since 1970, <see cref="Latest"/> or <see cref="Earliest"/>.</param>
+    /// <param name="readCommitted">Whether a partition ends at its first open transaction.</param>
+    /// <param name="cancellation">Ends the operation.</param>
+    public static Task<Dictionary<TopicPartition, PartitionResult<ListOffsetsResponse.ListOffsetsPartitionResponse>>> ListOffsetsAsync(
+        this KafkaClient client, IEnumerable<TopicPartition> partitions, long timestamp, bool readCommitted = false, CancellationToken cancellation = default)
+    {
+        // An older broker would take a special value that it does not know for a time.
+        short minVersion = timestamp switch { >= Earliest => 2, -3 => 7, -4 => 8, -5 => 9, _ => 11 };
+        return client.SendToLeadersAsync(partitions, Build, Split, cancellation);
+
+        PeerRequest<ListOffsetsResponse> Build(ILookup<string, TopicPartition> topics) => client.Request(
+            new ListOffsetsRequest
+            {
+                ReplicaId = -1,
+                IsolationLevel = (sbyte)(readCommitted ? 1 : 0),
+                TimeoutMs = (int)client.Options.RequestTimeout.TotalMilliseconds,
+                Topics =
+                [
+                    .. topics.Select(topic => new ListOffsetsRequest.ListOffsetsTopic
+                    {
+                        Name = topic.Key,
+                        Partitions = [.. topic.Select(each => new ListOffsetsRequest.ListOffsetsPartition { PartitionIndex = each.Partition, Timestamp = timestamp })],
+                    }),
+                ],
+            },
+            minVersion);
+
+        static IEnumerable<PartitionResult<ListOffsetsResponse.ListOffsetsPartitionResponse>> Split(ListOffsetsResponse response) =>
+            from topic in response.Topics
+            from partition in topic.Partitions
+            select new PartitionResult<ListOffsetsResponse.ListOffsetsPartitionResponse>(new(topic.Name, partition.PartitionIndex), partition.ErrorCode, partition);
+    }
+
+    /// <summary><see cref="ListOffsetsAsync"/> for one partition; it throws that partition's error.</summary>
+    public static async Task<long> ListOffsetAsync(
+        this KafkaClient client, TopicPartition partition, long timestamp, bool readCommitted = false, CancellationToken cancellation = default) =>
+        (await client.ListOffsetsAsync([partition], timestamp, readCommitted, cancellation))[partition].OrThrow().Offset;
+
+    /// <summary>All offsets that a group has committed.</summary>
+    public static async Task<Dictionary<TopicPartition, long>> CommittedOffsetsAsync(this KafkaClient client, string group, CancellationToken cancellation = default)
+    {
+        PeerRequest<OffsetFetchResponse> request = client.Request(
+            ApiKey.OffsetFetch,
+            version => version >= FirstBatchedOffsetFetch
+                ? new OffsetFetchRequest { Groups = [new() { GroupId = group, Topics = null }] }
+                : new OffsetFetchRequest { GroupId = group, Topics = null },
+            minVersion: 2,
+            LastWithTopicNames);
+        OffsetFetchResponse response = await client.SendAsync(Destination.Group(group), request, errorOf: null, cancellation);
+        KafkaException.ThrowIfError(response.Groups is [var only] ? only.ErrorCode : response.ErrorCode, $"group {group}");
+        var offsets = new Dictionary<TopicPartition, long>();
+        response.Topics.ForEach(topic => topic.Partitions.ForEach(each => Add(topic.Name, each.PartitionIndex, each.CommittedOffset)));
+        response.Groups.FirstOrDefault()?.Topics.ForEach(topic => topic.Partitions.ForEach(each => Add(topic.Name, each.PartitionIndex, each.CommittedOffset)));
+        return offsets;
+
+        void Add(string topic, int partition, long offset)
+        {
+            if (offset >= 0)
+            {
+                offsets[new TopicPartition(topic, partition)] = offset;
+            }
+        }
+    }
+
+    /// <summary>Commits offsets for a group. Without a member id and generation, the group must be empty.</summary>
+    public static async Task CommitOffsetsAsync(
+        this KafkaClient client, string group, IReadOnlyDictionary<TopicPartition, long> offsets, string memberId = "", int generation = -1, CancellationToken cancellation = default)
+    {
+        var request = new OffsetCommitRequest { GroupId = group, MemberId = memberId, GenerationIdOrMemberEpoch = generation };
+        foreach (IGrouping<string, TopicPartition> topic in offsets.Keys.GroupBy(partition => partition.Topic))
+        {
+            request.Topics.Add(new()
+            {
+                Name = topic.Key,
+                Partitions =
+                [
+                    .. topic.Select(each => new OffsetCommitRequest.OffsetCommitRequestPartition { PartitionIndex = each.Partition, CommittedOffset = offsets[each], CommittedMetadata = "" }),
+                ],
+            });
+        }
+
+        OffsetCommitResponse response = await client.SendAsync(Destination.Group(group), client.Request(request, maxVersion: LastWithTopicNames), errorOf: null, cancellation);
+        response.Topics.ForEach(topic => topic.Partitions.ForEach(each => KafkaException.ThrowIfError(each.ErrorCode, $"group {group}, {topic.Name}-{each.PartitionIndex}")));
+    }
+}

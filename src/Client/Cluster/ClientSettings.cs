@@ -1,0 +1,43 @@
+using System.Globalization;
+
+namespace Compat.Client.Cluster;
+
+/// <summary>Kafka's client settings by name. Each accessor throws <see cref="FormatException"/> for a value that it cannot read.</summary>
+public sealed class ClientSettings(IReadOnlyDictionary<string, string> values)
+{
+    /// <summary>All settings.</summary>
+    public IReadOnlyDictionary<string, string> Values => values;
+
+    /// <summary>The trimmed value; null if it is not set.</summary>
+    public string? Text(string name) => values.GetValueOrDefault(name)?.Trim();
+
+    /// <summary>A whole number within bounds.</summary>
+    public long Number(string name, long fallback, long min = 0, long max = int.MaxValue) =>
+        Text(name) is not { } text ? fallback
+            : long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number) && number >= min && number <= max ? number
+            : throw Invalid(name, text, $"use a whole number from {min} to {max}");
+
+    /// <summary>A duration in milliseconds.</summary>
+    public TimeSpan Duration(string name, TimeSpan fallback) => TimeSpan.FromMilliseconds(Number(name, (long)fallback.TotalMilliseconds));
+
+    /// <summary>The index of the value among the choices, ignoring case; null if it is not set.</summary>
+    public int? Choice(string name, params string[] choices) =>
+        Text(name) is not { } text ? null
+            : Array.FindIndex(choices, choice => choice.Equals(text, StringComparison.OrdinalIgnoreCase)) is >= 0 and var index ? index
+            : throw Invalid(name, text, $"use one of {string.Join(", ", choices)}");
+
+    /// <summary>A list of <c>host:port</c>. As in Java, a listener name may precede each, and an IPv6 address is in brackets.</summary>
+    public IReadOnlyList<(string Host, int Port)>? Addresses(string name) =>
+        Text(name) is { } text ? [.. text.TrimEnd(',').Split(',', StringSplitOptions.TrimEntries).Select(address => AddressOf(name, address))] : null;
+
+    private static FormatException Invalid(string name, string value, string advice) => new($"Invalid value {value} for configuration {name}: {advice}");
+
+    private static (string Host, int Port) AddressOf(string name, string text)
+    {
+        string address = text.Split("://")[^1];
+        int colon = address.LastIndexOf(':');
+        return colon > 0 && ushort.TryParse(address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out ushort port)
+            ? (address[..colon].Trim('[', ']'), port)
+            : throw Invalid(name, text, "use HOST:PORT, such as localhost:9092");
+    }
+}

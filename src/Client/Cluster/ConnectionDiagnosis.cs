@@ -1,0 +1,99 @@
+using Compat.Client.Peers;
+using Compat.Platform;
+using Compat.Security;
+using Compat.Security.Sasl;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Client.Cluster;
+
+/// <summary>
+/// Finds the wrong setting behind a failed first contact. A broker just closes a connection that uses the wrong protocol, so this class asks the port what
+/// it expects. It reports only what a response proves, because a starting or stopping broker closes connections too.
+/// </summary>
+internal sealed class ConnectionDiagnosis(ClientSecurity security, string clientId, TimeProvider time)
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);
+
+    /// <summary>A fatal error that names the setting to change; null if the failure may be temporary.</summary>
+    public async Task<KafkaException?> FindWrongSettingAsync(BrokerEndpoint endpoint, string reason, CancellationToken cancellation)
+    {
+        if (reason.Contains(SaslClient.Refused, StringComparison.Ordinal))
+        {
+            return new KafkaException(ErrorCode.SaslAuthenticationFailed, security.Login!.Tokens is null ? $"wrong user name or password ({reason})" : reason);
+        }
+
+        using var timeout = new CancellationTokenSource(Limit, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
+        string? problem = await FindProblemAsync(endpoint, reason, either.Token);
+        return problem is null ? null : new KafkaException(ErrorCode.InvalidConfig, PeerConnection.WithAddress(endpoint, problem));
+    }
+
+    private async Task<string?> FindProblemAsync(BrokerEndpoint endpoint, string reason, CancellationToken cancellation)
+    {
+        using (IByteChannel? open = (await security.Plain.DialAsync(endpoint.Host, endpoint.Port, cancellation)).Channel)
+        {
+            if (open is null)
+            {
+                return null;
+            }
+        }
+
+        if (await AskForSaslAsync(new SecuredDialer(security.Plain, security.Tls, null), endpoint, cancellation) is { } sasl)
+        {
+            return CompareSasl(sasl);
+        }
+
+        if (await SpeaksTlsAsync(endpoint, cancellation))
+        {
+            return security.Tls is null
+                ? "that port expects TLS; set security.protocol=SSL or SASL_SSL"
+                : $"{reason}; check ssl.truststore.*, and ssl.keystore.* if the broker requires a client certificate";
+        }
+
+        return security.Tls is not null && await AskForSaslAsync(security.Plain, endpoint, cancellation) is { } plain
+            ? $"that port does not speak TLS; set security.protocol={(ExpectsSasl(plain) ? "SASL_PLAINTEXT" : "PLAINTEXT")}"
+            : null;
+    }
+
+    private static bool ExpectsSasl(SaslHandshakeResponse response) => response.ErrorCode == ErrorCode.UnsupportedSaslMechanism;
+
+    private string? CompareSasl(SaslHandshakeResponse response)
+    {
+        string offered = string.Join(" or ", response.Mechanisms);
+        return (ExpectsSasl(response), security.Login) switch
+        {
+            (true, null) => $"that port expects SASL; set security.protocol={(security.Tls is null ? "SASL_PLAINTEXT" : "SASL_SSL")}, sasl.mechanism={offered} and sasl.jaas.config",
+            (true, { Mechanism: var mechanism }) when !response.Mechanisms.Contains(mechanism) => $"that port does not offer {mechanism}; set sasl.mechanism={offered}",
+            (false, not null) => $"that port does not use SASL; set security.protocol={(security.Tls is null ? "PLAINTEXT" : "SSL")}",
+            _ => null,
+        };
+    }
+
+    /// <summary>Asks for a mechanism without a name. A SASL listener responds with its mechanisms, and any other with ILLEGAL_SASL_STATE.</summary>
+    private async Task<SaslHandshakeResponse?> AskForSaslAsync(IChannelDialer dialer, BrokerEndpoint endpoint, CancellationToken cancellation)
+    {
+        if ((await dialer.DialAsync(endpoint.Host, endpoint.Port, cancellation)).Channel is not { } channel)
+        {
+            return null;
+        }
+
+        var link = new PeerLink(channel, clientId);
+        using CancellationTokenRegistration tooLate = cancellation.Register(() => link.Break("no answer in time"));
+        _ = link.RunAsync();
+        PeerAnswer<SaslHandshakeResponse> answer = await link.AskAsync(new SaslHandshakeRequest(), version: 1);
+        link.Break("closed on this side");
+        return answer.IsAnswered ? answer.Response : null;
+    }
+
+    /// <summary>Offers a TLS 1.2 handshake with only the null cipher suite, which a TLS server refuses with an alert.</summary>
+    private async Task<bool> SpeaksTlsAsync(BrokerEndpoint endpoint, CancellationToken cancellation)
+    {
+        const byte Alert = 21, Handshake = 22;
+        byte[] hello = [Handshake, 3, 1, 0, 45, 1, 0, 0, 41, 3, 3, .. new byte[32], 0, 0, 2, 0, 0, 1, 0];
+        using IByteChannel? channel = (await security.Plain.DialAsync(endpoint.Host, endpoint.Port, cancellation)).Channel;
+        using CancellationTokenRegistration tooLate = cancellation.Register(() => channel?.Abort());
+        byte[] first = new byte[1];
+        return channel is not null && await channel.SendAsync([hello]) && await channel.ReceiveAsync(first) == 1 && first[0] is Alert or Handshake;
+    }
+}

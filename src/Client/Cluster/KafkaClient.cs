@@ -1,0 +1,215 @@
+using System.Collections.Concurrent;
+using Compat.Client.Peers;
+using Compat.Platform;
+using Compat.Wire;
+
+namespace Compat.Client.Cluster;
+
+/// <summary>
+/// A client of one cluster, from Kafka 2.1 on. It sends any request to a <see cref="Destination"/> and retries until a deadline. It connects at the first
+/// request, is safe to use from many threads, and reports failures as <see cref="KafkaException"/>.
+/// </summary>
+public sealed partial class KafkaClient : IAsyncDisposable
+{
+    /// <summary>The software name that brokers see (KIP-511). It differs from the name that brokers use among themselves.</summary>
+    public const string SoftwareName = "compat-client";
+
+    private readonly IPeers _peers;
+    private readonly BrokerChannels _channels;
+    private readonly BrokerEndpoint[] _bootstrap;
+    private readonly ConcurrentDictionary<int, bool> _hasAnswered = new();
+    private ConnectionDiagnosis? _diagnosis;
+    private volatile bool _hasFailed;
+    private int _turn;
+
+    /// <summary>A client over connections that are already secured, such as a broker's own.</summary>
+    public KafkaClient(IPeers peers, ClientOptions options, TimeProvider time, Random random)
+    {
+        (_peers, Options, Time, Random) = (peers, options, time, random);
+        _bootstrap = [.. options.BootstrapServers.Select(server => MetadataCache.EndpointOf(server.Host, server.Port))];
+        _channels = OpenChannels();
+        Metadata = new MetadataCache(options.MetadataMaxAge, time);
+    }
+
+    /// <summary>The options.</summary>
+    public ClientOptions Options { get; }
+
+    /// <summary>What the client knows about the cluster.</summary>
+    public MetadataCache Metadata { get; }
+
+    /// <summary>The clock.</summary>
+    public TimeProvider Time { get; }
+
+    /// <summary>Callers lock it, because <see cref="System.Random"/> is not thread-safe.</summary>
+    internal Random Random { get; }
+
+    /// <summary>A client with the TLS and SASL of Kafka's client settings.</summary>
+    /// <param name="settings">The settings.</param>
+    /// <param name="options">Usually <see cref="ClientOptions.From"/> of the same settings.</param>
+    /// <param name="dialer">Opens plain connections, over sockets or in memory.</param>
+    /// <param name="version">The version of this program.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="random">Chooses partitions for records without a key.</param>
+    /// <exception cref="FormatException">The security settings cannot be used.</exception>
+    public static KafkaClient Create(ClientSettings settings, ClientOptions options, IChannelDialer dialer, string version, TimeProvider time, Random random)
+    {
+        var security = ClientSecurity.From(settings, dialer, time);
+        var peers = new PeerOptions { ClientId = options.ClientId, Software = SoftwareName, SoftwareVersion = version, ConnectTimeout = options.ConnectTimeout };
+        var network = new PeerNetwork(security.Dialer(options.ClientId), peers, time);
+        return new KafkaClient(network, options, time, random) { _diagnosis = new ConnectionDiagnosis(security, options.ClientId, time) };
+    }
+
+    /// <summary>A request that is the same in every version from <paramref name="minVersion"/> to <paramref name="maxVersion"/>.</summary>
+    public PeerRequest<TResponse> Request<TResponse>(IRequest<TResponse> request, short minVersion = 0, short maxVersion = short.MaxValue)
+        where TResponse : class, IWireMessage<TResponse> => Request<TResponse>(request.RequestKey, _ => request, minVersion, maxVersion);
+
+    /// <summary>A request that is built for the negotiated version.</summary>
+    public PeerRequest<TResponse> Request<TResponse>(ApiKey key, Func<short, IRequest<TResponse>> build, short minVersion = 0, short maxVersion = short.MaxValue)
+        where TResponse : class, IWireMessage<TResponse>
+    {
+        ApiInfo api = ApiCatalog.Get(key);
+        return new(key, Math.Max(minVersion, api.MinVersion), Math.Min(maxVersion, api.LatestStableVersion), build, Options.RequestTimeout);
+    }
+
+    /// <summary>Sends a request in the highest common version. It retries failed connections and follows a role that has moved. Other errors are in the response.</summary>
+    public Task<TResponse> SendAsync<TResponse>(Destination to, IRequest<TResponse> request, CancellationToken cancellation = default)
+        where TResponse : class, IWireMessage<TResponse>, IResponse => SendAsync(to, Request(request), errorOf: null, cancellation);
+
+    /// <summary>Sends a request until the response has no retriable error.</summary>
+    /// <param name="to">The recipient.</param>
+    /// <param name="request">The request.</param>
+    /// <param name="errorOf">Finds the error that decides about a retry. With null, only routing errors are retried.</param>
+    /// <param name="cancellation">Ends the operation.</param>
+    public Task<TResponse> SendAsync<TResponse>(Destination to, PeerRequest<TResponse> request, Func<TResponse, ErrorCode>? errorOf = null, CancellationToken cancellation = default)
+        where TResponse : class, IWireMessage<TResponse>, IResponse => RetryAsync(() => SendOnceAsync(to, request, errorOf, cancellation), cancellation);
+
+    /// <summary>One attempt of <c>SendAsync</c>. It throws where that method would retry, and the next attempt looks the destination up again.</summary>
+    public async Task<TResponse> SendOnceAsync<TResponse>(
+        Destination to, PeerRequest<TResponse> request, Func<TResponse, ErrorCode>? errorOf = null, CancellationToken cancellation = default)
+        where TResponse : class, IWireMessage<TResponse>, IResponse
+    {
+        try
+        {
+            // The response keeps its frame, which the garbage collector frees.
+            TResponse response = (await ExchangeAsync(_channels, await LocateOnceAsync(to, cancellation), request, cancellation)).Response;
+            ErrorCode error = errorOf is null ? to.RoutingErrorOf(response) : errorOf(response);
+            return error.IsRetriable() ? throw new KafkaException(error, $"{to}: {error.Message()}") : response;
+        }
+        catch (KafkaException)
+        {
+            Metadata.Invalidate(to);
+            throw;
+        }
+    }
+
+    /// <summary>Sends a request to a broker once. A failure is a value, and the caller disposes of the answer.</summary>
+    public ValueTask<PeerAnswer<TResponse>> TrySendAsync<TResponse>(int brokerId, PeerRequest<TResponse> request, CancellationToken cancellation = default)
+        where TResponse : class, IWireMessage<TResponse> => _channels.SendAsync(brokerId, request, cancellation);
+
+    /// <summary>Repeats an attempt while it throws a retriable <see cref="KafkaException"/>, until <see cref="ClientOptions.Timeout"/>.</summary>
+    public async Task<T> RetryAsync<T>(Func<Task<T>> attempt, CancellationToken cancellation = default)
+    {
+        long start = Time.GetTimestamp();
+        for (int failures = 1; ; failures++)
+        {
+            try
+            {
+                return await attempt();
+            }
+            catch (KafkaException e) when (e.Error.IsRetriable())
+            {
+                if (Time.GetElapsedTime(start) >= Options.Timeout)
+                {
+                    throw e.TimedOut(Options.Timeout);
+                }
+
+                NoteRetry(e);
+                await Task.Delay(Options.Backoff.After(failures), Time, cancellation);
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask DisposeAsync() => _channels.DisposeAsync();
+
+    /// <summary>Reports an error that will be retried.</summary>
+    internal void NoteRetry(KafkaException error)
+    {
+        _hasFailed = true;
+        Options.OnRetry?.Invoke(error);
+    }
+
+    /// <summary>Connections of the caller's own, for long polls that must not delay other requests.</summary>
+    internal BrokerChannels OpenChannels() => new(_peers, EndpointOf);
+
+    /// <summary>Sends a request to a broker once, and throws the cause of a failure.</summary>
+    /// <param name="channels">The connections; null for the shared ones.</param>
+    /// <param name="brokerId">The broker. Bootstrap server n has the id ~n.</param>
+    /// <param name="request">The request.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    internal async Task<PeerAnswer<TResponse>> ExchangeAsync<TResponse>(BrokerChannels? channels, int brokerId, PeerRequest<TResponse> request, CancellationToken cancellation)
+        where TResponse : class, IWireMessage<TResponse>
+    {
+        // A broker that is a bootstrap server keeps that connection, which saves a handshake and a login.
+        BrokerEndpoint? endpoint = EndpointOf(brokerId);
+        int id = Options.Directory is null && Array.IndexOf(_bootstrap, endpoint) is >= 0 and var index ? ~index : brokerId;
+        PeerAnswer<TResponse> answer;
+        try
+        {
+            answer = await (channels ?? _channels).SendAsync(id, request, cancellation);
+        }
+        catch (InvalidOperationException e)
+        {
+            // The encoder found a field that the negotiated version lacks.
+            throw new KafkaException(ErrorCode.UnsupportedVersion, $"the broker is too old for this {request.Key} request: {e.Message}");
+        }
+
+        if (answer.IsAnswered)
+        {
+            _hasAnswered.TryAdd(id, true);
+            return answer;
+        }
+
+        ObjectDisposedException.ThrowIf((channels ?? _channels).IsDisposed, this);
+        throw endpoint is null ? new KafkaException(ErrorCode.NetworkException, answer.Reason!) : await ExplainAsync(id, endpoint, answer.Failure, answer.Reason!, cancellation);
+    }
+
+    private async Task<KafkaException> ExplainAsync(int id, BrokerEndpoint endpoint, PeerFailure failure, string reason, CancellationToken cancellation)
+    {
+        string cause = reason.Replace($"{endpoint.Host}:{endpoint.Port}: ", "", StringComparison.Ordinal);
+        reason = PeerConnection.WithAddress(endpoint, reason);
+        if (failure == PeerFailure.UnsupportedVersion)
+        {
+            return new KafkaException(ErrorCode.UnsupportedVersion, reason);
+        }
+
+        // Wrong settings show at the first contact. A broker that has answered before has a temporary problem.
+        if (_diagnosis is null || _hasAnswered.ContainsKey(id) || failure is not (PeerFailure.Unreachable or PeerFailure.Disconnected))
+        {
+            return new KafkaException(ErrorCode.NetworkException, reason);
+        }
+
+        return await _diagnosis.FindWrongSettingAsync(endpoint, reason, cancellation) ?? new KafkaException(
+            ErrorCode.NetworkException, id < 0 ? reason : $"broker {id} advertises {endpoint.Host}:{endpoint.Port}, which cannot be reached from here: {cause}");
+    }
+
+    private BrokerEndpoint? EndpointOf(int id) => Options.Directory is { } directory ? directory.EndpointOf(id) : id < 0 ? _bootstrap[~id] : Metadata.Brokers.GetValueOrDefault(id);
+
+    private int PickBroker()
+    {
+        if (Options.Directory is { } directory)
+        {
+            return directory.PickBroker() ?? throw new KafkaException(ErrorCode.NetworkException, "no broker is available");
+        }
+
+        // The broker that supplied the metadata may itself be down or cut off, so the lookup after a failure asks the next one.
+        if (_hasFailed)
+        {
+            _hasFailed = false;
+            Interlocked.Increment(ref _turn);
+        }
+
+        int[] candidates = [.. _bootstrap.Select((_, index) => ~index), .. Metadata.Brokers.Keys];
+        return candidates[(uint)Volatile.Read(ref _turn) % (uint)candidates.Length];
+    }
+}

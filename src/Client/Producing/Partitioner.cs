@@ -1,0 +1,31 @@
+using System.Buffers.Binary;
+
+namespace Compat.Client.Producing;
+
+/// <summary>Maps keys to partitions as Java's producer does.</summary>
+public static class Partitioner
+{
+    /// <summary>The partition of a key.</summary>
+    public static int PartitionOf(ReadOnlySpan<byte> key, int partitions) => (int)(Murmur2(key) & int.MaxValue) % partitions;
+
+    /// <summary>MurmurHash2 with Kafka's seed.</summary>
+    internal static uint Murmur2(ReadOnlySpan<byte> data)
+    {
+        const uint Seed = 0x9747b28c, Multiplier = 0x5bd1e995;
+        uint hash = Seed ^ (uint)data.Length;
+        for (; data.Length >= sizeof(uint); data = data[sizeof(uint)..])
+        {
+            uint word = BinaryPrimitives.ReadUInt32LittleEndian(data) * Multiplier;
+            hash = (hash * Multiplier) ^ ((word ^ (word >> 24)) * Multiplier);
+        }
+
+        for (int i = 0; i < data.Length; i++)
+        {
+            hash ^= (uint)data[i] << (8 * i);
+        }
+
+        hash = data.IsEmpty ? hash : hash * Multiplier;
+        hash = (hash ^ (hash >> 13)) * Multiplier;
+        return hash ^ (hash >> 15);
+    }
+}
