@@ -1,15 +1,20 @@
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Configuration.Resources;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Log.Cleaning;
+using Compat.Brokers.Transport;
+using Compat.Coordination.Groups;
+using Compat.Coordination.Transactions;
+using Compat.Log;
 using Compat.Log.Configuration;
+using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
+using Compat.Replication.Quorum.Core;
 
 namespace Compat.Brokers.Configuration;
 
 /// <summary>
-/// The settings in force on one broker, typed and checked. Immutable: a change of a dynamic setting makes a new one
-/// (<see cref="WithDynamic"/>), and whoever holds the old one keeps a consistent picture.
+/// The current settings of one broker, typed and validated. A dynamic change creates a new object (<see cref="WithDynamic"/>), so the holder
+/// of an old one keeps a consistent view.
 /// </summary>
 public sealed class BrokerConfig
 {
@@ -25,95 +30,93 @@ public sealed class BrokerConfig
         DynamicDefaults = dynamicDefaults;
         DynamicOwn = dynamicOwn;
         Values = new ConfigValues(Overlay(), settings.Profile.Where(IsStatic).ToHashSet(StringComparer.Ordinal));
-        Node = NodeConfig.From(Values);
-        Listeners = ListenerConfig.From(Values, Node);
-        Quorum = QuorumConfig.From(Values, Node, server => isOwnAddress(this, server));
-        Quorum.Check(Node, Values);
+        Node = new NodeConfig(Read);
+        if (Node.BrokerId != -1 && Node.BrokerId != Node.NodeId)
+        {
+            throw new ConfigException($"node.id ({Node.NodeId}) and broker.id ({Node.BrokerId}) must be the same; broker.id is the older name of node.id");
+        }
+
+        var listeners = new ListenerSettings(Read);
+        Listeners = ListenerConfig.From(listeners, Values, Node);
+        Quorum = new QuorumConfig(listeners, Node, server => isOwnAddress(this, server));
+        Quorum.Check(Node, listeners, new QuorumSettings(Read).JoinsByItself);
         ListenerRules.CheckHosts(Listeners, Quorum.HasOthers);
         Security = SecurityConfig.From(Values, Listeners, Quorum, IsFromEnvironment);
-        Authorizer = AuthorizerConfig.From(Values);
-        Tokens = DelegationTokenConfig.From(Values);
-        Network = NetworkConfig.From(Values);
-        Storage = StorageConfig.From(Values);
-        if (Storage.CordonedEntries.Length > 0 && !dynamicOwn.ContainsKey(CordonedDirectories.Name))
+        Authorizer = AuthorizerConfig.From(Read);
+        Tokens = DelegationTokenRules.From(Read);
+        Network = new NetworkConfig(Read);
+        Connections = new ConnectionLimits(Read)
+        {
+            MaxConnectionsByListener = Values.ByListener<int>("max.connections"),
+            MaxConnectionRateByListener = Values.ByListener<int>("max.connection.creation.rate"),
+            ProtectedListener = Listeners.Listeners.Count > 1 ? Listeners.InterBrokerListenerName : null,
+        };
+        Storage = new StorageConfig(Read);
+        if (Storage.CordonedEntries.Count > 0 && !dynamicOwn.ContainsKey(StorageConfig.CordonedSetting))
         {
             CordonedDirectories.Check(Storage.LogDirs, Storage.CordonedEntries);
         }
 
-        Cleaner = CleanerConfig.From(Values);
-        // Before the topics' settings are made from them, whose refusals have names that nobody typed.
+        // The rules come before the topic defaults, whose errors name topic settings that the user did not write.
         BrokerConfigRules.Check(Values);
-        Topics = TopicDefaultsConfig.From(Values);
-        Metadata = MetadataConfig.From(Values);
-        Brokers = BrokersConfig.From(Values);
-        Groups = ClassicGroupConfig.From(Values);
-        ConsumerGroups = ConsumerGroupsConfig.From(Values);
-        Shares = ShareConfig.From(Values);
-        StreamsGroups = StreamsGroupsConfig.From(Values);
-        Producers = ProducerConfig.From(Values);
-        Transactions = TransactionConfig.From(Values);
-        Replication = ReplicationConfig.From(Values);
-        Metrics = MetricsConfig.From(Values);
+        Topics = new TopicDefaultsConfig(Read);
+        Brokers = new BrokersConfig(Read);
+        Groups = new GroupCoordinatorConfig(Read);
+        Transactions = new TransactionCoordinatorConfig(Read);
+        Replication = new ReplicationConfig(Read);
+        Metrics = new MetricsConfig(Read);
+        if (Metrics is { TakesFaults: true, Port: null })
+        {
+            throw new ConfigException("faults.enable", "true", "tests ask for faults on metrics.port, which is not set");
+        }
     }
 
-    /// <summary>Who the node is.</summary>
+    /// <summary>Supplies these settings to the types that declare them, for example <c>new SnapshotOptions(config.Read)</c>.</summary>
+    public SettingReader Read => Values.Read;
+
+    /// <inheritdoc cref="NodeConfig"/>
     public NodeConfig Node { get; }
 
-    /// <summary>The controllers that agree on the metadata.</summary>
+    /// <inheritdoc cref="QuorumConfig"/>
     public QuorumConfig Quorum { get; }
 
-    /// <summary>Where clients connect.</summary>
+    /// <inheritdoc cref="ListenerConfig"/>
     public ListenerConfig Listeners { get; }
 
     /// <summary>How listeners are protected; null if all are PLAINTEXT.</summary>
     internal SecurityConfig? Security { get; }
 
-    /// <summary>Who may do what; null if everybody may do everything.</summary>
+    /// <summary>The settings of authorization; null if all requests are allowed.</summary>
     internal AuthorizerConfig? Authorizer { get; }
 
-    /// <summary>The rules of delegation tokens; null if there are none.</summary>
+    /// <summary>The rules of delegation tokens; null if tokens are disabled.</summary>
     internal DelegationTokenRules? Tokens { get; }
 
-    /// <summary>What connections and requests may cost.</summary>
+    /// <inheritdoc cref="NetworkConfig"/>
     public NetworkConfig Network { get; }
 
-    /// <summary>Where records are and how the logs are looked after.</summary>
+    /// <inheritdoc cref="ConnectionLimits"/>
+    internal ConnectionLimits Connections { get; }
+
+    /// <inheritdoc cref="StorageConfig"/>
     public StorageConfig Storage { get; }
 
-    /// <summary>How compacted logs are cleaned.</summary>
-    public LogCleanerOptions Cleaner { get; }
-
-    /// <summary>What topics have that set nothing themselves.</summary>
+    /// <inheritdoc cref="TopicDefaultsConfig"/>
     public TopicDefaultsConfig Topics { get; }
 
-    /// <summary>How the metadata log is kept.</summary>
-    public MetadataConfig Metadata { get; }
-
-    /// <summary>How brokers and the controller keep in touch.</summary>
+    /// <inheritdoc cref="BrokersConfig"/>
     public BrokersConfig Brokers { get; }
 
-    /// <summary>How groups are coordinated.</summary>
-    public ClassicGroupConfig Groups { get; }
+    /// <summary>The settings of groups that set nothing themselves.</summary>
+    public GroupCoordinatorConfig Groups { get; }
 
-    /// <summary>How groups are coordinated whose partitions the broker assigns.</summary>
-    public ConsumerGroupsConfig ConsumerGroups { get; }
+    /// <inheritdoc cref="TransactionCoordinatorConfig"/>
+    public TransactionCoordinatorConfig Transactions { get; }
 
-    /// <summary>How share groups are served.</summary>
-    public ShareConfig Shares { get; }
-
-    /// <summary>How groups of Kafka Streams applications are coordinated.</summary>
-    public StreamsGroupsConfig StreamsGroups { get; }
-
-    /// <summary>How idempotent producers are remembered.</summary>
-    public ProducerConfig Producers { get; }
-
-    /// <summary>How transactions are coordinated.</summary>
-    public TransactionConfig Transactions { get; }
-
-    /// <summary>How replicas are kept alike.</summary>
+    /// <inheritdoc cref="ReplicationConfig"/>
     public ReplicationConfig Replication { get; }
 
-    /// <summary>Where metrics and health are served.</summary>
+    /// <inheritdoc cref="MetricsConfig"/>
     public MetricsConfig Metrics { get; }
 
     /// <summary>One line for each given name that no setting or no listener has.</summary>

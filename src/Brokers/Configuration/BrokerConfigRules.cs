@@ -8,53 +8,24 @@ internal static class BrokerConfigRules
 {
     private const long MinDedupeBytesPerThread = 1024 * 1024;
 
-    // Each is at most the next.
-    private static readonly string[][] Ascending =
-    [
-        ["replica.fetch.wait.max.ms", "replica.socket.timeout.ms"],
-        ["replica.fetch.wait.max.ms", "replica.lag.time.max.ms"],
-        ["log.cleaner.min.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms"],
-        ["group.consumer.min.heartbeat.interval.ms", "group.consumer.heartbeat.interval.ms", "group.consumer.max.heartbeat.interval.ms"],
-        ["group.consumer.min.session.timeout.ms", "group.consumer.session.timeout.ms", "group.consumer.max.session.timeout.ms"],
-        ["group.consumer.min.assignment.interval.ms", "group.consumer.assignment.interval.ms", "group.consumer.max.assignment.interval.ms"],
-        ["group.share.min.heartbeat.interval.ms", "group.share.heartbeat.interval.ms", "group.share.max.heartbeat.interval.ms"],
-        ["group.share.min.session.timeout.ms", "group.share.session.timeout.ms", "group.share.max.session.timeout.ms"],
-        ["group.share.min.assignment.interval.ms", "group.share.assignment.interval.ms", "group.share.max.assignment.interval.ms"],
-        ["group.share.min.delivery.count.limit", "group.share.delivery.count.limit", "group.share.max.delivery.count.limit"],
-        ["group.share.min.partition.max.record.locks", "group.share.partition.max.record.locks", "group.share.max.partition.max.record.locks"],
-        ["group.share.min.record.lock.duration.ms", "group.share.record.lock.duration.ms", "group.share.max.record.lock.duration.ms"],
-        ["group.share.max.size", "group.share.max.share.sessions"],
-        ["group.streams.min.heartbeat.interval.ms", "group.streams.heartbeat.interval.ms", "group.streams.max.heartbeat.interval.ms"],
-        ["group.streams.min.session.timeout.ms", "group.streams.session.timeout.ms", "group.streams.max.session.timeout.ms"],
-        ["group.streams.min.assignment.interval.ms", "group.streams.assignment.interval.ms", "group.streams.max.assignment.interval.ms"],
-        ["group.streams.num.standby.replicas", "group.streams.max.standby.replicas"],
-        ["group.streams.min.task.offset.interval.ms", "group.streams.task.offset.interval.ms"],
-        ["group.streams.num.warmup.replicas", "group.streams.max.warmup.replicas"],
-    ];
-
-    // The first is less than the second.
-    private static readonly string[][] StrictlyAscending =
-    [
-        ["group.consumer.heartbeat.interval.ms", "group.consumer.session.timeout.ms"],
-        ["group.share.heartbeat.interval.ms", "group.share.session.timeout.ms"],
-        ["group.streams.heartbeat.interval.ms", "group.streams.session.timeout.ms"],
-    ];
-
     /// <summary>Checks everything.</summary>
-    /// <exception cref="ConfigException">Something does not hold.</exception>
+    /// <exception cref="ConfigException">A rule is violated.</exception>
     public static void Check(ConfigValues values)
     {
-        foreach (string[] names in Ascending)
+        RequireAtMost(values, "replica.fetch.wait.max.ms", "replica.socket.timeout.ms");
+        RequireAtMost(values, "replica.fetch.wait.max.ms", "replica.lag.time.max.ms");
+        RequireAtMost(values, "log.cleaner.min.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms");
+        foreach (ConfigDefinition setting in BrokerConfigs.Declarations)
         {
-            for (int i = 1; i < names.Length; i++)
-            {
-                Require(Number(values, names[i - 1]) <= Number(values, names[i]), values, names[i - 1], $"must be less than or equal to {names[i]} ({values.Text(names[i])})");
-            }
+            RequireAtMost(values, setting.Minimum?.Name, setting.Name);
+            RequireAtMost(values, setting.Name, setting.Maximum?.Name);
         }
 
-        foreach (string[] names in StrictlyAscending)
+        RequireAtMost(values, "group.share.max.size", "group.share.max.share.sessions");
+        foreach (string protocol in (string[])["consumer", "share", "streams"])
         {
-            Require(Number(values, names[0]) < Number(values, names[1]), values, names[0], $"must be less than {names[1]} ({values.Text(names[1])})");
+            (string heartbeat, string session) = ($"group.{protocol}.heartbeat.interval.ms", $"group.{protocol}.session.timeout.ms");
+            Require(Number(values, heartbeat) < Number(values, session), values, heartbeat, $"must be less than {session} ({values.Text(session)})");
         }
 
         CheckLogs(values);
@@ -98,6 +69,14 @@ internal static class BrokerConfigRules
         Require(values.List("group.coordinator.rebalance.protocols").Contains("classic"), values, "group.coordinator.rebalance.protocols", "the classic protocol cannot be left out");
         Require(values.List("group.share.assignors").Length == 1, values, "group.share.assignors", "must name exactly one assignor");
         Require(values.Required<int>("offsets.topic.compression.codec") is >= 0 and <= 4, values, "offsets.topic.compression.codec", "must be the number of a codec, 0 to 4");
+    }
+
+    private static void RequireAtMost(ConfigValues values, string? lower, string? upper)
+    {
+        if (lower is not null && upper is not null && Number(values, lower) > Number(values, upper))
+        {
+            throw new ConfigException(lower, values.Text(lower), $"must be less than or equal to {upper} ({values.Text(upper)})");
+        }
     }
 
     private static double Number(ConfigValues values, string name) =>

@@ -1,53 +1,72 @@
-using Compat.Brokers.Configuration.Definitions;
+using Compat.Brokers.Configuration.Listeners;
+using Compat.Brokers.Transport;
+using Compat.Coordination.Groups;
+using Compat.Coordination.Shares;
+using Compat.Coordination.Transactions;
+using Compat.Log;
 using Compat.Log.Configuration;
+using Compat.Replication.Brokers;
+using Compat.Replication.Controller;
+using Compat.Replication.Following;
+using Compat.Replication.Metadata;
+using Compat.Replication.Quorum;
 
 namespace Compat.Brokers.Configuration;
 
-/// <summary>The broker settings of Kafka 4.4 and the few of our own.</summary>
+/// <summary>The catalog of broker settings, collected from the types that declare them.</summary>
 public static class BrokerConfigs
 {
-    /// <summary>Groups of settings with their headings, in the order of the documentation.</summary>
-    public static IReadOnlyList<(string Title, IReadOnlyList<ConfigDefinition> Definitions)> Groups { get; } =
-    [
-        (GeneralSettings.Title, GeneralSettings.All()),
-        (NetworkSettings.Title, NetworkSettings.All()),
-        (LogSettings.Title, LogSettings.All()),
-        (GroupSettings.Title, GroupSettings.All()),
-        (TransactionSettings.Title, TransactionSettings.All()),
-        (QuorumSettings.Title, QuorumSettings.All()),
-        (ReplicationSettings.Title, ReplicationSettings.All()),
-        (OwnSettings.Title, OwnSettings.All()),
-        (MetricsSettings.Title, MetricsSettings.All()),
-        (QuotaSettings.Title, QuotaSettings.All()),
-        (SecuritySettings.Title, SecuritySettings.All()),
-        (SaslSettings.Title, SaslSettings.All()),
-        (ShareGroupSettings.Title, ShareGroupSettings.All()),
-        (StreamsGroupSettings.Title, StreamsGroupSettings.All()),
-        (RemoteStorageSettings.Title, RemoteStorageSettings.All()),
-    ];
+    /// <summary>All declarations of broker, topic and group settings.</summary>
+    internal static IReadOnlyList<ConfigDefinition> Declarations { get; } = SettingReader.Collect(Declare);
 
-    /// <summary>All of them.</summary>
-    public static ConfigCatalog Catalog { get; } = new(Groups.SelectMany(group => group.Definitions));
+    /// <summary>All broker settings.</summary>
+    public static ConfigCatalog Catalog { get; } = BuildCatalog();
 
     /// <summary>
-    /// The settings that stand for the same thing in other units, the strongest first, for example
-    /// <c>log.retention.ms</c>, <c>log.retention.minutes</c>, <c>log.retention.hours</c>; otherwise just the name.
+    /// The settings that mean the same in other units, the strongest first, for example <c>log.retention.ms</c>,
+    /// <c>log.retention.minutes</c> and <c>log.retention.hours</c>; otherwise only the name itself.
     /// </summary>
-    public static IReadOnlyList<string> SynonymsOf(string name) => name switch
+    public static IReadOnlyList<string> SynonymsOf(string name)
     {
-        "log.roll.ms" or "log.roll.hours" => RollSynonyms,
-        "log.roll.jitter.ms" or "log.roll.jitter.hours" => RollJitterSynonyms,
-        "log.retention.ms" or "log.retention.minutes" or "log.retention.hours" => RetentionSynonyms,
-        // The scheduler's interval is the default of the flush interval, but not the reverse.
-        "log.flush.interval.ms" => FlushSynonyms,
-        _ => [name],
-    };
+        // A fallback in the same unit works in one direction: log.flush.scheduler.interval.ms is the default of log.flush.interval.ms, but not the reverse.
+        ConfigDefinition? topic = Declarations.FirstOrDefault(topic => topic.Synonyms is [var first, _, ..]
+            && (first.Name == name || topic.Synonyms.Any(synonym => synonym.Name == name && synonym.UnitMs != 1)));
+        return topic is null ? [name] : [.. topic.Synonyms.Select(synonym => synonym.Name)];
+    }
 
-    private static string[] RollSynonyms { get; } = ["log.roll.ms", "log.roll.hours"];
+    // Only the declarations matter here, so required members get placeholders.
+    private static void Declare(SettingReader read)
+    {
+        _ = new NodeConfig(read);
+        _ = new BrokersConfig(read);
+        _ = new ListenerSettings(read);
+        _ = new NetworkConfig(read);
+        _ = new ConnectionLimits(read);
+        _ = new ControllerOptions(read) { NodeId = 0, ClusterId = "" };
+        _ = new StorageConfig(read);
+        _ = new GroupCoordinatorConfig(read);
+        _ = new TransactionCoordinatorConfig(read);
+        _ = new ShareCoordinatorConfig(read);
+        _ = new MetadataQuorumOptions(read) { NodeId = 0, LogDirectory = "", DirectoryId = default };
+        _ = new SnapshotOptions(read);
+        _ = new BrokerLifecycleOptions(read) { BrokerId = 0, ClusterId = "", IncarnationId = default, Endpoints = [], Directories = [] };
+        _ = new ReplicaFetchOptions(read) { BrokerId = 0 };
+        _ = new ReplicationConfig(read);
+        _ = new AuthorizerConfig(read);
+        SecuritySettings.Declare(read);
+        _ = new MetricsConfig(read);
+        UnusedSettings.Declare(read);
+        TopicConfigs.DeclareUnused(read);
+    }
 
-    private static string[] RollJitterSynonyms { get; } = ["log.roll.jitter.ms", "log.roll.jitter.hours"];
+    private static ConfigCatalog BuildCatalog()
+    {
+        List<ConfigDefinition> settings = [];
+        foreach (ConfigDefinition declaration in Declarations)
+        {
+            declaration.AddBrokerSettings(settings);
+        }
 
-    private static string[] RetentionSynonyms { get; } = ["log.retention.ms", "log.retention.minutes", "log.retention.hours"];
-
-    private static string[] FlushSynonyms { get; } = ["log.flush.interval.ms", "log.flush.scheduler.interval.ms"];
+        return new ConfigCatalog(settings);
+    }
 }

@@ -17,10 +17,10 @@ public sealed class ConfigValidator(DynamicBrokerConfig broker) : IConfigValidat
         BrokerConfig current = broker.Current;
         ConfigProblem? problem = resource.Type switch
         {
-            ConfigResourceType.Topic => TopicConfigChange.Check(values, current),
+            ConfigResourceType.Topic => ResourceConfigChange.CheckTopic(values, current),
             ConfigResourceType.Broker => BrokerConfigChange.Check(resource.Name.Length == 0, values, current),
-            ConfigResourceType.ClientMetrics => ClientMetricsConfigChange.Check(resource.Name, values),
-            ConfigResourceType.Group => GroupConfigChange.Check(resource.Name, values, current),
+            ConfigResourceType.ClientMetrics => ResourceConfigChange.CheckClientMetrics(resource.Name, values),
+            ConfigResourceType.Group => ResourceConfigChange.CheckGroup(resource.Name, values, current),
             _ => ConfigProblem.Request($"Unknown resource type {(sbyte)resource.Type}"),
         };
         return problem is { } found ? new ApiError(found.Code, found.Message) : ApiError.None;
@@ -61,7 +61,7 @@ public sealed class ConfigValidator(DynamicBrokerConfig broker) : IConfigValidat
         {
             ConfigResourceType.Topic => TopicConfigs.Catalog,
             ConfigResourceType.Broker => BrokerConfigs.Catalog,
-            ConfigResourceType.ClientMetrics => ClientMetricsConfigs.Catalog,
+            ConfigResourceType.ClientMetrics => ClientMetricsConfig.Catalog,
             ConfigResourceType.Group => GroupConfigs.Catalog,
             _ => null,
         };

@@ -4,49 +4,30 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Configuration;
 
-/// <summary>The settings in force for each topic's logs: its own over the broker's.</summary>
-public sealed partial class TopicLogConfigs
+/// <summary>The current settings of each topic: its own values over the broker's.</summary>
+/// <param name="broker">The broker's settings.</param>
+/// <param name="logger">Reports invalid values in the metadata log.</param>
+public sealed partial class TopicLogConfigs(DynamicBrokerConfig broker, ILogger<TopicLogConfigs> logger)
 {
-    private readonly DynamicBrokerConfig _broker;
-    private readonly ILogger _logger;
-
-    /// <summary>Settings of the topics of one broker.</summary>
-    /// <param name="broker">The broker's settings, which hold where a topic sets nothing.</param>
-    /// <param name="logger">Told of values in the metadata log that a topic cannot have.</param>
-    public TopicLogConfigs(DynamicBrokerConfig broker, ILogger<TopicLogConfigs> logger)
-    {
-        ArgumentNullException.ThrowIfNull(broker);
-        _broker = broker;
-        _logger = logger;
-    }
-
-    /// <summary>The settings in force for a topic.</summary>
+    /// <summary>The settings of a topic.</summary>
     public LogConfig Of(MetadataImage image, string topic)
     {
-        ArgumentNullException.ThrowIfNull(image);
-        TopicDefaultsConfig defaults = _broker.Current.Topics;
         IReadOnlyDictionary<string, string> own = image.Configs.Of(ConfigResource.Topic(topic));
-        return own.Count == 0 ? defaults.Log : LogConfig.From(defaults.LogDefaults, Usable(topic, own));
-    }
+        if (own.Count == 0)
+        {
+            return broker.Current.Topics.Log;
+        }
 
-    /// <summary>A value that another version accepted must not keep a log from opening.</summary>
-    private Dictionary<string, string?> Usable(string topic, IReadOnlyDictionary<string, string> own)
-    {
-        Dictionary<string, string?> usable = new(StringComparer.Ordinal);
+        // A value that another version accepted must not keep a log from opening.
         foreach ((string name, string value) in own)
         {
-            string? problem = TopicConfigs.Catalog.TryGet(name, out ConfigDefinition? definition) ? definition.ProblemWith(value) : "there is no such setting";
-            if (problem is null)
-            {
-                usable[name] = value;
-            }
-            else
+            if ((TopicConfigs.Catalog.TryGet(name, out ConfigDefinition? definition) ? definition.ProblemWith(value) : "there is no such setting") is { } problem)
             {
                 LogUnusable(name, topic, problem);
             }
         }
 
-        return usable;
+        return new LogConfig(broker.Current.Values.ForTopic(own));
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Configuration {Name} of topic {Topic} is ignored: {Problem}")]

@@ -86,8 +86,8 @@ internal static class ApiHandlerList
     {
         BrokerConfig config = parts.Options.Config;
         ClusterView cluster = ViewOf(parts);
-        GroupProtocolSwitch consumerProtocol = new("consumer", config.ConsumerGroups.IsOffered, FeatureCatalog.GroupVersion, () => parts.Image);
-        GroupProtocolSwitch streamsProtocol = new("streams", config.StreamsGroups.IsOffered, FeatureCatalog.StreamsVersion, () => parts.Image);
+        GroupProtocolSwitch consumerProtocol = new("consumer", config.Groups.Protocols.Contains("consumer"), FeatureCatalog.GroupVersion, () => parts.Image);
+        GroupProtocolSwitch streamsProtocol = new("streams", config.Groups.Protocols.Contains("streams"), FeatureCatalog.StreamsVersion, () => parts.Image);
         ApiHandler[] all =
         [
             new ProduceHandler(parts.Lookup, parts.Coordination.TransactionGate, new(parts.Options.Time, parts.Options.Loggers.CreateLogger(typeof(ProduceHandler).FullName!)))

@@ -296,19 +296,8 @@ public sealed partial class Broker : IAsyncDisposable
         connections.Limits = LimitsOf(config.Current) with { MaxOpenFiles = files };
     }
 
-    private static ConnectionLimits LimitsOf(BrokerConfig config) => new()
-    {
-        MaxRequestBytes = config.Network.MaxRequestBytes,
-        MaxBytesOfRequests = config.Network.MaxBytesOfRequests ?? Math.Min(HostMachine.MemoryBytes / 4, MostRequestMemoryBytes),
-        MaxConnections = config.Network.MaxConnections,
-        ProtectedListener = config.Listeners.Listeners.Count > 1 ? config.Listeners.InterBrokerListenerName : null,
-        MaxConnectionsPerIp = config.Network.MaxConnectionsPerIp,
-        MaxConnectionsPerIpOverrides = config.Network.MaxConnectionsPerIpOverrides,
-        MaxConnectionsByListener = config.Network.MaxConnectionsByListener,
-        MaxConnectionRate = config.Network.MaxConnectionRate,
-        MaxConnectionRateByListener = config.Network.MaxConnectionRateByListener,
-        MaxIdle = config.Network.MaxIdle,
-    };
+    private static ConnectionLimits LimitsOf(BrokerConfig config) =>
+        config.Connections with { MaxBytesOfRequests = config.Connections.MaxBytesOfRequests ?? Math.Min(HostMachine.MemoryBytes / 4, MostRequestMemoryBytes) };
 
     [LoggerMessage(1, LogLevel.Warning, "{Warning}")]
     private static partial void LogWarning(ILogger logger, string warning);

@@ -1,5 +1,6 @@
 using Compat.Brokers.Cluster;
 using Compat.Brokers.Configuration;
+using Compat.Brokers.Configuration.Resources;
 using Compat.Brokers.Handlers;
 using Compat.Brokers.Hosting.Modules;
 using Compat.Brokers.Platform;
@@ -150,7 +151,7 @@ internal sealed class BrokerParts : IAsyncDisposable
     private void Apply(BrokerConfig config)
     {
         Storage.Apply(config);
-        if (Logs.Cordon(config.Storage.CordonedLogDirs))
+        if (Logs.Cordon(CordonedDirectories.Select(config.Storage)))
         {
             Lifecycle.SendNow();
         }

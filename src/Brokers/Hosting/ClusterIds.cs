@@ -13,7 +13,7 @@ internal static class ClusterIds
     {
         string? configured = options.Config.Node.ClusterId;
         // The metadata says what all logs are, so that its directory is asked first if it has one of its own.
-        string[] metadata = options.Config.Metadata.LogDir is { } own ? [own] : [];
+        string[] metadata = options.Config.Storage.MetadataLogDir is { } own ? [own] : [];
         foreach (string directory in metadata.Concat(options.Config.Storage.LogDirs))
         {
             if (MetaProperties.Read(options.Storage, directory)?.ClusterId is not string remembered)

@@ -86,7 +86,7 @@ public sealed class LocalCluster
         yield return ("advertised.listeners", string.Join(',', Advertised.Select(listener => Shift(listener, index))));
 
         yield return ("log.dirs", string.Join(',', _first.Storage.LogDirs.Select(directory => DirectoryOf(directory, index))));
-        if (_first.Metadata.LogDir is { } metadata)
+        if (_first.Storage.MetadataLogDir is { } metadata)
         {
             yield return ("metadata.log.dir", DirectoryOf(metadata, index));
         }
@@ -101,7 +101,8 @@ public sealed class LocalCluster
             yield return ("metrics.port", Text(port + index));
         }
 
-        // Topics that clients create on demand must survive the loss of a broker, like the committed offsets.
+        // Topics must survive the loss of a broker. AutoTopicCreator's own default is not enough: it covers neither CreateTopics without a
+        // replication factor nor the nodes that are only brokers.
         foreach (string factor in (string[])["default.replication.factor", "offsets.topic.replication.factor"])
         {
             if (!_first.Values.IsSet(factor))

@@ -3,6 +3,7 @@ using System.Text;
 using Compat.Brokers.Cluster;
 using Compat.Brokers.Configuration;
 using Compat.Client.Peers;
+using Compat.Coordination.Groups.Share;
 using Compat.Coordination.Shares;
 using Compat.Coordination.Shares.Delivery;
 using Compat.Log;
@@ -24,7 +25,7 @@ internal sealed partial class DeadLetterQueue : IDeadLetters
     private const short AllInSync = -1;
 
     private readonly PartitionLookup _lookup;
-    private readonly ShareGroupConfigs _configs;
+    private readonly GroupConfigs _configs;
     private readonly DynamicBrokerConfig _broker;
     private readonly IControllerChannel _controller;
     private readonly BrokerChannels _brokers;
@@ -39,7 +40,7 @@ internal sealed partial class DeadLetterQueue : IDeadLetters
 
     public DeadLetterQueue(
         PartitionLookup lookup,
-        ShareGroupConfigs configs,
+        GroupConfigs configs,
         DynamicBrokerConfig broker,
         IControllerChannel controller,
         BrokerChannels brokers,
@@ -66,7 +67,7 @@ internal sealed partial class DeadLetterQueue : IDeadLetters
     /// <inheritdoc/>
     public async Task<bool> TryWriteAsync(SharePartitionId partition, long offset, int deliveryCount, bool isRejected, CancellationToken stopped)
     {
-        ShareGroupConfig config = _configs.Of(partition.GroupId);
+        ShareGroupConfig config = _configs.Of(partition.GroupId).Share;
         if (config.DeadLetterTopic.Length == 0 || !_lookup.Image.Topics.TryGet(partition.TopicId, out TopicImage? source))
         {
             // The group wants none any more, or there is nothing left to keep.
@@ -169,7 +170,7 @@ internal sealed partial class DeadLetterQueue : IDeadLetters
     private async Task<string?> FindProblemAsync(string topic, CancellationToken stopped)
     {
         // The default prefix is "dlq.", and a single dead-letter topic is commonly named "dlq".
-        ShareConfig broker = _broker.Current.Shares;
+        ShareGroupConfig broker = _broker.Current.Groups.Share;
         if (!$"{topic}.".StartsWith(broker.DeadLetterPrefix, StringComparison.Ordinal))
         {
             return $"its name does not begin with '{broker.DeadLetterPrefix}'; choose another topic or change errors.deadletterqueue.topic.name.prefix";
@@ -193,7 +194,7 @@ internal sealed partial class DeadLetterQueue : IDeadLetters
                                 Name = topic,
                                 NumPartitions = -1,
                                 ReplicationFactor = -1,
-                                Configs = [new() { Name = TopicConfigNames.ErrorsDeadLetterQueueGroupEnable, Value = "true" }],
+                                Configs = [new() { Name = LogConfig.DeadLettersSetting, Value = "true" }],
                             },
                         ],
                     },
@@ -204,10 +205,10 @@ internal sealed partial class DeadLetterQueue : IDeadLetters
                 : "it is being created";
         }
 
-        return _lookup.Image.Configs.Of(ConfigResource.Topic(topic)).TryGetValue(TopicConfigNames.ErrorsDeadLetterQueueGroupEnable, out string? isEnabled)
+        return _lookup.Image.Configs.Of(ConfigResource.Topic(topic)).TryGetValue(LogConfig.DeadLettersSetting, out string? isEnabled)
             && bool.TryParse(isEnabled, out bool enabled) && enabled
             ? null
-            : $"the topic does not have {TopicConfigNames.ErrorsDeadLetterQueueGroupEnable}=true";
+            : $"the topic does not have {LogConfig.DeadLettersSetting}=true";
     }
 
     private static byte[] Encode(

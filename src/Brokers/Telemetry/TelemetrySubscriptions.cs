@@ -3,7 +3,6 @@ using System.Text;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Requests;
 using Compat.Coordination.Patterns;
-using Compat.Log.Configuration;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Records;
@@ -60,11 +59,11 @@ internal sealed class TelemetrySubscriptions(Func<MetadataImage> image)
 
         public Subscription(IReadOnlyDictionary<string, string> values)
         {
-            Metrics = [.. ConfigText.SplitList(values.GetValueOrDefault("metrics", ""))];
-            IntervalMs = int.Parse(values.GetValueOrDefault("interval.ms") ?? ClientMetricsConfigs.Catalog["interval.ms"].Default!, CultureInfo.InvariantCulture);
+            ClientMetricsConfig config = ClientMetricsConfig.From(values);
+            (Metrics, IntervalMs) = (config.Metrics, config.IntervalMs);
             _match =
             [
-                .. ConfigText.SplitList(values.GetValueOrDefault("match", "")).Select(pair => pair.Split('=', 2))
+                .. config.Match.Select(pair => pair.Split('=', 2))
                     .Select(pair => (pair[0].Trim(), UserPattern.TryParse(pair[1].Trim(), PatternDialect.Java, out UserPattern? pattern, out _) ? pattern : null)),
             ];
         }

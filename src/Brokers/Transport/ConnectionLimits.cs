@@ -1,21 +1,45 @@
+using System.Globalization;
 using System.Net;
+using Compat.Log.Configuration;
+using static Compat.Log.Configuration.ConfigRule;
 
 namespace Compat.Brokers.Transport;
 
-/// <summary>What connections may cost. The names are those of Kafka's settings.</summary>
-internal sealed record ConnectionLimits
+/// <summary>The limits on connections and on the memory of their requests.</summary>
+internal sealed record ConnectionLimits(SettingReader Read = default) : SettingSet
 {
     /// <summary>What the log names as the reason for <see cref="MaxOpenFiles"/>.</summary>
     public const string OpenFilesLimit = "the limit of open files";
 
-    /// <summary>socket.request.max.bytes: the largest request.</summary>
-    public int MaxRequestBytes { get; init; } = 100 * 1024 * 1024;
+    private const string OverridesSetting = "max.connections.per.ip.overrides";
 
-    /// <summary>queued.max.request.bytes: the most bytes of large requests at a time, but for one that may exceed it; null without a limit.</summary>
-    public long? MaxBytesOfRequests { get; init; }
+    public int MaxRequestBytes { get; init; } = Read.Int("socket.request.max.bytes", 104_857_600, AtLeast(1),
+        "Maximum request size in bytes. The broker closes a connection that announces a larger request.");
 
-    /// <summary>max.connections: how many connections the broker has at a time, over all listeners.</summary>
-    public int MaxConnections { get; init; } = int.MaxValue;
+    /// <summary>One request may exceed this limit. Null if it is not set.</summary>
+    public long? MaxBytesOfRequests { get; init; } = Read.LongIfSet("queued.max.request.bytes", -1, null,
+        "Memory limit in bytes for large requests; -1 means no limit. At the limit, the broker stops reading large requests. If not set, the limit is 256 MiB or a quarter of the memory available to .NET, whichever is less.") is not { } bytes ? null : bytes > 0 ? bytes : long.MaxValue;
+
+    public int MaxConnections { get; init; } = Read.ClusterWide.Int("max.connections", int.MaxValue, AtLeast(0),
+        "Maximum number of open connections. At the limit, new clients wait until a connection closes. listener.name.{name}.max.connections limits one listener.");
+
+    public int MaxConnectionsPerIp { get; init; } = Read.ClusterWide.Int("max.connections.per.ip", int.MaxValue, AtLeast(0),
+        "Maximum number of open connections per IP address. The broker closes additional connections.");
+
+    public IReadOnlyDictionary<IPAddress, int> MaxConnectionsPerIpOverrides { get; init; } = ParseOverrides(Read.ClusterWide.Text(OverridesSetting, "", null,
+        "Connection limits for specific addresses, as comma-separated address:count pairs."));
+
+    public int MaxConnectionRate { get; init; } = Read.ClusterWide.Int("max.connection.creation.rate", int.MaxValue, AtLeast(0),
+        "Maximum number of connections accepted per second. Additional clients wait. listener.name.{name}.max.connection.creation.rate limits one listener.");
+
+    public TimeSpan? MaxIdle { get; init; } = Read.Long("connections.max.idle.ms", 600_000, null,
+        "Time in milliseconds after which an idle connection is closed; -1 disables the timeout.") is >= 0 and var idleMs ? ConfigTime.Milliseconds(idleMs) : null;
+
+    /// <summary>The values of <see cref="MaxConnections"/> for single listeners.</summary>
+    public IReadOnlyDictionary<string, int> MaxConnectionsByListener { get; init; } = new Dictionary<string, int>();
+
+    /// <summary>The values of <see cref="MaxConnectionRate"/> for single listeners.</summary>
+    public IReadOnlyDictionary<string, int> MaxConnectionRateByListener { get; init; } = new Dictionary<string, int>();
 
     /// <summary>
     /// How many connections leave the logs and the runtime enough of the files that the process may have open. Beyond it an idle
@@ -29,21 +53,22 @@ internal sealed record ConnectionLimits
     /// </summary>
     public string? ProtectedListener { get; init; }
 
-    /// <summary>max.connections.per.ip: how many connections one address may have at a time.</summary>
-    public int MaxConnectionsPerIp { get; init; } = int.MaxValue;
+    private static Dictionary<IPAddress, int> ParseOverrides(string text)
+    {
+        Dictionary<IPAddress, int> limits = [];
+        foreach (string entry in ConfigText.SplitLoosely(text))
+        {
+            int colon = entry.LastIndexOf(':');
+            if (colon <= 0
+                || !IPAddress.TryParse(entry[..colon].Trim() is ['[', .. var inner, ']'] ? inner : entry[..colon].Trim(), out IPAddress? address)
+                || !int.TryParse(entry.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out int limit))
+            {
+                throw new ConfigException(OverridesSetting, text, $"{entry} is not in the form address:count");
+            }
 
-    /// <summary>max.connections.per.ip.overrides: addresses with a limit of their own.</summary>
-    public IReadOnlyDictionary<IPAddress, int> MaxConnectionsPerIpOverrides { get; init; } = new Dictionary<IPAddress, int>();
+            limits[address] = limit;
+        }
 
-    /// <summary>listener.name.{name}.max.connections: how many connections a listener may have at a time.</summary>
-    public IReadOnlyDictionary<string, int> MaxConnectionsByListener { get; init; } = new Dictionary<string, int>();
-
-    /// <summary>max.connection.creation.rate: how many connections the broker accepts a second.</summary>
-    public int MaxConnectionRate { get; init; } = int.MaxValue;
-
-    /// <summary>listener.name.{name}.max.connection.creation.rate: how many connections a listener accepts a second.</summary>
-    public IReadOnlyDictionary<string, int> MaxConnectionRateByListener { get; init; } = new Dictionary<string, int>();
-
-    /// <summary>connections.max.idle.ms; null for connections that may idle for ever.</summary>
-    public TimeSpan? MaxIdle { get; init; } = TimeSpan.FromMinutes(10);
+        return limits;
+    }
 }

@@ -30,7 +30,7 @@ public sealed partial class GroupCoordinator
     /// <param name="logger">The log.</param>
     /// <param name="configs">What groups have set for themselves; null when none can.</param>
     public GroupCoordinator(
-        GroupCoordinatorConfig config, MetadataLoader metadata, IShareStates shareStates, TimeProvider timeProvider, Random random, ILogger logger, IGroupConfigs? configs = null)
+        GroupCoordinatorConfig config, MetadataLoader metadata, IShareStates shareStates, TimeProvider timeProvider, Random random, ILogger logger, Func<string, GroupCoordinatorConfig>? configs = null)
     {
         _config = config;
         _shareStates = shareStates;
@@ -39,7 +39,7 @@ public sealed partial class GroupCoordinator
         _topic = new CoordinatorTopic(TopicName.ConsumerOffsets, config.OffsetsTopicPartitions, metadata);
         Metrics = new GroupCoordinatorMetrics();
         _patterns = new TopicPatterns(logger, Task.Run);
-        var environment = new GroupEnvironment(config, Metrics, metadata, shareStates, logger) { Configs = configs ?? new FixedGroupConfigs(config), Patterns = _patterns };
+        var environment = new GroupEnvironment(config, Metrics, metadata, shareStates, logger) { ConfigOf = configs ?? (_ => config), Patterns = _patterns };
         var options = new RuntimeOptions("Group coordinator", config.CommitTimeoutMs, config.OffsetsTopicCompression);
         _runtime = new CoordinatorRuntime<GroupShard>(
             new ShardHostEnvironment<GroupShard>(options, () => new GroupShard(environment), timeProvider, random, logger));

@@ -1,52 +1,73 @@
+using System.Globalization;
 using Compat.Coordination.Groups.Consumer;
 using Compat.Coordination.Groups.Share;
 using Compat.Coordination.Groups.Streams;
+using Compat.Log.Configuration;
+using Compat.Replication.Controller;
+using Compat.Replication.Metadata;
 using Compat.Wire.Records;
+using static Compat.Log.Configuration.ConfigRule;
+
+#pragma warning disable CS1591 // A setting has its description in its declaration.
 
 namespace Compat.Coordination.Groups;
 
-/// <summary>The group coordinator's part of the broker's configuration, under Kafka's defaults.</summary>
-public sealed record GroupCoordinatorConfig
+/// <summary>The settings of the group coordinator. A group that overrides settings gets its own instance.</summary>
+public sealed record GroupCoordinatorConfig(SettingReader Read = default) : SettingSet
 {
-    /// <summary>The longest a new member's JoinGroup is left waiting, milliseconds: a client that is still there tries again.</summary>
+    /// <summary>The longest wait of a new member's JoinGroup, in milliseconds. A client that is still alive retries.</summary>
     public const int NewMemberJoinTimeoutMs = 5 * 60 * 1000;
 
-    /// <summary>The shortest session timeout a member may ask for, milliseconds (group.min.session.timeout.ms).</summary>
-    public int MinSessionTimeoutMs { get; init; } = 6000;
+    public IReadOnlyList<string> Protocols { get; init; } = Read.List("group.coordinator.rebalance.protocols", "classic,consumer,streams", ListOf(false, false, "consumer", "classic", "share", "streams"),
+        "Enabled group protocols. The feature levels group.version, share.version and streams.version must also allow them.");
 
-    /// <summary>The longest session timeout a member may ask for, milliseconds (group.max.session.timeout.ms).</summary>
-    public int MaxSessionTimeoutMs { get; init; } = 1_800_000;
+    public int CommitTimeoutMs { get; init; } = Read.Int("offsets.commit.timeout.ms", 5000, AtLeast(1),
+        "Timeout in milliseconds for replicating an offset commit.");
 
-    /// <summary>How long the first rebalance of an empty group waits for more members, milliseconds (group.initial.rebalance.delay.ms).</summary>
-    public int InitialRebalanceDelayMs { get; init; } = 3000;
+    public short? OffsetsTopicReplicationFactor { get; init; } = Read.ShortIfSet("offsets.topic.replication.factor", 3, AtLeast(1),
+        "Number of replicas of the offsets topic. If not set, it is the number of brokers, up to 3, and replicas are added as brokers join.");
 
-    /// <summary>Members a group may have (group.max.size).</summary>
-    public int MaxSize { get; init; } = int.MaxValue;
+    public int OffsetsTopicPartitions { get; init; } = Read.Int("offsets.topic.num.partitions", 50, AtLeast(1),
+        "Number of partitions of the offsets topic. It cannot change once groups exist.");
 
-    /// <summary>Characters of metadata that a committed offset may carry (offset.metadata.max.bytes).</summary>
-    public int OffsetMetadataMaxBytes { get; init; } = 4096;
+    public int OffsetsTopicSegmentBytes { get; init; } = Read.Int("offsets.topic.segment.bytes", 104_857_600, AtLeast(1),
+        "Segment size in bytes of the offsets topic. Small segments keep loading fast.");
 
-    /// <summary>How long offsets are kept after their group became empty, milliseconds (offsets.retention.minutes).</summary>
-    public long OffsetsRetentionMs { get; init; } = 10080L * 60 * 1000;
+    public CompressionType OffsetsTopicCompression { get; init; } = (CompressionType)Read.Int("offsets.topic.compression.codec", 0, null,
+        "Compression codec id of the offsets topic: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd.");
 
-    /// <summary>How often expired offsets are looked for, milliseconds (offsets.retention.check.interval.ms).</summary>
-    public long OffsetsRetentionCheckIntervalMs { get; init; } = 600_000;
+    public int OffsetMetadataMaxBytes { get; init; } = Read.Int("offset.metadata.max.bytes", 4096, null,
+        "Maximum size in bytes of the metadata stored with a committed offset.");
 
-    /// <summary>Partitions the internal topic is created with (offsets.topic.num.partitions).</summary>
-    public int OffsetsTopicPartitions { get; init; } = 50;
+    public long OffsetsRetentionMs { get; init; } = 60_000L * Read.Int("offsets.retention.minutes", 10_080, AtLeast(1),
+        "Time in minutes after which the offsets of an empty group expire.");
 
-    /// <summary>How the internal topic's batches are compressed (offsets.topic.compression.codec).</summary>
-    public CompressionType OffsetsTopicCompression { get; init; } = CompressionType.None;
+    public long OffsetsRetentionCheckIntervalMs { get; init; } = ConfigTime.TimerMs(Read.Long("offsets.retention.check.interval.ms", 600_000, AtLeast(1),
+        "Interval in milliseconds between checks for expired offsets."));
 
-    /// <summary>Consumer groups (KIP-848).</summary>
-    public ConsumerGroupConfig Consumer { get; init; } = new();
+    public int MinSessionTimeoutMs { get; init; } = Read.Int("group.min.session.timeout.ms", 6000, null,
+        "Minimum session timeout in milliseconds that a member can request.");
 
-    /// <summary>Share groups (KIP-932).</summary>
-    public ShareGroupConfig Share { get; init; } = new();
+    public int MaxSessionTimeoutMs { get; init; } = Read.Int("group.max.session.timeout.ms", 1_800_000, null,
+        "Maximum session timeout in milliseconds that a member can request.");
 
-    /// <summary>Streams groups (KIP-1071).</summary>
-    public StreamsGroupConfig Streams { get; init; } = new();
+    public int InitialRebalanceDelayMs { get; init; } = Math.Max(0, Read.Int("group.initial.rebalance.delay.ms", 3000, null,
+        "Time in milliseconds that a new group waits for more members before its first rebalance."));
 
-    /// <summary>How long an answer waits for its records to be committed, milliseconds (offsets.commit.timeout.ms).</summary>
-    public int CommitTimeoutMs { get; init; } = 5000;
+    public int MaxSize { get; init; } = Read.Int("group.max.size", int.MaxValue, AtLeast(1),
+        "Maximum number of members in a group.");
+
+    public ConsumerGroupConfig Consumer { get; init; } = new(Read);
+
+    public ShareGroupConfig Share { get; init; } = new(Read);
+
+    public StreamsGroupConfig Streams { get; init; } = new(Read);
+
+    /// <summary>How <c>__consumer_offsets</c> is created.</summary>
+    public InternalTopic DescribeTopic() => new(TopicName.ConsumerOffsets, OffsetsTopicPartitions, OffsetsTopicReplicationFactor, new Dictionary<string, string>
+    {
+        ["cleanup.policy"] = "compact",
+        ["compression.type"] = "producer",
+        ["segment.bytes"] = OffsetsTopicSegmentBytes.ToString(CultureInfo.InvariantCulture),
+    });
 }

@@ -24,8 +24,8 @@ internal sealed record GroupEnvironment(
     /// <summary>Divides the partitions of share groups, as long as there are enough of them.</summary>
     public IPartitionAssignor SharedAssignor { get; } = AllAssignors[0];
 
-    /// <summary>The configuration in force for each group.</summary>
-    public IGroupConfigs Configs { get; init; } = new FixedGroupConfigs(Config);
+    /// <summary>A group's current settings. Each heartbeat asks for them, so the result is the same object until a setting changes.</summary>
+    public Func<string, GroupCoordinatorConfig> ConfigOf { get; init; } = _ => Config;
 
     /// <summary>The topics that patterns match. Unless this is set, searches run on the caller's thread.</summary>
     public TopicPatterns Patterns { get; init; } = new(Logger, static search => search());

@@ -1,30 +1,35 @@
+using Compat.Log.Configuration;
+using static Compat.Log.Configuration.ConfigRule;
+
+#pragma warning disable CS1591 // A setting has its description in its declaration.
+
 namespace Compat.Log.Cleaning;
 
-/// <summary>How compacted logs are cleaned; the names are those of Kafka's settings.</summary>
-public sealed record LogCleanerOptions
+/// <summary>The settings of compaction.</summary>
+public sealed record LogCleanerOptions(SettingReader Read = default) : SettingSet
 {
-    /// <summary>Whether logs are cleaned at all, <c>log.cleaner.enable</c>.</summary>
-    public bool IsEnabled { get; init; } = true;
+    public bool IsEnabled { get; init; } = Read.Bool("log.cleaner.enable", true,
+        "Whether log compaction runs. If false, compacted topics keep growing, including the internal topics.");
 
-    /// <summary>Logs cleaned at a time, <c>log.cleaner.threads</c>.</summary>
-    public int Threads { get; init; } = 1;
+    public int Threads { get; init; } = Read.ClusterWide.ThreadCount.Int("log.cleaner.threads", 1, AtLeast(0),
+        "Number of logs compacted in parallel. A change at run time can at most double or halve it.");
 
-    /// <summary>Bytes a second read and written by all threads together, <c>log.cleaner.io.max.bytes.per.second</c>.</summary>
-    public double MaxIoBytesPerSecond { get; init; } = double.MaxValue;
+    public double MaxIoBytesPerSecond { get; init; } = Read.ClusterWide.Number("log.cleaner.io.max.bytes.per.second", double.MaxValue, null,
+        "Maximum bytes per second that compaction reads and writes.");
 
-    /// <summary>Memory for keys of all threads together, bytes, <c>log.cleaner.dedupe.buffer.size</c>.</summary>
-    public long DedupeBufferBytes { get; init; } = 128 * 1024 * 1024;
+    public long DedupeBufferBytes { get; init; } = Read.ClusterWide.Long("log.cleaner.dedupe.buffer.size", 134_217_728, null,
+        "Maximum memory in bytes for compaction's key maps, across all threads. Each key uses 24 bytes. A log with more keys is compacted in several passes.");
 
-    /// <summary>Memory for reading and writing of all threads together, bytes, <c>log.cleaner.io.buffer.size</c>.</summary>
-    public int IoBufferBytes { get; init; } = 512 * 1024;
+    public int IoBufferBytes { get; init; } = Read.ClusterWide.Int("log.cleaner.io.buffer.size", 524_288, AtLeast(0),
+        "Memory in bytes for compaction's read and write buffers, across all threads.");
 
-    /// <summary>How full the memory for keys may get, 0 to 1, <c>log.cleaner.io.buffer.load.factor</c>.</summary>
-    public double LoadFactor { get; init; } = 0.9;
+    public double LoadFactor { get; init; } = Read.ClusterWide.Number("log.cleaner.io.buffer.load.factor", 0.9, null,
+        "Maximum load factor of compaction's key map, from 0 to 1.");
 
-    /// <summary>From a look that found no log to clean to the next one, ms, <c>log.cleaner.backoff.ms</c>.</summary>
-    public long BackoffMs { get; init; } = 15_000;
+    public long BackoffMs { get; init; } = Read.ClusterWide.Long("log.cleaner.backoff.ms", 15_000, AtLeast(0),
+        "Time in milliseconds that the cleaner waits after it finds no log to compact.");
 
-    /// <summary>What one thread has of the memory.</summary>
+    /// <summary>One thread's share of the memory.</summary>
     internal CleanerLimits LimitsOfThread => new(
         DedupeBufferBytes / Math.Max(1, Threads), LoadFactor, IoBufferBytes / Math.Max(1, Threads) / 2, IoBufferBytes / Math.Max(1, Threads) / 2);
 }

@@ -8,16 +8,17 @@ public sealed class ConfigCatalog
     private readonly Dictionary<string, ConfigDefinition> _byName;
 
     /// <summary>A catalog of definitions whose names differ.</summary>
-    public ConfigCatalog(params IEnumerable<ConfigDefinition> definitions)
+    public ConfigCatalog(IReadOnlyList<ConfigDefinition> definitions)
     {
-        List<ConfigDefinition> all = [.. definitions];
-        all.Sort((one, other) => string.CompareOrdinal(one.Name, other.Name));
-        All = all;
-        _byName = all.ToDictionary(definition => definition.Name, StringComparer.Ordinal);
+        Declared = definitions;
+        _byName = definitions.ToDictionary(definition => definition.Name, StringComparer.Ordinal);
     }
 
-    /// <summary>Every definition, ordered by name, those for tests included.</summary>
-    public IReadOnlyList<ConfigDefinition> All { get; }
+    /// <summary>Every definition, in the order of the declarations.</summary>
+    public IReadOnlyList<ConfigDefinition> Declared { get; }
+
+    /// <summary>Every definition, ordered by name, including the internal ones.</summary>
+    public IReadOnlyList<ConfigDefinition> All => field ??= [.. Declared.OrderBy(definition => definition.Name, StringComparer.Ordinal)];
 
     /// <summary>The definitions that are described to clients, ordered by name.</summary>
     public IEnumerable<ConfigDefinition> Public => All.Where(definition => !definition.IsInternal);

@@ -1,64 +1,60 @@
 namespace Compat.Log.Configuration;
 
-/// <summary>The definition of one setting. Definitions are immutable and shared by all brokers of a process.</summary>
-public sealed record ConfigDefinition
+/// <summary>The definition of one setting, as a <see cref="SettingReader"/> declares it.</summary>
+/// <param name="Name">The name as users write it, for example <c>retention.ms</c>.</param>
+/// <param name="Type">The type of the value.</param>
+/// <param name="DefaultValue">The default; null if there is none.</param>
+/// <param name="Rule">What a value must satisfy beyond its type, or null.</param>
+/// <param name="Documentation">What the setting does, in one or two sentences.</param>
+public sealed record ConfigDefinition(string Name, ConfigType Type, object? DefaultValue, ConfigRule? Rule, string Documentation)
 {
-    /// <summary>A setting.</summary>
-    /// <param name="name">Its name as users write it.</param>
-    /// <param name="type">The type of its value.</param>
-    /// <param name="defaultText">The default value; null when there is none.</param>
-    /// <param name="rule">What a value must satisfy beyond the type, or null.</param>
-    /// <param name="documentation">One or two sentences.</param>
-    public ConfigDefinition(string name, ConfigType type, string? defaultText, ConfigRule? rule, string documentation)
-    {
-        Name = name;
-        Type = type;
-        Default = defaultText;
-        Rule = rule;
-        Documentation = documentation;
-    }
+    /// <summary>The default as text; null if there is none.</summary>
+    public string? Default => ConfigText.Format(DefaultValue);
 
-    /// <summary>The name as users write it, for example <c>retention.ms</c>.</summary>
-    public string Name { get; init; }
-
-    /// <summary>The type of the value.</summary>
-    public ConfigType Type { get; }
-
-    /// <summary>The default value as text; null when there is none.</summary>
-    public string? Default { get; init; }
-
-    /// <summary>What a value must satisfy beyond its type, or null.</summary>
-    public ConfigRule? Rule { get; init; }
-
-    /// <summary>What the setting does, in one or two sentences.</summary>
-    public string Documentation { get; init; }
+    /// <summary>The kind of resource that has the setting.</summary>
+    public ConfigScope Scope { get; init; }
 
     /// <summary>Whether the setting can be changed while the broker runs. Topic and group settings always can.</summary>
-    public ConfigUpdateMode UpdateMode { get; init; } = ConfigUpdateMode.ReadOnly;
+    public ConfigUpdateMode UpdateMode { get; init; }
 
-    /// <summary>The broker settings that stand in for a topic setting, the strongest first.</summary>
+    /// <summary>The broker settings that supply the value of a topic or group setting, the strongest first.</summary>
     public IReadOnlyList<ConfigSynonym> Synonyms { get; init; } = [];
 
-    /// <summary>Whether the setting changes what this broker does.</summary>
-    public ConfigEffect Effect { get; init; } = ConfigEffect.Implemented;
+    /// <summary>The broker setting with the lowest value that a group can set, or null.</summary>
+    public ConfigDefinition? Minimum { get; init; }
 
-    /// <summary>True when the setting has to be given: Kafka has no default for it.</summary>
+    /// <summary>The broker setting with the highest value that a group can set, or null.</summary>
+    public ConfigDefinition? Maximum { get; init; }
+
+    /// <summary>Whether the setting changes what this broker does.</summary>
+    public ConfigEffect Effect { get; init; } = new("");
+
+    /// <summary>Kafka has no default for the setting and requires a value.</summary>
     public bool IsRequired { get; init; }
 
-    /// <summary>True when the setting works but is neither described nor documented.</summary>
+    /// <summary>DescribeConfigs omits the setting: Kafka 4.4 treats it as internal or does not have it yet.</summary>
     public bool IsInternal { get; init; }
 
-    /// <summary>True when the value must never be shown.</summary>
+    /// <summary>The setting can be set only at run time.</summary>
+    public bool IsDynamicOnly { get; init; }
+
+    /// <summary>The value is a path or a list of paths, so the broker expands quotes and <c>~</c> at startup.</summary>
+    public bool IsPath { get; init; }
+
+    /// <summary>The value counts threads, so a change at run time can at most double or halve it.</summary>
+    public bool IsThreadCount { get; init; }
+
+    /// <summary>True if the value must never be shown.</summary>
     public bool IsSensitive => Type == ConfigType.Password;
 
-    /// <summary>The problem with a value given as text, or null when the setting can have it.</summary>
+    /// <summary>The problem with a value given as text, or null if the value is valid.</summary>
     public string? ProblemWith(string? text) =>
         ConfigText.TryParse(Type, text, out object? value, out string? problem) ? ProblemWithParsed(value) : problem;
 
     /// <summary>The typed value of a text.</summary>
     /// <param name="text">The value as text, or null.</param>
     /// <param name="source">Where the value comes from, for the message.</param>
-    /// <exception cref="ConfigException">The setting cannot have that value.</exception>
+    /// <exception cref="ConfigException">The value is invalid.</exception>
     public object? Parse(string? text, string? source = null)
     {
         if (!ConfigText.TryParse(Type, text, out object? value, out string? problem) || (problem = ProblemWithParsed(value)) is not null)
@@ -69,19 +65,59 @@ public sealed record ConfigDefinition
         return value;
     }
 
-    /// <summary>True when the setting can only be given to a running broker, not at its start.</summary>
-    public bool IsDynamicOnly { get; init; }
+    /// <summary>The setting as a group has it; null if groups do not have it.</summary>
+    public ConfigDefinition? ForGroups() => Scope switch
+    {
+        ConfigScope.Group => this,
+        ConfigScope.BrokerAndGroup => this with
+        {
+            Name = Name["group.".Length..],
+            Scope = ConfigScope.Group,
+            UpdateMode = ConfigUpdateMode.ClusterWide,
+            // The upper limit of a group's value is the broker setting in Maximum.
+            Rule = Rule?.WithoutMaximum(),
+            Synonyms = [new ConfigSynonym(Name)],
+        },
+        _ => null,
+    };
+
+    /// <summary>Adds the broker settings that this declaration defines.</summary>
+    public void AddBrokerSettings(List<ConfigDefinition> settings)
+    {
+        if (Scope is ConfigScope.Broker or ConfigScope.BrokerAndGroup)
+        {
+            settings.Add(this);
+            Add(Minimum);
+            Add(Maximum);
+        }
+        else if (Scope == ConfigScope.Topic && Synonyms is [var first, ..])
+        {
+            string documentation = first.Name == Name ? Documentation : $"Default for topics that do not set {Name}. {Documentation}";
+            ConfigDefinition broker = this with { Name = first.Name, Scope = ConfigScope.Broker, Documentation = documentation, Synonyms = [] };
+
+            // With fallbacks, the last of them has the default.
+            settings.Add(Synonyms.Count == 1 ? broker : broker with { DefaultValue = null, Rule = null });
+            foreach (ConfigSynonym synonym in Synonyms)
+            {
+                Add(synonym.Definition);
+            }
+        }
+
+        void Add(ConfigDefinition? related)
+        {
+            if (related is not null)
+            {
+                settings.Add(IsInternal ? related with { IsInternal = true } : related);
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public override string ToString() => Name;
 
     private string? ProblemWithParsed(object? value) => Rule?.ProblemWith(value)
         ?? (Effect.IsOnlyDefault && !IsDefault(value) ? $"it is not supported, because {Effect.Reason}" : null);
 
-    /// <summary>Where there is no default, nothing given is the same as none.</summary>
+    /// <summary>Without a default, an empty value counts as the default.</summary>
     private bool IsDefault(object? value) => ConfigText.Format(value) is var text && (text == Default || string.IsNullOrEmpty(text + Default));
-
-    /// <summary>The same setting, marked as one that is accepted but changes nothing.</summary>
-    /// <param name="reason">One clause that completes "has no effect: ".</param>
-    public ConfigDefinition WithoutEffect(string reason) => this with { Effect = ConfigEffect.AcceptedWithoutEffect(reason) };
-
-    /// <inheritdoc/>
-    public override string ToString() => Name;
 }

@@ -14,6 +14,9 @@ public sealed record ConfigSynonym(string Name, long UnitMs = 1, bool IsFirstOfL
     /// <summary>Milliseconds in an hour, for a synonym counted in hours.</summary>
     public const long HourMs = 3_600_000;
 
+    /// <summary>The definition of a fallback; null for the first synonym, whose definition follows from the topic's or group's.</summary>
+    public ConfigDefinition? Definition { get; init; }
+
     /// <summary>The synonym's value as one of the setting that it stands in for. Any negative time means "no limit", which is -1.</summary>
     public string Convert(string value)
     {

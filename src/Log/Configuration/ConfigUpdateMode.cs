@@ -9,6 +9,9 @@ public enum ConfigUpdateMode
     /// <summary>For one broker, by its id.</summary>
     PerBroker,
 
+    /// <summary>For one listener of one broker, with the prefix <c>listener.name.{name}.</c>.</summary>
+    PerListener,
+
     /// <summary>For one broker or, under the empty name, for all of them.</summary>
     ClusterWide,
 }

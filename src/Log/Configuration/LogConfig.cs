@@ -1,113 +1,136 @@
+using static Compat.Log.Configuration.ConfigRule;
+using static Compat.Log.Configuration.ConfigSynonym;
+
+#pragma warning disable CS1591 // A setting has its description in its declaration.
+
 namespace Compat.Log.Configuration;
 
-/// <summary>
-/// The settings in force for one topic's logs, typed. Immutable: a change makes a new one, and a log sees it at its next append or timer.
-/// </summary>
-public sealed record LogConfig
+/// <summary>The settings of one topic. A change creates a new object, which a log sees at its next append or timer.</summary>
+public sealed record LogConfig(SettingReader Read = default) : SettingSet
 {
-    /// <summary>What a topic has that sets nothing, on a broker that sets nothing.</summary>
-    public static readonly LogConfig Default = From(new Dictionary<string, string?>());
+    /// <summary>The name of <see cref="TakesDeadLetters"/>.</summary>
+    public const string DeadLettersSetting = "errors.deadletterqueue.group.enable";
 
-    /// <summary>Bytes at which the active segment is closed.</summary>
-    public required int SegmentBytes { get; init; }
+    private const long CenturyMs = 3_155_760_000_000;
 
-    /// <summary>Age in milliseconds at which the active segment is closed.</summary>
-    public required long SegmentMs { get; init; }
+    /// <summary>The settings of a topic that sets nothing, on a broker that sets nothing.</summary>
+    public static readonly LogConfig Default = new();
 
-    /// <summary>Largest random part, in milliseconds, taken off <see cref="SegmentMs"/>.</summary>
-    public required long SegmentJitterMs { get; init; }
+    public int SegmentBytes { get; init; } = Read.Topic().ReadOnly.Internal.IntIfSet("internal.segment.bytes", null, null,
+        "Overrides segment.bytes in tests that need segments smaller than 1 MiB.")
+        ?? Read.Topic("log.segment.bytes").Int("segment.bytes", 1_073_741_824, AtLeast(1024 * 1024),
+        "Size in bytes at which the active segment is closed and a new one is started. Retention and compaction apply only to closed segments.");
 
-    /// <summary>Largest size of an offset or time index in bytes.</summary>
-    public required int SegmentIndexBytes { get; init; }
+    public long SegmentMs { get; init; } = Read.Topic("log.roll.ms",
+            Fallback("log.roll.hours", ConfigType.Int, HourMs, 168, AtLeast(1), "Age in hours at which the active segment is closed. log.roll.ms takes precedence."))
+        .Long("segment.ms", 604_800_000, AtLeast(1),
+            "Age in milliseconds at which the active segment is closed even if it is not full, so that its records can be deleted or compacted.");
 
-    /// <summary>Bytes of records between two index entries.</summary>
-    public required int IndexIntervalBytes { get; init; }
+    public long SegmentJitterMs { get; init; } = Read.Topic("log.roll.jitter.ms",
+            Fallback("log.roll.jitter.hours", ConfigType.Int, HourMs, 0, AtLeast(0), "Maximum random time in hours subtracted from the age at which a segment is closed. log.roll.jitter.ms takes precedence."))
+        .Long("segment.jitter.ms", 0, AtLeast(0),
+            "Maximum random time in milliseconds subtracted from segment.ms, so that partitions do not all close their segments at the same time.");
 
-    /// <summary>Whether segment files get their full size at once.</summary>
-    public required bool Preallocate { get; init; }
+    public int SegmentIndexBytes { get; init; } = Read.Topic("log.index.size.max.bytes").Int("segment.index.bytes", 10_485_760, AtLeast(4),
+        "Maximum size in bytes of a segment's index. A segment is closed when its index is full.");
 
-    /// <summary>Records after which the log is forced to disk; <see cref="long.MaxValue"/> is never.</summary>
-    public required long FlushMessages { get; init; }
+    public int IndexIntervalBytes { get; init; } = Read.Topic("log.index.interval.bytes").Int("index.interval.bytes", 4096, AtLeast(0),
+        "Bytes of records between index entries. A lower value gives more precise lookups and a larger index.");
 
-    /// <summary>Milliseconds after which the log is forced to disk; <see cref="long.MaxValue"/> is never.</summary>
-    public required long FlushMs { get; init; }
+    public bool Preallocate { get; init; } = Read.Topic("log.preallocate").Bool("preallocate", false,
+        "Whether a new segment file is allocated at its full size instead of growing with each write.");
 
-    /// <summary>Milliseconds between taking a file out of the log and deleting it.</summary>
-    public required long FileDeleteDelayMs { get; init; }
+    public long RetentionMs { get; init; } = Read.Topic("log.retention.ms",
+            Fallback("log.retention.minutes", ConfigType.Int, MinuteMs, null, null, "Age in minutes after which closed segments are deleted. log.retention.ms takes precedence."),
+            Fallback("log.retention.hours", ConfigType.Int, HourMs, 168, null, "Age in hours after which closed segments are deleted. log.retention.ms and log.retention.minutes take precedence."))
+        .Long("retention.ms", 604_800_000, AtLeast(-1),
+            "Age in milliseconds after which the delete policy removes a closed segment; -1 means no limit.");
 
-    /// <summary>Bytes of a partition above which old segments go; negative is no limit.</summary>
-    public required long RetentionBytes { get; init; }
+    public long RetentionBytes { get; init; } = Read.Topic("log.retention.bytes").Long("retention.bytes", -1, null,
+        "Partition size in bytes above which the delete policy removes the oldest closed segments; -1 means no limit.");
 
-    /// <summary>Age in milliseconds above which segments go; negative is no limit.</summary>
-    public required long RetentionMs { get; init; }
+    private readonly (bool Compact, bool Delete) _cleanup = CleanupOf(Read.Topic("log.cleanup.policy").List("cleanup.policy", "delete", ListOf(true, false, "compact", "delete"),
+        "Cleanup of old records: delete removes segments past the retention limits, and compact keeps the latest record of each key. The two can be combined. An empty list keeps all records."));
 
-    /// <summary>Whether the latest record of each key is kept and earlier ones go.</summary>
-    public required bool CleanupCompact { get; init; }
+    public long FlushMessages { get; init; } = Read.Topic("log.flush.interval.messages").Long("flush.messages", long.MaxValue, AtLeast(1),
+        "Number of records after which the log is flushed to disk. With 1, every acknowledged write survives a power failure. By default, the operating system decides when to flush.");
 
-    /// <summary>Whether segments past the retention limits go.</summary>
-    public required bool CleanupDelete { get; init; }
+    public long FlushMs { get; init; } = Read.Topic("log.flush.interval.ms",
+            Fallback("log.flush.scheduler.interval.ms", ConfigType.Long, 1, long.MaxValue, null, "Default of flush.ms if log.flush.interval.ms is not set. Apache Kafka also uses it as the interval between flush checks. This broker flushes each log at its own deadline."))
+        .Long("flush.ms", long.MaxValue, AtLeast(0),
+            "Time in milliseconds after which the log is flushed to disk. By default, the operating system decides when to flush.");
 
-    /// <summary>Milliseconds for which compaction keeps tombstones.</summary>
-    public required long DeleteRetentionMs { get; init; }
+    public long FileDeleteDelayMs { get; init; } = Read.Topic("log.segment.delete.delay.ms").Long("file.delete.delay.ms", 60_000, AtLeast(0),
+        "Delay in milliseconds between removing a file from the log and deleting it from disk.");
 
-    /// <summary>Age in milliseconds before which a record is not compacted.</summary>
-    public required long MinCompactionLagMs { get; init; }
+    public int MinInsyncReplicas { get; init; } = Read.Topic("min.insync.replicas").Int("min.insync.replicas", 1, AtLeast(1),
+        "Minimum number of in-sync replicas, including the leader, required to accept a write with acks=all.");
 
-    /// <summary>Age in milliseconds at which a record has to be considered for compaction.</summary>
-    public required long MaxCompactionLagMs { get; init; }
+    public MessageTimestampType MessageTimestampType { get; init; } = TimestampTypeOf(Read.Topic("log.message.timestamp.type").Text("message.timestamp.type", "CreateTime", OneOf("CreateTime", "LogAppendTime"),
+        "Source of record timestamps. CreateTime keeps the producer's timestamp. LogAppendTime replaces it with the broker's time."));
 
-    /// <summary>Share of uncompacted data, 0 to 1, at which compaction begins.</summary>
-    public required double MinCleanableDirtyRatio { get; init; }
+    public long MessageTimestampBeforeMaxMs { get; init; } = Read.Topic("log.message.timestamp.before.max.ms").Long("message.timestamp.before.max.ms", long.MaxValue, AtLeast(0),
+        "Maximum time in milliseconds that a record's timestamp can be behind the broker's clock. Older records are rejected. Not used with LogAppendTime.");
 
-    /// <summary>Largest batch in bytes that a producer may append.</summary>
-    public required int MaxMessageBytes { get; init; }
+    public long MessageTimestampAfterMaxMs { get; init; } = Read.Topic("log.message.timestamp.after.max.ms").Long("message.timestamp.after.max.ms", 3_600_000, AtLeast(0),
+        "Maximum time in milliseconds that a record's timestamp can be ahead of the broker's clock. Later records are rejected. Not used with LogAppendTime.");
 
-    /// <summary>Largest record of a compressed batch in bytes, once it is decompressed.</summary>
-    public required int MaxDecompressedMessageBytes { get; init; }
+    public int MaxMessageBytes { get; init; } = Read.Topic("message.max.bytes").Int("max.message.bytes", 1_048_588, AtLeast(0),
+        "Maximum size in bytes, after compression, of a record batch that a producer can write.");
 
-    /// <summary>The codec batches are stored with.</summary>
-    public required BrokerCompressionType CompressionType { get; init; }
+    public int MaxDecompressedMessageBytes { get; init; } = Read.Topic("max.decompressed.message.bytes").Int("max.decompressed.message.bytes", 2_147_483_639, AtLeast(1),
+        "Maximum decompressed size in bytes of a record in a compressed batch. The broker checks it during streaming decompression.");
 
-    /// <summary>Level for gzip, 1 to 9 or -1 for the codec's own.</summary>
-    public required int CompressionGzipLevel { get; init; }
+    public BrokerCompressionType CompressionType { get; init; } = CompressionTypeOf(Read.Topic("compression.type").Text("compression.type", "producer", OneOf("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"),
+        "Codec for stored batches: uncompressed, gzip, snappy, lz4 or zstd. The value producer keeps the producer's codec."));
 
-    /// <summary>Level for lz4, 1 to 17.</summary>
-    public required int CompressionLz4Level { get; init; }
+    public int CompressionGzipLevel { get; init; } = Read.Topic("compression.gzip.level").Int("compression.gzip.level", -1, BetweenOr(1, 9, -1),
+        "Level used when compression.type is gzip; -1 is the codec's own default.");
 
-    /// <summary>Level for zstd, up to 22.</summary>
-    public required int CompressionZstdLevel { get; init; }
+    public int CompressionLz4Level { get; init; } = Read.Topic("compression.lz4.level").Int("compression.lz4.level", 9, Between(1, 17),
+        "Level used when compression.type is lz4.");
 
-    /// <summary>Whose clock dates records.</summary>
-    public required MessageTimestampType MessageTimestampType { get; init; }
+    public int CompressionZstdLevel { get; init; } = Read.Topic("compression.zstd.level").Int("compression.zstd.level", 3, Between(-131072, 22),
+        "Level used when compression.type is zstd.");
 
-    /// <summary>Milliseconds a record's own time may lie before the broker's.</summary>
-    public required long MessageTimestampBeforeMaxMs { get; init; }
+    public double MinCleanableDirtyRatio { get; init; } = Read.Topic("log.cleaner.min.cleanable.ratio").Number("min.cleanable.dirty.ratio", 0.5, Between(0, 1),
+        "Fraction of uncompacted data in a log at which compaction starts. A lower value saves disk space but compacts more often.");
 
-    /// <summary>Milliseconds a record's own time may lie after the broker's.</summary>
-    public required long MessageTimestampAfterMaxMs { get; init; }
+    public long DeleteRetentionMs { get; init; } = Read.Topic("log.cleaner.delete.retention.ms").Long("delete.retention.ms", 86_400_000, AtLeast(0),
+        "Time in milliseconds that a compacted topic keeps tombstones. A consumer that reads the whole log within this time sees every deletion.");
 
-    /// <summary>Milliseconds from a record's timestamp until consumers see it; negative for at once.</summary>
-    public required long DeliveryDelayMs { get; init; }
+    public long MinCompactionLagMs { get; init; } = Read.Topic("log.cleaner.min.compaction.lag.ms").Long("min.compaction.lag.ms", 0, AtLeast(0),
+        "Minimum age in milliseconds before a record can be compacted.");
 
-    /// <summary>Whether share groups may write dead letters here. They have the times of their records, so retention counts from when they were written.</summary>
-    public bool TakesDeadLetters { get; init; }
+    public long MaxCompactionLagMs { get; init; } = Read.Topic("log.cleaner.max.compaction.lag.ms").Long("max.compaction.lag.ms", long.MaxValue, AtLeast(1),
+        "Age in milliseconds at which a record becomes eligible for compaction, even if the dirty ratio is low.");
 
-    /// <summary>Replicas that have to be in sync for acks=all.</summary>
-    public required int MinInsyncReplicas { get; init; }
+    public long DeliveryDelayMs { get; init; } = Read.Topic().Long("delivery.delay.ms", -1, Between(-1, CenturyMs),
+        "Time in milliseconds after its timestamp until a record is visible to consumers; -1 disables the delay. A delayed record also holds back the records after it. Not in Apache Kafka.");
 
-    /// <summary>Whether a replica outside the ISR may become leader.</summary>
-    public required bool UncleanLeaderElectionEnable { get; init; }
+    /// <summary>Dead letters keep the timestamps of their records, so retention counts from the time of the write.</summary>
+    public bool TakesDeadLetters { get; init; } = Read.Topic().Bool(DeadLettersSetting, false,
+        "Whether share groups can use this topic as a dead-letter topic (KIP-1191).");
 
-    /// <summary>The replicas whose leaders send no faster than <c>leader.replication.throttled.rate</c>.</summary>
-    public ThrottledReplicas LeaderThrottledReplicas { get; init; } = ThrottledReplicas.None;
+    public bool UncleanLeaderElectionEnable { get; init; } = Read.Topic("unclean.leader.election.enable").Bool("unclean.leader.election.enable", false,
+        "Whether a replica outside the ISR can become leader if no in-sync replica is available. Such an election can lose records.");
 
-    /// <summary>The replicas that follow no faster than <c>follower.replication.throttled.rate</c>.</summary>
-    public ThrottledReplicas FollowerThrottledReplicas { get; init; } = ThrottledReplicas.None;
+    public ThrottledReplicas LeaderThrottledReplicas { get; init; } = ThrottledReplicas.From(Read.Topic().List("leader.replication.throttled.replicas", "", ThrottledReplicas.Rule,
+        "Replicas throttled on the leader side, as partition:broker pairs, or * for all replicas of the topic."));
 
-    /// <summary>Age at which the active segment is closed when compaction is to reach its records in time.</summary>
+    public ThrottledReplicas FollowerThrottledReplicas { get; init; } = ThrottledReplicas.From(Read.Topic().List("follower.replication.throttled.replicas", "", ThrottledReplicas.Rule,
+        "Replicas throttled on the follower side, as partition:broker pairs, or * for all replicas of the topic."));
+
+    /// <summary>Whether cleanup.policy contains compact.</summary>
+    public bool CleanupCompact { get => _cleanup.Compact; init => _cleanup.Compact = value; }
+
+    /// <summary>Whether cleanup.policy contains delete.</summary>
+    public bool CleanupDelete { get => _cleanup.Delete; init => _cleanup.Delete = value; }
+
+    /// <summary>The age at which the active segment is closed, so that compaction reaches its records in time.</summary>
     public long MaxSegmentMs => CleanupCompact && MaxCompactionLagMs > 0 ? Math.Min(MaxCompactionLagMs, SegmentMs) : SegmentMs;
 
-    /// <summary>The level to recompress with when <see cref="CompressionType"/> names a codec that has levels, else -1.</summary>
+    /// <summary>The level for recompression if <see cref="CompressionType"/> names a codec with levels, else -1.</summary>
     public int CompressionLevel => CompressionType switch
     {
         BrokerCompressionType.Gzip => CompressionGzipLevel,
@@ -116,23 +139,20 @@ public sealed record LogConfig
         _ => -1,
     };
 
-    /// <summary>Types the settings of a topic.</summary>
-    /// <param name="values">Effective values by topic setting name; what is missing or null has Kafka's default.</param>
-    /// <exception cref="ConfigException">A value is not valid.</exception>
-    public static LogConfig From(IReadOnlyDictionary<string, string?> values) => new LogConfigReader(values).Read();
+    private static ConfigSynonym Fallback(string name, ConfigType type, long unitMs, object? @default, ConfigRule? rule, string description) =>
+        new(name, unitMs) { Definition = new ConfigDefinition(name, type, @default, rule, description) };
 
-    /// <summary>Types the settings of a topic that overrides some of a broker's defaults.</summary>
-    /// <param name="defaults">The broker's values by topic setting name.</param>
-    /// <param name="overrides">The topic's own values, which win.</param>
-    /// <exception cref="ConfigException">A value is not valid.</exception>
-    public static LogConfig From(IReadOnlyDictionary<string, string?> defaults, IReadOnlyDictionary<string, string?> overrides)
+    private static (bool Compact, bool Delete) CleanupOf(string[] policies) => (policies.Contains("compact"), policies.Contains("delete"));
+
+    private static MessageTimestampType TimestampTypeOf(string name) => name == "LogAppendTime" ? MessageTimestampType.LogAppendTime : MessageTimestampType.CreateTime;
+
+    private static BrokerCompressionType CompressionTypeOf(string name) => name switch
     {
-        Dictionary<string, string?> effective = new(defaults, StringComparer.Ordinal);
-        foreach ((string name, string? value) in overrides)
-        {
-            effective[name] = value;
-        }
-
-        return From(effective);
-    }
+        "uncompressed" => BrokerCompressionType.Uncompressed,
+        "gzip" => BrokerCompressionType.Gzip,
+        "snappy" => BrokerCompressionType.Snappy,
+        "lz4" => BrokerCompressionType.Lz4,
+        "zstd" => BrokerCompressionType.Zstd,
+        _ => BrokerCompressionType.Producer,
+    };
 }

@@ -19,6 +19,12 @@ public sealed class ThrottledReplicas
     /// <summary>None.</summary>
     public static ThrottledReplicas None { get; } = new(false, []);
 
+    /// <summary>The rule for a setting that lists replicas.</summary>
+    internal static ConfigRule Rule => new("[partitionId]:[brokerId],[partitionId]:[brokerId],...", value =>
+        value is string[] list && (string.Concat(list) == Everything || list.All(IsReplica))
+            ? null
+            : "must be the literal '*' or a list of replicas as [partitionId]:[brokerId],[partitionId]:[brokerId],...");
+
     /// <summary>Reads the elements of a setting that was checked: <c>partition:broker</c> each, or <c>*</c> alone.</summary>
     public static ThrottledReplicas From(string[] elements)
     {
@@ -30,6 +36,14 @@ public sealed class ThrottledReplicas
 
     /// <summary>Whether a broker's replica of a partition is throttled.</summary>
     public bool Contains(int partition, int broker) => _isAll || (_replicas.Count > 0 && _replicas.Contains((partition, broker)));
+
+    private static bool IsReplica(string text)
+    {
+        int colon = text.IndexOf(':', StringComparison.Ordinal);
+        return text.Length == 0 || (colon > 0 && IsId(text.AsSpan(0, colon)) && IsId(text.AsSpan(colon + 1)));
+
+        static bool IsId(ReadOnlySpan<char> id) => int.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out _);
+    }
 
     private static (int Partition, int Broker) Parse(string element)
     {

@@ -121,7 +121,7 @@ public sealed partial class LogManager : IDisposable
     public void ThrowIfMetadataIsLost() => MetadataPlace.CheckNeighbours(_context.Storage, _options);
 
     /// <summary>Closes some log directories to new logs and opens the others (KIP-1066); true if that changes anything.</summary>
-    /// <param name="paths">Paths as in <see cref="LogManagerOptions.LogDirs"/>.</param>
+    /// <param name="paths">Paths as in <see cref="StorageConfig.LogDirs"/>.</param>
     public bool Cordon(IReadOnlyCollection<string> paths)
     {
         bool hasChanged = false;

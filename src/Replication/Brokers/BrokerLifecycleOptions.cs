@@ -1,11 +1,15 @@
 using System.Collections.Immutable;
 using Compat.Client.Peers;
+using Compat.Log.Configuration;
 using Compat.Wire;
+using static Compat.Log.Configuration.ConfigTime;
+
+#pragma warning disable CS1591 // A setting has its description in its declaration.
 
 namespace Compat.Replication.Brokers;
 
 /// <summary>What a broker says of itself to the controller.</summary>
-public sealed record BrokerLifecycleOptions
+public sealed record BrokerLifecycleOptions(SettingReader Read = default) : SettingSet
 {
     /// <summary>node.id.</summary>
     public required int BrokerId { get; init; }
@@ -28,9 +32,9 @@ public sealed record BrokerLifecycleOptions
     /// <summary>The broker epoch in which the former process ended in order, -1 if it did not.</summary>
     public long PreviousBrokerEpoch { get; init; } = -1;
 
-    /// <summary>broker.heartbeat.interval.ms.</summary>
-    public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(2_000);
+    public TimeSpan RegistrationTimeout { get; init; } = Milliseconds(Read.Int("initial.broker.registration.timeout.ms", 60_000, null,
+        "Timeout in milliseconds for a broker's registration at startup."));
 
-    /// <summary>initial.broker.registration.timeout.ms: how long the start waits until the broker may serve.</summary>
-    public TimeSpan RegistrationTimeout { get; init; } = TimeSpan.FromMilliseconds(60_000);
+    public TimeSpan HeartbeatInterval { get; init; } = Milliseconds(Read.Int("broker.heartbeat.interval.ms", 2000, null,
+        "Interval in milliseconds between broker heartbeats."));
 }

@@ -1,46 +1,40 @@
+using Compat.Log.Configuration;
 using Compat.Replication.Metadata;
+using static Compat.Log.Configuration.ConfigRule;
+using static Compat.Log.Configuration.ConfigTime;
+
+#pragma warning disable CS1591 // A setting has its description in its declaration.
 
 namespace Compat.Replication.Controller;
 
-/// <summary>What the controller takes from the configuration of its node.</summary>
-public sealed record ControllerOptions
+/// <summary>The controller's settings and its node.</summary>
+public sealed record ControllerOptions(SettingReader Read = default) : TopicDefaultsConfig(Read)
 {
     /// <summary>node.id.</summary>
     public required int NodeId { get; init; }
 
-    /// <summary>Whether the node is a broker too, whose former process has ended when this one begins.</summary>
+    /// <summary>Whether the node is also a broker. That broker's previous process has ended when this one starts.</summary>
     public bool IsBroker { get; init; } = true;
 
-    /// <summary>The id of the cluster, which brokers that register have to name.</summary>
+    /// <summary>The id of the cluster, which a registering broker must name.</summary>
     public required string ClusterId { get; init; }
 
-    /// <summary>num.partitions: partitions of a topic whose creator leaves it to the cluster; 1 or more.</summary>
-    public int DefaultPartitions { get; init; } = 1;
-
-    /// <summary>default.replication.factor: copies of a partition whose creator leaves it to the cluster; 1 or more.</summary>
-    public short DefaultReplicationFactor { get; init; } = 1;
-
-    /// <summary>Replicas that a <c>__consumer_offsets</c> without a target of its own is to get; 0 for those that it has.</summary>
+    /// <summary>The replicas that a <c>__consumer_offsets</c> without a target of its own should get; 0 keeps its replicas.</summary>
     public short OffsetsTargetReplicationFactor { get; init; }
 
-    /// <summary>delete.topic.enable.</summary>
-    public bool DeleteTopicEnable { get; init; } = true;
+    /// <summary>The rules of delegation tokens; null if tokens are disabled.</summary>
+    public DelegationTokenRules? Tokens { get; init; } = DelegationTokenRules.From(Read);
 
-    /// <summary>min.insync.replicas of topics without a value of their own; 1 or more.</summary>
-    public int MinInsyncReplicas { get; init; } = 1;
+    public TimeSpan SessionTimeout { get; init; } = Milliseconds(Read.Int("broker.session.timeout.ms", 9000, null,
+        "Time in milliseconds without a heartbeat after which the controller fences a broker."));
 
-    /// <summary>unclean.leader.election.enable of topics without a value of their own.</summary>
-    public bool UncleanLeaderElectionEnable { get; init; }
+    /// <summary>Null if leaders are not rebalanced automatically.</summary>
+    public TimeSpan? LeaderBalanceInterval { get; init; } = Read.Bool("auto.leader.rebalance.enable", true,
+        "Whether leadership automatically returns to the preferred replicas.")
+        ? Milliseconds(1_000 * Math.Min(int.MaxValue, Read.Long("leader.imbalance.check.interval.seconds", 300, AtLeast(1),
+        "Interval in seconds between checks for leader imbalance.")))
+        : null;
 
-    /// <summary>broker.session.timeout.ms: how long a broker that is not heard of keeps what it leads.</summary>
-    public TimeSpan SessionTimeout { get; init; } = TimeSpan.FromMilliseconds(9_000);
-
-    /// <summary>The rules of delegation tokens; null if there are none.</summary>
-    public DelegationTokenRules? Tokens { get; init; }
-
-    /// <summary>leader.imbalance.check.interval.seconds, or null if auto.leader.rebalance.enable is off.</summary>
-    public TimeSpan? LeaderBalanceInterval { get; init; } = TimeSpan.FromSeconds(300);
-
-    /// <summary>unclean.leader.election.interval.ms: how often partitions without a leader are looked at again.</summary>
-    public TimeSpan UncleanElectionInterval { get; init; } = TimeSpan.FromMilliseconds(300_000);
+    public TimeSpan UncleanElectionInterval { get; init; } = Milliseconds(Read.Internal.Long("unclean.leader.election.interval.ms", 300_000, AtLeast(1),
+        "Interval in milliseconds between checks for partitions that need an unclean election."));
 }

@@ -18,7 +18,7 @@ internal static class EligibleReplicaConfigs
         ConfigurationsImage configs = turn.Image.Configs;
         if (!configs.Of(ConfigResource.BrokerDefault).ContainsKey(TopicSettings.MinInsyncReplicasName))
         {
-            string value = turn.Options.MinInsyncReplicas.ToString(CultureInfo.InvariantCulture);
+            string value = turn.Options.Log.MinInsyncReplicas.ToString(CultureInfo.InvariantCulture);
             yield return AlterConfigs.Record(ConfigResource.BrokerDefault, TopicSettings.MinInsyncReplicasName, value);
         }
         foreach ((ConfigResource resource, var values) in configs.ByResource)

@@ -21,13 +21,13 @@ internal static class TopicSettings
     /// </summary>
     public static int MinInsyncReplicas(this ControllerTurn turn, string topic, int replicaCount)
     {
-        int configured = Find(turn, topic, MinInsyncReplicasName, ConfigType.Int) as int? ?? turn.Options.MinInsyncReplicas;
+        int configured = Find(turn, topic, MinInsyncReplicasName, ConfigType.Int) as int? ?? turn.Options.Log.MinInsyncReplicas;
         return Math.Min(configured, replicaCount);
     }
 
     /// <summary>unclean.leader.election.enable of a topic.</summary>
     public static bool AllowsUncleanElection(this ControllerTurn turn, string topic) =>
-        Find(turn, topic, UncleanElectionName, ConfigType.Boolean) as bool? ?? turn.Options.UncleanLeaderElectionEnable;
+        Find(turn, topic, UncleanElectionName, ConfigType.Boolean) as bool? ?? turn.Options.Log.UncleanLeaderElectionEnable;
 
     // Read as when it was accepted.
     private static object? Find(ControllerTurn turn, string topic, string name, ConfigType type)

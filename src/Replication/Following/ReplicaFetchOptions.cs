@@ -1,10 +1,14 @@
+using Compat.Log.Configuration;
 using Compat.Platform;
 using Compat.Replication.Throttling;
+using static Compat.Log.Configuration.ConfigRule;
+
+#pragma warning disable CS1591 // A setting has its description in its declaration.
 
 namespace Compat.Replication.Following;
 
-/// <summary>How followers fetch; the names and defaults are those of Kafka's settings.</summary>
-public sealed record ReplicaFetchOptions
+/// <summary>The settings of followers' fetches.</summary>
+public sealed record ReplicaFetchOptions(SettingReader Read = default) : SettingSet
 {
     private const int FirstPauseMs = 10;
 
@@ -14,23 +18,23 @@ public sealed record ReplicaFetchOptions
     /// <summary>node.id of this broker.</summary>
     public required int BrokerId { get; init; }
 
-    /// <summary>replica.fetch.wait.max.ms: how long a leader without news holds a fetch, ms.</summary>
-    public int MaxWaitMs { get; init; } = 500;
+    public int SocketTimeoutMs { get; init; } = Read.Int("replica.socket.timeout.ms", 30_000, null,
+        "Timeout in milliseconds for a follower's request.");
 
-    /// <summary>replica.fetch.min.bytes: how many bytes are worth an answer before that.</summary>
-    public int MinBytes { get; init; } = 1;
+    public int PartitionMaxBytes { get; init; } = Read.Int("replica.fetch.max.bytes", 1_048_576, AtLeast(0),
+        "Maximum bytes that a follower requests per partition.");
 
-    /// <summary>replica.fetch.response.max.bytes: the most bytes in an answer, but for a first batch that is larger.</summary>
-    public int MaxBytes { get; init; } = 10 * 1024 * 1024;
+    public int MaxWaitMs { get; init; } = Read.Int("replica.fetch.wait.max.ms", 500, null,
+        "Maximum time in milliseconds that a follower's fetch waits for new records.");
 
-    /// <summary>replica.fetch.max.bytes: the most bytes of one partition in an answer.</summary>
-    public int PartitionMaxBytes { get; init; } = 1024 * 1024;
+    public int BackoffMs { get; init; } = Read.Int("replica.fetch.backoff.ms", 1000, AtLeast(0),
+        "Maximum backoff in milliseconds after a follower's fetch fails.");
 
-    /// <summary>replica.fetch.backoff.ms: the longest pause after an error, ms.</summary>
-    public int BackoffMs { get; init; } = 1000;
+    public int MinBytes { get; init; } = Read.Int("replica.fetch.min.bytes", 1, null,
+        "Minimum bytes that a follower's fetch waits for.");
 
-    /// <summary>replica.socket.timeout.ms: the most that an answer may take, ms; a fetch whose leader is silent is given up before (<see cref="FetchPatience"/>).</summary>
-    public int SocketTimeoutMs { get; init; } = 30_000;
+    public int MaxBytes { get; init; } = Read.Int("replica.fetch.response.max.bytes", 10_485_760, AtLeast(0),
+        "Maximum bytes that a follower requests per fetch. A fetch for lagging partitions requests at most 1 MiB.");
 
     /// <summary>Holds replicas back that are copied slowly on purpose; null for nothing.</summary>
     public ReplicationThrottle? Throttle { get; init; }

@@ -1,28 +1,35 @@
 using System.Security.Cryptography;
 using System.Text;
+using Compat.Log.Configuration;
+using static Compat.Log.Configuration.ConfigRule;
+
+#pragma warning disable CS1591 // A setting has its description in its declaration.
 
 namespace Compat.Replication.Metadata;
 
 /// <summary>
-/// Delegation tokens (KIP-48) by the settings of a node: how they are signed, and how long they live. The signature is the token's password, and every node
-/// that has the key can make it, so that it is kept nowhere. Holds a secret, so it is no record, which would print it.
+/// The signature and lifetime of delegation tokens (KIP-48). The signature is the token's password. Every node with the key can compute it, so it is
+/// not stored. This is not a record, because a record would print the key.
 /// </summary>
-/// <param name="key">delegation.token.secret.key.</param>
-public sealed class DelegationTokenRules(string key)
+public sealed class DelegationTokenRules(SettingReader read)
 {
-    /// <summary>The most tokens of a cluster. Who renews one names its signature, which is compared with those of all.</summary>
+    /// <summary>The most tokens of a cluster. A renewal names only a signature, which is compared with those of all tokens.</summary>
     public const int MostTokens = 10_000;
 
-    private readonly byte[] _key = Encoding.UTF8.GetBytes(key);
+    private readonly byte[] _key = Encoding.UTF8.GetBytes(read.Password("delegation.token.secret.key",
+        "Secret for signing delegation tokens. It must be the same on all nodes.") ?? "");
 
-    /// <summary>delegation.token.max.lifetime.ms.</summary>
-    public required long MaxLifetimeMs { get; init; }
+    public long MaxLifetimeMs { get; } = read.Long("delegation.token.max.lifetime.ms", 604_800_000, AtLeast(1),
+        "Time in milliseconds after which a token can no longer be renewed.");
 
-    /// <summary>delegation.token.expiry.time.ms: how long a token is valid before it has to be renewed.</summary>
-    public required long ExpiryTimeMs { get; init; }
+    public long ExpiryTimeMs { get; } = read.Long("delegation.token.expiry.time.ms", 86_400_000, AtLeast(1),
+        "Time in milliseconds after which a token expires unless it is renewed.");
 
-    /// <summary>delegation.token.expiry.check.interval.ms.</summary>
-    public required TimeSpan CheckInterval { get; init; }
+    public TimeSpan CheckInterval { get; } = ConfigTime.Milliseconds(read.Long("delegation.token.expiry.check.interval.ms", 3_600_000, AtLeast(1),
+        "Interval in milliseconds between checks for expired tokens."));
+
+    /// <summary>Reads the rules; null without a key to sign tokens.</summary>
+    public static DelegationTokenRules? From(SettingReader read) => new DelegationTokenRules(read) is { _key.Length: > 0 } rules ? rules : null;
 
     /// <summary>The signature of a token.</summary>
     public byte[] Sign(string tokenId) => HMACSHA512.HashData(_key, Encoding.UTF8.GetBytes(tokenId));

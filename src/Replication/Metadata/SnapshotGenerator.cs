@@ -81,12 +81,3 @@ public sealed partial class SnapshotGenerator : IMetadataPublisher
     [LoggerMessage(Level = LogLevel.Error, Message = "Writing metadata snapshot {Id} failed")]
     private partial void LogFailed(OffsetAndEpoch id, Exception exception);
 }
-
-/// <summary>When snapshots are taken.</summary>
-/// <param name="MaxBytesBetweenSnapshots">metadata.log.max.record.bytes.between.snapshots, 1 or more.</param>
-/// <param name="MaxInterval">metadata.log.max.snapshot.interval.ms; zero for none by time.</param>
-public sealed record SnapshotOptions(long MaxBytesBetweenSnapshots, TimeSpan MaxInterval)
-{
-    /// <summary>Kafka's defaults: 20 MiB or an hour.</summary>
-    public static SnapshotOptions Default { get; } = new(20 * 1024 * 1024, TimeSpan.FromHours(1));
-}

@@ -1,14 +1,18 @@
 using System.Collections.Immutable;
 using Compat.Client.Peers;
+using Compat.Log.Configuration;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum.Core;
 using Compat.Wire;
 using Compat.Wire.Messages;
+using static Compat.Log.Configuration.ConfigRule;
+
+#pragma warning disable CS1591 // A setting has its description in its declaration.
 
 namespace Compat.Replication.Quorum;
 
 /// <summary>What a quorum takes from the configuration of its node.</summary>
-public sealed record MetadataQuorumOptions
+public sealed record MetadataQuorumOptions(SettingReader Read = default) : QuorumSettings(Read)
 {
     /// <summary>node.id.</summary>
     public required int NodeId { get; init; }
@@ -18,9 +22,6 @@ public sealed record MetadataQuorumOptions
 
     /// <summary>The id of that log directory, from its meta.properties.</summary>
     public required Uuid DirectoryId { get; init; }
-
-    /// <summary>This node's listeners for controllers; none if it is alone.</summary>
-    public ImmutableArray<BrokerEndpoint> Endpoints { get; init; } = [];
 
     /// <summary>The id of the cluster; requests of another are refused. Null to accept any.</summary>
     public string? ClusterId { get; init; }
@@ -36,38 +37,8 @@ public sealed record MetadataQuorumOptions
     /// </summary>
     public bool HasUnknownVoters { get; init; }
 
-    /// <summary>controller.quorum.auto.join.enable.</summary>
-    public bool JoinsByItself { get; init; }
-
-    /// <summary>False for a node without the controller role: it follows the log and does not vote.</summary>
-    public bool CanBeVoter { get; init; } = true;
-
-    /// <summary>The first of controller.listener.names: the listener by which controllers are asked.</summary>
-    public string ControllerListener { get; init; } = "CONTROLLER";
-
-    /// <summary>The security protocol of that listener, as in <see cref="BrokerEndpoint.SecurityProtocol"/>.</summary>
+    /// <summary>The security protocol of the controller listener, as in <see cref="BrokerEndpoint.SecurityProtocol"/>.</summary>
     public short ControllerProtocol { get; init; }
-
-    /// <summary>controller.quorum.election.timeout.ms.</summary>
-    public int ElectionTimeoutMs { get; init; } = 1_000;
-
-    /// <summary>controller.quorum.fetch.timeout.ms.</summary>
-    public int FetchTimeoutMs { get; init; } = 2_000;
-
-    /// <summary>controller.quorum.election.backoff.max.ms.</summary>
-    public int ElectionBackoffMaxMs { get; init; } = 1_000;
-
-    /// <summary>controller.quorum.request.timeout.ms.</summary>
-    public int RequestTimeoutMs { get; init; } = 2_000;
-
-    /// <summary>controller.quorum.retry.backoff.ms.</summary>
-    public int RetryBackoffMs { get; init; } = 20;
-
-    /// <summary>controller.quorum.fetch.max.bytes.</summary>
-    public int FetchMaxBytes { get; init; } = 1024 * 1024;
-
-    /// <summary>controller.quorum.fetch.snapshot.max.bytes.</summary>
-    public int FetchSnapshotMaxBytes { get; init; } = 1024 * 1024;
 
     /// <summary>How long a leader that stops waits at most until the others know.</summary>
     public TimeSpan ShutdownTimeout { get; init; } = TimeSpan.FromSeconds(1);
@@ -91,15 +62,17 @@ public sealed record MetadataQuorumOptions
         new(new FeatureLevelRecord { Name = FeatureCatalog.TransactionVersion, FeatureLevel = 2 }, 0),
     ];
 
-    /// <summary>metadata.log.segment.bytes.</summary>
-    public int SegmentBytes { get; init; } = 1024 * 1024 * 1024;
+    public int SegmentBytes { get; init; } = Read.Internal.IntIfSet("internal.metadata.log.segment.bytes", null, null,
+        "Overrides metadata.log.segment.bytes. For tests only.")
+        ?? Read.Int("metadata.log.segment.bytes", 1_073_741_824, AtLeast(8388608),
+        "Size in bytes at which a segment of the metadata log is closed.");
 
-    /// <summary>metadata.log.segment.ms.</summary>
-    public long SegmentMs { get; init; } = 7L * 24 * 60 * 60 * 1000;
+    public long SegmentMs { get; init; } = Read.Long("metadata.log.segment.ms", 604_800_000, null,
+        "Age in milliseconds at which a segment of the metadata log is closed.");
 
-    /// <summary>metadata.max.retention.bytes: log and snapshots above which old ones go; negative for no limit.</summary>
-    public long MaxRetentionBytes { get; init; } = 100 * 1024 * 1024;
+    public long MaxRetentionBytes { get; init; } = Read.Long("metadata.max.retention.bytes", 104_857_600, null,
+        "Total size in bytes of the metadata log and snapshots above which old segments and snapshots are deleted.");
 
-    /// <summary>metadata.max.retention.ms: age above which old snapshots go; negative for no limit.</summary>
-    public long MaxRetentionMs { get; init; } = 7L * 24 * 60 * 60 * 1000;
+    public long MaxRetentionMs { get; init; } = Read.Long("metadata.max.retention.ms", 604_800_000, null,
+        "Age in milliseconds after which metadata log segments and snapshots are deleted.");
 }

@@ -85,22 +85,7 @@ internal sealed class QuorumFormatting
     }
 
     /// <summary>The node for the core.</summary>
-    public QuorumCoreOptions CoreOptions() => new()
-    {
-        Self = new ReplicaKey(_options.NodeId, _options.DirectoryId),
-        CanBeVoter = _options.CanBeVoter,
-        JoinsByItself = _options.JoinsByItself,
-        ControllerListener = _options.ControllerListener,
-        Endpoints = _options.Endpoints,
-        Bootstrap = _options.BootstrapNodes(),
-        ElectionTimeoutMs = _options.ElectionTimeoutMs,
-        FetchTimeoutMs = _options.FetchTimeoutMs,
-        ElectionBackoffMaxMs = _options.ElectionBackoffMaxMs,
-        RequestTimeoutMs = _options.RequestTimeoutMs,
-        RetryBackoffMs = _options.RetryBackoffMs,
-        FetchMaxBytes = _options.FetchMaxBytes,
-        FetchSnapshotMaxBytes = _options.FetchSnapshotMaxBytes,
-    };
+    public QuorumCoreOptions CoreOptions() => new(_options) { Self = new ReplicaKey(_options.NodeId, _options.DirectoryId), Bootstrap = _options.BootstrapNodes() };
 
     private static IReadOnlyList<MetadataRecord> ReadBesideTheLog(MetadataQuorumOptions options, LogContext context)
     {

@@ -23,7 +23,7 @@ internal sealed class CoordinatorFixture : IDisposable
     {
         Metadata.Set(TopicName.ConsumerOffsets, OffsetsId, Partitions);
         Metadata.Set("t", TopicId, 2);
-        Coordinator = new GroupCoordinator(config ?? Scenario.NoDelay, Metadata.Loader, ShareStates, Time, new Random(1), Logger);
+        Coordinator = new GroupCoordinator(Scenario.AssigningAtOnce(config ?? Scenario.NoDelay), Metadata.Loader, ShareStates, Time, new Random(1), Logger);
         Logs = [.. Enumerable.Range(0, Partitions).Select(partition => new MemoryLog { Leadership = new Leadership(OffsetsId, partition, 0) })];
         for (int partition = 0; partition < Partitions; partition++)
         {

@@ -8,6 +8,14 @@ internal static class Scenario
 {
     public static readonly GroupCoordinatorConfig NoDelay = new() { InitialRebalanceDelayMs = 0 };
 
+    /// <summary>Without the interval between assignments, as a broker runs by default.</summary>
+    public static GroupCoordinatorConfig AssigningAtOnce(GroupCoordinatorConfig config) => config with
+    {
+        Consumer = config.Consumer with { AssignmentIntervalMs = 0 },
+        Share = config.Share with { AssignmentIntervalMs = 0 },
+        Streams = config.Streams with { AssignmentIntervalMs = 0 },
+    };
+
     /// <summary>A group whose first generation is over: all joined within the initial delay, and have their assignments.</summary>
     public static ShardDriver Stable(params Func<ShardDriver, Member>[] members) => Stable(null, out _, members);
 

@@ -20,7 +20,7 @@ internal sealed class ShardDriver
     {
         Config = config ?? new GroupCoordinatorConfig();
         _seed = seed;
-        Shard = new GroupShard(new GroupEnvironment(Config, Metrics, Metadata.Loader, new TestShareStates(), Logger));
+        Shard = new GroupShard(new GroupEnvironment(Scenario.AssigningAtOnce(Config), Metrics, Metadata.Loader, new TestShareStates(), Logger));
         Turn = new Turn(Shard, new Random(seed), default);
         Run(turn => Shard.ResumeAfterLoad(turn));
     }
@@ -104,7 +104,7 @@ internal sealed class ShardDriver
     /// <summary>A shard that knows what the log says, and nothing else.</summary>
     public GroupShard Reload()
     {
-        var environment = new GroupEnvironment(Config, Metrics, Metadata.Loader, new TestShareStates(), Logger);
+        var environment = new GroupEnvironment(Scenario.AssigningAtOnce(Config), Metrics, Metadata.Loader, new TestShareStates(), Logger);
         var shard = new GroupShard(Patterns is null ? environment : environment with { Patterns = Patterns });
         for (int offset = 0; offset < Log.Count; offset++)
         {

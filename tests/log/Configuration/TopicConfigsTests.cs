@@ -7,8 +7,8 @@ public class TopicConfigsTests
     [Fact]
     public void There_are_the_37_settings_of_Kafka_4_4_one_more_and_a_hidden_one()
     {
-        Assert.Equal(37, TopicConfigs.Catalog.Public.Count(definition => definition.Name != TopicConfigNames.DeliveryDelayMs));
-        Assert.Equal([TopicConfigNames.InternalSegmentBytes], TopicConfigs.Catalog.All.Where(definition => definition.IsInternal).Select(definition => definition.Name));
+        Assert.Equal(37, TopicConfigs.Catalog.Public.Count(definition => definition.Name != "delivery.delay.ms"));
+        Assert.Equal(["internal.segment.bytes"], TopicConfigs.Catalog.All.Where(definition => definition.IsInternal).Select(definition => definition.Name));
     }
 
     [Fact]
@@ -62,7 +62,7 @@ public class TopicConfigsTests
     [Fact]
     public void Retention_comes_from_the_broker_in_milliseconds_minutes_or_hours()
     {
-        IReadOnlyList<ConfigSynonym> synonyms = TopicConfigs.Catalog[TopicConfigNames.RetentionMs].Synonyms;
+        IReadOnlyList<ConfigSynonym> synonyms = TopicConfigs.Catalog["retention.ms"].Synonyms;
         Assert.Equal(["log.retention.ms", "log.retention.minutes", "log.retention.hours"], synonyms.Select(synonym => synonym.Name));
         Assert.Equal(["5", "300000", "18000000"], synonyms.Select(synonym => synonym.Convert("5")));
         Assert.Equal("-1", synonyms[2].Convert("-1"));

@@ -20,7 +20,7 @@ public class TopicSettingsTests
     // What belongs to other layers.
     private static readonly string[] Elsewhere = ["replica", "leader.election", "remote.", "local.", "errors."];
 
-    private readonly Dictionary<string, string?> _settings = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _settings = new(StringComparer.Ordinal);
     private readonly LogFixture _fixture = new();
 
     [Fact]
@@ -33,14 +33,14 @@ public class TopicSettingsTests
     }
 
     [Fact]
-    [Trait(Setting, TopicConfigNames.SegmentBytes)]
+    [Trait(Setting, "segment.bytes")]
     public void Segment_bytes_closes_a_full_segment()
     {
         Append(40_000);
         Append(40_000);
         Assert.Equal(1, _fixture.Log.SegmentCount);
 
-        Set(TopicConfigNames.SegmentBytes, "1048576");
+        Set("segment.bytes", "1048576");
         for (int index = 0; index < 15; index++)
         {
             Append(40_000);
@@ -50,7 +50,7 @@ public class TopicSettingsTests
     }
 
     [Fact]
-    [Trait(Setting, TopicConfigNames.SegmentMs)]
+    [Trait(Setting, "segment.ms")]
     public void Segment_ms_closes_an_old_segment()
     {
         Append();
@@ -58,18 +58,18 @@ public class TopicSettingsTests
         Append();
         Assert.Equal(1, _fixture.Log.SegmentCount);
 
-        Set(TopicConfigNames.SegmentMs, "4999");
+        Set("segment.ms", "4999");
         Append();
 
         Assert.Equal(2, _fixture.Log.SegmentCount);
     }
 
     [Fact]
-    [Trait(Setting, TopicConfigNames.SegmentJitterMs)]
+    [Trait(Setting, "segment.jitter.ms")]
     public void Segment_jitter_ms_closes_each_segment_earlier_by_a_time_of_its_own()
     {
-        Set(TopicConfigNames.SegmentMs, "1000");
-        Set(TopicConfigNames.SegmentJitterMs, "900");
+        Set("segment.ms", "1000");
+        Set("segment.jitter.ms", "900");
         HashSet<int> ages = [];
         for (int segment = 0; segment < 20; segment++)
         {
@@ -92,10 +92,10 @@ public class TopicSettingsTests
     }
 
     [Fact]
-    [Trait(Setting, TopicConfigNames.SegmentIndexBytes)]
+    [Trait(Setting, "segment.index.bytes")]
     public void Segment_index_bytes_closes_a_segment_whose_index_is_full()
     {
-        Set(TopicConfigNames.IndexIntervalBytes, "0");
+        Set("index.interval.bytes", "0");
         for (int index = 0; index < 10; index++)
         {
             Append();
@@ -103,20 +103,20 @@ public class TopicSettingsTests
 
         Assert.Equal(1, _fixture.Log.SegmentCount);
 
-        Set(TopicConfigNames.SegmentIndexBytes, "48");
+        Set("segment.index.bytes", "48");
         Append();
 
         Assert.Equal(2, _fixture.Log.SegmentCount);
     }
 
     [Theory]
-    [Trait(Setting, TopicConfigNames.IndexIntervalBytes)]
+    [Trait(Setting, "index.interval.bytes")]
     [InlineData("0", 9)]
     [InlineData("150", 4)]
     [InlineData("4096", 0)]
     public void Index_interval_bytes_is_how_far_index_entries_lie_apart(string interval, int entries)
     {
-        Set(TopicConfigNames.IndexIntervalBytes, interval);
+        Set("index.interval.bytes", interval);
         for (int index = 0; index < 10; index++)
         {
             Append();
@@ -128,15 +128,15 @@ public class TopicSettingsTests
     }
 
     [Theory]
-    [Trait(Setting, TopicConfigNames.Preallocate)]
+    [Trait(Setting, "preallocate")]
     [InlineData("false", 0)]
     [InlineData("true", 1048576)]
     public void Preallocate_reserves_room_for_a_segment(string value, long expected)
     {
         RecordingStorage.Wrap(new MemoryStorage(_fixture.Time), out List<(string Path, long Bytes)> reserved, out IStorage storage);
         LogFixture fixture = new(storage);
-        Set(TopicConfigNames.SegmentBytes, "1048576", fixture);
-        Set(TopicConfigNames.Preallocate, value, fixture);
+        Set("segment.bytes", "1048576", fixture);
+        Set("preallocate", value, fixture);
 
         // The first segment is older than the setting.
         fixture.AppendValues("a");
@@ -146,13 +146,13 @@ public class TopicSettingsTests
     }
 
     [Fact]
-    [Trait(Setting, TopicConfigNames.FlushMessages)]
+    [Trait(Setting, "flush.messages")]
     public void Flush_messages_puts_records_on_the_device_with_their_append()
     {
         Append();
         Assert.Equal(0, _fixture.Log.RecoveryPoint);
 
-        Set(TopicConfigNames.FlushMessages, "2");
+        Set("flush.messages", "2");
         Append();
         _fixture.Flushes.RunAll();
 
@@ -160,10 +160,10 @@ public class TopicSettingsTests
     }
 
     [Fact]
-    [Trait(Setting, TopicConfigNames.FlushMs)]
+    [Trait(Setting, "flush.ms")]
     public void Flush_ms_puts_records_on_the_device_after_its_time()
     {
-        Set(TopicConfigNames.FlushMs, "500");
+        Set("flush.ms", "500");
         Append();
         Advance(499);
         Assert.Equal(0, _fixture.Log.RecoveryPoint);
@@ -176,7 +176,7 @@ public class TopicSettingsTests
     }
 
     [Fact]
-    [Trait(Setting, TopicConfigNames.RetentionMs)]
+    [Trait(Setting, "retention.ms")]
     public void Retention_ms_deletes_what_is_older()
     {
         Append();
@@ -186,14 +186,14 @@ public class TopicSettingsTests
         Advance(10_000);
         Assert.Equal(0, _fixture.Log.DeleteOldSegments());
 
-        Set(TopicConfigNames.RetentionMs, "9999");
+        Set("retention.ms", "9999");
 
         Assert.Equal(2, _fixture.Log.DeleteOldSegments());
         Assert.Equal((2, 2), (_fixture.Log.LogStartOffset, _fixture.Log.LogEndOffset));
     }
 
     [Fact]
-    [Trait(Setting, TopicConfigNames.RetentionBytes)]
+    [Trait(Setting, "retention.bytes")]
     public void Retention_bytes_deletes_what_is_more()
     {
         for (int index = 0; index < 4; index++)
@@ -205,14 +205,14 @@ public class TopicSettingsTests
         _fixture.Log.AdvanceHighWatermark(4);
         Assert.Equal(0, _fixture.Log.DeleteOldSegments());
 
-        Set(TopicConfigNames.RetentionBytes, $"{2 * BatchSize}");
+        Set("retention.bytes", $"{2 * BatchSize}");
 
         Assert.Equal(2, _fixture.Log.DeleteOldSegments());
         Assert.Equal(2, _fixture.Log.LogStartOffset);
     }
 
     [Theory]
-    [Trait(Setting, TopicConfigNames.CleanupPolicy)]
+    [Trait(Setting, "cleanup.policy")]
     [InlineData("delete", 2, false)]
     [InlineData("compact", 0, true)]
     [InlineData("compact,delete", 2, true)]
@@ -224,10 +224,10 @@ public class TopicSettingsTests
         _fixture.Log.Roll();
         Append(key: "a");
         _fixture.Log.AdvanceHighWatermark(3);
-        Set(TopicConfigNames.CleanupPolicy, policy);
+        Set("cleanup.policy", policy);
         Assert.Equal(isCompacted ? ErrorCode.InvalidRecord : ErrorCode.None, _fixture.Append(Batches.Of(_fixture.NowMs, "no key")).ErrorCode);
         Assert.Equal(isCompacted, Clean());
-        Set(TopicConfigNames.RetentionMs, "1");
+        Set("retention.ms", "1");
         Advance(10);
         _fixture.Log.AdvanceHighWatermark(_fixture.Log.LogEndOffset);
 
@@ -235,12 +235,12 @@ public class TopicSettingsTests
     }
 
     [Theory]
-    [Trait(Setting, TopicConfigNames.FileDeleteDelayMs)]
+    [Trait(Setting, "file.delete.delay.ms")]
     [InlineData("0", 1)]
     [InlineData("30000", 30_000)]
     public void File_delete_delay_ms_is_how_long_files_stay_that_left_the_log(string delay, int milliseconds)
     {
-        Set(TopicConfigNames.FileDeleteDelayMs, delay);
+        Set("file.delete.delay.ms", delay);
         Append();
         _fixture.Log.Roll();
         Append();
@@ -259,11 +259,11 @@ public class TopicSettingsTests
     }
 
     [Fact]
-    [Trait(Setting, TopicConfigNames.DeleteRetentionMs)]
+    [Trait(Setting, "delete.retention.ms")]
     public void Delete_retention_ms_is_how_long_a_tombstone_stays()
     {
         CompactedWithDirt(("a", null));
-        Set(TopicConfigNames.DeleteRetentionMs, "100");
+        Set("delete.retention.ms", "100");
         Assert.True(Clean());
         Assert.Equal(_fixture.NowMs + 100, _fixture.Log.ReadBatches(0).First().DeleteHorizonMs);
 
@@ -277,11 +277,11 @@ public class TopicSettingsTests
     }
 
     [Fact]
-    [Trait(Setting, TopicConfigNames.MinCompactionLagMs)]
+    [Trait(Setting, "min.compaction.lag.ms")]
     public void Min_compaction_lag_ms_keeps_young_records()
     {
         CompactedWithDirt(("a", "1"), ("a", "2"));
-        Set(TopicConfigNames.MinCompactionLagMs, "100");
+        Set("min.compaction.lag.ms", "100");
         Assert.False(Clean());
 
         Advance(100);
@@ -290,21 +290,21 @@ public class TopicSettingsTests
     }
 
     [Fact]
-    [Trait(Setting, TopicConfigNames.MaxCompactionLagMs)]
+    [Trait(Setting, "max.compaction.lag.ms")]
     public void Max_compaction_lag_ms_cleans_old_records_however_few_they_are()
     {
         CompactedWithDirt(("a", "1"), ("a", "2"));
-        Set(TopicConfigNames.MinCleanableDirtyRatio, "1");
+        Set("min.cleanable.dirty.ratio", "1");
         Advance(100);
         Assert.False(Clean());
 
-        Set(TopicConfigNames.MaxCompactionLagMs, "99");
+        Set("max.compaction.lag.ms", "99");
 
         Assert.True(Clean());
     }
 
     [Fact]
-    [Trait(Setting, TopicConfigNames.MinCleanableDirtyRatio)]
+    [Trait(Setting, "min.cleanable.dirty.ratio")]
     public void Min_cleanable_dirty_ratio_is_how_much_dirt_is_worth_a_cleaning()
     {
         CompactedWithDirt(("a", "1"), ("b", "1"));
@@ -312,36 +312,36 @@ public class TopicSettingsTests
         Append(key: "c");
         _fixture.Log.AdvanceHighWatermark(_fixture.Log.LogEndOffset);
         _fixture.Log.Roll();
-        Set(TopicConfigNames.MinCleanableDirtyRatio, "0.9");
+        Set("min.cleanable.dirty.ratio", "0.9");
         Assert.False(Clean());
 
-        Set(TopicConfigNames.MinCleanableDirtyRatio, "0.1");
+        Set("min.cleanable.dirty.ratio", "0.1");
 
         Assert.True(Clean());
     }
 
     [Fact]
-    [Trait(Setting, TopicConfigNames.MaxMessageBytes)]
+    [Trait(Setting, "max.message.bytes")]
     public void Max_message_bytes_refuses_larger_batches()
     {
         byte[] batch = Batches.Of(_fixture.NowMs, "1234567890");
-        Set(TopicConfigNames.MaxMessageBytes, $"{batch.Length - 1}");
+        Set("max.message.bytes", $"{batch.Length - 1}");
         Assert.Equal(ErrorCode.MessageTooLarge, _fixture.Append([.. batch]).ErrorCode);
 
-        Set(TopicConfigNames.MaxMessageBytes, $"{batch.Length}");
+        Set("max.message.bytes", $"{batch.Length}");
 
         Assert.Equal(ErrorCode.None, _fixture.Append([.. batch]).ErrorCode);
     }
 
     [Fact]
-    [Trait(Setting, TopicConfigNames.DeliveryDelayMs)]
+    [Trait(Setting, "delivery.delay.ms")]
     public void Delivery_delay_ms_hides_records_from_consumers()
     {
         Append();
         _fixture.Log.AdvanceHighWatermark(1);
         Assert.Equal(1, _fixture.Log.EndFor(FetchIsolation.HighWatermark));
 
-        Set(TopicConfigNames.DeliveryDelayMs, "1000");
+        Set("delivery.delay.ms", "1000");
         Assert.Equal(0, _fixture.Log.EndFor(FetchIsolation.HighWatermark));
         Advance(1000);
 
@@ -349,15 +349,15 @@ public class TopicSettingsTests
     }
 
     [Fact]
-    [Trait(Setting, TopicConfigNames.MaxDecompressedMessageBytes)]
+    [Trait(Setting, "max.decompressed.message.bytes")]
     public void Max_decompressed_message_bytes_refuses_larger_records_of_compressed_batches_only()
     {
-        Set(TopicConfigNames.MaxDecompressedMessageBytes, "1000");
+        Set("max.decompressed.message.bytes", "1000");
         Assert.Equal(ErrorCode.InvalidRecord, Send(CompressionType.Gzip, 1000));
         Assert.Equal(ErrorCode.None, Send(CompressionType.None, 1000));
         Assert.Equal(ErrorCode.None, Send(CompressionType.Gzip, 900));
 
-        Set(TopicConfigNames.MaxDecompressedMessageBytes, "2000");
+        Set("max.decompressed.message.bytes", "2000");
 
         Assert.Equal(ErrorCode.None, Send(CompressionType.Gzip, 1000));
 
@@ -371,7 +371,7 @@ public class TopicSettingsTests
     }
 
     [Theory]
-    [Trait(Setting, TopicConfigNames.CompressionType)]
+    [Trait(Setting, "compression.type")]
     [InlineData("producer", CompressionType.Snappy)]
     [InlineData("uncompressed", CompressionType.None)]
     [InlineData("gzip", CompressionType.Gzip)]
@@ -380,7 +380,7 @@ public class TopicSettingsTests
     [InlineData("zstd", CompressionType.Zstd)]
     public void Compression_type_is_the_codec_of_what_is_stored(string value, CompressionType stored)
     {
-        Set(TopicConfigNames.CompressionType, value);
+        Set("compression.type", value);
         foreach (CompressionType sent in Enum.GetValues<CompressionType>())
         {
             RecordBatchBuilder builder = new() { Compression = Compression.Of(sent), ProducerId = 7, ProducerEpoch = 1, BaseSequence = 10 * (int)sent };
@@ -397,15 +397,15 @@ public class TopicSettingsTests
     }
 
     [Theory]
-    [Trait(Setting, TopicConfigNames.CompressionGzipLevel)]
-    [Trait(Setting, TopicConfigNames.CompressionLz4Level)]
-    [Trait(Setting, TopicConfigNames.CompressionZstdLevel)]
-    [InlineData("gzip", TopicConfigNames.CompressionGzipLevel, "1", "9")]
-    [InlineData("lz4", TopicConfigNames.CompressionLz4Level, "1", "17")]
-    [InlineData("zstd", TopicConfigNames.CompressionZstdLevel, "-100", "19")]
+    [Trait(Setting, "compression.gzip.level")]
+    [Trait(Setting, "compression.lz4.level")]
+    [Trait(Setting, "compression.zstd.level")]
+    [InlineData("gzip", "compression.gzip.level", "1", "9")]
+    [InlineData("lz4", "compression.lz4.level", "1", "17")]
+    [InlineData("zstd", "compression.zstd.level", "-100", "19")]
     public void A_compression_level_is_how_hard_the_codec_tries(string codec, string setting, string low, string high)
     {
-        Set(TopicConfigNames.CompressionType, codec);
+        Set("compression.type", codec);
         Random random = new(1);
         string text = string.Join(' ', Enumerable.Range(0, 20_000).Select(_ => $"word{random.Next(300)}"));
         List<int> sizes = [];
@@ -421,11 +421,11 @@ public class TopicSettingsTests
     }
 
     [Fact]
-    [Trait(Setting, TopicConfigNames.MessageTimestampType)]
+    [Trait(Setting, "message.timestamp.type")]
     public void Message_timestamp_type_says_whose_time_a_record_has()
     {
         AppendResult own = _fixture.Append(Batches.Of(_fixture.NowMs - 7, "a"));
-        Set(TopicConfigNames.MessageTimestampType, "LogAppendTime");
+        Set("message.timestamp.type", "LogAppendTime");
         AppendResult brokers = _fixture.Append(Batches.Of(_fixture.NowMs - 7, "a"));
 
         Assert.Equal((-1, _fixture.NowMs), (own.LogAppendTimeMs, brokers.LogAppendTimeMs));
@@ -435,10 +435,10 @@ public class TopicSettingsTests
     }
 
     [Theory]
-    [Trait(Setting, TopicConfigNames.MessageTimestampBeforeMaxMs)]
-    [Trait(Setting, TopicConfigNames.MessageTimestampAfterMaxMs)]
-    [InlineData(TopicConfigNames.MessageTimestampBeforeMaxMs, -1)]
-    [InlineData(TopicConfigNames.MessageTimestampAfterMaxMs, 1)]
+    [Trait(Setting, "message.timestamp.before.max.ms")]
+    [Trait(Setting, "message.timestamp.after.max.ms")]
+    [InlineData("message.timestamp.before.max.ms", -1)]
+    [InlineData("message.timestamp.after.max.ms", 1)]
     public void Message_timestamp_max_ms_refuses_times_that_are_further_away(string setting, int direction)
     {
         Set(setting, "1000");
@@ -454,7 +454,7 @@ public class TopicSettingsTests
     private void Set(string name, string value, LogFixture? fixture = null)
     {
         _settings[name] = value;
-        (fixture ?? _fixture).Log.Config = LogConfig.From(_settings);
+        (fixture ?? _fixture).Log.Config = new LogConfig(SettingReader.Of(_settings));
     }
 
     private void Advance(long milliseconds) => _fixture.Time.Advance(TimeSpan.FromMilliseconds(milliseconds));
@@ -467,8 +467,8 @@ public class TopicSettingsTests
 
     private void CompactedWithDirt(params (string? Key, string? Value)[] records)
     {
-        Set(TopicConfigNames.CleanupPolicy, "compact");
-        Set(TopicConfigNames.MinCleanableDirtyRatio, "0");
+        Set("cleanup.policy", "compact");
+        Set("min.cleanable.dirty.ratio", "0");
         Assert.Equal(ErrorCode.None, _fixture.Append(Keyed.Batch(_fixture.NowMs, records)).ErrorCode);
         _fixture.Log.AdvanceHighWatermark(_fixture.Log.LogEndOffset);
         _fixture.Log.Roll();

@@ -87,7 +87,7 @@ public class PartitionDecisionsTests
     [Fact]
     public void Settings_of_a_topic_come_before_those_of_node_cluster_and_start()
     {
-        var given = new Given(TopicOf("t", Id(1), 1, 1, 2, 3, 4, 5)) { Options = new() { NodeId = 1, ClusterId = "cluster", MinInsyncReplicas = 2 } };
+        var given = new Given(TopicOf("t", Id(1), 1, 1, 2, 3, 4, 5)) { Options = new() { NodeId = 1, ClusterId = "cluster", Log = new() { MinInsyncReplicas = 2 } } };
         Assert.Equal(2, Least());
         given.Happened(Of(new ConfigRecord { ResourceType = 4, ResourceName = "", Name = "min.insync.replicas", Value = "3" }));
         Assert.Equal(3, Least());

@@ -268,7 +268,7 @@ public class QuorumControllerTests
         QuorumController? controller = null;
         var loader = new MetadataLoader(leader => controller!.OnLeaderChange(leader), _ => { });
         controller = new QuorumController(
-            new ControllerOptions { NodeId = id, ClusterId = "cluster", MinInsyncReplicas = minInsyncReplicas }, quorum, loader, new TestConfigs(), _time, new Random(id));
+            new ControllerOptions { NodeId = id, ClusterId = "cluster", Log = new() { MinInsyncReplicas = minInsyncReplicas } }, quorum, loader, new TestConfigs(), _time, new Random(id));
         return new Node(quorum, loader, controller);
     }
 

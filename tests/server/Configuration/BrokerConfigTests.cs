@@ -1,7 +1,9 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Platform;
+using Compat.Brokers.Transport;
 using Compat.Log.Configuration;
+using Compat.Replication.Quorum.Core;
 
 namespace Compat.Server.Tests.Configuration;
 
@@ -15,7 +17,7 @@ public class BrokerConfigTests
         Assert.Equal("PLAINTEXT://localhost:9092", Assert.Single(config.Listeners.Listeners).ToString());
         Assert.Empty(config.Listeners.Advertised);
         Assert.Equal(["/home/me/data"], config.Storage.LogDirs);
-        Assert.Equal(TimeSpan.Zero, config.Groups.InitialRebalanceDelay);
+        Assert.Equal(0, config.Groups.InitialRebalanceDelayMs);
         Assert.True(config.Topics.AutoCreateEnable);
         Assert.Null(config.Metrics.Port);
         Assert.Empty(config.Warnings);
@@ -36,7 +38,7 @@ public class BrokerConfigTests
             Overrides = OverrideSource.Parse(["num.partitions=4"]),
         };
         BrokerConfig config = BrokerConfig.Load(inputs);
-        Assert.Equal(4, config.Topics.NumPartitions);
+        Assert.Equal(4, config.Topics.DefaultPartitions);
         Assert.Equal(4096, config.Network.FetchMaxBytes);
         Assert.Equal(5, config.Topics.Log.RetentionBytes);
     }
@@ -46,7 +48,7 @@ public class BrokerConfigTests
     {
         BrokerConfig config = TestConfig.LoadFile("num.partitions=2\nnum.partition=3");
         Assert.Equal(["Unknown configuration num.partition (line 2 of server.properties) is ignored; did you mean num.partitions?"], config.Warnings);
-        Assert.Equal(2, config.Topics.NumPartitions);
+        Assert.Equal(2, config.Topics.DefaultPartitions);
     }
 
     [Theory]
@@ -93,8 +95,8 @@ public class BrokerConfigTests
     {
         string[] broker = ["process.roles=broker", "controller.quorum.bootstrap.servers=c1:9093", "controller.quorum.auto.join.enable=true"];
         Assert.Contains("controller role", Assert.Throws<ConfigException>(() => TestConfig.Load(broker)).Message, StringComparison.Ordinal);
-        Assert.True(TestConfig.Load("controller.quorum.auto.join.enable=true").Quorum.JoinsByItself);
-        Assert.False(TestConfig.Load().Quorum.JoinsByItself);
+        Assert.True(new QuorumSettings(TestConfig.Load("controller.quorum.auto.join.enable=true").Read).JoinsByItself);
+        Assert.False(new QuorumSettings(TestConfig.Load().Read).JoinsByItself);
     }
 
     [Fact]
@@ -162,9 +164,9 @@ public class BrokerConfigTests
     [Fact]
     public void Connection_limits_are_read_for_all_for_listeners_and_for_addresses()
     {
-        NetworkConfig network = TestConfig.Load(
+        ConnectionLimits network = TestConfig.Load(
             "max.connections=10", "listener.name.plaintext.max.connections=5", "max.connections.per.ip=0",
-            "max.connections.per.ip.overrides=127.0.0.1:3,[::1]:4", "connections.max.idle.ms=-1").Network;
+            "max.connections.per.ip.overrides=127.0.0.1:3,[::1]:4", "connections.max.idle.ms=-1").Connections;
         Assert.Equal(10, network.MaxConnections);
         Assert.Equal(5, network.MaxConnectionsByListener["PLAINTEXT"]);
         Assert.Equal([3, 4], network.MaxConnectionsPerIpOverrides.Values.Order());
@@ -194,7 +196,8 @@ public class BrokerConfigTests
             """);
         Assert.Equal((true, true), (config.Quorum.HasUnknownVoters, config.Quorum.HasOthers));
         // What suits a node alone is no default among others.
-        Assert.Equal(3, config.Groups.OffsetsTopicReplicationFactor);
+        Assert.Null(config.Groups.OffsetsTopicReplicationFactor);
+        Assert.Equal("3", config.Values.Text("offsets.topic.replication.factor"));
     }
 
     [Fact]

@@ -13,7 +13,7 @@ public class ConfigChangeTests
     [InlineData("cleanup.policy", "compact,delete")]
     [InlineData("remote.storage.enable", "false")]
     [InlineData("min.compaction.lag.ms", "5")]
-    public void A_topic_takes_a_valid_value(string name, string value) => Assert.Null(TopicConfigChange.Check(Values(name, value), Broker));
+    public void A_topic_takes_a_valid_value(string name, string value) => Assert.Null(ResourceConfigChange.CheckTopic(Values(name, value), Broker));
 
     [Theory]
     [InlineData("retention", "1000")]
@@ -22,14 +22,14 @@ public class ConfigChangeTests
     [InlineData("retention.ms", "-2")]
     [InlineData("remote.storage.enable", "true")]
     public void A_topic_refuses_a_bad_name_or_value_with_INVALID_CONFIG(string name, string value) =>
-        Assert.Equal(ErrorCode.InvalidConfig, TopicConfigChange.Check(Values(name, value), Broker)?.Code);
+        Assert.Equal(ErrorCode.InvalidConfig, ResourceConfigChange.CheckTopic(Values(name, value), Broker)?.Code);
 
     [Fact]
     public void A_topic_s_compaction_lags_are_held_against_the_broker_s()
     {
         BrokerConfig broker = TestConfig.Load("log.cleaner.max.compaction.lag.ms=10");
-        Assert.NotNull(TopicConfigChange.Check(Values("min.compaction.lag.ms", "11"), broker));
-        Assert.Null(TopicConfigChange.Check(Values("min.compaction.lag.ms", "10"), broker));
+        Assert.NotNull(ResourceConfigChange.CheckTopic(Values("min.compaction.lag.ms", "11"), broker));
+        Assert.Null(ResourceConfigChange.CheckTopic(Values("min.compaction.lag.ms", "10"), broker));
     }
 
     [Theory]
@@ -37,7 +37,7 @@ public class ConfigChangeTests
     [InlineData("share.auto.offset.reset", "by_duration:P1DT2H3M4.5S")]
     [InlineData("share.auto.offset.reset", "by_duration:PT0S")]
     [InlineData("streams.assignor.name", "sticky")]
-    public void A_group_takes_a_valid_value(string name, string value) => Assert.Null(GroupConfigChange.Check("g", Values(name, value), Broker));
+    public void A_group_takes_a_valid_value(string name, string value) => Assert.Null(ResourceConfigChange.CheckGroup("g", Values(name, value), Broker));
 
     [Theory]
     [InlineData("consumer.session.timeout.ms", "44999")]
@@ -55,18 +55,18 @@ public class ConfigChangeTests
     [InlineData("errors.deadletterqueue.topic.name", "__dlq")]
     [InlineData("session.timeout.ms", "10000")]
     public void A_group_refuses_a_bad_name_or_value_with_INVALID_CONFIG(string name, string value) =>
-        Assert.Equal(ErrorCode.InvalidConfig, GroupConfigChange.Check("g", Values(name, value), Broker)?.Code);
+        Assert.Equal(ErrorCode.InvalidConfig, ResourceConfigChange.CheckGroup("g", Values(name, value), Broker)?.Code);
 
     [Fact]
     public void A_group_s_session_has_to_be_longer_than_its_heartbeat()
     {
         BrokerConfig broker = TestConfig.Load("group.consumer.max.heartbeat.interval.ms=50000");
         Assert.Equal("consumer.session.timeout.ms must be greater than consumer.heartbeat.interval.ms",
-            GroupConfigChange.Check("g", Values("consumer.heartbeat.interval.ms", "45000"), broker)?.Message);
+            ResourceConfigChange.CheckGroup("g", Values("consumer.heartbeat.interval.ms", "45000"), broker)?.Message);
     }
 
     [Fact]
-    public void A_group_without_a_name_is_refused() => Assert.Equal(ErrorCode.InvalidRequest, GroupConfigChange.Check("", Values("share.isolation.level", "read_committed"), Broker)?.Code);
+    public void A_group_without_a_name_is_refused() => Assert.Equal(ErrorCode.InvalidRequest, ResourceConfigChange.CheckGroup("", Values("share.isolation.level", "read_committed"), Broker)?.Code);
 
     [Theory]
     [InlineData("metrics", "*", null)]
@@ -80,7 +80,7 @@ public class ConfigChangeTests
     [InlineData("match", "client_id", ErrorCode.InvalidConfig)]
     [InlineData("match", "client_id=(", ErrorCode.InvalidConfig)]
     public void Client_metrics_are_checked_as_Kafka_checks_them(string name, string value, ErrorCode? expected) =>
-        Assert.Equal(expected, ClientMetricsConfigChange.Check("s", Values(name, value))?.Code);
+        Assert.Equal(expected, ResourceConfigChange.CheckClientMetrics("s", Values(name, value))?.Code);
 
     [Theory]
     [InlineData("log.retention.ms", "1000")]

@@ -97,11 +97,11 @@ public class ConfigEndToEndTests
     {
         await using MonitoredBroker broker = await MonitoredBroker.StartAsync("log.cleaner.threads=2");
         Assert.Equal(ErrorCode.None, await AlterAsync(broker, Broker, "", ("log.cleaner.threads", Set, "4"), ("log.cleaner.backoff.ms", Set, "7")));
-        Assert.Equal((4, 7), (broker.Broker.Parts.Config.Current.Cleaner.Threads, broker.Broker.Parts.Config.Current.Cleaner.BackoffMs));
+        Assert.Equal((4, 7), (broker.Broker.Parts.Config.Current.Storage.Cleaner.Threads, broker.Broker.Parts.Config.Current.Storage.Cleaner.BackoffMs));
         Assert.Equal(ErrorCode.InvalidRequest, await AlterAsync(broker, Broker, "", ("log.cleaner.threads", Set, "9")));
         Assert.Equal(ErrorCode.InvalidRequest, await AlterAsync(broker, Broker, "", ("log.cleaner.threads", Set, "1")));
         Assert.Equal(ErrorCode.InvalidRequest, await AlterAsync(broker, Broker, "", ("log.cleaner.dedupe.buffer.size", Set, "4194304")));
-        Assert.Equal(4, broker.Broker.Parts.Config.Current.Cleaner.Threads);
+        Assert.Equal(4, broker.Broker.Parts.Config.Current.Storage.Cleaner.Threads);
     }
 
     [Fact]

@@ -35,9 +35,11 @@ internal static class ConfigurationDocument
 
         """;
 
-    /// <summary>Splits the long groups of definitions into short tables. The first matching pattern wins; other settings stay under their group's title.</summary>
+    /// <summary>The tables in the order of the page. A setting goes to the first table whose pattern matches its name.</summary>
     private static readonly (string Title, string Pattern)[] BrokerSubjects =
     [
+        ("General", @"^(broker\.(id|rack)|node\.|process\.|num\.(recovery|partitions)|request\.|controlled\.|delete\.|auto\.create|default\.)"),
+        ("Listeners", @"^(listener|advertised\.|inter\.broker|security\.inter)"),
         ("Connections and requests", @"^(socket\.|max\.connection|connections\.max\.idle|connection\.|queued\.|max\.incremental|fetch\.|max\.request)"),
         ("Log directories", @"^(log\.dir|cordoned\.)"),
         ("Segments", @"^log\.(segment|roll|index|preallocate)"),
@@ -45,26 +47,39 @@ internal static class ConfigurationDocument
         ("Flushing", @"^log\.flush"),
         ("Writes", @"^(min\.insync|log\.message|message\.|max\.decompressed|compression\.)"),
         ("Compaction", @"^log\.cleaner"),
+        ("Groups", @"^group\.(?!consumer|share|streams)"),
         ("Committed offsets", @"^offsets?\."),
         ("Consumer groups", @"^group\.consumer\."),
-        ("Controller quorum", @"^controller\."),
+        ("Transactions", @"^(transaction|producer\.)"),
+        ("Controller quorum", @"^controller\.(?!quota)"),
+        ("Metadata", @"^(metadata\.|broker\.|initial\.|sasl\.mechanism\.controller)"),
+        ("Replication", @"^(replica\.(?!alter)|num\.replica|auto\.leader|leader\.imbalance|unclean\.|add\.partitions)"),
+        ("Not in Apache Kafka", @"^(cluster\.|java\.|org\.|metrics\.|faults\.)"),
+        ("Metrics", @"^telemetry\."),
+        ("Quotas", @"quota|throttled|^replica\.alter"),
+        ("Security", @"^(authorizer\.|super\.|allow\.|connections\.)"),
         ("TLS", @"^ssl\."),
         ("Delegation tokens", @"^delegation\."),
-        ("OAUTHBEARER token validation", @"^sasl\.oauthbearer\.(jwks|expected|allow|clock|sub\.|scope\.claim|jwt\.validator)"),
-        ("OAUTHBEARER login of nodes", @"^sasl\.oauthbearer\."),
-        ("Share group delivery", @"^(group\.share\..*(delivery|lock)|errors\.)"),
+        ("SASL", @"^sasl\.(?!oauthbearer)"),
+        ("OAUTHBEARER login of nodes", @"^sasl\.oauthbearer\.(assertion|client|token|scope$|jwt\.retriever)"),
+        ("OAUTHBEARER token validation", @"^sasl\.oauthbearer\."),
+        ("Share groups", @"^group\.share\.(?!.*(delivery|lock))"),
+        ("Share group delivery", @"^(group\.share|errors)\."),
         ("Share coordinator", @"^share\.coordinator\."),
+        ("Streams groups", @"^group\.streams\."),
     ];
 
     private static readonly (string Title, string Pattern)[] TopicSubjects =
     [
         ("Topic retention and compaction", "retention|clean|compaction"),
+        ("Topic records", "^(compression|delivery|errors|max|message)"),
         ("Topic segments and flushing", "^(segment|index|file|flush|preallocate)"),
         ("Topic replication", "replicas|election"),
     ];
 
     private static readonly (string Title, string Pattern)[] GroupSubjects =
     [
+        ("Settings of a consumer group", @"^consumer\."),
         ("Settings of a share group", @"^(share|errors)\."),
         ("Settings of a streams group", @"^streams\."),
     ];
@@ -98,23 +113,23 @@ internal static class ConfigurationDocument
         WriteDefaults(text);
         text.Append("\n## Broker settings\n\nA setting with a *change* entry can be changed at run time with IncrementalAlterConfigs.\n")
             .Append("*broker* means for one broker, and *cluster* means for one broker or for all.\n");
-        WriteSubjects(text, BrokerConfigs.Groups, BrokerSubjects, "change", ChangeOf);
+        WriteSubjects(text, BrokerConfigs.Catalog.Declared, BrokerSubjects, "change", ChangeOf);
         WriteInternal(text, "broker", BrokerConfigs.Catalog, "change", ChangeOf);
         WriteUnsupported(text, "Broker", BrokerConfigs.Catalog);
 
         text.Append("\n## Topic settings\n\nThe broker setting in the same row supplies the value for topics that do not set their own.\n");
-        WriteSubjects(text, [("Topic records", [.. TopicConfigs.Catalog.Public])], TopicSubjects, "broker setting", SynonymsOf);
+        WriteSubjects(text, TopicConfigs.Catalog.All, TopicSubjects, "broker setting", SynonymsOf);
         WriteInternal(text, "topic", TopicConfigs.Catalog, "broker setting", SynonymsOf);
         WriteUnsupported(text, "Topic", TopicConfigs.Catalog);
 
         text.Append("\n## Group settings\n\nThe broker setting in the same row supplies the value for groups that do not set their own.\n");
-        WriteSubjects(text, [("Settings of a consumer group", [.. GroupConfigs.Catalog.Public])], GroupSubjects, "broker setting", SynonymsOf);
+        WriteSubjects(text, GroupConfigs.Catalog.All, GroupSubjects, "broker setting", SynonymsOf);
         WriteInternal(text, "group", GroupConfigs.Catalog, "broker setting", SynonymsOf);
         WriteUnsupported(text, "Group", GroupConfigs.Catalog);
 
         text.Append("\n## Client-metrics settings\n\n");
-        WriteTable(text, [.. ClientMetricsConfigs.Catalog.Public.Where(definition => definition.Effect.IsImplemented)], "broker setting", SynonymsOf);
-        WriteUnsupported(text, "Client-metrics", ClientMetricsConfigs.Catalog);
+        WriteTable(text, [.. ClientMetricsConfig.Catalog.Public.Where(definition => definition.Effect.IsImplemented)], "broker setting", SynonymsOf);
+        WriteUnsupported(text, "Client-metrics", ClientMetricsConfig.Catalog);
         return text.ToString();
     }
 
@@ -132,21 +147,15 @@ internal static class ConfigurationDocument
     }
 
     private static void WriteSubjects(
-        StringBuilder text,
-        IReadOnlyList<(string Title, IReadOnlyList<ConfigDefinition> Definitions)> groups,
-        (string Title, string Pattern)[] subjects,
-        string column,
-        Func<ConfigDefinition, string> cellOf)
+        StringBuilder text, IEnumerable<ConfigDefinition> definitions, (string Title, string Pattern)[] subjects, string column, Func<ConfigDefinition, string> cellOf)
     {
-        IEnumerable<IGrouping<string, ConfigDefinition>> tables =
-            from source in groups
-            from definition in source.Definitions
-            where !definition.IsInternal && definition.Effect.IsImplemented
-            group definition by subjects.FirstOrDefault(subject => Regex.IsMatch(definition.Name, subject.Pattern)).Title ?? source.Title;
-        foreach (IGrouping<string, ConfigDefinition> table in tables)
+        ILookup<string, ConfigDefinition> tables = definitions.Where(definition => !definition.IsInternal && definition.Effect.IsImplemented).ToLookup(definition =>
+            subjects.FirstOrDefault(subject => Regex.IsMatch(definition.Name, subject.Pattern)).Title
+                ?? throw new InvalidOperationException($"No table matches {definition.Name}; extend a pattern in {nameof(ConfigurationDocument)}."));
+        foreach ((string title, _) in subjects)
         {
-            text.Append($"\n### {table.Key}\n\n");
-            WriteTable(text, [.. table], column, cellOf);
+            text.Append($"\n### {title}\n\n");
+            WriteTable(text, [.. tables[title]], column, cellOf);
         }
     }
 
@@ -198,7 +207,7 @@ internal static class ConfigurationDocument
 
     private static string ChangeOf(ConfigDefinition definition) => definition.UpdateMode switch
     {
-        ConfigUpdateMode.PerBroker => "broker",
+        ConfigUpdateMode.PerBroker or ConfigUpdateMode.PerListener => "broker",
         ConfigUpdateMode.ClusterWide => "cluster",
         _ => "",
     };

@@ -43,26 +43,28 @@ public partial class ConfigurationDocumentTests
         Assert.True(expected == page, "docs/COMPATIBILITY.md does not name the topic settings without effect; run this test with UPDATE_DOCS=1 to write them.");
     }
 
-    /// <summary>A setting is said to do something only when something reads it.</summary>
+    /// <summary>The page says that a setting works only if the product uses its value.</summary>
     [Fact]
-    public void Every_implemented_setting_is_read_and_every_setting_read_is_implemented()
+    public void Every_implemented_setting_has_a_member_that_is_used()
     {
-        string configuration = Path.Combine(Path.GetDirectoryName(ConfigurationDocument.Path())!, "..", "src", "Brokers", "Configuration");
-        HashSet<string> read = NamesIn(Path.Combine(configuration, "Sections"));
-        HashSet<string> readForListeners = NamesIn(Path.Combine(configuration, "Listeners"));
-        HashSet<string> topicDefaults = [.. TopicConfigs.Catalog.All.Where(topic => topic.Effect.IsImplemented).SelectMany(topic => topic.Synonyms).Select(synonym => synonym.Name)];
-        string[] implemented = [.. BrokerConfigs.Catalog.All.Where(definition => definition.Effect.IsImplemented).Select(definition => definition.Name)];
+        string source = Path.Combine(Path.GetDirectoryName(ConfigurationDocument.Path())!, "..", "src");
+        string[] files = [.. Directory.GetFiles(source, "*.cs", SearchOption.AllDirectories)
+            .Where(path => !path.Contains($"{Path.DirectorySeparatorChar}obj{Path.DirectorySeparatorChar}", StringComparison.Ordinal)).Select(File.ReadAllText)];
+        Dictionary<string, int> mentions = files.SelectMany(file => Word().Matches(file)).CountBy(word => word.Value).ToDictionary();
+        string[] members = [.. files.SelectMany(file => Declaration().Matches(file)).Select(match => match.Groups[1].Value)];
 
-        Assert.NotEmpty(read);
-        Assert.Empty(implemented.Except(read).Except(readForListeners).Except(topicDefaults));
-        Assert.Empty(read.Where(BrokerConfigs.Catalog.Contains).Except(implemented));
+        Assert.True(members.Length > 150, $"Only {members.Length} declarations were found.");
+        Assert.DoesNotContain(members, member => mentions[member] == 1);
     }
 
-    private static HashSet<string> NamesIn(string directory) =>
-    [
-        .. Directory.GetFiles(directory, "*.cs").SelectMany(file => Quoted().Matches(File.ReadAllText(file))).Select(match => match.Groups[1].Value),
-    ];
+    [Fact]
+    public void Settings_without_a_member_are_marked_as_without_effect() =>
+        Assert.DoesNotContain(
+            SettingReader.Collect(UnusedSettings.Declare).Concat(SettingReader.Collect(TopicConfigs.DeclareUnused)), definition => definition.Effect.IsImplemented);
 
-    [GeneratedRegex("\"([a-z0-9.]+)\"")]
-    private static partial Regex Quoted();
+    [GeneratedRegex(@"^    (?:public|internal|private) [^=\n]*?(\w+)(?: \{[^\n]*?\})? = [^;]*?\b[Rr]ead\.", RegexOptions.Multiline)]
+    private static partial Regex Declaration();
+
+    [GeneratedRegex(@"\b[A-Z_]\w+")]
+    private static partial Regex Word();
 }

@@ -17,7 +17,7 @@ public class DynamicBrokerConfigTests
     {
         DynamicBrokerConfig dynamic = Dynamic();
         List<(int Before, int After)> told = [];
-        dynamic.Changed += (before, after) => told.Add((before.Network.MaxConnections, after.Network.MaxConnections));
+        dynamic.Changed += (before, after) => told.Add((before.Connections.MaxConnections, after.Connections.MaxConnections));
 
         MetadataImage image = TestMetadata.Publish(TestMetadata.Change(TestMetadata.Image(), ConfigResource.BrokerDefault, ("max.connections", "10")), dynamic);
         image = TestMetadata.Publish(TestMetadata.Change(image, Own, ("max.connections", "5")), dynamic);
@@ -25,7 +25,7 @@ public class DynamicBrokerConfigTests
         TestMetadata.Publish(TestMetadata.Change(image, ConfigResource.Topic("t"), ("retention.ms", "1")), dynamic);
 
         Assert.Equal([(int.MaxValue, 10), (10, 5), (5, 10)], told);
-        Assert.Equal(10, dynamic.Current.Network.MaxConnections);
+        Assert.Equal(10, dynamic.Current.Connections.MaxConnections);
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public class DynamicBrokerConfigTests
     {
         DynamicBrokerConfig dynamic = Dynamic();
         TestMetadata.Publish(TestMetadata.Change(TestMetadata.Image(), ConfigResource.Broker(2), ("max.connections", "5")), dynamic);
-        Assert.Equal(int.MaxValue, dynamic.Current.Network.MaxConnections);
+        Assert.Equal(int.MaxValue, dynamic.Current.Connections.MaxConnections);
     }
 
     [Fact]
@@ -55,8 +55,8 @@ public class DynamicBrokerConfigTests
         DynamicBrokerConfig dynamic = Dynamic();
         TestMetadata.Publish(
             TestMetadata.Change(TestMetadata.Image(), Own, ("max.connections", "many"), ("num.partitions", "9"), ("log.retention.ms", "7")), dynamic);
-        Assert.Equal(int.MaxValue, dynamic.Current.Network.MaxConnections);
-        Assert.Equal(1, dynamic.Current.Topics.NumPartitions);
+        Assert.Equal(int.MaxValue, dynamic.Current.Connections.MaxConnections);
+        Assert.Equal(1, dynamic.Current.Topics.DefaultPartitions);
         Assert.Equal(7, dynamic.Current.Topics.Log.RetentionMs);
     }
 
@@ -65,7 +65,7 @@ public class DynamicBrokerConfigTests
     {
         DynamicBrokerConfig dynamic = Dynamic();
         TestMetadata.Publish(TestMetadata.Change(TestMetadata.Image(), Own, ("log.retention.ms", "0"), ("max.connections", "5")), dynamic);
-        Assert.Equal(int.MaxValue, dynamic.Current.Network.MaxConnections);
+        Assert.Equal(int.MaxValue, dynamic.Current.Connections.MaxConnections);
     }
 
     [Fact]

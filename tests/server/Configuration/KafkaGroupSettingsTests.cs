@@ -26,7 +26,7 @@ public class KafkaGroupSettingsTests
             foreach (JsonProperty tried in setting.GetProperty("tried values").EnumerateObject())
             {
                 expected.Add($"{name}={tried.Name}: {tried.Value.GetString()}");
-                string? problem = GroupConfigChange.Check("g", new Dictionary<string, string> { [name] = tried.Name }, broker)?.Message;
+                string? problem = ResourceConfigChange.CheckGroup("g", new Dictionary<string, string> { [name] = tried.Name }, broker)?.Message;
                 answered.Add($"{name}={tried.Name}: {problem ?? "accepted"}");
             }
         }

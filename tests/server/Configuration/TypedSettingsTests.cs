@@ -19,7 +19,7 @@ public class TypedSettingsTests
             Overrides = OverrideSource.Parse(["NUM.Partitions=3"]),
         });
 
-        Assert.Equal((3, "7"), (config.Topics.NumPartitions, config.Static["listener.name.plaintext.max.connections"]));
+        Assert.Equal((3, "7"), (config.Topics.DefaultPartitions, config.Static["listener.name.plaintext.max.connections"]));
         Assert.Empty(config.Warnings);
     }
 
@@ -51,7 +51,7 @@ public class TypedSettingsTests
     {
         BrokerConfig config = LoadPaths(path => path == value, $"log.dirs={value}", "metadata.log.dir=~/metadata");
 
-        Assert.Equal((Path.GetFullPath(value), "/home/me/metadata"), (Assert.Single(config.Storage.LogDirs), config.Metadata.LogDir));
+        Assert.Equal((Path.GetFullPath(value), "/home/me/metadata"), (Assert.Single(config.Storage.LogDirs), config.Storage.MetadataLogDir));
         Assert.Contains("is taken literally", Assert.Single(config.Warnings), StringComparison.Ordinal);
     }
 

@@ -29,7 +29,7 @@ public sealed class LocalClusterTests : IDisposable
         Assert.Equal(["/data/1", "/data/2", "/data/3"], brokers.Select(broker => broker.Storage.LogDirs.Single()));
         Assert.All(brokers, broker => Assert.Equal([(1, "localhost", 9095), (2, "localhost", 9096), (3, "localhost", 9097)], broker.Quorum.Voters));
         Assert.Single(brokers.Select(broker => broker.Node.ClusterId).Distinct());
-        Assert.All(brokers, broker => Assert.Equal((3, 3), ((int)broker.Groups.OffsetsTopicReplicationFactor, broker.Topics.ReplicationFactor)));
+        Assert.All(brokers, broker => Assert.Equal((3, 3), ((int)broker.Groups.OffsetsTopicReplicationFactor!, (int)broker.Topics.DefaultReplicationFactor)));
     }
 
     [Fact]
@@ -38,7 +38,7 @@ public sealed class LocalClusterTests : IDisposable
         Assert.Equal([true, true, true, false, false], Configure(5).Select(broker => broker.Node.IsController));
         IReadOnlyList<BrokerConfig> two = Configure(2);
         Assert.Equal([true, false], two.Select(broker => broker.Node.IsController));
-        Assert.All(two, broker => Assert.Equal(2, broker.Groups.OffsetsTopicReplicationFactor));
+        Assert.All(two, broker => Assert.Equal((short)2, broker.Groups.OffsetsTopicReplicationFactor));
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class LocalClusterTests : IDisposable
         Assert.Equal([39092, 39093, 39094], brokers.Select(broker => broker.Listeners.Advertised["OUT"].Port));
         Assert.All(brokers, broker => Assert.Equal([(7, "127.0.0.1", 29093), (8, "127.0.0.1", 29094), (9, "127.0.0.1", 29095)], broker.Quorum.Voters));
         Assert.Equal([9404, 9405, 9406], brokers.Select(broker => broker.Metrics.Port!.Value));
-        Assert.All(brokers, broker => Assert.Equal((4, 1), (broker.Topics.NumPartitions, broker.Groups.OffsetsTopicReplicationFactor)));
+        Assert.All(brokers, broker => Assert.Equal((4, 1), (broker.Topics.DefaultPartitions, (int)broker.Groups.OffsetsTopicReplicationFactor!)));
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using Compat.Brokers.Hosting;
 using Compat.Log;
 using Compat.Log.Storage;
 using Compat.Log.Tests.Faults;
+using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Server.Tests.Configuration;
@@ -32,7 +33,7 @@ public sealed class BrokerSettingsTests : IAsyncDisposable
         await _cluster.StartAsync(2);
         await LeaderAsync(2);
 
-        Assert.Null(LogOptions.Controller(TestConfig.Load("auto.leader.rebalance.enable=false"), "cluster").LeaderBalanceInterval);
+        Assert.Null(new ControllerOptions(TestConfig.Load("auto.leader.rebalance.enable=false").Read) { NodeId = 1, ClusterId = "cluster" }.LeaderBalanceInterval);
     }
 
     [Theory]

@@ -32,7 +32,7 @@ internal sealed class ConfigDescriber(BrokerConfig broker)
     /// <summary>The settings of a subscription to client metrics.</summary>
     /// <param name="own">What the subscription sets.</param>
     public IEnumerable<ConfigEntry> ClientMetrics(IReadOnlyDictionary<string, string> own) =>
-        ClientMetricsConfigs.Catalog.Public.Select(definition => own.TryGetValue(definition.Name, out string? value)
+        ClientMetricsConfig.Catalog.Public.Select(definition => own.TryGetValue(definition.Name, out string? value)
             ? new ConfigEntry(definition.Name, definition, value, [new ConfigSynonymValue(definition.Name, value, ConfigSource.ClientMetrics)])
             : new ConfigEntry(definition.Name, definition, definition.Default, []));
 
@@ -47,7 +47,7 @@ internal sealed class ConfigDescriber(BrokerConfig broker)
 
     /// <summary>What the cluster sets for all brokers.</summary>
     public IEnumerable<ConfigEntry> BrokerDefaults() => broker.DynamicDefaults.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair =>
-        new ConfigEntry(pair.Key, DefinitionOf(pair.Key), pair.Value, [new ConfigSynonymValue(pair.Key, pair.Value, ConfigSource.DynamicDefaultBroker)]));
+        new ConfigEntry(pair.Key, SettingNames.Find(pair.Key), pair.Value, [new ConfigSynonymValue(pair.Key, pair.Value, ConfigSource.DynamicDefaultBroker)]));
 
     /// <summary>Settings that only a running broker can be given are shown once they were given.</summary>
     private bool IsDescribed(ConfigDefinition definition) =>
@@ -57,7 +57,7 @@ internal sealed class ConfigDescriber(BrokerConfig broker)
     {
         // What is listed before the setting itself are stronger synonyms, whose value it does not have.
         ConfigSynonymValue[] chain = [.. Chain(BrokerConfigs.SynonymsOf(name)).SkipWhile(value => value.Name != name)];
-        ConfigDefinition? definition = DefinitionOf(name);
+        ConfigDefinition? definition = SettingNames.Find(name);
         string? value = definition is null || !BrokerConfigs.Catalog.Contains(name) ? chain[0].Value : broker.Values.Text(name);
         return new ConfigEntry(name, definition, value, chain);
     }
@@ -119,7 +119,4 @@ internal sealed class ConfigDescriber(BrokerConfig broker)
         (broker.DynamicDefaults, ConfigSource.DynamicDefaultBroker),
         (broker.Static, ConfigSource.StaticBroker),
     ];
-
-    private static ConfigDefinition? DefinitionOf(string name) =>
-        BrokerConfigs.Catalog.TryGet(StaticSettings.BaseNameOf(name), out ConfigDefinition? definition) ? definition : null;
 }

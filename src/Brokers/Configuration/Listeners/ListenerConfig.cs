@@ -34,35 +34,31 @@ public sealed record ListenerConfig
 
     /// <summary>Reads and checks everything about listeners.</summary>
     /// <exception cref="ConfigException">A setting contradicts itself or another.</exception>
-    internal static ListenerConfig From(ConfigValues values, NodeConfig node)
+    internal static ListenerConfig From(ListenerSettings settings, ConfigValues values, NodeConfig node)
     {
-        string[] controllerNames = [.. values.List("controller.listener.names").Select(name => name.ToUpperInvariant())];
-        Dictionary<string, SecurityProtocol> protocols = ProtocolMap.From(values, controllerNames);
-        IReadOnlyList<ListenerEndpoint> all = new ListenerParser("listeners", protocols).Parse(values.List("listeners"), distinctPorts: true);
-        string[]? advertisedEntries = values.Optional<string[]>("advertised.listeners");
-        IReadOnlyList<ListenerEndpoint> advertised = advertisedEntries is null
-            ? []
-            : new ListenerParser("advertised.listeners", protocols).Parse(advertisedEntries, distinctPorts: false);
+        string[] controllerNames = settings.ControllerNames;
+        Dictionary<string, SecurityProtocol> protocols = ProtocolMap.From(settings, values);
+        IReadOnlyList<ListenerEndpoint> all = new ListenerParser("listeners", protocols).Parse(settings.Listeners, distinctPorts: true);
+        IReadOnlyList<ListenerEndpoint> advertised = new ListenerParser("advertised.listeners", protocols).Parse(settings.Advertised, distinctPorts: false);
         ListenerConfig config = new()
         {
             Listeners = [.. all.Where(endpoint => !controllerNames.Contains(endpoint.Name))],
             ControllerListeners = [.. all.Where(endpoint => controllerNames.Contains(endpoint.Name))],
             Advertised = advertised.Where(endpoint => !controllerNames.Contains(endpoint.Name)).ToDictionary(endpoint => endpoint.Name),
             AdvertisedControllers = advertised.Where(endpoint => controllerNames.Contains(endpoint.Name)).ToDictionary(endpoint => endpoint.Name),
-            InterBrokerListenerName = InterBrokerName(values, protocols),
+            InterBrokerListenerName = InterBrokerName(settings, values, protocols),
             Protocols = protocols,
             ControllerProtocol = protocols.GetValueOrDefault(controllerNames[0]),
         };
-        ListenerRules.Check(config, values, controllerNames, node);
+        ListenerRules.Check(config, settings, values, node);
         return config;
     }
 
-    private static string InterBrokerName(ConfigValues values, Dictionary<string, SecurityProtocol> protocols)
+    private static string InterBrokerName(ListenerSettings settings, ConfigValues values, Dictionary<string, SecurityProtocol> protocols)
     {
-        string? name = values.Optional<string>("inter.broker.listener.name")?.ToUpperInvariant();
-        if (name is null)
+        if (settings.InterBrokerName is not { } name)
         {
-            return values.Required<string>("security.inter.broker.protocol");
+            return settings.InterBrokerProtocol;
         }
 
         if (values.IsSet("security.inter.broker.protocol"))

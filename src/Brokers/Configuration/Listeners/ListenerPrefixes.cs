@@ -6,7 +6,7 @@ namespace Compat.Brokers.Configuration.Listeners;
 /// <summary>Finds settings whose <c>listener.name.</c> prefix has a misspelt listener or mechanism. They have no effect, and may leave a listener unprotected.</summary>
 internal static class ListenerPrefixes
 {
-    private const string Prefix = "listener.name.";
+    private const string Prefix = SettingNames.ListenerPrefix;
 
     /// <summary>One warning for each such setting.</summary>
     public static IEnumerable<string> FindUnused(StaticSettings settings, ListenerConfig listeners)

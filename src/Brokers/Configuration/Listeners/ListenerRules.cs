@@ -7,16 +7,16 @@ internal static class ListenerRules
 {
     /// <summary>Checks them all.</summary>
     /// <exception cref="ConfigException">One does not hold.</exception>
-    public static void Check(ListenerConfig config, ConfigValues values, string[] controllerNames, NodeConfig node)
+    public static void Check(ListenerConfig config, ListenerSettings settings, ConfigValues values, NodeConfig node)
     {
-        CheckControllers(config, values, controllerNames, node);
+        CheckControllers(config, settings, values, node);
         if (node.IsBroker)
         {
             CheckAdvertised(config);
         }
     }
 
-    private static void CheckControllers(ListenerConfig config, ConfigValues values, string[] controllerNames, NodeConfig node)
+    private static void CheckControllers(ListenerConfig config, ListenerSettings settings, ConfigValues values, NodeConfig node)
     {
         if (!node.IsController)
         {
@@ -28,6 +28,8 @@ internal static class ListenerRules
             return;
         }
 
+        string[] controllerNames = settings.ControllerNames;
+
         // Naming controller listeners is what a configuration for Apache Kafka does; then they have to exist.
         if (values.IsSet("controller.listener.names") && config.ControllerListeners.Count != controllerNames.Length)
         {
@@ -35,7 +37,7 @@ internal static class ListenerRules
             throw new ConfigException("controller.listener.names", string.Join(',', controllerNames), $"listener {missing} is not one of listeners");
         }
 
-        bool hasOthers = values.List("controller.quorum.voters").Length > 1 || values.List("controller.quorum.bootstrap.servers").Length > 0;
+        bool hasOthers = settings.Voters.Length > 1 || settings.BootstrapServers.Length > 0;
         if (config.ControllerListeners.Count == 0 && hasOthers)
         {
             throw new ConfigException("listeners", string.Join(',', config.Listeners), $"one of them has to be {controllerNames[0]}, by which the other controllers reach this node");

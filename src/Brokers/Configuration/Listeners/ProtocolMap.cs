@@ -12,15 +12,15 @@ internal static class ProtocolMap
     /// The protocol of each listener name in upper case. When the map is not set, controller listeners are PLAINTEXT, unless
     /// any listener is named after another protocol (KAFKA-15371).
     /// </summary>
-    public static Dictionary<string, SecurityProtocol> From(ConfigValues values, string[] controllerNames)
+    public static Dictionary<string, SecurityProtocol> From(ListenerSettings settings, ConfigValues values)
     {
-        Dictionary<string, SecurityProtocol> map = Parse(values.Required<string>(Setting));
-        if (values.IsSet(Setting) || controllerNames.Any(IsSecure) || values.List("listeners").Any(entry => IsSecure(NameOf(entry))))
+        Dictionary<string, SecurityProtocol> map = Parse(settings.Protocols);
+        if (values.IsSet(Setting) || settings.ControllerNames.Any(IsSecure) || settings.Listeners.Any(entry => IsSecure(NameOf(entry))))
         {
             return map;
         }
 
-        foreach (string name in controllerNames)
+        foreach (string name in settings.ControllerNames)
         {
             map.TryAdd(name, SecurityProtocol.Plaintext);
         }

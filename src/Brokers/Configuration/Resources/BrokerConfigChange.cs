@@ -10,22 +10,6 @@ namespace Compat.Brokers.Configuration.Resources;
 /// </summary>
 internal static class BrokerConfigChange
 {
-    private const string ListenerPrefix = "listener.name.";
-
-    // They protect a listener, so they are only ever changed for one.
-    private static readonly string[] OnlyWithListener =
-    [
-        "ssl.keystore.type", "ssl.keystore.location", "ssl.keystore.password", "ssl.key.password", "ssl.keystore.key",
-        "ssl.keystore.certificate.chain", "ssl.truststore.type", "ssl.truststore.location", "ssl.truststore.password", "ssl.truststore.certificates",
-    ];
-
-    private static readonly string[] ThreadCounts =
-    [
-        "background.threads", "log.cleaner.threads", "num.io.threads", "num.network.threads", "num.recovery.threads.per.data.dir", "num.replica.fetchers",
-        "remote.log.manager.copier.thread.pool.size", "remote.log.manager.expiration.thread.pool.size", "remote.log.manager.follower.thread.pool.size",
-        "remote.log.reader.threads",
-    ];
-
     /// <summary>The problem with the settings, or null.</summary>
     /// <param name="isDefault">Whether they are for all brokers rather than for this one.</param>
     /// <param name="values">The dynamic settings as they would be.</param>
@@ -48,8 +32,8 @@ internal static class BrokerConfigChange
         CheckNames(isDefault, [name]) ?? CheckValues(() => Parse(name, value));
 
     private static ConfigProblem? CheckNames(bool isDefault, IEnumerable<string> names) =>
-        CheckNames("Cannot update these configs dynamically", names.Where(IsReadOnly))
-        ?? CheckNames("These security configs can be dynamically updated only per-listener using the listener prefix", names.Where(name => OnlyWithListener.Contains(name)))
+        CheckNames("Cannot update these configs dynamically", names.Where(name => ModeOf(name) == ConfigUpdateMode.ReadOnly))
+        ?? CheckNames("These security configs can be dynamically updated only per-listener using the listener prefix", names.Where(name => ModeOf(name) == ConfigUpdateMode.PerListener))
         ?? CheckNames("Cannot update these configs at default cluster level, broker id must be specified", names.Where(name => isDefault && IsPerBroker(name)));
 
     private static ConfigProblem? CheckNames(string text, IEnumerable<string> names)
@@ -71,19 +55,13 @@ internal static class BrokerConfigChange
         }
     }
 
-    private static void Parse(string name, string value)
-    {
-        if (BrokerConfigs.Catalog.TryGet(StaticSettings.BaseNameOf(name), out ConfigDefinition? definition))
-        {
-            definition.Parse(value);
-        }
-    }
+    private static void Parse(string name, string value) => SettingNames.Find(name)?.Parse(value);
 
     // So that a slip of the hand does not start a hundred threads, nor end all of them. Settings without effect here are checked as well: what
     // this broker takes is to be what the cluster's other brokers can take.
     private static void CheckThreads(ConfigValues current, ConfigValues changed)
     {
-        foreach (string name in ThreadCounts)
+        foreach (string name in BrokerConfigs.Catalog.All.Where(definition => definition.IsThreadCount).Select(definition => definition.Name))
         {
             if (current.Optional<int?>(name) is { } now && changed.Optional<int?>(name) is { } count
                 && count != now && (count < 1 || count < now / 2 || count > now * 2))
@@ -94,11 +72,10 @@ internal static class BrokerConfigChange
         }
     }
 
-    private static bool IsReadOnly(string name) =>
-        BrokerConfigs.Catalog.TryGet(name, out ConfigDefinition? definition) && definition.UpdateMode == ConfigUpdateMode.ReadOnly;
+    /// <summary>The mode of a name without a listener prefix; null for any other name.</summary>
+    private static ConfigUpdateMode? ModeOf(string name) => BrokerConfigs.Catalog.TryGet(name, out ConfigDefinition? definition) ? definition.UpdateMode : null;
 
-    private static bool IsPerBroker(string name) =>
-        BrokerConfigs.Catalog.TryGet(StaticSettings.BaseNameOf(name), out ConfigDefinition? definition)
-        && (definition.UpdateMode == ConfigUpdateMode.PerBroker
-            || (name.StartsWith(ListenerPrefix, StringComparison.Ordinal) && definition.Name is not ("max.connections" or "max.connection.creation.rate" or "num.network.threads")));
+    private static bool IsPerBroker(string name) => SettingNames.Find(name) is { } definition
+        && (definition.UpdateMode is ConfigUpdateMode.PerBroker or ConfigUpdateMode.PerListener
+            || (name != definition.Name && definition.Name is not ("max.connections" or "max.connection.creation.rate" or "num.network.threads")));
 }

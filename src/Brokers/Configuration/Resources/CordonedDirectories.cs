@@ -1,3 +1,4 @@
+using Compat.Log;
 using Compat.Log.Configuration;
 
 namespace Compat.Brokers.Configuration.Resources;
@@ -7,17 +8,16 @@ namespace Compat.Brokers.Configuration.Resources;
 /// </summary>
 internal static class CordonedDirectories
 {
-    public const string Name = "cordoned.log.dirs";
-
+    private const string Name = StorageConfig.CordonedSetting;
     private const string All = "*";
 
     /// <summary>The log directories that the entries name. Other entries are ignored: a stored value may outlive a directory.</summary>
-    public static string[] Select(IReadOnlyList<string> logDirs, string[] entries) =>
-        [.. logDirs.Where(directory => entries.Any(entry => entry == All || Names(entry, directory)))];
+    public static string[] Select(StorageConfig storage) =>
+        storage.CordonedEntries.Count == 0 ? [] : [.. storage.LogDirs.Where(directory => storage.CordonedEntries.Any(entry => entry == All || Names(entry, directory)))];
 
     /// <summary>Checks the value that the broker starts with.</summary>
     /// <exception cref="ConfigException">An entry is not a log directory.</exception>
-    public static void Check(IReadOnlyList<string> logDirs, string[] entries)
+    public static void Check(IReadOnlyList<string> logDirs, IReadOnlyList<string> entries)
     {
         if (FindProblem(logDirs, entries) is { } problem)
         {
@@ -36,11 +36,11 @@ internal static class CordonedDirectories
             : null;
     }
 
-    private static string? FindProblem(IReadOnlyList<string> logDirs, string[] entries)
+    private static string? FindProblem(IReadOnlyList<string> logDirs, IReadOnlyList<string> entries)
     {
         if (entries.Contains(All))
         {
-            return entries.Length == 1 ? null : $"{All} stands for all log directories and must be the only entry";
+            return entries.Count == 1 ? null : $"{All} stands for all log directories and must be the only entry";
         }
 
         string[] unknown = [.. entries.Where(entry => !logDirs.Any(directory => Names(entry, directory)))];

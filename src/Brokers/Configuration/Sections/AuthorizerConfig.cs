@@ -2,31 +2,32 @@ using Compat.Log.Configuration;
 
 namespace Compat.Brokers.Configuration;
 
-/// <summary>What decides beside the access rules.</summary>
-internal sealed class AuthorizerConfig
+/// <summary>The settings of authorization.</summary>
+internal sealed class AuthorizerConfig(SettingReader read = default)
 {
-    /// <summary>The class of Apache Kafka whose rules this broker has.</summary>
+    /// <summary>The class of Apache Kafka whose rules are built in.</summary>
     public const string StandardAuthorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
-    /// <summary>super.users: who may do everything, such as User:admin.</summary>
-    public required IReadOnlySet<string> SuperUsers { get; init; }
+    private readonly string _class = read.Text("authorizer.class.name", "", ClassRule,
+        "Class that authorizes requests. If empty, all requests are allowed.");
 
-    /// <summary>allow.everyone.if.no.acl.found: whether everybody may use what no rule is about.</summary>
-    public required bool AllowsWithoutRule { get; init; }
+    private readonly string _superUsers = read.Password("super.users",
+        "Users with all permissions, as semicolon-separated User:name entries.") ?? "";
 
-    /// <summary>Reads the settings; null if authorizer.class.name is not set, and everybody may do everything.</summary>
-    /// <exception cref="ConfigException">One is not valid.</exception>
-    internal static AuthorizerConfig? From(ConfigValues values)
-    {
-        if (values.Required<string>("authorizer.class.name").Length == 0)
-        {
-            return null;
-        }
+    public bool AllowsWithoutRule { get; init; } = read.Bool("allow.everyone.if.no.acl.found", false,
+        "Whether resources without an ACL are open to all users.");
 
-        string users = values.Optional<string>("super.users") ?? "";
-        string[] names = users.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-        return names.FirstOrDefault(name => !name.Contains(':', StringComparison.Ordinal)) is { } unknown
-            ? throw new ConfigException("super.users", users, $"{unknown} has no type; a user is written as User:{unknown}, with semicolons between several")
-            : new AuthorizerConfig { SuperUsers = names.ToHashSet(StringComparer.Ordinal), AllowsWithoutRule = values.Required<bool>("allow.everyone.if.no.acl.found") };
-    }
+    /// <summary>The principals in super.users.</summary>
+    public IReadOnlySet<string> SuperUsers { get => field ??= Names.ToHashSet(StringComparer.Ordinal); init; }
+
+    private static ConfigRule ClassRule => new("empty or StandardAuthorizer", value => value is "" or StandardAuthorizer
+        ? null : $"it must be empty or {StandardAuthorizer}, whose rules are built in; Java classes are not loaded");
+
+    private string[] Names => _superUsers.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>Reads the settings; null if authorizer.class.name is not set, so that all requests are allowed.</summary>
+    /// <exception cref="ConfigException">A super user has no type.</exception>
+    public static AuthorizerConfig? From(SettingReader read) => new AuthorizerConfig(read) is not { _class.Length: > 0 } config ? null
+        : config.Names.FirstOrDefault(name => !name.Contains(':', StringComparison.Ordinal)) is not { } unknown ? config
+        : throw new ConfigException("super.users", config._superUsers, $"{unknown} has no type; a user is written as User:{unknown}, with semicolons between several");
 }

@@ -1,33 +1,24 @@
 using Compat.Log.Configuration;
+using static Compat.Log.Configuration.ConfigRule;
+
+#pragma warning disable CS1591 // A setting has its description in its declaration.
 
 namespace Compat.Brokers.Configuration;
 
-/// <summary>Where metrics and health are served over HTTP.</summary>
-public sealed record MetricsConfig
+/// <summary>The settings of the HTTP listener and of client telemetry.</summary>
+public sealed class MetricsConfig(SettingReader read)
 {
-    /// <summary>metrics.port: the port, 0 for a free one, null for not at all.</summary>
-    public required int? Port { get; init; }
+    public int? Port { get; } = read.IntIfSet("metrics.port", null, PortRule,
+        "Port of the HTTP listener for /metrics, /health/live and /health/ready. If not set, the listener is disabled. Port 0 selects a free port.");
 
-    /// <summary>metrics.host: the address, or null for every address.</summary>
-    public required string? Host { get; init; }
+    public bool TakesFaults { get; } = read.Bool("faults.enable", false,
+        "Whether /faults on metrics.port can inject failures into client requests. For tests only.");
 
-    /// <summary>faults.enable: whether tests may have the broker fail requests, over the same port.</summary>
-    public required bool TakesFaults { get; init; }
+    public string? Host { get; } = read.Text("metrics.host", null, NotEmpty(),
+        "Address of the HTTP listener on metrics.port. If not set, it binds all addresses.");
 
-    /// <summary>telemetry.max.bytes: the most that a client may push at once.</summary>
-    public required int MaxTelemetryBytes { get; init; }
+    public int MaxTelemetryBytes { get; } = read.Int("telemetry.max.bytes", 1_048_576, AtLeast(1),
+        "Maximum size in bytes of a client's telemetry push.");
 
-    internal static MetricsConfig From(ConfigValues values)
-    {
-        int? port = values.Optional<int?>("metrics.port");
-        bool takesFaults = values.Required<bool>("faults.enable");
-        return new MetricsConfig
-        {
-            Port = port,
-            MaxTelemetryBytes = values.Required<int>("telemetry.max.bytes"),
-            Host = values.Optional<string>("metrics.host"),
-            TakesFaults = !takesFaults || port is not null ? takesFaults
-                : throw new ConfigException("faults.enable", "true", "tests ask for faults on metrics.port, which is not set"),
-        };
-    }
+    private static ConfigRule PortRule => new("[0,...,65535]", value => value is null or (>= 0 and <= 65535) ? null : "Value must be between 0 and 65535");
 }

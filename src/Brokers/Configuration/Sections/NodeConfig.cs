@@ -1,42 +1,32 @@
 using Compat.Log.Configuration;
+using static Compat.Log.Configuration.ConfigRule;
+
+#pragma warning disable CS1591 // A setting has its description in its declaration.
 
 namespace Compat.Brokers.Configuration;
 
-/// <summary>Who the node is and what it does.</summary>
-public sealed record NodeConfig
+/// <summary>The identity and roles of the node.</summary>
+public sealed class NodeConfig(SettingReader read)
 {
-    /// <summary>node.id: its id, 0 or more.</summary>
-    public required int NodeId { get; init; }
+    internal int BrokerId { get; } = read.Int("broker.id", -1, null,
+        "Older name of node.id. If both are set, they must be equal.");
 
-    /// <summary>process.roles: whether it serves clients and keeps their records.</summary>
-    public required bool IsBroker { get; init; }
+    // BrokerDefaults supplies the required settings.
+    public int NodeId { get; } = read.Required.IntIfSet("node.id", null, AtLeast(0),
+        "The id of this node in the cluster.").GetValueOrDefault();
 
-    /// <summary>process.roles: whether it votes in the metadata quorum and may decide for the cluster.</summary>
-    public required bool IsController { get; init; }
+    private readonly string[] _roles = read.Required.List("process.roles", null, ListOf(false, false, "broker", "controller"),
+        "Roles of this process: broker, controller, or both.");
 
-    /// <summary>broker.rack: where it stands, or null.</summary>
-    public required string? Rack { get; init; }
+    public string? Rack { get; } = read.Text("broker.rack", null, null,
+        "Rack of this broker. Clients use it to read from a nearby replica.");
 
-    /// <summary>cluster.id: the id a new data directory gets, or null to make one up.</summary>
-    public required string? ClusterId { get; init; }
+    public string? ClusterId { get; } = read.Text("cluster.id", null, NotEmpty(),
+        "Cluster id for a new data directory. If not set, the broker generates one. It must match the id of an existing data directory.");
 
-    internal static NodeConfig From(ConfigValues values)
-    {
-        int nodeId = values.Required<int>("node.id");
-        int brokerId = values.Required<int>("broker.id");
-        if (brokerId != -1 && brokerId != nodeId)
-        {
-            throw new ConfigException($"node.id ({nodeId}) and broker.id ({brokerId}) must be the same; broker.id is the older name of node.id");
-        }
+    /// <summary>Whether the node serves clients and stores their records.</summary>
+    public bool IsBroker => _roles.Contains("broker");
 
-        string[] roles = values.List("process.roles");
-        return new NodeConfig
-        {
-            NodeId = nodeId,
-            IsBroker = roles.Contains("broker"),
-            IsController = roles.Contains("controller"),
-            Rack = values.Optional<string>("broker.rack"),
-            ClusterId = values.Optional<string>("cluster.id"),
-        };
-    }
+    /// <summary>Whether the node votes in the metadata quorum.</summary>
+    public bool IsController => _roles.Contains("controller");
 }

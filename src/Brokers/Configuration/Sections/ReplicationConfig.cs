@@ -1,67 +1,35 @@
+using Compat.Log.Configuration;
+using static Compat.Log.Configuration.ConfigRule;
+using static Compat.Log.Configuration.ConfigTime;
+
+#pragma warning disable CS1591 // A setting has its description in its declaration.
+
 namespace Compat.Brokers.Configuration;
 
-/// <summary>How replicas are kept alike.</summary>
-public sealed record ReplicationConfig
+/// <summary>The settings of the ISR, replica selection and replication throttles.</summary>
+public sealed class ReplicationConfig(SettingReader read)
 {
+    private const string LeaderSelector = "org.apache.kafka.common.replica.LeaderSelector";
     private const string RackAwareSelector = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
 
-    /// <summary>replica.lag.time.max.ms: how long a follower may lag behind before it leaves the in-sync set.</summary>
-    public required long LagTimeMaxMs { get; init; }
+    public long LagTimeMaxMs { get; } = TimerMs(read.Long("replica.lag.time.max.ms", 30_000, null,
+        "Maximum time in milliseconds that a follower can lag before it is removed from the ISR."));
 
-    /// <summary>replica.fetch.wait.max.ms: how long a follower's fetch waits for new records.</summary>
-    public required int FetchWaitMaxMs { get; init; }
+    public int FetchersPerLeader { get; } = read.ClusterWide.ThreadCount.Int("num.replica.fetchers", 1, AtLeast(1),
+        "Maximum number of concurrent fetches to each other broker.");
 
-    /// <summary>replica.fetch.min.bytes: bytes a follower's fetch waits for.</summary>
-    public required int FetchMinBytes { get; init; }
+    public bool SelectsByRack { get; } = read.Text("replica.selector.class", null, OneOf("", LeaderSelector, RackAwareSelector),
+        "Selects the replica that a consumer reads from: the leader, or a replica in the consumer's rack.") == RackAwareSelector;
 
-    /// <summary>replica.fetch.max.bytes: bytes a follower asks for from one partition.</summary>
-    public required int FetchMaxBytes { get; init; }
+    public int QuotaSamples { get; } = read.Int("replication.quota.window.num", 11, AtLeast(1),
+        "Number of samples kept for replication throttles.");
 
-    /// <summary>replica.fetch.response.max.bytes: bytes a follower asks for in one fetch.</summary>
-    public required int FetchResponseMaxBytes { get; init; }
+    public TimeSpan QuotaSample { get; } = Milliseconds(1_000L * read.Int("replication.quota.window.size.seconds", 1, AtLeast(1),
+        "Length in seconds of a replication throttle sample."));
 
-    /// <summary>replica.fetch.backoff.ms: how long a follower waits after an error.</summary>
-    public required int FetchBackoffMs { get; init; }
+    public long LeaderThrottledRate { get; } = read.ClusterWide.DynamicOnly.Long("leader.replication.throttled.rate", long.MaxValue, AtLeast(0),
+        "Maximum bytes per second that leaders send for throttled replicas. It can be set only at run time.");
 
-    /// <summary>replica.socket.timeout.ms: how long a follower's request may take.</summary>
-    public required int SocketTimeoutMs { get; init; }
-
-    /// <summary>num.replica.fetchers: fetches that may be under way to one other broker.</summary>
-    public required int FetchersPerLeader { get; init; }
-
-    /// <summary>Whether replica.selector.class sends clients to replicas in their own rack.</summary>
-    public required bool SelectsByRack { get; init; }
-
-    /// <summary>leader.replication.throttled.rate: bytes a second that are sent to throttled replicas.</summary>
-    public required long LeaderThrottledRate { get; init; }
-
-    /// <summary>follower.replication.throttled.rate: bytes a second that throttled replicas fetch.</summary>
-    public required long FollowerThrottledRate { get; init; }
-
-    /// <summary>replica.alter.log.dirs.io.max.bytes.per.second: bytes a second that moves between log directories copy.</summary>
-    public required long MoveRate { get; init; }
-
-    /// <summary>replication.quota.window.num: samples by which those rates are held.</summary>
-    public required int QuotaSamples { get; init; }
-
-    /// <summary>replication.quota.window.size.seconds: time that one of them covers.</summary>
-    public required TimeSpan QuotaSample { get; init; }
-
-    internal static ReplicationConfig From(ConfigValues values) => new()
-    {
-        LagTimeMaxMs = (long)ConfigTime.Milliseconds(values.Required<long>("replica.lag.time.max.ms")).TotalMilliseconds,
-        FetchWaitMaxMs = values.Required<int>("replica.fetch.wait.max.ms"),
-        FetchMinBytes = values.Required<int>("replica.fetch.min.bytes"),
-        FetchMaxBytes = values.Required<int>("replica.fetch.max.bytes"),
-        FetchResponseMaxBytes = values.Required<int>("replica.fetch.response.max.bytes"),
-        FetchBackoffMs = values.Required<int>("replica.fetch.backoff.ms"),
-        SocketTimeoutMs = values.Required<int>("replica.socket.timeout.ms"),
-        FetchersPerLeader = values.Required<int>("num.replica.fetchers"),
-        LeaderThrottledRate = values.Required<long>("leader.replication.throttled.rate"),
-        FollowerThrottledRate = values.Required<long>("follower.replication.throttled.rate"),
-        MoveRate = values.Required<long>("replica.alter.log.dirs.io.max.bytes.per.second"),
-        QuotaSamples = values.Required<int>("replication.quota.window.num"),
-        QuotaSample = ConfigTime.Milliseconds(values.Required<int>("replication.quota.window.size.seconds") * 1_000L),
-        SelectsByRack = values.Text("replica.selector.class")?.Trim() == RackAwareSelector,
-    };
+    public long FollowerThrottledRate { get; } = read.ClusterWide.DynamicOnly.Long("follower.replication.throttled.rate", long.MaxValue, AtLeast(0),
+        "Maximum bytes per second that followers fetch for throttled replicas. It can be set only at run time.");
 }

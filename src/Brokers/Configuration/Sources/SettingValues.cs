@@ -19,7 +19,7 @@ internal static class SettingValues
 
         bool isList = definition.Type == ConfigType.List;
         string value = isList ? ConfigText.WithoutTrailingCommas(assignment.Value) : assignment.Value;
-        if (paths is null || !IsPath(definition.Name))
+        if (paths is null || !definition.IsPath)
         {
             return assignment with { Value = value };
         }
@@ -36,7 +36,4 @@ internal static class SettingValues
 
         return assignment with { Value = string.Join(',', intended) };
     }
-
-    private static bool IsPath(string name) =>
-        name is "log.dir" or "log.dirs" or "metadata.log.dir" or "cordoned.log.dirs" or "java.security.auth.login.config" or "ssl.keystore.location" or "ssl.truststore.location";
 }

@@ -26,9 +26,19 @@ internal sealed class CoordinationModule
         BrokerOptions options = node.Options;
         BrokerConfig config = node.Config;
         ProducerIds = ProducerIdManager.Of(metadata.Channel, node.NodeId, () => lifecycle.BrokerEpoch);
-        TopicCreator = new AutoTopicCreator(metadata.Channel, metadata.Loader, GroupOptions.Topics(config), node.Time, node.Logger<AutoTopicCreator>());
+        var shares = new ShareCoordinatorConfig(config.Read);
+        var topics = new AutoTopicOptions
+        {
+            Partitions = config.Values.IsSet("num.partitions") ? config.Topics.DefaultPartitions : null,
+            ReplicationFactor = config.Values.IsSet("default.replication.factor") ? config.Topics.DefaultReplicationFactor : null,
+            ReplicatesByDefault = config.Node.IsController && config.Quorum.HasOthers,
+            Voters = config.Quorum.Voters.Count,
+            InternalTopics = [config.Groups.DescribeTopic(), config.Transactions.DescribeTopic(), shares.DescribeTopic()],
+        };
+        GroupConfigs = new GroupConfigs(() => node.Settings.Current, () => metadata.Image);
+        TopicCreator = new AutoTopicCreator(metadata.Channel, metadata.Loader, topics, node.Time, node.Logger<AutoTopicCreator>());
         Shares = new ShareCoordinator(
-            ShareOptions.From(config.Shares),
+            shares,
             metadata.Loader,
             (partition, offset) => PruneShareState(lookup, partition, offset),
             node.Time,
@@ -37,20 +47,20 @@ internal sealed class CoordinationModule
         _shareStates = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
         ShareStates = new ShareStates(node.NodeId, Shares, metadata.Loader, TopicCreator, _shareStates, config.Brokers.RequestTimeout, node.Time);
         Groups = new GroupCoordinator(
-            GroupOptions.From(config.Groups, config.ConsumerGroups) with { Share = ShareOptions.Groups(config.Shares) },
+            config.Groups,
             metadata.Loader,
             ShareStates,
             options.GroupTime ?? node.Time,
             options.CreateRandom(),
             node.Logger<GroupCoordinator>(),
-            new EffectiveGroupConfigs(() => node.Settings.Current, () => metadata.Loader.Image));
+            GroupConfigs.Of);
         _markers = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
         _participation = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
         Endings = new TransactionEndings(lookup, () => Coordinators!, config.Brokers.RequestTimeout);
         Markers = new TransactionMarkers(
             node.NodeId, metadata.Loader, Endings.AppendAsync, _markers, config.Brokers.RequestTimeout, node.Time, node.Logger<TransactionMarkers>());
         Transactions = new TransactionCoordinator(
-            TransactionOptions.From(config),
+            config.Transactions with { CommitTimeoutMs = (int)config.Brokers.RequestTimeout.TotalMilliseconds },
             ProducerIds,
             Markers,
             metadata.Loader,
@@ -69,6 +79,8 @@ internal sealed class CoordinationModule
     public ProducerIdManager ProducerIds { get; }
 
     public IAutoTopicCreator TopicCreator { get; }
+
+    public GroupConfigs GroupConfigs { get; }
 
     public GroupCoordinator Groups { get; }
 

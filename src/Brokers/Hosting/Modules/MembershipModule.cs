@@ -20,7 +20,16 @@ internal sealed class MembershipModule
             : new ControllerRegistrar(
                 node.NodeId, node.IncarnationId, node.ControllerEndpoints, metadata.Channel, node.Time, node.Logger<ControllerRegistrar>());
         Lifecycle = new BrokerLifecycle(
-            LogOptions.Lifecycle(node.Config, node.ClusterId, node.IncarnationId, storage.Logs, node.Endpoints),
+            new BrokerLifecycleOptions(node.Config.Read)
+            {
+                BrokerId = node.NodeId,
+                ClusterId = node.ClusterId,
+                IncarnationId = node.IncarnationId,
+                Endpoints = node.Endpoints,
+                Directories = [.. storage.Logs.Directories.Where(directory => directory.IsOnline).Select(directory => directory.DirectoryId)],
+                Rack = node.Config.Node.Rack,
+                PreviousBrokerEpoch = storage.Logs.PreviousBrokerEpoch,
+            },
             metadata.Heartbeats,
             () => [.. storage.Logs.Directories.Where(directory => !directory.IsOnline).Select(directory => directory.DirectoryId)],
             node.Time,

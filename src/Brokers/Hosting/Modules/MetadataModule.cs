@@ -21,14 +21,20 @@ internal sealed class MetadataModule : IBrokerIdentity
         Quorum = OpenQuorum(storage);
         Loader = new MetadataLoader(OnLeaderChange, node.Fail);
         Controller = new QuorumController(
-            LogOptions.Controller(node.Config, node.ClusterId),
+            new ControllerOptions(node.Config.Read)
+            {
+                NodeId = node.NodeId,
+                IsBroker = node.Config.Node.IsBroker,
+                ClusterId = node.ClusterId,
+                OffsetsTargetReplicationFactor = node.Config.Groups.OffsetsTopicReplicationFactor is null ? InternalTopic.MostReplicas : (short)0,
+            },
             Quorum,
             Loader,
             new ConfigValidator(node.Settings),
             node.Time,
             node.Options.CreateRandom(),
             node.Logger<QuorumController>());
-        Snapshots = new SnapshotGenerator(Quorum, Loader, LogOptions.Snapshots(node.Config), node.Time, node.Logger<SnapshotGenerator>());
+        Snapshots = new SnapshotGenerator(Quorum, Loader, new SnapshotOptions(node.Config.Read), node.Time, node.Logger<SnapshotGenerator>());
         Events = new MetadataEvents(node.NodeId, () => Controller.IsActive, node.Time);
         Heartbeats = new ControllerChannel(Controller, Quorum.GuessLeader, AddressOfController, node.Peers);
         Channel = NewChannel();
@@ -121,7 +127,7 @@ internal sealed class MetadataModule : IBrokerIdentity
         try
         {
             logs.ThrowIfMetadataIsLost();
-            MetadataQuorumOptions quorum = LogOptions.Quorum(_node.Config, _node.ClusterId, logs.MetadataDirectory, _node.ControllerEndpoints);
+            MetadataQuorumOptions quorum = QuorumOptions(_node.Config, logs.MetadataDirectory);
             if (logs.MetadataDirectory.IsUnknown && KRaftQuorum.FindDirectoryId(quorum, storage.Context) is var known && known != Uuid.Zero)
             {
                 // Under another id it would be no voter of its own quorum.
@@ -138,6 +144,26 @@ internal sealed class MetadataModule : IBrokerIdentity
             throw;
         }
     }
+
+    private MetadataQuorumOptions QuorumOptions(BrokerConfig config, LogDirectory directory) => new(config.Read)
+    {
+        NodeId = _node.NodeId,
+        LogDirectory = directory.Path,
+        DirectoryId = directory.DirectoryId,
+        ClusterId = _node.ClusterId,
+        Endpoints = _node.ControllerEndpoints,
+        Voters = [.. config.Quorum.Voters.Select(voter => new Voter(
+            voter.NodeId, Uuid.Zero, [new BrokerEndpoint(config.Quorum.ListenerName, voter.Host, voter.Port, (short)config.Listeners.ControllerProtocol)])
+        {
+            // A voter reports its real range once it runs.
+            KRaftVersions = new VersionRange(0, 0),
+        })],
+        BootstrapServers = [.. config.Quorum.BootstrapServers],
+        HasUnknownVoters = config.Quorum.HasUnknownVoters,
+        CanBeVoter = config.Node.IsController,
+        ControllerListener = config.Quorum.ListenerName,
+        ControllerProtocol = (short)config.Listeners.ControllerProtocol,
+    };
 
     private ControllerChannel NewChannel() => new(Controller, () => Quorum.Leader, AddressOfController, _node.Peers);
 

@@ -16,11 +16,12 @@ internal sealed class ReplicationModule
     {
         _node = node;
         ReplicationConfig config = node.Config.Replication;
+        var fetches = new ReplicaFetchOptions(node.Config.Read) { BrokerId = node.NodeId };
         _isrKeeper = new IsrKeeper(node.NodeId, () => lifecycle.BrokerEpoch, () => metadata.Channel, node.Time, node.Logger<IsrKeeper>());
         var handovers = new Lazy<LeaderHandovers>(
             () => new LeaderHandovers(node.NodeId, () => lifecycle.BrokerEpoch, metadata.Channel, node.Time, node.Logger<LeaderHandovers>()));
         Partitions = new PartitionRegistry(
-            new PartitionRegistryOptions(node.NodeId, node.IncarnationId, config.LagTimeMaxMs, config.FetchWaitMaxMs)
+            new PartitionRegistryOptions(node.NodeId, node.IncarnationId, config.LagTimeMaxMs, fetches.MaxWaitMs)
             {
                 UninformedUntil = () => metadata.Quorum.UninformedUntil,
                 IsMetadataCurrent = () => metadata.Quorum.IsCurrent,
@@ -35,7 +36,7 @@ internal sealed class ReplicationModule
         Vanished = new VanishedBrokers(metadata.Loader, node.Time);
         Throttle = new ReplicationThrottle(node.NodeId, NewQuota(config), NewQuota(config));
         Followers = new FollowerFetchers(
-            LogOptions.Followers(node.Config) with { Throttle = Throttle },
+            fetches with { Throttle = Throttle },
             node.Peers,
             metadata.AddressOfBroker,
             () => lifecycle.BrokerEpoch,

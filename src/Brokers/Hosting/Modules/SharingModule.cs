@@ -1,6 +1,7 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Sharing;
 using Compat.Client.Peers;
+using Compat.Coordination.Groups.Share;
 using Compat.Coordination.Shares.Delivery;
 using Compat.Log;
 using Compat.Replication.Metadata;
@@ -17,19 +18,19 @@ internal sealed class SharingModule
 
     public SharingModule(NodeContext node, MetadataModule metadata, RequestModule requests, CoordinationModule coordination)
     {
-        var configs = new ShareGroupConfigs(node.Settings, () => metadata.Image);
+        GroupConfigs configs = coordination.GroupConfigs;
         _brokers = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
         TimeSpan timeout = node.Config.Brokers.RequestTimeout;
         DeadLetters = new DeadLetterQueue(requests.Lookup, configs, node.Settings, metadata.Channel, _brokers, timeout, node.Time, node.Logger<DeadLetterQueue>());
         bool HasDeadLetters() => metadata.Image.Features.LevelOf(FeatureCatalog.ShareVersion) >= DeadLetterVersion;
         var environment = new SharePartitionEnvironment(
-            coordination.ShareStates, groupId => LimitsOf(configs.Of(groupId), HasDeadLetters()), requests.Deadlines, DeadLetters, node.Time, node.Logger<SharePartition>());
-        Partitions = new SharePartitions(environment, (groupId, partition) => StartOf(configs.Of(groupId), partition, node.Time));
+            coordination.ShareStates, groupId => LimitsOf(configs.Of(groupId).Share, HasDeadLetters()), requests.Deadlines, DeadLetters, node.Time, node.Logger<SharePartition>());
+        Partitions = new SharePartitions(environment, (groupId, partition) => StartOf(configs.Of(groupId).Share, partition, node.Time));
         Support = new ShareSupport(
             requests.Lookup,
             Partitions,
-            new ShareSessions(node.Config.Shares.MaxSessions, Partitions),
-            groupId => configs.Of(groupId).IsReadCommitted ? FetchIsolation.TransactionCommitted : FetchIsolation.HighWatermark);
+            new ShareSessions(node.Config.Groups.Share.MaxSessions, Partitions),
+            groupId => configs.Of(groupId).Share.IsReadCommitted ? FetchIsolation.TransactionCommitted : FetchIsolation.HighWatermark);
         LogEnds = new LogEnds(requests.Lookup, _brokers, timeout);
     }
 
@@ -47,17 +48,8 @@ internal sealed class SharingModule
         await _brokers.DisposeAsync();
     }
 
-    private static DeliveryLimits LimitsOf(ShareGroupConfig config, bool hasDeadLetters) => new()
-    {
-        DeliveryCount = config.DeliveryCountLimit,
-        Records = config.MaxLocks,
-        LockMs = config.LockMs,
-        CanRenew = config.CanRenew,
-        HasDeadLetters = hasDeadLetters && config.DeadLetterTopic.Length > 0,
-        PauseMs = config.PauseMode == "none" ? 0 : config.PauseMs,
-        PauseGrows = config.PauseMode == "exponential",
-        MaxPauseMs = config.MaxPauseMs,
-    };
+    private static DeliveryLimits LimitsOf(ShareGroupConfig config, bool hasDeadLetters) =>
+        hasDeadLetters && config.DeadLetterTopic.Length > 0 ? config.Delivery with { HasDeadLetters = true } : config.Delivery;
 
     /// <summary>Where a group begins that has never read a partition.</summary>
     private static long StartOf(ShareGroupConfig config, Partition partition, TimeProvider time)

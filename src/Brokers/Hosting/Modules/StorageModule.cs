@@ -15,7 +15,13 @@ internal sealed class StorageModule
             // Clients may have half of the files. The rest is for the runtime, other brokers, and files that are open for a moment.
             MaxOpenSegments = options.MaxOpenFiles / 8 * 3,
         };
-        Logs = LogManager.Open(Context, LogOptions.From(node.Config, node.ClusterId, options.IsEphemeral));
+        Logs = LogManager.Open(Context, new LogManagerOptions(node.Config.Read)
+        {
+            ClusterId = node.ClusterId,
+            NodeId = node.NodeId,
+            IsAmongOthers = node.Config.Quorum.HasOthers,
+            FlushOnClose = !options.IsEphemeral,
+        });
     }
 
     public LogContext Context { get; }
@@ -30,10 +36,10 @@ internal sealed class StorageModule
 
     public void Apply(BrokerConfig config)
     {
-        Context.ProducerIdExpirationMs = config.Producers.ProducerIdExpirationMs;
+        Context.ProducerIdExpirationMs = config.Storage.ProducerIdExpirationMs;
         Context.VerifiesTransactions = config.Transactions.VerifiesPartitions;
         Logs.RecoveryThreadsPerDataDir = config.Storage.RecoveryThreadsPerDataDir;
-        Logs.Cleaner.Reconfigure(config.Cleaner);
-        Logs.MoveBytesPerSecond = config.Replication.MoveRate;
+        Logs.Cleaner.Reconfigure(config.Storage.Cleaner);
+        Logs.MoveBytesPerSecond = config.Storage.MoveBytesPerSecond;
     }
 }

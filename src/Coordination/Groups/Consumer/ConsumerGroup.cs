@@ -33,7 +33,7 @@ internal sealed partial class ConsumerGroup : AssignedGroup<Uuid, ConsumerMember
     /// <inheritdoc/>
     public override string ProtocolTypeName => "consumer";
 
-    private ConsumerGroupConfig Config => Environment.Configs.Consumer(GroupId);
+    private ConsumerGroupConfig Config => Environment.ConfigOf(GroupId).Consumer;
 
     /// <summary>The epoch in which a member got a partition; null when it does not have it.</summary>
     public int? SinceOf(string memberId, Uuid topicId, int partition) => _owners.SinceOf(memberId, topicId, partition);

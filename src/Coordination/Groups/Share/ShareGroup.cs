@@ -50,7 +50,7 @@ internal sealed partial class ShareGroup : AssignedGroup<Uuid, ShareMember>
     /// <summary>The group has no offsets of the usual kind.</summary>
     public override OffsetExpiry Expiry => OffsetExpiry.Never;
 
-    private ShareGroupConfig Config => Environment.Configs.Share(GroupId);
+    private ShareGroupConfig Config => Environment.ConfigOf(GroupId).Share;
 
     private MetadataImage Image => _image ?? Environment.Metadata.Image;
 

@@ -35,7 +35,7 @@ internal sealed partial class StreamsGroup : AssignedGroup<TaskKey, StreamsMembe
     /// <inheritdoc/>
     public override string StateName => !IsEmpty && (_topology is null || _logged.ValidatedTopologyEpoch != _topology.Epoch) ? "NotReady" : base.StateName;
 
-    private StreamsGroupConfig Config => Environment.Configs.Streams(GroupId);
+    private StreamsGroupConfig Config => Environment.ConfigOf(GroupId).Streams;
 
     /// <inheritdoc/>
     public override bool IsSubscribedTo(string topic) => !IsEmpty && _topology?.Subtopologies.Any(subtopology =>

@@ -1,31 +1,50 @@
+using Compat.Log.Configuration;
+using static Compat.Log.Configuration.ConfigRule;
+
+#pragma warning disable CS1591 // A setting has its description in its declaration.
+
 namespace Compat.Coordination.Shares.Delivery;
 
-/// <summary>What a share group may do with the records of a partition.</summary>
-public sealed record DeliveryLimits
+/// <summary>The settings that limit how a share group receives the records of a partition.</summary>
+public sealed record DeliveryLimits(SettingReader Read = default) : SettingSet
 {
-    /// <summary>share.delivery.count.limit: after so many deliveries a record is given up.</summary>
-    public int DeliveryCount { get; init; } = 5;
+    public int DeliveryCount { get; init; } = Read.PerGroup(
+            min: Bound("group.share.min.delivery.count.limit", 2, Between(2, 5), "Minimum delivery count limit that a group can set."),
+            max: Bound("group.share.max.delivery.count.limit", 10, Between(5, 25), "Maximum delivery count limit that a group can set."))
+        .Int("group.share.delivery.count.limit", 5, Between(2, 10),
+            "Maximum number of delivery attempts for a record.");
 
-    /// <summary>share.partition.max.record.locks: how many records may be between the first that is not finished and the last that was delivered.</summary>
-    public int Records { get; init; } = 2_000;
+    public int LockMs { get; init; } = Read.PerGroup(
+            min: Bound("group.share.min.record.lock.duration.ms", 15_000, Between(1000, 30000), "Minimum lock duration in milliseconds that a group can set."),
+            max: Bound("group.share.max.record.lock.duration.ms", 60_000, Between(30000, 3600000), "Maximum lock duration in milliseconds that a group can set."))
+        .Int("group.share.record.lock.duration.ms", 30_000, Between(1000, 3600000),
+            "Time in milliseconds that a member holds the lock on a delivered record.");
 
-    /// <summary>share.record.lock.duration.ms: how long a member has for a record.</summary>
-    public int LockMs { get; init; } = 30_000;
+    /// <summary>Counts all records from the first unfinished one to the last delivered one.</summary>
+    public int Records { get; init; } = Read.PerGroup(
+            min: Bound("group.share.min.partition.max.record.locks", 100, Between(100, 2000), "Minimum record lock limit that a group can set."),
+            max: Bound("group.share.max.partition.max.record.locks", 4000, Between(2000, 10000), "Maximum record lock limit that a group can set."))
+        .Int("group.share.partition.max.record.locks", 2000, Between(100, 10000),
+            "Maximum number of locked records per partition.");
 
-    /// <summary>share.renew.acknowledge.enable: whether it may ask for more time.</summary>
-    public bool CanRenew { get; init; } = true;
+    public bool CanRenew { get; init; } = Read.Group().Bool("share.renew.acknowledge.enable", true,
+        "Whether members may renew the lock of a record.");
 
-    /// <summary>Whether records that are given up go to a dead-letter topic.</summary>
+    private readonly (long Ms, bool Grows) _pause = PauseOf(
+        Read.Group().Text("share.release.backoff.mode", "none", OneOf("none", "fixed", "exponential"), "Backoff before a released record is redelivered: none, fixed, or exponential. Not in Apache Kafka."),
+        Read.Group().Int("share.release.backoff.ms", 1000, AtLeast(1), "Redelivery backoff in milliseconds. In exponential mode, it is the initial backoff. Not in Apache Kafka."));
+
+    public long MaxPauseMs { get; init; } = Read.Group().Int("share.release.backoff.max.ms", 60_000, AtLeast(1),
+        "Maximum redelivery backoff in milliseconds. Not in Apache Kafka.");
+
+    /// <summary>Whether undeliverable records go to a dead-letter topic.</summary>
     public bool HasDeadLetters { get; init; }
 
-    /// <summary>How long a record that was released waits for its next delivery; 0 for not at all.</summary>
-    public long PauseMs { get; init; }
+    /// <summary>How long a released record waits for its next delivery; 0 for no wait.</summary>
+    public long PauseMs { get => _pause.Ms; init => _pause.Ms = value; }
 
     /// <summary>Whether the pause doubles with each delivery, up to <see cref="MaxPauseMs"/>.</summary>
-    public bool PauseGrows { get; init; }
-
-    /// <summary>The longest pause.</summary>
-    public long MaxPauseMs { get; init; } = long.MaxValue;
+    public bool PauseGrows { get => _pause.Grows; init => _pause.Grows = value; }
 
     /// <summary>The pause after so many deliveries.</summary>
     public long PauseAfter(int deliveries) => Math.Min(MaxPauseMs, PauseGrows && deliveries > 1 ? PauseMs << Math.Min(deliveries - 1, 30) : PauseMs);
@@ -41,4 +60,6 @@ public sealed record DeliveryLimits
             : deliveries >= DeliveryCount - 1 ? 1
             : Math.Max(1, batchLength >> (deliveries - wholeUntil + 1));
     }
+
+    private static (long Ms, bool Grows) PauseOf(string mode, int ms) => (mode == "none" ? 0 : ms, mode == "exponential");
 }

@@ -1,9 +1,9 @@
 using Compat.Log.Configuration;
 
-namespace Compat.Brokers.Configuration.Definitions;
+namespace Compat.Coordination.Groups.Assignors;
 
 /// <summary>The built-in assignors of one group protocol. A setting may list each by its name or by its class in Apache Kafka.</summary>
-internal sealed class AssignorNames(params (string Name, string Class)[] assignors)
+public sealed class AssignorNames(params (string Name, string Class)[] assignors)
 {
     private const string Package = "org.apache.kafka.coordinator.group.";
 

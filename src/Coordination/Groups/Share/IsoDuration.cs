@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Compat.Brokers.Configuration;
+namespace Compat.Coordination.Groups.Share;
 
 /// <summary>Durations as ISO 8601 writes them: <c>PnDTnHnMn.nS</c>.</summary>
 internal static class IsoDuration
