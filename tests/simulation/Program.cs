@@ -27,8 +27,12 @@ if (Environment.ProcessorCount != 1)
     again.Environment[ProcessorCount] = "1";
     again.Environment["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0";
 
-    // Otherwise the one processor is never idle long enough for the JIT compiler to begin with optimized code: twice the seeds a minute.
-    again.Environment["DOTNET_TC_CallCountingDelayMs"] = "0";
+    // With one processor, the runtime postpones optimized code for a long time. Starting at once doubles the seeds per minute of a long run,
+    // but it costs a run of a few seeds more than it saves.
+    if (arguments.Duration is not null || (arguments.Seeds > 10 && !arguments.IsUntilFailure))
+    {
+        again.Environment["DOTNET_TC_CallCountingDelayMs"] = "0";
+    }
 
     // Profile-guided compilation costs about 25 s at the start and then saves a quarter of each seed.
     if (arguments.Seeds >= 1_000 || arguments.Duration >= TimeSpan.FromMinutes(3))
