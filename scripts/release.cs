@@ -62,7 +62,8 @@ foreach (string file in files)
 
 return 0;
 
-static string[] Of(string platform) => ["--runtime", platform];
+// A release contains no native debug symbols, so the compiler need not write them. Stack traces keep their method names.
+static string[] Of(string platform) => ["--runtime", platform, "--property:NativeDebugSymbols=false"];
 
 static string Checksum(string file)
 {

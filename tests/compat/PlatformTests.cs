@@ -8,6 +8,7 @@ using Confluent.Kafka;
 namespace Compat.Clients.Tests;
 
 /// <summary>A day of a developer's broker, the same on each platform.</summary>
+[Trait("Needs", "Release")]
 public class PlatformTests
 {
     private const int Records = 100_000;

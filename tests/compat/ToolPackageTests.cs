@@ -5,6 +5,7 @@ using Compat.Clients.Tests.Support;
 namespace Compat.Clients.Tests;
 
 /// <summary>The tool as somebody gets it who has the SDK, a folder with the packages, and nothing of ours before.</summary>
+[Trait("Needs", "Release")]
 public sealed class ToolPackageTests : IDisposable
 {
     private readonly TemporaryDirectory _home = new();

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 namespace Compat.Testing.Tests;
 
 /// <summary>The package in a test project for .NET 8. Net8.props makes one of the tests beside this file.</summary>
+[Trait("Needs", "Release")]
 public class PackageTests
 {
     [Fact]

@@ -2,7 +2,11 @@ using System.Runtime.CompilerServices;
 
 namespace Compat.Testing.Tests;
 
-/// <summary>The samples run by the command of their README. In the configuration of these tests, the broker is built already.</summary>
+/// <summary>
+/// The samples run by the command of their README. In the configuration of these tests, the broker is built already.
+/// A sample restores the broker's projects, so the gate does not run it while the release is being built.
+/// </summary>
+[Trait("Needs", "Release")]
 public class SampleTests
 {
     [Theory]
