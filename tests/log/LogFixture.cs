@@ -8,7 +8,10 @@ using Record = Compat.Wire.Records.Record;
 
 namespace Compat.Log.Tests;
 
-/// <summary>One partition's log on storage in memory, with a clock of its own, that can be closed, killed and opened again.</summary>
+/// <summary>
+/// One partition's log on storage in memory, with a clock of its own, that can be closed, killed and opened again. It runs under the file rules of
+/// Windows, which are the stricter ones.
+/// </summary>
 internal sealed class LogFixture
 {
     public const string Root = "/data";
@@ -82,7 +85,7 @@ internal sealed class LogFixture
         Log = Open(isClean, recoveryPoint, logStartOffset);
     }
 
-    private LogContext NewContext() => new(TestPlatform.FilesOn(Storage), Time, new Random(1), Lines)
+    private LogContext NewContext() => new(TestPlatform.FilesOnWindows(Storage, out _), Time, new Random(1), Lines)
     {
         Flushes = Flushes,
     };

@@ -132,10 +132,12 @@ public class LogManagerTests
         Assert.Equal([(0, "a"), (1, "b")], Batches.Values(found.ReadBatches(0)));
     }
 
-    [Fact]
-    public void A_deleted_log_makes_way_at_once_and_leaves_the_disk_after_the_delay()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_deleted_log_makes_way_at_once_and_leaves_the_disk_after_the_delay(bool isWindows)
     {
-        using LogManager manager = Open();
+        using LogManager manager = Open(_storage, isWindows);
         PartitionLog old = manager.GetOrCreate(First, Id, LogConfig.Default);
         Append(old, "old");
         using LogReadResult underWay = old.Read(0, 1000, FetchIsolation.LogEnd, true);
@@ -149,7 +151,7 @@ public class LogManagerTests
         Assert.Equal([(0, "old")], Batches.Values(underWay.Records));
 
         _time.Advance(TimeSpan.FromMilliseconds(LogConfig.Default.FileDeleteDelayMs));
-        if (TestPlatform.IsWindows)
+        if (isWindows)
         {
             // Its files are deleted, and there they stay until the answer has been sent.
             Eventually.Holds(() => _storage.List(DeletedDirectory()!).Count == 0);
@@ -430,10 +432,10 @@ public class LogManagerTests
     }
 
     private LogManager Open(string clusterId = "cluster", int nodeId = 1, string[]? directories = null) => LogManager.Open(
-        new LogContext(TestPlatform.FilesOn(_storage), _time, new Random(3), NullLogger.Instance),
+        new LogContext(TestPlatform.FilesOnWindows(_storage, out _), _time, new Random(3), NullLogger.Instance),
         new LogManagerOptions { LogDirs = directories ?? ["/data"], ClusterId = clusterId, NodeId = nodeId });
 
-    private LogManager Open(IStorage storage) => LogManager.Open(
-        new LogContext(TestPlatform.FilesOn(storage), _time, new Random(3), NullLogger.Instance),
+    private LogManager Open(IStorage storage, bool isWindows = true) => LogManager.Open(
+        new LogContext(isWindows ? TestPlatform.FilesOnWindows(storage, out _) : storage, _time, new Random(3), NullLogger.Instance),
         new LogManagerOptions { LogDirs = ["/data"], ClusterId = "cluster", NodeId = 1 });
 }
