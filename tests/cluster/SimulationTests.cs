@@ -21,6 +21,14 @@ public class SimulationTests
         Assert.Contains(" seeds, 0 failed", text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_seed_always_gives_the_same_run()
+    {
+        (int exitCode, string text) = await RunAsync(["--seed", "7", "--twice"]);
+
+        Assert.True(exitCode == 0, text);
+    }
+
     [Theory]
     [InlineData("no-idempotence")]
     [InlineData("lying-flush", "--flush")]

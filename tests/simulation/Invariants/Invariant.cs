@@ -9,7 +9,10 @@ internal abstract class Invariant
 {
     /// <summary>Every invariant, new.</summary>
     public static Invariant[] All() =>
-        [new OffsetsAreOrdered(), new OneLeaderAnEpoch(), new OneControllerAnEpoch(), new VisibleEndIsMonotonic(), new CommittedRecordsNeverChange(), new MetadataAgrees(), new NoProcessGivesUp()];
+    [
+        new OffsetsAreOrdered(), new OneLeaderAnEpoch(), new OneControllerAnEpoch(), new VisibleEndIsMonotonic(), new CommittedRecordsNeverChange(),
+        new InSyncReplicasAreComplete(), new MetadataAgrees(), new NoProcessGivesUp(),
+    ];
 
     /// <summary>Checks invariants against the brokers as they are now.</summary>
     /// <exception cref="SimulationException">One is broken.</exception>

@@ -4,10 +4,13 @@ using Compat.Wire;
 
 namespace Compat.Simulation.Invariants;
 
-/// <summary>While a broker leads in an epoch, neither its high watermark nor its last stable offset goes back.</summary>
+/// <summary>
+/// While a broker leads in an epoch, neither its high watermark nor its last stable offset goes back. The next leader reports no lower high watermark.
+/// </summary>
 internal sealed class VisibleEndIsMonotonic : Invariant
 {
     private readonly Dictionary<(Uuid Topic, int Partition), (int Epoch, long HighWatermark, long LastStable)> _seen = [];
+    private readonly Dictionary<(Uuid Topic, int Partition), long> _reported = [];
 
     protected override void Check(IReadOnlyList<SimulatedBroker> brokers, List<(SimulatedBroker Broker, Partition Partition)> replicas)
     {
@@ -31,6 +34,17 @@ internal sealed class VisibleEndIsMonotonic : Invariant
             if (epoch == before.Epoch && lastStable < before.LastStable)
             {
                 throw Broken($"the last stable offset of {partition.TopicPartition} of node {broker.Id} in epoch {epoch} went back from {before.LastStable} to {lastStable}");
+            }
+
+            // A leader with a stale high watermark reports no end to clients.
+            if (!partition.IsHighWatermarkStale)
+            {
+                if (highWatermark < _reported.GetValueOrDefault(key))
+                {
+                    throw Broken($"{partition.TopicPartition} of node {broker.Id} ends at {highWatermark} in epoch {epoch}; an earlier leader reported {_reported[key]}");
+                }
+
+                _reported[key] = highWatermark;
             }
 
             _seen[key] = (epoch, highWatermark, lastStable);
