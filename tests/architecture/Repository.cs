@@ -1,14 +1,13 @@
 using System.Diagnostics;
-using System.Runtime.CompilerServices;
 
 namespace Compat.Architecture.Tests;
 
-/// <summary>The checked-out repository, found from where this file was compiled.</summary>
+/// <summary>The checked-out repository.</summary>
 internal static class Repository
 {
     private static readonly string[] GeneratedFolders = ["bin", "obj", "artifacts", "node_modules", "TestResults", ".git", ".vs", ".idea"];
 
-    public static string Root { get; } = FindRoot();
+    public static string Root => Paths.Repository;
 
     public static string PathOf(string relativePath) => Path.Combine(Root, relativePath);
 
@@ -25,17 +24,6 @@ internal static class Repository
 
     public static IEnumerable<(int Line, string Text)> LinesOf(string path) =>
         File.ReadLines(PathOf(path)).Select((text, index) => (index + 1, text));
-
-    private static string FindRoot([CallerFilePath] string thisFile = "")
-    {
-        string? folder = Path.GetDirectoryName(thisFile);
-        while (folder is not null && !File.Exists(Path.Combine(folder, "Compat.sln")))
-        {
-            folder = Path.GetDirectoryName(folder);
-        }
-
-        return folder ?? throw new InvalidOperationException($"no Compat.sln above {thisFile}");
-    }
 
     /// <summary>
     /// What git tracks or would track. A source archive without git falls back to the files on disk.

@@ -1,4 +1,3 @@
-using Compat.Clients.Tests.Support;
 using Compat.Cluster.Tests.Brokers;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Compat.Clients.Tests.Support;
 using Compat.Cluster.Tests.Brokers;
 using Compat.Cluster.Tests.Workloads;
 using Confluent.Kafka;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Compat.Clients.Tests.Drivers;
-using Compat.Clients.Tests.Support;
 using Compat.Cluster.Tests.Brokers;
 using Compat.Load.Failover;
 using Compat.Load.Librdkafka;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using Compat.Clients.Tests.Support;
 using Compat.Cluster.Tests.Brokers;
 using Compat.Cluster.Tests.Workloads.Transactions;
 using Compat.Load.Protocol;

@@ -1,4 +1,3 @@
-using Compat.Clients.Tests.Support;
 using Compat.Cluster.Tests.Brokers;
 using Compat.Cluster.Tests.Workloads;
 using Confluent.Kafka;

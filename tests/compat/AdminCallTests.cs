@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Compat.Clients.Tests.Broker;
 using Compat.Clients.Tests.Drivers;
-using Compat.Clients.Tests.Support;
 
 namespace Compat.Clients.Tests;
 

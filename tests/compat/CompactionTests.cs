@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using Compat.Clients.Tests.Broker;
 using Compat.Clients.Tests.Drivers;
-using Compat.Clients.Tests.Support;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 

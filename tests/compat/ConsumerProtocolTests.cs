@@ -1,7 +1,6 @@
 using System.Globalization;
 using Compat.Clients.Tests.Broker;
 using Compat.Clients.Tests.Drivers;
-using Compat.Clients.Tests.Support;
 using Confluent.Kafka;
 using TopicPartition = Compat.Clients.Tests.Drivers.TopicPartition;
 

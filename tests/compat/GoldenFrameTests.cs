@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Compat.Clients.Tests.Drivers;
 using Compat.Clients.Tests.Proxy;
-using Compat.Clients.Tests.Support;
 
 namespace Compat.Clients.Tests;
 
@@ -15,7 +14,7 @@ public class GoldenFrameTests(ProxiedBroker broker) : IClassFixture<ProxiedBroke
     /// <summary>The frames are to be read by people too; among several, the largest below this says most.</summary>
     private const int LargestFrame = 2048;
 
-    private static readonly string Folder = Path.Combine(Path.GetDirectoryName(Path.GetDirectoryName(Paths.Drivers))!, "wire", "Golden");
+    private static readonly string Folder = Path.Combine(Paths.Repository, "tests", "wire", "Golden");
 
     /// <summary>Produce requests differ by what they carry, not by version alone.</summary>
     private volatile string _producing = "";

@@ -1,6 +1,5 @@
 using Compat.Clients.Tests.Broker;
 using Compat.Clients.Tests.Drivers;
-using Compat.Clients.Tests.Support;
 
 namespace Compat.Clients.Tests;
 

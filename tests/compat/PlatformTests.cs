@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using Compat.Clients.Tests.Broker;
 using Compat.Clients.Tests.Drivers;
-using Compat.Clients.Tests.Support;
 using Confluent.Kafka;
 
 namespace Compat.Clients.Tests;

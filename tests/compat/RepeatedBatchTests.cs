@@ -1,7 +1,6 @@
 using Compat.Clients.Tests.Broker;
 using Compat.Clients.Tests.Drivers;
 using Compat.Clients.Tests.Proxy;
-using Compat.Clients.Tests.Support;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 

@@ -33,7 +33,7 @@ public class RetryTopicTests
         consumer.Subscribe(["outbox", "outbox.retry"]);
         while (deliveries.Count < count)
         {
-            ConsumeResult<Null, string>? record = consumer.Consume(Support.Wait.Limit);
+            ConsumeResult<Null, string>? record = consumer.Consume(Wait.Limit);
             Assert.True(record is not null, $"nothing more after {string.Join(", ", deliveries)}");
             string value = record.Message.Value;
             deliveries.Add((value, record.Topic, (TimeProvider.System.GetUtcNow() - record.Message.Timestamp.UtcDateTime).TotalMilliseconds));

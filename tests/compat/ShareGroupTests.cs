@@ -1,6 +1,5 @@
 using Compat.Clients.Tests.Broker;
 using Compat.Clients.Tests.Drivers;
-using Compat.Clients.Tests.Support;
 using Compat.Load.Librdkafka;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;

@@ -4,7 +4,6 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using Compat.Clients.Tests.Broker;
-using Compat.Clients.Tests.Support;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Confluent.Kafka;

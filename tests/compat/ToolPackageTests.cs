@@ -1,6 +1,5 @@
 using Compat.Clients.Tests.Broker;
 using Compat.Clients.Tests.Drivers;
-using Compat.Clients.Tests.Support;
 
 namespace Compat.Clients.Tests;
 
@@ -40,12 +39,10 @@ public sealed class ToolPackageTests : IDisposable
         return folder;
     }
 
-    private async Task<string> DotnetAsync(params string[] arguments)
+    private Task<string> DotnetAsync(params string[] arguments)
     {
         // Another package of the same version may have been installed on this machine before.
         Dictionary<string, string> environment = new() { ["HOME"] = _home.Path, ["DOTNET_CLI_HOME"] = _home.Path, ["NUGET_PACKAGES"] = Path.Combine(_home.Path, "packages") };
-        (int exitCode, string output, string error) = (await ChildProcess.RunAsync("dotnet", arguments, environment))!.Value;
-        Assert.True(exitCode == 0, $"dotnet {string.Join(' ', arguments)}: {exitCode}\n{output}\n{error}");
-        return output;
+        return ChildProcess.DotnetAsync(Paths.Output, arguments, environment);
     }
 }

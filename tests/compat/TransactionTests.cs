@@ -1,7 +1,6 @@
 using System.Text;
 using Compat.Clients.Tests.Broker;
 using Compat.Clients.Tests.Drivers;
-using Compat.Clients.Tests.Support;
 using Confluent.Kafka;
 
 namespace Compat.Clients.Tests;

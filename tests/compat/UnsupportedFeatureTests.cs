@@ -1,5 +1,4 @@
 using Compat.Clients.Tests.Broker;
-using Compat.Clients.Tests.Support;
 using Confluent.Kafka;
 
 namespace Compat.Clients.Tests;

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Compat.Tests;
 
-/// <summary>Waits for conditions, never for time. A test that waits in vain fails with the condition.</summary>
+/// <summary>Waits for conditions, never for time. A wait that times out fails the test and names the condition.</summary>
 internal static class Eventually
 {
     /// <summary>Generous, because the machine may be busy; no test is written to take it.</summary>
@@ -36,17 +36,22 @@ internal static class Eventually
 
     /// <summary>Waits on the calling thread until a condition is true.</summary>
     public static void Holds(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string what = "") =>
-        Assert.True(SpinWait.SpinUntil(condition, Patience), $"Waited in vain: {what}");
+        Assert.True(SpinWait.SpinUntil(condition, Patience), $"not within {Patience.TotalSeconds:0} s: {what}");
 
-    private static async Task True(Func<Task<bool>> condition, Func<string> what)
+    /// <summary>Polls until a condition is true; <paramref name="what"/> is called only when the limit has passed.</summary>
+    public static async Task True(Func<Task<bool>> condition, Func<Task<string>> what, TimeSpan limit, TimeSpan interval)
     {
         long start = TimeProvider.System.GetTimestamp();
         while (!await condition())
         {
-            Assert.True(TimeProvider.System.GetElapsedTime(start) < Patience, $"Waited in vain: {what()}");
+            if (TimeProvider.System.GetElapsedTime(start) > limit)
+            {
+                Assert.Fail($"not within {limit.TotalSeconds:0} s: {await what()}");
+            }
 
-            // What it waits for needs the processors more.
-            await Task.Delay(Interval, TimeProvider.System, TestContext.Current.CancellationToken);
+            await Task.Delay(interval, TimeProvider.System, TestContext.Current.CancellationToken);
         }
     }
+
+    private static Task True(Func<Task<bool>> condition, Func<string> what) => True(condition, () => Task.FromResult(what()), Patience, Interval);
 }

@@ -12,16 +12,8 @@ internal static class Recordings
     /// <summary>The lines of a recording, without the first, which says how it was made.</summary>
     public static List<JsonElement> Read(string name)
     {
-        for (DirectoryInfo? above = new(AppContext.BaseDirectory); above is not null; above = above.Parent)
-        {
-            string path = Path.Combine(above.FullName, Folder, name);
-            if (File.Exists(path))
-            {
-                return [.. File.ReadLines(path).Skip(1).Select(line => JsonElement.Parse(line))];
-            }
-        }
-
-        Assert.Skip($"{Folder}/{name} is beside no folder above the tests.");
-        return [];
+        string? path = Paths.FindAbove($"{Folder}/{name}");
+        Assert.SkipWhen(path is null, $"{Folder}/{name} is beside no folder above the tests.");
+        return [.. File.ReadLines(path).Skip(1).Select(line => JsonElement.Parse(line))];
     }
 }

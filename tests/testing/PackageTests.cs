@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace Compat.Testing.Tests;
 
 /// <summary>The package in a test project for .NET 8. Net8.props makes one of the tests beside this file.</summary>
@@ -15,18 +13,16 @@ public class PackageTests
         }
 
         // Another package of the same version may have been installed before.
-        string installed = Path.Combine(Folder(), "../../artifacts/net8/packages/compat.testing");
+        string installed = Path.Combine(Paths.SourceFolder(), "../../artifacts/net8/packages/compat.testing");
         if (Directory.Exists(installed))
         {
             Directory.Delete(installed, recursive: true);
         }
 
         // The recipes run there too; how the page shows them does not depend on the runtime.
-        string output = await Command.DotnetAsync(
-            Folder(), "run", "--configuration", "Release", "--property:ForNet8=true", "--", "-class-", typeof(Recipes.PageTests).FullName!);
+        string output = await ChildProcess.DotnetAsync(
+            Paths.SourceFolder(), ["run", "--configuration", "Release", "--property:ForNet8=true", "--", "-class-", typeof(Recipes.PageTests).FullName!]);
 
         Assert.Matches("Total: [1-9][0-9]*, Errors: 0, Failed: 0", output);
     }
-
-    private static string Folder([CallerFilePath] string thisFile = "") => Path.GetDirectoryName(thisFile)!;
 }

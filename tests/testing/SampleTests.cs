@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace Compat.Testing.Tests;
 
 /// <summary>
@@ -13,10 +11,8 @@ public class SampleTests
     [InlineData("orders")]
     public async Task The_tests_of_a_sample_pass(string sample)
     {
-        string output = await Command.DotnetAsync(Path.Combine(Samples(), sample), "test", "--configuration", "Release", "--nologo");
+        string output = await ChildProcess.DotnetAsync(Path.Combine(Paths.Repository, "samples", sample), ["test", "--configuration", "Release", "--nologo"]);
 
         Assert.True(output.Contains("Passed!", StringComparison.Ordinal), output);
     }
-
-    private static string Samples([CallerFilePath] string thisFile = "") => Path.Combine(Path.GetDirectoryName(thisFile)!, "../../samples");
 }

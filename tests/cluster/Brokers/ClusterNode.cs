@@ -1,5 +1,4 @@
 using Compat.Clients.Tests.Broker;
-using Compat.Clients.Tests.Support;
 
 namespace Compat.Cluster.Tests.Brokers;
 

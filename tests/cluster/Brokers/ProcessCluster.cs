@@ -1,5 +1,3 @@
-using Compat.Clients.Tests.Support;
-
 namespace Compat.Cluster.Tests.Brokers;
 
 /// <summary>

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Compat.Brokers.Hosting;
-using Compat.Clients.Tests.Support;
 using Compat.Log.Storage;
 using Compat.Log.Tests.Faults;
 using Compat.Server;

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Compat.Clients.Tests.Support;
 
 namespace Compat.Cluster.Tests.Compose;
 

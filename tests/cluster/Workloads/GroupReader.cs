@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Compat.Clients.Tests.Support;
 using Confluent.Kafka;
 
 namespace Compat.Cluster.Tests.Workloads;

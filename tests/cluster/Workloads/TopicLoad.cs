@@ -1,4 +1,3 @@
-using Compat.Clients.Tests.Support;
 using Confluent.Kafka;
 
 namespace Compat.Cluster.Tests.Workloads;

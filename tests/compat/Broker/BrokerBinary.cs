@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Compat.Clients.Tests.Support;
 
 namespace Compat.Clients.Tests.Broker;
 

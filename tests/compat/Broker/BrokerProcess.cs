@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Compat.Clients.Tests.Support;
 
 namespace Compat.Clients.Tests.Broker;
 

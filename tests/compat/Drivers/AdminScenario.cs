@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Compat.Clients.Tests.Support;
 
 namespace Compat.Clients.Tests.Drivers;
 

@@ -1,5 +1,3 @@
-using Compat.Clients.Tests.Support;
-
 namespace Compat.Clients.Tests.Drivers;
 
 /// <summary>The clients that every compatibility test runs over, and the one table of what each cannot do.</summary>

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Compat.Clients.Tests.Support;
 
 namespace Compat.Clients.Tests.Drivers;
 

@@ -1,5 +1,3 @@
-using Compat.Clients.Tests.Support;
-
 namespace Compat.Clients.Tests.Drivers;
 
 /// <summary>The Go driver is compiled once a run, with the libraries that the distribution installs as source.</summary>

@@ -1,4 +1,3 @@
-using Compat.Clients.Tests.Support;
 using Confluent.Kafka.Admin;
 
 namespace Compat.Clients.Tests.Drivers;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text;
-using Compat.Clients.Tests.Support;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 

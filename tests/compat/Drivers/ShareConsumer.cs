@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text;
-using Compat.Clients.Tests.Support;
 using Compat.Load.Librdkafka;
 
 namespace Compat.Clients.Tests.Drivers;

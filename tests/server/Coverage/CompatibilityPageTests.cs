@@ -12,7 +12,7 @@ public partial class CompatibilityPageTests
     public async Task The_list_of_requests_is_that_of_the_handlers()
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync();
-        string text = await File.ReadAllTextAsync(Path.Combine(Root(), "docs", "COMPATIBILITY.md"), TestContext.Current.CancellationToken);
+        string text = await File.ReadAllTextAsync(Path.Combine(Paths.Repository, "docs", "COMPATIBILITY.md"), TestContext.Current.CancellationToken);
         string[] named = [.. ApiRows().Matches(text).SelectMany(row => row.Groups[1].Value.Split(", ", StringSplitOptions.TrimEntries)).Order(StringComparer.Ordinal)];
         Assert.Equal(broker.Handlers.All.Select(handler => handler.Key.ToString()).Order(StringComparer.Ordinal), named);
     }
@@ -26,17 +26,6 @@ public partial class CompatibilityPageTests
             ApiInfo api = ApiCatalog.Get(handler.Key);
             Assert.Equal((handler.Key, api.MinVersion, api.LatestStableVersion), (handler.Key, handler.MinVersion, handler.MaxVersion));
         }
-    }
-
-    private static string Root()
-    {
-        string directory = AppContext.BaseDirectory;
-        while (!File.Exists(Path.Combine(directory, "Compat.sln")))
-        {
-            directory = Path.GetDirectoryName(directory) ?? throw new InvalidOperationException("The tests do not run within the repository.");
-        }
-
-        return directory;
     }
 
     [GeneratedRegex(@"^\| (?:discovery|records|transactions|groups|share groups|administration|streams groups|security|quotas) \| (.*) \|$", RegexOptions.Multiline)]

@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace Compat.Testing.Tests.Recipes;
 
 /// <summary>Each recipe of the page is a test that runs, line for line.</summary>
@@ -11,8 +9,8 @@ public class PageTests
     [Fact]
     public void The_recipes_of_the_page_are_those_that_run()
     {
-        string[] tests = [.. Blocks(File.ReadAllLines(Path.Combine(Folder(), "RecipeTests.cs")), Begin, End)];
-        string[] page = [.. Blocks(File.ReadAllLines(Path.Combine(Folder(), "../../../docs/TESTING.md")).SkipWhile(line => line != "## Recipes"), "```csharp", "```")];
+        string[] tests = [.. Blocks(File.ReadAllLines(Path.Combine(Paths.SourceFolder(), "RecipeTests.cs")), Begin, End)];
+        string[] page = [.. Blocks(File.ReadAllLines(Path.Combine(Paths.SourceFolder(), "../../../docs/TESTING.md")).SkipWhile(line => line != "## Recipes"), "```csharp", "```")];
 
         Assert.Equal(24, tests.Length);
         Assert.Equal(tests, page);
@@ -39,6 +37,4 @@ public class PageTests
             }
         }
     }
-
-    private static string Folder([CallerFilePath] string thisFile = "") => Path.GetDirectoryName(thisFile)!;
 }

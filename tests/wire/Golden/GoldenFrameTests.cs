@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Runtime.CompilerServices;
 using System.Text;
 using Compat.Wire.Messages;
 using Compat.Wire.Records;
@@ -14,7 +13,7 @@ namespace Compat.Wire.Tests.Golden;
 /// </summary>
 public class GoldenFrameTests
 {
-    private static readonly string Folder = Path.GetDirectoryName(ThisFile())!;
+    private static readonly string Folder = Paths.SourceFolder();
 
     public static TheoryData<string> Frames =>
         [.. Directory.GetFiles(Folder, "*.bin", SearchOption.AllDirectories).Select(path => Path.GetRelativePath(Folder, path).Replace('\\', '/')).Order(StringComparer.Ordinal)];
@@ -70,6 +69,4 @@ public class GoldenFrameTests
         IWireMessage request = codec.Decode(reader.PeekRemaining(), header.Version, out int remaining);
         return (header, request, remaining);
     }
-
-    private static string ThisFile([CallerFilePath] string path = "") => path;
 }

@@ -16,7 +16,7 @@ public class ErrorResponseTests
     public void Every_request_fails_and_names_its_resources_as_the_table_says()
     {
         string[] rows = [.. SchemaPages.All.Where(page => page.Api is not null).OrderBy(page => page.Api!.Key).SelectMany(RowsOf)];
-        string path = Path.Combine(Repository.Root, "tests", "wire", "Messages", "ErrorResponses.txt");
+        string path = Path.Combine(Paths.Repository, "tests", "wire", "Messages", "ErrorResponses.txt");
         if (Environment.GetEnvironmentVariable("UPDATE_SNAPSHOTS") == "1")
         {
             File.WriteAllLines(path, rows);

@@ -49,7 +49,7 @@ public class KafkaSchemaTests
 
     private static string FactsFolder()
     {
-        string? folder = Repository.KafkaSchemas();
+        string? folder = Environment.GetEnvironmentVariable("KAFKA_SCHEMAS") is { Length: > 0 } named ? named : Paths.FindAbove("shared/protocol");
         if (folder is null)
         {
             Assert.Skip("KAFKA_SCHEMAS names no folder with Kafka's schemas.");

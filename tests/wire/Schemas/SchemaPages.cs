@@ -23,7 +23,7 @@ public static class SchemaPages
 
     private static PageSchema[] Load()
     {
-        string folder = Path.Combine(Repository.Root, "src", "Wire", "Schemas");
+        string folder = Path.Combine(Paths.Repository, "src", "Wire", "Schemas");
         ParsedPage[] parsed = [.. Directory.EnumerateFiles(folder, "*.kapi", SearchOption.AllDirectories)
             .Order(StringComparer.Ordinal)
             .Select(path => PageParser.Parse(path, File.ReadAllText(path)))];

@@ -1,4 +1,3 @@
-using Compat.Clients.Tests.Support;
 using Compat.Cluster.Tests.Histories.Transactions;
 using Confluent.Kafka;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Compat.Clients.Tests.Support;
 using Compat.Cluster.Tests.Histories.Transactions;
 using Confluent.Kafka;
 

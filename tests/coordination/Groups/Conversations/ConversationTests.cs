@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace Compat.Coordination.Tests.Groups.Conversations;
 
 /// <summary>
@@ -8,13 +6,13 @@ namespace Compat.Coordination.Tests.Groups.Conversations;
 /// </summary>
 public class ConversationTests
 {
-    public static TheoryData<string> Scripts => [.. Directory.GetFiles(Folder(), "*.txt").Select(path => Path.GetFileNameWithoutExtension(path)).Order()];
+    public static TheoryData<string> Scripts => [.. Directory.GetFiles(Paths.SourceFolder(), "*.txt").Select(path => Path.GetFileNameWithoutExtension(path)).Order()];
 
     [Theory]
     [MemberData(nameof(Scripts))]
     public void The_group_answers_as_the_script_says(string name)
     {
-        string path = Path.Combine(Folder(), name + ".txt");
+        string path = Path.Combine(Paths.SourceFolder(), name + ".txt");
         string script = File.ReadAllText(path);
         string replayed = Conversation.Replay(script);
         if (Environment.GetEnvironmentVariable("COMPAT_REWRITE_CONVERSATIONS") == "1")
@@ -24,6 +22,4 @@ public class ConversationTests
 
         Assert.Equal(script, replayed);
     }
-
-    private static string Folder([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
 }

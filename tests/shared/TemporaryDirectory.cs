@@ -1,5 +1,6 @@
-namespace Compat.Clients.Tests.Support;
+namespace Compat.Tests;
 
+/// <summary>A directory on disk that is deleted after the test.</summary>
 internal sealed class TemporaryDirectory : IDisposable
 {
     public string Path { get; } = Directory.CreateTempSubdirectory("compat-test-").FullName;

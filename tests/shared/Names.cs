@@ -1,4 +1,4 @@
-namespace Compat.Clients.Tests.Support;
+namespace Compat.Tests;
 
 /// <summary>Names that no two tests share, since they share a broker.</summary>
 internal static class Names

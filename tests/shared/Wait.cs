@@ -1,6 +1,6 @@
-namespace Compat.Clients.Tests.Support;
+namespace Compat.Tests;
 
-/// <summary>Waits for a condition. A limit that passes fails the test and says which transition was missing.</summary>
+/// <summary>Waits for other processes and real clients. It polls less often than <see cref="Eventually"/> and allows more time.</summary>
 internal static class Wait
 {
     /// <summary>Generous, because the machine may be busy; no test is written to take it.</summary>
@@ -15,20 +15,7 @@ internal static class Wait
     public static Task UntilAsync(Func<bool> condition, Func<Task<string>> what) => UntilAsync(() => Task.FromResult(condition()), what);
 
     /// <summary>Looks until the condition holds; <paramref name="what"/> is asked for when it did not, to say what was there instead.</summary>
-    public static async Task UntilAsync(Func<Task<bool>> condition, Func<Task<string>> what)
-    {
-        using PeriodicTimer timer = new(Interval);
-        long start = TimeProvider.System.GetTimestamp();
-        while (!await condition())
-        {
-            if (TimeProvider.System.GetElapsedTime(start) > Limit)
-            {
-                Assert.Fail($"not within {Limit.TotalSeconds:0} s: {await what()}");
-            }
-
-            await timer.WaitForNextTickAsync(TestContext.Current.CancellationToken);
-        }
-    }
+    public static Task UntilAsync(Func<Task<bool>> condition, Func<Task<string>> what) => Eventually.True(condition, what, Limit, Interval);
 
     /// <summary>
     /// Whether the condition holds within a time. The time passes as this process gets its turns: a machine that is too busy for the broker is too busy

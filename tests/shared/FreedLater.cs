@@ -1,4 +1,4 @@
-namespace Compat.Clients.Tests.Support;
+namespace Compat.Tests;
 
 /// <summary>
 /// Frees a consumer of librdkafka at the end of a scope, and does not wait for it: after a broker was away that may take for ever (its issue 4674), though

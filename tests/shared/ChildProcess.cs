@@ -1,0 +1,194 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+
+namespace Compat.Tests;
+
+/// <summary>A process of the test's own, with its output lines, ended by its id and never by its name.</summary>
+internal sealed class ChildProcess : IDisposable
+{
+    private const int Sigint = 2;
+    private const int Sigterm = 15;
+    private const int Sigcont = 18;
+    private const int Sigstop = 19;
+    private const int MostErrorLines = 200;
+
+    private readonly Process _process;
+    private readonly Queue<string> _errorLines = [];
+
+    private ChildProcess(Process process) => _process = process;
+
+    public int Id => _process.Id;
+
+    public bool HasExited => _process.HasExited;
+
+    public int ExitCode => _process.ExitCode;
+
+    /// <summary>The last lines of standard error, for the message of a failing test.</summary>
+    public string ErrorText => string.Join('\n', ErrorLines);
+
+    /// <summary>The last lines of standard error.</summary>
+    public IReadOnlyList<string> ErrorLines
+    {
+        get
+        {
+            lock (_errorLines)
+            {
+                return [.. _errorLines];
+            }
+        }
+    }
+
+    /// <summary>Whether it runs, how much of the processors it has had, and what it said; a process that waits tells itself from one that is starved.</summary>
+    public string Evidence
+    {
+        get
+        {
+            string state = _process.HasExited ? $"exited with {_process.ExitCode}" : $"runs and has had {_process.TotalProcessorTime.TotalSeconds:0.0} s of the processors";
+            return $"process {_process.Id} {state}; its log:\n{ErrorText}";
+        }
+    }
+
+    public StreamWriter Input => _process.StandardInput;
+
+    public static ChildProcess Start(string file, IEnumerable<string> arguments, Action<string>? onLine = null, IReadOnlyDictionary<string, string>? environment = null) =>
+        Start(Describe(file, arguments, environment), onLine);
+
+    /// <summary>Runs a tool to its end; null when it cannot be started.</summary>
+    public static async Task<(int ExitCode, string Output, string Error)?> RunAsync(string file, IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null)
+    {
+        try
+        {
+            return await RunAsync(Describe(file, arguments, environment));
+        }
+        catch (Win32Exception)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Runs a command of the SDK in a folder and returns its output. The test fails if the command fails.</summary>
+    public static async Task<string> DotnetAsync(string folder, string[] arguments, IReadOnlyDictionary<string, string>? environment = null)
+    {
+        ProcessStartInfo start = Describe("dotnet", arguments, environment);
+        start.WorkingDirectory = folder;
+
+        // The settings of the test command that runs this test do not apply to another command.
+        foreach (string name in start.Environment.Keys.Where(name => name.StartsWith("MSBUILD", StringComparison.OrdinalIgnoreCase) || name.StartsWith("VSTEST", StringComparison.OrdinalIgnoreCase)).ToArray())
+        {
+            start.Environment.Remove(name);
+        }
+
+        // No process of the build may outlive the test.
+        start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
+
+        (int exitCode, string output, string error) = await RunAsync(start);
+        Assert.True(exitCode == 0, $"dotnet {string.Join(' ', arguments)}: {exitCode}\n{output}\n{error}");
+        return output;
+    }
+
+    /// <summary>kill -9: nothing of the process runs again.</summary>
+    public void Kill()
+    {
+        if (!_process.HasExited)
+        {
+            _process.Kill();
+        }
+
+        _process.WaitForExit();
+    }
+
+    public void Terminate() => Assert.Equal(0, SendSignal(_process.Id, Sigterm));
+
+    /// <summary>Ctrl+C. To a program of Windows wine passes no other signal on.</summary>
+    public void Interrupt() => Assert.Equal(0, SendSignal(_process.Id, Sigint));
+
+    /// <summary>SIGSTOP: it runs no more, and its connections stay as they are.</summary>
+    public void Suspend() => Assert.Equal(0, SendSignal(_process.Id, Sigstop));
+
+    /// <summary>SIGCONT.</summary>
+    public void Resume() => Assert.Equal(0, SendSignal(_process.Id, Sigcont));
+
+    public async Task<bool> ExitsWithinAsync(TimeSpan limit)
+    {
+        using CancellationTokenSource timeout = new(limit);
+        try
+        {
+            await _process.WaitForExitAsync(timeout.Token);
+            return true;
+        }
+        catch (OperationCanceledException)
+        {
+            return false;
+        }
+    }
+
+    public void Dispose()
+    {
+        Kill();
+        _process.Dispose();
+    }
+
+    private static ProcessStartInfo Describe(string file, IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment)
+    {
+        ProcessStartInfo start = new(file, arguments)
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        foreach ((string name, string value) in environment ?? new Dictionary<string, string>())
+        {
+            start.Environment[name] = value;
+        }
+
+        return start;
+    }
+
+    private static ChildProcess Start(ProcessStartInfo start, Action<string>? onLine)
+    {
+        Process process = Process.Start(start) ?? throw new InvalidOperationException($"{start.FileName} did not start");
+        ChildProcess child = new(process);
+        process.OutputDataReceived += (_, line) =>
+        {
+            if (line.Data is { } text)
+            {
+                onLine?.Invoke(text);
+            }
+        };
+        process.ErrorDataReceived += (_, line) => child.KeepErrorLine(line.Data);
+        process.BeginOutputReadLine();
+        process.BeginErrorReadLine();
+        return child;
+    }
+
+    private static async Task<(int ExitCode, string Output, string Error)> RunAsync(ProcessStartInfo start)
+    {
+        List<string> lines = [];
+        using ChildProcess child = Start(start, lines.Add);
+        child.Input.Close();
+        await child._process.WaitForExitAsync(TestContext.Current.CancellationToken);
+        return (child.ExitCode, string.Join('\n', lines), child.ErrorText);
+    }
+
+    private void KeepErrorLine(string? line)
+    {
+        if (line is null)
+        {
+            return;
+        }
+
+        lock (_errorLines)
+        {
+            _errorLines.Enqueue(line);
+            if (_errorLines.Count > MostErrorLines)
+            {
+                _errorLines.Dequeue();
+            }
+        }
+    }
+
+    // LibraryImport would need unsafe code in every test project.
+    [DllImport("libc", EntryPoint = "kill")]
+    private static extern int SendSignal(int processId, int signal);
+}
