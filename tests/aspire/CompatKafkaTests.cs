@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Reflection;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
@@ -45,7 +44,7 @@ public class CompatKafkaTests
     [Fact]
     public async Task An_app_host_says_how_to_install_a_program_that_is_missing()
     {
-        var errors = new Errors();
+        var errors = new ListLogger<CompatKafkaResource>(LogLevel.Error);
         IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { DisableDashboard = true });
         builder.Services.AddSingleton<ILogger<CompatKafkaResource>>(errors);
         builder.AddCompatKafka("by-path", command: Broker).WithExplicitStart();
@@ -67,18 +66,5 @@ public class CompatKafkaTests
         }
 
         return [.. arguments];
-    }
-
-    private sealed class Errors : ILogger<CompatKafkaResource>
-    {
-        public ConcurrentQueue<string> Lines { get; } = new();
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Error;
-
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            Lines.Enqueue(formatter(state, exception));
     }
 }

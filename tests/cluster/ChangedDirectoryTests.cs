@@ -48,7 +48,7 @@ public class ChangedDirectoryTests
                 await changed.StopAsync();
                 change(changed.Disk);
                 await changed.StartAsync();
-                await Wait.UntilAsync(() => InSync(admin) == Partitions, () => $"all replicas are in sync after {what}\n{string.Join('\n', changed.Lines.All.TakeLast(40))}");
+                await Wait.UntilAsync(() => InSync(admin) == Partitions, () => $"all replicas are in sync after {what}\n{string.Join('\n', changed.Log.Lines.TakeLast(40))}");
                 await workload.ProgressAsync();
             }
         }
@@ -71,7 +71,7 @@ public class ChangedDirectoryTests
             Assert.All(response.Results.Single().Partitions, partition => Assert.Equal(ErrorCode.None, partition.ErrorCode));
             await Wait.UntilAsync(
                 () => Enumerable.Range(0, Partitions).All(partition => broker.Disk.DirectoryExists($"{directory}/{Topic}-{partition}")),
-                () => $"all replicas are in {directory}\n{string.Join('\n', broker.Lines.All.TakeLast(40))}");
+                () => $"all replicas are in {directory}\n{string.Join('\n', broker.Log.Lines.TakeLast(40))}");
         }
     }
 

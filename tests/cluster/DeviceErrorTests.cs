@@ -16,7 +16,7 @@ public class DeviceErrorTests
         await using Workload workload = await StartAsync(broker);
         int failing = IndexOfPartitionIn(broker, "/b");
         broker.Storage.Fault = (operation, path) => operation == StorageOperation.Flush && path.StartsWith("/b/", StringComparison.Ordinal) ? new IOException("EIO") : null;
-        await Wait.UntilAsync(() => broker.Lines.All.Any(line => line.Text.Contains("Log directory /b is offline", StringComparison.Ordinal)), "the directory goes offline");
+        await Wait.UntilAsync(() => broker.Log.Lines.Any(line => line.Contains("Log directory /b is offline", StringComparison.Ordinal)), "the directory goes offline");
         int acknowledged = workload.AcknowledgedIn(failing);
 
         broker.Storage.Heal();

@@ -53,7 +53,7 @@ public class DiskFullTests
         // The first record may have been committed already; the second one cannot be.
         broker.Disk.CapacityBytes = broker.Disk.UsedBytes;
         Assert.Equal("1", consumer.Consume(Wait.Limit).Message.Value);
-        await Wait.UntilAsync(() => broker.Lines.All.Any(line => line.Text.Contains("No room in log directory", StringComparison.Ordinal)), "a commit is refused");
+        await Wait.UntilAsync(() => broker.Log.Lines.Any(line => line.Contains("No room in log directory", StringComparison.Ordinal)), "a commit is refused");
         Assert.Equal(Enumerable.Range(2, Records - 2).Select(index => $"{index}"), Enumerable.Range(2, Records - 2).Select(_ => consumer.Consume(Wait.Limit).Message.Value));
 
         broker.Disk.CapacityBytes = long.MaxValue;
@@ -97,7 +97,7 @@ public class DiskFullTests
         {
             await workload.ProgressAsync();
             broker.Disk.CapacityBytes = broker.Disk.UsedBytes;
-            await Wait.UntilAsync(() => broker.Lines.All.Any(line => line.Text.Contains("No room in log directory", StringComparison.Ordinal)), "a write is refused");
+            await Wait.UntilAsync(() => broker.Log.Lines.Any(line => line.Contains("No room in log directory", StringComparison.Ordinal)), "a write is refused");
             int refusedAt = workload.Acknowledged;
             int read = workload.Read;
             await Wait.UntilAsync(() => workload.Read >= Math.Min(read + 1, refusedAt), "reads go on");

@@ -1,6 +1,7 @@
 using Compat.Log.Configuration;
 using Compat.Log.Storage;
 using Compat.Wire;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Compat.Log.Tests;
@@ -13,7 +14,7 @@ public sealed class DirectoryWatchTests : IDisposable
 
     private readonly string _root = Path.Combine(Path.GetTempPath(), $"compat-watch-{Guid.NewGuid():N}");
     private readonly FakeTimeProvider _time = new(DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_000));
-    private readonly ListLogger _lines = new();
+    private readonly ListLogger _logger = new(LogLevel.Warning);
     private readonly List<LogDirectory> _offline = [];
     private IStorage _storage = null!;
 
@@ -67,7 +68,7 @@ public sealed class DirectoryWatchTests : IDisposable
         Look();
 
         AssertOffline(manager, A);
-        Assert.Contains(_lines.All, line => line.Contains($"{A} has been removed", StringComparison.Ordinal));
+        Assert.Contains(_logger.Lines, line => line.Contains($"{A} has been removed", StringComparison.Ordinal));
         Assert.StartsWith(B, manager.GetOrCreate(new TopicPartition("new", 0), Id, LogConfig.Default).DirectoryPath, StringComparison.Ordinal);
     }
 
@@ -156,7 +157,7 @@ public sealed class DirectoryWatchTests : IDisposable
     }
 
     private LogManager Open() => LogManager.Open(
-        new LogContext(_storage, _time, new Random(1), _lines),
+        new LogContext(_storage, _time, new Random(1), _logger),
         new LogManagerOptions { LogDirs = [A, B], MetadataLogDir = B, ClusterId = "cluster", NodeId = 1 });
 
     private void Look() => _time.Advance(TimeSpan.FromSeconds(1));

@@ -165,7 +165,7 @@ public class FileFormatTests
     }
 
     [Fact]
-    public void The_leader_epochs_are_lines_of_epoch_and_start_offset()
+    public void The_leader_epochs_are_logger_of_epoch_and_start_offset()
     {
         _fixture.Append(Batches.Of(1, "a"), leaderEpoch: 0);
         _fixture.Append(Batches.Of(1, "b"), leaderEpoch: 4);
@@ -241,7 +241,7 @@ public class FileFormatTests
         _fixture.Log.TruncateTo(16);
         Assert.Equal(16, _fixture.AppendValues("new").FirstOffset);
         Assert.Equal([(14, "14"), (15, "15"), (16, "new")], _fixture.ReadAll(14));
-        Assert.Empty(_fixture.Lines.All);
+        Assert.Empty(_fixture.Logger.Lines);
 
         void Write(string suffix, string hex) =>
             _fixture.Storage.WriteAllBytes($"{_fixture.Directory}/00000000000000000000{suffix}", Convert.FromHexString(hex), flush: false);

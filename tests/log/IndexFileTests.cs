@@ -37,7 +37,7 @@ public class IndexFileTests
         fixture.Restart();
         Assert.Null(fixture.Log.OffsetForTimestamp(0));
         fixture.AppendValues("b");
-        Assert.DoesNotContain(fixture.Lines.All, line => line.Contains("Rebuilding", StringComparison.Ordinal));
+        Assert.DoesNotContain(fixture.Logger.Lines, line => line.Contains("Rebuilding", StringComparison.Ordinal));
     }
 
     /// <summary>After a loss of power the file may be as empty as it was created.</summary>

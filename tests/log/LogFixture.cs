@@ -3,6 +3,7 @@ using Compat.Log.Loading;
 using Compat.Log.Storage;
 using Compat.Wire;
 using Compat.Wire.Records;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Record = Compat.Wire.Records.Record;
 
@@ -41,7 +42,7 @@ internal sealed class LogFixture
     public LogConfig Config { get; set; }
 
     /// <summary>The warnings and errors said since the log was last opened.</summary>
-    public ListLogger Lines { get; private set; } = new();
+    public ListLogger Logger { get; private set; } = new(LogLevel.Warning);
 
     public PartitionLog Log { get; private set; }
 
@@ -80,12 +81,12 @@ internal sealed class LogFixture
     private void Reopen(bool isClean, long recoveryPoint, long logStartOffset)
     {
         Flushes = new QueuedFlushes();
-        Lines = new ListLogger();
+        Logger = new ListLogger(LogLevel.Warning);
         Context = NewContext();
         Log = Open(isClean, recoveryPoint, logStartOffset);
     }
 
-    private LogContext NewContext() => new(TestPlatform.FilesOnWindows(Storage, out _), Time, new Random(1), Lines)
+    private LogContext NewContext() => new(TestPlatform.FilesOnWindows(Storage, out _), Time, new Random(1), Logger)
     {
         Flushes = Flushes,
     };

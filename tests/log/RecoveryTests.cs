@@ -76,7 +76,7 @@ public class RecoveryTests
         byte[] aside = fixture.Storage.ReadAllBytes($"{fixture.Directory}/00000000000000000003.log.damaged")!;
         Assert.Equal(second[^aside.Length..^1], aside[..^1]);
         Assert.Equal(third, fixture.Storage.ReadAllBytes($"{fixture.Directory}/00000000000000000004.log.damaged"));
-        Assert.Contains(fixture.Lines.All, line => line.Contains("damaged from offset 3 on", StringComparison.Ordinal) && line.Contains("00000000000000000003.log.damaged", StringComparison.Ordinal));
+        Assert.Contains(fixture.Logger.Lines, line => line.Contains("damaged from offset 3 on", StringComparison.Ordinal) && line.Contains("00000000000000000003.log.damaged", StringComparison.Ordinal));
         fixture.AppendValues("next");
         Assert.Equal((3, "next"), fixture.ReadAll()[^1]);
         fixture.Restart();
@@ -124,7 +124,7 @@ public class RecoveryTests
         fixture.Crash();
 
         Assert.Equal([(0, "0"), (gap, "1"), (2 * gap, "2")], fixture.ReadAll());
-        Assert.Empty(fixture.Lines.All);
+        Assert.Empty(fixture.Logger.Lines);
     }
 
     [Fact]
@@ -147,9 +147,9 @@ public class RecoveryTests
 
         LogFixture torn = Damaged(fixture, fixture.Storage.ReadAllBytes(FirstLog)![..(ends[1] + 30)]);
 
-        Assert.Single(torn.Lines.All, line => line.Contains("ended with an incomplete batch of 30 bytes", StringComparison.Ordinal) && line.Contains("ends at offset 4", StringComparison.Ordinal));
+        Assert.Single(torn.Logger.Lines, line => line.Contains("ended with an incomplete batch of 30 bytes", StringComparison.Ordinal) && line.Contains("ends at offset 4", StringComparison.Ordinal));
         Assert.DoesNotContain(torn.FileNames(), name => name.Contains("damaged", StringComparison.Ordinal));
-        Assert.Empty(Damaged(fixture, fixture.Storage.ReadAllBytes(FirstLog)!).Lines.All);
+        Assert.Empty(Damaged(fixture, fixture.Storage.ReadAllBytes(FirstLog)!).Logger.Lines);
     }
 
     [Fact]
@@ -211,7 +211,7 @@ public class RecoveryTests
 
         Assert.Equal(Enumerable.Range(0, 41).Where(offset => offset != 20), fixture.ReadAll().Select(record => (int)record.Offset));
         Assert.Equal(Enumerable.Range(30, 11), fixture.ReadAll(30).Select(record => (int)record.Offset));
-        Assert.Single(fixture.Lines.All, line => line.Contains("offsets 20 to 20 cannot be read", StringComparison.Ordinal));
+        Assert.Single(fixture.Logger.Lines, line => line.Contains("offsets 20 to 20 cannot be read", StringComparison.Ordinal));
         Assert.DoesNotContain(fixture.FileNames(), name => name.Contains("damaged", StringComparison.Ordinal));
     }
 
@@ -226,7 +226,7 @@ public class RecoveryTests
 
         Assert.Equal(ErrorCode.CorruptMessage, fixture.Log.Read(3, 1, FetchIsolation.LogEnd, minOneBatch: true).ErrorCode);
         Assert.Equal([0, 1, 2, 4, 5], fixture.ReadAll().Select(record => (int)record.Offset));
-        Assert.Single(fixture.Lines.All, line => line.Contains("offsets from 3 to the end of the segment cannot be read", StringComparison.Ordinal));
+        Assert.Single(fixture.Logger.Lines, line => line.Contains("offsets from 3 to the end of the segment cannot be read", StringComparison.Ordinal));
     }
 
     [Fact]

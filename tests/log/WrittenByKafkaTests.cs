@@ -26,7 +26,7 @@ public class WrittenByKafkaTests
         PartitionLog log = fixture.Log;
         log.AdvanceHighWatermark(LogEndOffset);
 
-        Assert.Empty(fixture.Lines.All);
+        Assert.Empty(fixture.Logger.Lines);
         Assert.Equal((0, LogEndOffset, 2), (log.LogStartOffset, log.LogEndOffset, log.SegmentCount));
         List<string?> committed = [.. Keyed.Committed(log).Select(record => record.Value)];
         Assert.Equal(31, committed.Count);

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Collections.Concurrent;
 using System.Net.Sockets;
 using Compat.Log.Configuration;
 using Compat.Wire;
@@ -85,7 +84,7 @@ public class TestBrokerTests
     [Fact]
     public async Task An_unknown_setting_is_a_warning()
     {
-        using var warnings = new Warnings();
+        using var warnings = new ListLogger(LogLevel.Warning);
         await using TestBroker broker = await TestBroker.StartAsync(
             new TestBrokerOptions { Settings = new Dictionary<string, string> { ["my.plugin.size"] = "3" }, Loggers = warnings });
 
@@ -140,33 +139,5 @@ public class TestBrokerTests
         var reader = new WireReader(frame);
         ResponseHeader.Read(ref reader, key, version);
         return TResponse.Read(ref reader, version);
-    }
-
-    private sealed class Warnings : ILoggerFactory, ILogger
-    {
-        public ConcurrentQueue<string> Lines { get; } = new();
-
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public void AddProvider(ILoggerProvider provider)
-        {
-        }
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
-
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
-        {
-            if (IsEnabled(logLevel))
-            {
-                Lines.Enqueue(formatter(state, exception));
-            }
-        }
-
-        public void Dispose()
-        {
-        }
     }
 }

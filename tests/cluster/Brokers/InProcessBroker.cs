@@ -3,7 +3,6 @@ using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
 using Compat.Log.Tests.Faults;
-using Microsoft.Extensions.Logging;
 
 namespace Compat.Cluster.Tests.Brokers;
 
@@ -36,7 +35,7 @@ internal sealed class InProcessBroker : IAsyncDisposable
     /// <summary>What stands between the broker and its disk.</summary>
     public FaultyStorage Storage { get; private set; }
 
-    public LogLines Lines { get; } = new();
+    public ListLogger Log { get; } = new();
 
     public Broker Broker => _broker ?? throw new InvalidOperationException("The broker is not running.");
 
@@ -81,7 +80,7 @@ internal sealed class InProcessBroker : IAsyncDisposable
 
             // With the random numbers of the process before it, or of another broker, it would register as that one.
             CreateRandom = () => new Random(Interlocked.Increment(ref _seed)),
-            Loggers = Lines,
+            Loggers = Log,
         });
         await broker.StartAsync();
         _broker = broker;
@@ -127,43 +126,5 @@ internal sealed class InProcessBroker : IAsyncDisposable
 
         Disk = left;
         Storage = new FaultyStorage(left);
-    }
-}
-
-/// <summary>What a broker logs.</summary>
-internal sealed class LogLines : ILoggerFactory, ILogger
-{
-    private readonly List<(LogLevel Level, string Text)> _lines = [];
-
-    public IReadOnlyList<(LogLevel Level, string Text)> All
-    {
-        get
-        {
-            lock (_lines)
-            {
-                return [.. _lines];
-            }
-        }
-    }
-
-    public ILogger CreateLogger(string categoryName) => this;
-
-    public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
-
-    public IDisposable? BeginScope<TState>(TState state)
-        where TState : notnull => null;
-
-    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Information;
-
-    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
-    {
-        lock (_lines)
-        {
-            _lines.Add((logLevel, formatter(state, exception)));
-        }
-    }
-
-    public void Dispose()
-    {
     }
 }

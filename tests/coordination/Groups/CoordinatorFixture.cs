@@ -6,6 +6,7 @@ using Compat.Coordination.Tests.Shares;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Compat.Coordination.Tests.Groups;
@@ -35,7 +36,7 @@ internal sealed class CoordinatorFixture : IDisposable
 
     public FakeTimeProvider Time { get; } = new(new DateTimeOffset(2026, 8, 22, 0, 0, 0, TimeSpan.Zero));
 
-    public ListLogger Logger { get; } = new();
+    public ListLogger Logger { get; } = new(LogLevel.Trace);
 
     public TestMetadata Metadata { get; } = new();
 

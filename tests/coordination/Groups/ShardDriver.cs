@@ -6,6 +6,7 @@ using Compat.Coordination.Runtime;
 using Compat.Coordination.Tests.Runtime;
 using Compat.Coordination.Tests.Shares;
 using Compat.Wire.Messages;
+using Microsoft.Extensions.Logging;
 
 namespace Compat.Coordination.Tests.Groups;
 
@@ -29,7 +30,7 @@ internal sealed class ShardDriver
 
     public GroupCoordinatorMetrics Metrics { get; } = new();
 
-    public ListLogger Logger { get; } = new();
+    public ListLogger Logger { get; } = new(LogLevel.Trace);
 
     public TestMetadata Metadata { get; } = new();
 

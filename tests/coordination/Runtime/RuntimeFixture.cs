@@ -28,7 +28,7 @@ internal sealed class RuntimeFixture : IDisposable
     /// <summary>What happens when a counter goes on after its load.</summary>
     public Action Resume { get; set; } = () => { };
 
-    public ListLogger Logger { get; } = new();
+    public ListLogger Logger { get; } = new(LogLevel.Trace);
 
     public CoordinatorRuntime<CounterShard> Runtime { get; }
 
@@ -64,34 +64,5 @@ internal sealed class RuntimeFixture : IDisposable
         var shard = new CounterShard(stopped => Work(stopped), () => Resume());
         Shards.Add(shard);
         return shard;
-    }
-}
-
-internal sealed class ListLogger : ILogger
-{
-    private readonly List<(LogLevel Level, string Message)> _messages = [];
-
-    public IReadOnlyList<(LogLevel Level, string Message)> Messages
-    {
-        get
-        {
-            lock (_messages)
-            {
-                return [.. _messages];
-            }
-        }
-    }
-
-    public IDisposable? BeginScope<TState>(TState state)
-        where TState : notnull => null;
-
-    public bool IsEnabled(LogLevel logLevel) => true;
-
-    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
-    {
-        lock (_messages)
-        {
-            _messages.Add((logLevel, formatter(state, exception)));
-        }
     }
 }

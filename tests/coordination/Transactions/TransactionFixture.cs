@@ -6,6 +6,7 @@ using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Wire;
 using Compat.Wire.Messages;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Compat.Coordination.Tests.Transactions;
@@ -35,7 +36,7 @@ internal sealed class TransactionFixture : IDisposable
 
     public TestMarkers Markers { get; } = new();
 
-    public ListLogger Logger { get; } = new();
+    public ListLogger Logger { get; } = new(LogLevel.Trace);
 
     /// <summary>The producer id that the controller gives next.</summary>
     public long NextProducerId { get; set; } = 2_000;

@@ -55,12 +55,12 @@ public class FaultTests
         void Refuse(int writes) => Assert.All(Enumerable.Range(0, writes), _ => Assert.Equal(ErrorCode.KafkaStorageError, fixture.Append(Batches.Of(1, "refused")).ErrorCode));
 
         Refuse(300);
-        Assert.Contains("(1 since the last such line", Assert.Single(fixture.Lines.All), StringComparison.Ordinal);
+        Assert.Contains("(1 since the last such line", Assert.Single(fixture.Logger.Lines), StringComparison.Ordinal);
         fixture.Time.Advance(TimeSpan.FromMinutes(1));
         Refuse(100);
 
-        Assert.Equal(2, fixture.Lines.All.Count);
-        Assert.Contains("(300 since the last such line", fixture.Lines.All[1], StringComparison.Ordinal);
+        Assert.Equal(2, fixture.Logger.Lines.Count);
+        Assert.Contains("(300 since the last such line", fixture.Logger.Lines[1], StringComparison.Ordinal);
     }
 
     [Theory]

@@ -3,6 +3,7 @@ using Compat.Log.Configuration;
 using Compat.Log.Storage;
 using Compat.Log.Tests.Faults;
 using Compat.Wire;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Compat.Log.Tests.Moving;
@@ -28,14 +29,14 @@ internal sealed class MoveFixture
 
     public FaultyStorage Storage { get; }
 
-    public ListLogger Lines { get; } = new();
+    public ListLogger Logger { get; } = new(LogLevel.Warning);
 
     /// <summary>What the logs of the process that was started last share.</summary>
     public LogContext Context { get; private set; } = null!;
 
     public LogManager Start(IStorage? storage = null, Func<FoundLog, LogConfig?>? configOf = null)
     {
-        Context = new LogContext(TestPlatform.FilesOn(storage ?? Storage), Time, new Random(++_processes), Lines) { Flushes = new QueuedFlushes() };
+        Context = new LogContext(TestPlatform.FilesOn(storage ?? Storage), Time, new Random(++_processes), Logger) { Flushes = new QueuedFlushes() };
         LogManager manager = LogManager.Open(
             Context,
             new LogManagerOptions { LogDirs = ["/a", "/b", "/c"], ClusterId = "cluster", NodeId = 1, IsAmongOthers = true, Cleaner = new LogCleanerOptions { IsEnabled = false } });

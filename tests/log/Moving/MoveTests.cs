@@ -133,7 +133,7 @@ public class MoveTests
         Assert.Equal(["/b", "/a"], assigned);
         Append(log, "z");
         Assert.Equal(("/a/t-0", 3), (log.DirectoryPath, log.LogEndOffset));
-        Assert.Contains(_fixture.Lines.All, line => line.Contains("Moving t-0 to log directory /b failed", StringComparison.Ordinal));
+        Assert.Contains(_fixture.Logger.Lines, line => line.Contains("Moving t-0 to log directory /b failed", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -193,7 +193,7 @@ public class MoveTests
         manager.Move(Partition, "/b");
         _fixture.Pass(5);
         Assert.Equal(["partition.metadata"], _fixture.Files($"/b/{Assert.Single(_fixture.Logs("/b"))}").Keys);
-        Assert.Single(_fixture.Lines.All, line => line.Contains("which is full", StringComparison.Ordinal));
+        Assert.Single(_fixture.Logger.Lines, line => line.Contains("which is full", StringComparison.Ordinal));
 
         _fixture.Memory.Room = new StorageVolume(1_000_000, log.Size);
         _fixture.Storage.Fault = (operation, path) => operation == StorageOperation.Write && path.Contains("-future", StringComparison.Ordinal) ? new StorageFullException("ENOSPC") : null;

@@ -3,7 +3,6 @@ using Compat.Brokers.Handlers;
 using Compat.Brokers.Platform;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
-using Microsoft.Extensions.Logging;
 
 namespace Compat.Server.Tests.Transport;
 
@@ -49,34 +48,3 @@ internal sealed class TestIdentity : IBrokerIdentity
 
     public long FinalizedFeaturesEpoch => 42;
 }
-
-internal class ListLogger : ILogger
-{
-    private readonly List<string> _lines = [];
-
-    public IReadOnlyList<string> Lines
-    {
-        get
-        {
-            lock (_lines)
-            {
-                return [.. _lines];
-            }
-        }
-    }
-
-    public IDisposable? BeginScope<TState>(TState state)
-        where TState : notnull => null;
-
-    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Information;
-
-    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
-    {
-        lock (_lines)
-        {
-            _lines.Add(formatter(state, exception));
-        }
-    }
-}
-
-internal sealed class ListLogger<T> : ListLogger, ILogger<T>;
