@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Compat.Clients.Tests.Broker;
 
 namespace Compat.Cluster.Tests.Compose;
@@ -98,33 +99,18 @@ internal sealed class ComposeProcesses : IAsyncDisposable
 
     private sealed class Running(string name)
     {
-        private readonly List<string> _lines = [];
+        private readonly ConcurrentQueue<string> _lines = [];
 
         public string Name => name;
 
         public ChildProcess Process { get; set; } = null!;
 
-        public IReadOnlyList<string> Lines
-        {
-            get
-            {
-                lock (_lines)
-                {
-                    return [.. _lines];
-                }
-            }
-        }
+        public IReadOnlyList<string> Lines => [.. _lines];
 
         public bool IsReady => Lines.Any(line => line.Contains(" is ready on ", StringComparison.Ordinal));
 
         public string Said => $"{string.Join('\n', Lines)}\n{Process.ErrorText}";
 
-        public void Keep(string line)
-        {
-            lock (_lines)
-            {
-                _lines.Add(line);
-            }
-        }
+        public void Keep(string line) => _lines.Enqueue(line);
     }
 }

@@ -1,0 +1,99 @@
+using System.Collections.Concurrent;
+
+namespace Compat.Clients.Tests.Broker;
+
+/// <summary>A broker process that starts with the same settings however often it is ended.</summary>
+/// <param name="name">What a failing test calls it.</param>
+/// <param name="settings">Its settings.</param>
+/// <param name="binary">A published binary, or null for the build's own.</param>
+internal abstract class RestartableBroker(string name, Dictionary<string, string> settings, string? binary)
+{
+    private readonly ConcurrentQueue<string> _lines = [];
+    private ChildProcess? _process;
+    private volatile string? _startLine;
+
+    public string DataDirectory => settings["log.dirs"];
+
+    /// <summary>The executable and its first arguments, if they are not those of the product.</summary>
+    public (string File, string[] Arguments)? Command { get; init; }
+
+    /// <summary>Receives every line of its output.</summary>
+    public Action<string> OnLine { get; init; } = _ => { };
+
+    /// <summary>The id of its process while it runs.</summary>
+    public int ProcessId => Process.Id;
+
+    public bool IsRunning => _process is { HasExited: false };
+
+    /// <summary>The line that reported its last start.</summary>
+    public string StartLine => _startLine ?? "";
+
+    /// <summary>Its output since the first start.</summary>
+    public IReadOnlyList<string> Lines => [.. _lines];
+
+    public string Output => $"{string.Join('\n', Lines)}\n{_process?.ErrorText}";
+
+    protected Dictionary<string, string> Settings => settings;
+
+    protected ChildProcess Process => _process ?? throw new InvalidOperationException($"{name} does not run.");
+
+    /// <summary>Starts the process and does not wait, because a node needs its quorum to become ready.</summary>
+    public void Start()
+    {
+        _startLine = null;
+        (string file, string[] before) = Command ?? BrokerBinary.Command(binary);
+        _process?.Dispose();
+        _process = ChildProcess.Start(file, [.. before, .. settings.SelectMany(setting => new[] { "--override", $"{setting.Key}={setting.Value}" })], Keep);
+    }
+
+    /// <summary>Waits until it is ready.</summary>
+    public async Task ReadyAsync()
+    {
+        await Wait.UntilAsync(() => _startLine is not null || !IsRunning, () => $"{name} is ready\n{Output}");
+        Assert.True(_startLine is not null, $"{name} has exited\n{Output}");
+    }
+
+    /// <summary>Starts the process and waits until it is ready.</summary>
+    public Task StartAsync()
+    {
+        Start();
+        return ReadyAsync();
+    }
+
+    /// <summary>kill -9.</summary>
+    public void Kill()
+    {
+        Process.Dispose();
+        _process = null;
+    }
+
+    /// <summary>Sends SIGTERM, or Ctrl+C on Windows, and returns the exit code.</summary>
+    public async Task<int> StopAsync()
+    {
+        if (BrokerBinary.IsForWindows(binary))
+        {
+            Process.Interrupt();
+        }
+        else
+        {
+            Process.Terminate();
+        }
+
+        Assert.True(await Process.ExitsWithinAsync(Wait.Limit), $"{name} does not stop\n{Output}");
+        int exitCode = Process.ExitCode;
+        Kill();
+        return exitCode;
+    }
+
+    protected void KillIfStarted() => _process?.Dispose();
+
+    private void Keep(string line)
+    {
+        OnLine(line);
+        _lines.Enqueue(line);
+        if (line.Contains(" is ready on ", StringComparison.Ordinal))
+        {
+            _startLine = line;
+        }
+    }
+}
