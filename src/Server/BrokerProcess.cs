@@ -8,6 +8,7 @@ using Compat.Brokers.Redriving;
 using Compat.Log;
 using Compat.Log.Configuration;
 using Compat.Platform;
+using Compat.Web;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -172,6 +173,8 @@ internal static class BrokerProcess
                     Loggers = configs.Count == 1 ? loggers : new NodeLoggers(loggers, config.Node.NodeId),
                     LoggerLevels = levels,
                     CreateRequestMeter = static () => new PrometheusMeter(),
+                    // A lambda, because a method group would load the assembly now.
+                    CreateHttpServer = static broker => MetricsSite.Create(broker),
                     IsEphemeral = isEphemeral,
                     MaxOpenFiles = OpenFiles.Limit / configs.Count,
                 }))),

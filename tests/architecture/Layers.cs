@@ -17,10 +17,11 @@ internal static class Layers
         ["Replication"] = ["Wire", "Platform", "Security", "Client", "Log"],
         ["Coordination"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication"],
         ["Brokers"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination"],
-        ["Server"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination", "Brokers"],
+        ["Web"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination", "Brokers"],
+        ["Server"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination", "Brokers", "Web"],
         // It starts the program and knows nothing of what is in it.
         ["Aspire"] = [],
-        ["Testing"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination", "Brokers"],
+        ["Testing"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination", "Brokers", "Web"],
     };
 
     public static string AssemblyNameOf(string project) => project == "Server" ? "compat" : "Compat." + project;

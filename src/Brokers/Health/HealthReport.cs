@@ -2,40 +2,41 @@ using System.Text;
 
 namespace Compat.Brokers.Health;
 
-/// <summary>What the checks found.</summary>
-/// <param name="Results">Each check's name, and its problem or null.</param>
-internal sealed record HealthReport(IReadOnlyList<(string Name, string? Problem)> Results)
+/// <summary>One condition for serving clients.</summary>
+/// <param name="Name">Its name in the report.</param>
+/// <param name="RunAsync">Returns null if the condition holds, and otherwise the problem in one line.</param>
+internal sealed record HealthCheck(string Name, Func<CancellationToken, ValueTask<string?>> RunAsync);
+
+/// <summary>The results of the health checks.</summary>
+/// <param name="IsHealthy">Whether every check passed.</param>
+/// <param name="Text">One line for each check.</param>
+public sealed record HealthReport(bool IsHealthy, string Text)
 {
-    /// <summary>True when every check passed.</summary>
-    public bool IsHealthy => Results.All(result => result.Problem is null);
-
-    /// <summary>Tries all checks at once, each for a limited time.</summary>
-    public static async Task<HealthReport> MakeAsync(IEnumerable<IHealthCheck> checks, TimeSpan limit, TimeProvider time, CancellationToken cancellation) =>
-        new(await Task.WhenAll(checks.Select(check => TryAsync(check, limit, time, cancellation))));
-
-    /// <summary>One line a check.</summary>
-    public override string ToString()
+    /// <summary>Runs all checks in parallel, each for a limited time.</summary>
+    internal static async Task<HealthReport> MakeAsync(IReadOnlyList<HealthCheck> checks, TimeSpan limit, TimeProvider time, CancellationToken cancellation)
     {
+        string?[] problems = await Task.WhenAll(checks.Select(check => RunAsync(check, limit, time, cancellation)));
         StringBuilder text = new();
-        foreach ((string name, string? problem) in Results)
+        for (int i = 0; i < checks.Count; i++)
         {
-            text.Append(problem is null ? "ok   " : "FAIL ").Append(name).Append(problem is null ? "" : ": ").Append(problem).Append('\n');
+            text.Append(problems[i] is { } problem ? $"FAIL {checks[i].Name}: {problem}\n" : $"ok   {checks[i].Name}\n");
         }
 
-        return text.ToString();
+        return new HealthReport(problems.All(problem => problem is null), text.ToString());
     }
 
-    private static async Task<(string, string?)> TryAsync(IHealthCheck check, TimeSpan limit, TimeProvider time, CancellationToken cancellation)
+    /// <summary>Runs one check for a limited time and returns its problem.</summary>
+    internal static async Task<string?> RunAsync(HealthCheck check, TimeSpan limit, TimeProvider time, CancellationToken cancellation)
     {
         using CancellationTokenSource timeout = new(limit, time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         try
         {
-            return (check.Name, await check.CheckAsync(either.Token));
+            return await check.RunAsync(either.Token);
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
-            return (check.Name, $"no answer within {limit.TotalSeconds:0.#} s");
+            return $"no answer within {limit.TotalSeconds:0.#} s";
         }
     }
 }

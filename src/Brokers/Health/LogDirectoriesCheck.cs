@@ -5,29 +5,26 @@ namespace Compat.Brokers.Health;
 /// <summary>Every log directory is online, and a file can be written to it now.</summary>
 /// <param name="directories">The directories by path, with the failure of those that are offline.</param>
 /// <param name="storage">Where they are.</param>
-internal sealed class LogDirectoriesCheck(Func<IEnumerable<(string Path, Exception? Failure)>> directories, IStorage storage) : IHealthCheck
+internal sealed class LogDirectoriesCheck(Func<IEnumerable<(string Path, Exception? Failure)>> directories, IStorage storage)
 {
-    /// <summary>The file that is written; Kafka passes over files it does not know.</summary>
+    /// <summary>The file that is written; Kafka ignores unknown files.</summary>
     private const string ProbeFile = ".health";
 
     // Two probes at once would delete each other's file.
     private readonly Lock _lock = new();
 
-    /// <inheritdoc/>
-    public string Name => "log directories";
-
-    /// <inheritdoc/>
-    public ValueTask<string?> CheckAsync(CancellationToken cancellation)
+    /// <summary>Returns the first problem, or null.</summary>
+    public string? Run()
     {
         foreach ((string path, Exception? failure) in directories())
         {
             if ((failure?.Message ?? TryWrite(path)) is { } problem)
             {
-                return ValueTask.FromResult<string?>($"{path}: {problem}");
+                return $"{path}: {problem}";
             }
         }
 
-        return ValueTask.FromResult<string?>(null);
+        return null;
     }
 
     private string? TryWrite(string directory)

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
@@ -10,6 +11,7 @@ using Compat.Brokers.Quotas;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Log;
+using Compat.Platform;
 using Compat.Replication.Brokers;
 using Compat.Replication.Metadata;
 using Compat.Wire;
@@ -40,6 +42,7 @@ public sealed partial class Broker : IAsyncDisposable
     private ConnectionQuotas? _connectionQuotas;
     private ConnectionServer? _controllerServer;
     private Monitoring? _monitoring;
+    private HttpPort? _http;
     private StartProgress? _progress;
     private CancellationTokenSource? _starting;
 
@@ -64,7 +67,16 @@ public sealed partial class Broker : IAsyncDisposable
     public string BootstrapServers => string.Join(',', _listeners.Select(listener => $"{HostToDial(listener.Endpoint)}:{listener.Endpoint.Port}"));
 
     /// <summary>The port of /metrics, /health/live and /health/ready; null when metrics.port is not set, or before the start.</summary>
-    public int? MetricsPort => _monitoring?.Port;
+    public int? MetricsPort => _http?.Port;
+
+    /// <summary>The metrics and health checks; null when metrics.port is not set, or before the start.</summary>
+    public Monitoring? Monitoring => _monitoring;
+
+    /// <summary>The injected faults; null unless a test or faults.enable asks for them.</summary>
+    public FaultList? Faults => _faults;
+
+    /// <summary>The options it was created with.</summary>
+    public BrokerOptions Options => _options;
 
     /// <summary>The id of the cluster, which the data directories remember.</summary>
     public string ClusterId => Parts.ClusterId;
@@ -91,7 +103,11 @@ public sealed partial class Broker : IAsyncDisposable
             _network = _options.OpenNetwork(Config.Network);
             _listeners = Bind(Config.Listeners.Listeners);
             _controllerListeners = Bind(Config.Listeners.ControllerListeners);
-            _monitoring = StartMonitoring();
+            if (Config.Metrics.Port is { } port)
+            {
+                StartMonitoring(Config.Metrics.Host, port);
+            }
+
             _parts = new BrokerParts(_options, _network.Dialer, _listeners, _controllerListeners);
             _progress = new StartProgress(_parts, _network.Dialer, _options.Loggers.CreateLogger<StartProgress>());
             _starting = new CancellationTokenSource();
@@ -177,9 +193,9 @@ public sealed partial class Broker : IAsyncDisposable
             socket.Dispose();
         }
 
-        if (Interlocked.Exchange(ref _monitoring, null) is Monitoring monitoring)
+        if (Interlocked.Exchange(ref _http, null) is HttpPort http)
         {
-            await monitoring.DisposeAsync();
+            await http.DisposeAsync();
         }
 
         if (Interlocked.Exchange(ref _parts, null) is BrokerParts stopped)
@@ -199,19 +215,18 @@ public sealed partial class Broker : IAsyncDisposable
         }
     }
 
-    private Monitoring? StartMonitoring()
+    private void StartMonitoring(string? host, int port)
     {
+        Func<Broker, IHttpServer> create = _options.CreateHttpServer ?? throw new BrokerStartException("metrics.port: this program has no HTTP server; remove the setting");
+        _monitoring = new Monitoring(_options.CreateRequestMeter?.Invoke(), DescribeStartAsync, _options.Time);
+        _http = new HttpPort(() => create(this), _options.Time, _options.Loggers.CreateLogger<HttpPort>());
         try
         {
-            IHttpResource? faults = Config.Metrics.TakesFaults
-                ? new CrossSiteGuard(
-                    new FaultResource(_faults!), [Config.Metrics.Host, .. Config.Listeners.Listeners.Concat(Config.Listeners.Advertised.Values).Select(listener => listener.Host)])
-                : null;
-            return Monitoring.Start(Config.Metrics, _options.CreateRequestMeter?.Invoke(), DescribeStartAsync, _options.Time, _options.Loggers, faults);
+            _http.Listen(new ListenerEndpoint("METRICS", SecurityProtocol.Plaintext, host, port).BindAddresses ?? Dns.GetHostAddresses(host!), port);
         }
         catch (SocketException e)
         {
-            throw new BrokerStartException($"metrics.port: cannot listen on {Config.Metrics.Host}:{Config.Metrics.Port}: {e.Message}", e);
+            throw new BrokerStartException($"metrics.port: cannot listen on {host}:{port}: {e.Message}", e);
         }
     }
 
@@ -225,7 +240,7 @@ public sealed partial class Broker : IAsyncDisposable
         _monitoring?.Serve(
             parts.View,
             MonitoredParts.Sources(parts, _server, _connectionQuotas!, Listeners),
-            MonitoredParts.Checks(parts.View, _options, Listeners),
+            MonitoredParts.Checks(parts, Listeners),
             () => DurabilityPromise.Of(parts.Config.Current.Topics.Log));
     }
 

@@ -1,5 +1,6 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Faults;
+using Compat.Brokers.Http;
 using Compat.Brokers.Metrics;
 using Compat.Brokers.Platform;
 using Compat.Brokers.Requests;
@@ -37,6 +38,9 @@ public sealed record BrokerOptions
 
     /// <summary>Makes what counts requests for /metrics; null for nothing.</summary>
     public Func<IRequestMeter>? CreateRequestMeter { get; init; }
+
+    /// <summary>Creates the server of metrics.port, at the first request. A broker with that port does not start without it.</summary>
+    public Func<Broker, IHttpServer>? CreateHttpServer { get; init; }
 
     /// <summary>Whether the data is thrown away afterwards, so that nothing needs to be flushed when the broker stops.</summary>
     public bool IsEphemeral { get; init; }

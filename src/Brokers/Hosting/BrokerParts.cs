@@ -46,7 +46,7 @@ internal sealed class BrokerParts : IAsyncDisposable
         Replication = new ReplicationModule(_node, Storage, Metadata, Lifecycle);
         Requests = new RequestModule(_node, Metadata, Partitions);
         Coordination = new CoordinationModule(_node, Storage, Metadata, Lifecycle, Lookup);
-        View = new BrokerView(NodeId, Loader, Quorum, Logs, Partitions, Groups, Transactions);
+        View = new BrokerView(NodeId, Loader, Partitions, Groups, Transactions);
 
         Sharing = new SharingModule(_node, Metadata, Requests, Coordination);
 

@@ -3,42 +3,53 @@ using Compat.Brokers.Health;
 using Compat.Brokers.Metrics;
 using Compat.Brokers.Quotas;
 using Compat.Brokers.Transport;
-using Compat.Brokers.Views;
 
 namespace Compat.Brokers.Hosting;
 
-/// <summary>What of a broker's parts is shown as metrics, and what has to be right for it to be ready.</summary>
+/// <summary>Connects a broker's parts to its metrics and health checks.</summary>
 internal static class MonitoredParts
 {
-    /// <summary>The metrics that are read out of the parts.</summary>
-    public static IReadOnlyList<IMetricSource> Sources(BrokerParts parts, ConnectionServer server, ConnectionQuotas quotas, IReadOnlyList<ListenerEndpoint> listeners) =>
+    /// <summary>Kafka's number for the state of a broker that serves.</summary>
+    private const int Running = 3;
+
+    /// <summary>The sources of /metrics.</summary>
+    public static MetricSource[] Sources(BrokerParts parts, ConnectionServer server, ConnectionQuotas quotas, IReadOnlyList<ListenerEndpoint> listeners) =>
     [
-        new ServerMetricSource(parts.Requests.FetchSessions),
-        new TopicMetricSource(),
-        new ReplicaMetricSource(parts.Metadata.Events),
-        .. ReplicaMetricSource.OfPartitions,
-        new ControllerMetricSource(() => parts.Controller.IsActive, parts.Metadata.Events),
-        new QuorumMetricSource(parts.Quorum, parts.Metadata.Events, parts.Metadata.QuorumTraffic, parts.Options.Time),
-        new RequestThreadMetricSource(parts.Options.Time),
-        new ConnectionMetricSource(server.Connections, [.. listeners.Select(listener => listener.Name)], quotas),
-        new QuotaMetricSource(parts.Quotas),
-        new ClientTelemetryMetricSource(parts.Telemetry),
-        new ClusterMetricSource(),
-        .. ClusterMetricSource.OfPartitions,
-        new LogMetricSource(parts.Logs),
-        new LogCleanerMetricSource(parts.Logs),
-        new GroupMetricSource(parts.Groups),
-        new TransactionMetricSource(parts.Transactions, parts.Coordination.Markers, parts.Coordination.TransactionGate.Counts),
-        new ShareMetricSource(() => parts.Sharing.DeadLetters.Written, () => parts.Sharing.DeadLetters.Failures),
-        new ProducerMetricSource(TimeSpan.FromMilliseconds(parts.Options.Config.Transactions.MaxTimeoutMs), parts.Options.Time),
+        (writer, _) => writer.Gauge("kafka_server_kafkaserver_brokerstate", "State of the broker; 3 is running.").Sample(Running),
+        ClusterMetrics.Write,
+        (writer, cluster) => ClusterMetrics.WriteController(writer, cluster, parts.Controller.IsActive, parts.Metadata.Events),
+        new QuorumMetrics(parts.Quorum, parts.Metadata.Events, parts.Metadata.QuorumTraffic, parts.Options.Time).Write,
+        new TopicMetrics().Write,
+        (writer, cluster) => ReplicaMetrics.Write(writer, cluster, parts.Metadata.Events),
+        (writer, cluster) => ReplicaMetrics.WriteProducers(
+            writer, cluster, TimeSpan.FromMilliseconds(parts.Options.Config.Transactions.MaxTimeoutMs), parts.Options.Time.GetUtcNow()),
+        .. ReplicaMetrics.OfPartitions(),
+        (writer, _) => LogMetrics.Write(writer, parts.Logs),
+        ProcessMetrics.OfRequestThreads(parts.Options.Time),
+        (writer, _) => ClientMetrics.WriteConnections(writer, server.Connections, [.. listeners.Select(listener => listener.Name)], quotas),
+        (writer, _) => ClientMetrics.WriteFetchSessions(writer, parts.Requests.FetchSessions),
+        (writer, _) => ClientMetrics.WriteQuotas(writer, parts.Quotas),
+        (writer, _) => ClientMetrics.WriteTelemetry(writer, parts.Telemetry),
+        GroupMetrics.WriteLag,
+        (writer, cluster) => GroupMetrics.WriteCounts(writer, cluster.Groups, parts.Groups.Metrics),
+        (writer, _) => GroupMetrics.WriteDeadLetters(writer, parts.Sharing.DeadLetters.Written, parts.Sharing.DeadLetters.Failures),
+        (writer, cluster) => TransactionMetrics.Write(writer, cluster, parts.Transactions, parts.Coordination.Markers, parts.Coordination.TransactionGate.Counts),
     ];
 
-    /// <summary>The checks of /health/ready: with all of them right, a produce, a fetch and a group join succeed.</summary>
-    public static IEnumerable<IHealthCheck> Checks(BrokerView view, BrokerOptions options, IReadOnlyList<ListenerEndpoint> listeners) =>
-    [
-        new MetadataCheck(view, options.Config.Node.IsBroker),
-        new LogDirectoriesCheck(() => view.LogDirectories.Select(directory => (directory.Path, directory.Failure)), options.Storage),
-        .. options.Config.Node.IsBroker ? [new ListenersCheck(() => listeners)] : Array.Empty<IHealthCheck>(),
-        new GroupsCheck(view),
-    ];
+    /// <summary>The checks of /health/ready. If all pass, a produce, a fetch and a group join succeed.</summary>
+    public static HealthCheck[] Checks(BrokerParts parts, IReadOnlyList<ListenerEndpoint> listeners)
+    {
+        bool isBroker = parts.Options.Config.Node.IsBroker;
+        var directories = new LogDirectoriesCheck(() => parts.Logs.Directories.Select(directory => (directory.Path, directory.Failure)), parts.Options.Storage);
+        return
+        [
+            new("metadata", _ => new(
+                isBroker && !parts.Image.Cluster.IsActive(parts.NodeId) ? "the broker is not registered, or fenced"
+                : !parts.Quorum.Leader.HasLeader ? "no controller decides"
+                : null)),
+            new("log directories", _ => new(directories.Run())),
+            .. isBroker ? [new("listeners", cancellation => ListenersCheck.RunAsync(listeners, isBroker, cancellation))] : Array.Empty<HealthCheck>(),
+            new("groups", _ => new(parts.Groups.IsLoaded ? null : "the group coordinator is loading")),
+        ];
+    }
 }

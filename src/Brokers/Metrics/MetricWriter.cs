@@ -5,15 +5,12 @@ using System.Text;
 namespace Compat.Brokers.Metrics;
 
 /// <summary>Writes families of samples in the Prometheus text format (0.0.4).</summary>
-/// <param name="output">Where to write; the memory of what was written is the caller's to hand on.</param>
+/// <param name="output">Where to write; the caller sends and resets it.</param>
 internal sealed class MetricWriter(ArrayBufferWriter<byte> output)
 {
     private const int MaxNumberLength = 32;
 
     private string _family = string.Empty;
-
-    /// <summary>Bytes written and not yet handed on.</summary>
-    public int PendingBytes => output.WrittenCount;
 
     /// <summary>Begins a family of values that go up and down.</summary>
     public MetricWriter Gauge(string name, string help) => Begin(name, help, "gauge"u8);
@@ -60,6 +57,21 @@ internal sealed class MetricWriter(ArrayBufferWriter<byte> output)
         output.Write("}"u8);
         Value(value);
     }
+
+    /// <summary>A sample of a partition.</summary>
+    public void Sample(string topic, int partition, double value) => Sample("topic", topic, "partition", partition.ToString(CultureInfo.InvariantCulture), value);
+
+    /// <summary>A sample for each item, with one label.</summary>
+    public void Samples<T>(string label, IEnumerable<T> items, Func<T, string> labelOf, Func<T, double> valueOf)
+    {
+        foreach (T item in items)
+        {
+            Sample(label, labelOf(item), valueOf(item));
+        }
+    }
+
+    /// <summary>A sample for each value of one label.</summary>
+    public void Samples(string label, IEnumerable<string> labelValues, Func<string, double> valueOf) => Samples(label, labelValues, value => value, valueOf);
 
     private MetricWriter Begin(string name, string help, ReadOnlySpan<byte> type)
     {

@@ -1,104 +1,75 @@
-using System.Net;
-using System.Net.Sockets;
-using Compat.Brokers.Configuration;
-using Compat.Brokers.Configuration.Listeners;
+using System.Buffers;
 using Compat.Brokers.Health;
-using Compat.Brokers.Http;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Views;
-using Compat.Platform;
-using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Metrics;
 
 /// <summary>
-/// What a broker shows of itself over HTTP: /metrics, /health/live and /health/ready. It listens from the first moment of the start, so
-/// that a broker that recovers for long is known to live; what it shows comes with <see cref="Serve"/>.
+/// Writes whole metric families; no other source writes one of the same name. A source reads the broker's state during a scrape, so nothing is stored twice
+/// or counted on the path of a record.
 /// </summary>
-internal sealed class Monitoring : IAsyncDisposable
+internal delegate void MetricSource(MetricWriter writer, ClusterState cluster);
+
+/// <summary>
+/// A broker's metrics and health. It exists from the beginning of the start, so that a broker in a long recovery is known to be alive.
+/// </summary>
+public sealed class Monitoring : IRequestObserver
 {
+    /// <summary>Metrics are sent in pieces of this size. A source with many partitions may exceed it by its own size.</summary>
+    private const int FlushBytes = 64 * 1024;
+
     private static readonly TimeSpan CheckLimit = TimeSpan.FromSeconds(5);
 
     private readonly IRequestMeter? _meter;
     private readonly TimeProvider _time;
-    private volatile MetricsPage _metrics;
-    private volatile IReadOnlyList<IHealthCheck> _checks;
-    private volatile Func<string>? _promise;
-    private HttpEndpoint? _endpoint;
+    private volatile Content _content;
 
-    private Monitoring(IRequestMeter? meter, Func<CancellationToken, ValueTask<string>> describeStart, TimeProvider time)
+    internal Monitoring(IRequestMeter? meter, Func<CancellationToken, ValueTask<string>> describeStart, TimeProvider time)
     {
-        _checks = [new StartingCheck(describeStart)];
         _meter = meter;
-        _metrics = new MetricsPage(meter, view: null, sources: []);
-        Requests = meter is null ? null : new RequestMetrics(meter, time);
         _time = time;
+        _content = new Content(View: null, Sources: [], [new HealthCheck("start", async cancellation => await describeStart(cancellation))], DescribeDurability: null);
     }
 
-    /// <summary>Where requests are counted; null if nothing does.</summary>
-    public IRequestObserver? Requests { get; }
+    /// <summary>Counts requests; null if there is no meter.</summary>
+    internal IRequestObserver? Requests => _meter is null ? null : this;
 
-    /// <summary>The port it listens on.</summary>
-    public int Port => _endpoint!.Port;
-
-    /// <summary>Listens where the configuration says; null when it says nothing.</summary>
-    /// <param name="config">Where to listen.</param>
-    /// <param name="meter">What counts requests; null for nothing.</param>
-    /// <param name="describeStart">Says why the broker is not ready before <see cref="Serve"/>.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="loggers">Where failures are said.</param>
-    /// <param name="resource">What can be changed there; null for nothing.</param>
-    /// <exception cref="SocketException">The address or the port cannot be had.</exception>
-    public static Monitoring? Start(
-        MetricsConfig config,
-        IRequestMeter? meter,
-        Func<CancellationToken, ValueTask<string>> describeStart,
-        TimeProvider time,
-        ILoggerFactory loggers,
-        IHttpResource? resource)
+    /// <summary>Writes all metrics in the Prometheus text format.</summary>
+    public async Task WriteMetricsAsync(Stream output, CancellationToken cancellation)
     {
-        if (config.Port is not { } port)
+        Content content = _content;
+        ArrayBufferWriter<byte> buffer = new(FlushBytes);
+        MetricWriter writer = new(buffer);
+        ProcessMetrics.Write(writer);
+        ClusterState? cluster = content.View is null ? null : await content.View.ReadAsync();
+        foreach (MetricSource source in content.Sources)
         {
-            return null;
+            source(writer, cluster!);
+            if (buffer.WrittenCount >= FlushBytes)
+            {
+                await output.WriteAsync(buffer.WrittenMemory, cancellation);
+                buffer.ResetWrittenCount();
+            }
         }
 
-        Monitoring monitoring = new(meter, describeStart, time);
-        monitoring._endpoint = HttpEndpoint.Start(AddressesOf(config.Host), port, monitoring.Pages(), time, loggers.CreateLogger<HttpEndpoint>(), resource);
-        return monitoring;
+        await output.WriteAsync(buffer.WrittenMemory, cancellation);
+        await (_meter?.WriteAsync(output, cancellation) ?? Task.CompletedTask);
     }
 
-    /// <summary>Shows a broker that serves.</summary>
-    /// <param name="view">What it knows of its cluster.</param>
-    /// <param name="sources">What it measures.</param>
-    /// <param name="checks">What has to be right for it to be ready.</param>
-    /// <param name="promise">What an acknowledgement promises now.</param>
-    public void Serve(BrokerView view, IReadOnlyList<IMetricSource> sources, IEnumerable<IHealthCheck> checks, Func<string> promise)
+    /// <summary>Runs the readiness checks. The report's last line states the durability guarantee.</summary>
+    public async Task<HealthReport> CheckAsync(CancellationToken cancellation)
     {
-        _promise = promise;
-        _metrics = new MetricsPage(_meter, view, sources);
-        _checks = [.. checks];
+        Content content = _content;
+        HealthReport report = await HealthReport.MakeAsync(content.Checks, CheckLimit, _time, cancellation);
+        return content.DescribeDurability is { } describe ? report with { Text = $"{report.Text}{describe()}\n" } : report;
     }
 
-    /// <inheritdoc/>
-    public ValueTask DisposeAsync() => _endpoint?.DisposeAsync() ?? ValueTask.CompletedTask;
+    void IRequestObserver.OnAnswered(RequestContext request) => _meter!.Count(request.ApiKey, request.ApiVersion, _time.GetElapsedTime(request.ReceivedAt).TotalMilliseconds);
 
-    private static IReadOnlyList<IPAddress> AddressesOf(string? host)
-    {
-        ListenerEndpoint endpoint = new("METRICS", SecurityProtocol.Plaintext, host, 0);
-        return endpoint.BindAddresses ?? Dns.GetHostAddresses(endpoint.Host!);
-    }
+    /// <summary>Called when the broker has started.</summary>
+    internal void Serve(BrokerView view, MetricSource[] sources, HealthCheck[] checks, Func<string> describeDurability) =>
+        _content = new Content(view, sources, checks, describeDurability);
 
-    private Dictionary<string, Func<CancellationToken, Task<HttpPage>>> Pages() => new(StringComparer.Ordinal)
-    {
-        ["/metrics"] = _ => Task.FromResult(new HttpPage("200 OK", MetricsPage.ContentType, _metrics.WriteAsync)),
-        ["/health/live"] = _ => Task.FromResult(HttpPage.Text("200 OK", "alive\n")),
-        ["/health/ready"] = ReadyAsync,
-    };
-
-    private async Task<HttpPage> ReadyAsync(CancellationToken cancellation)
-    {
-        HealthReport report = await HealthReport.MakeAsync(_checks, CheckLimit, _time, cancellation);
-        string promise = _promise is { } describe ? $"{describe()}\n" : "";
-        return HttpPage.Text(report.IsHealthy ? "200 OK" : "503 Service Unavailable", report + promise);
-    }
+    private sealed record Content(BrokerView? View, MetricSource[] Sources, HealthCheck[] Checks, Func<string>? DescribeDurability);
 }

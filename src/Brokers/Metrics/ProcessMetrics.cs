@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Compat.Brokers.Platform;
+using Compat.Platform;
 
 namespace Compat.Brokers.Metrics;
 
@@ -26,6 +27,25 @@ internal static class ProcessMetrics
             writer.Gauge("kafka_server_kafkaserver_linux_disk_read_bytes", "Bytes that the process has read from disks.").Sample(read);
             writer.Gauge("kafka_server_kafkaserver_linux_disk_write_bytes", "Bytes that the process has written to disks.").Sample(written);
         }
+    }
+
+    /// <summary>
+    /// How idle the threads are that serve connections. The same threads receive, process and respond, so Kafka's network processors and
+    /// request handlers are one here. The operating system counts their processor time at no cost to them.
+    /// </summary>
+    public static MetricSource OfRequestThreads(TimeProvider time)
+    {
+        var busy = new RecentRate(time, ProcessCounters.ThreadsNamed(SocketPoller.ThreadName)?.ProcessorTime.TotalSeconds ?? 0);
+        return (writer, _) =>
+        {
+            if (ProcessCounters.ThreadsNamed(SocketPoller.ThreadName) is var (count, processorTime))
+            {
+                double idle = Math.Clamp(1 - (busy.PerSecond(processorTime.TotalSeconds) / count), 0, 1);
+                const string Help = "Share of the last minute in which the threads that serve connections did not use a processor.";
+                writer.Gauge("kafka_network_socketserver_networkprocessoravgidle_percent", Help).Sample(idle);
+                writer.Gauge("kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent", Help).Sample(idle);
+            }
+        };
     }
 
     private static void WriteAsJvm(MetricWriter writer, Process self)

@@ -35,6 +35,7 @@ internal sealed class BrokerProcess
             MaxOpenFiles = OpenFiles.Limit / options.Brokers,
             FindMachineName = static () => "localhost",
             OpenNetwork = _ => _network,
+            CreateHttpServer = config.Metrics.Port is null ? null : WebLoader.Find(),
             Faults = kafka.Faults.List,
             Intercept = faults => options.Release is { } release ? new ReleaseInterceptor(release, members.Watch(faults)) : members.Watch(faults),
             ObserveRequests = parts => new TrafficRecorder(

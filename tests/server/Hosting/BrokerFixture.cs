@@ -6,6 +6,7 @@ using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
 using Compat.Log.Storage;
 using Compat.Server.Tests.Transport;
+using Compat.Web;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Server.Tests.Hosting;
@@ -46,6 +47,7 @@ internal sealed class BrokerFixture : IAsyncDisposable
         Time = TimeProvider.System,
         CreateRandom = () => new Random(1),
         Loggers = loggers,
+        CreateHttpServer = MetricsSite.Create,
     };
 
     public async Task<TcpClient> ConnectAsync()

@@ -97,6 +97,8 @@ public class FaultResourceTests
         using HttpResponseMessage response = await http.PostAsJsonAsync($"http://localhost:{broker.Broker.MetricsPort}/faults", new { drop = true, client });
 
         Assert.Equal($$"""{"id":1,"client":"{{client}}","drop":true,"hits":0}""", await response.Content.ReadAsStringAsync());
+        using HttpResponseMessage tooLong = await http.PostAsJsonAsync($"http://localhost:{broker.Broker.MetricsPort}/faults", new { drop = true, client = new string('c', 64 * 1024) });
+        Assert.Equal((HttpStatusCode.BadRequest, "bad request\n"), (tooLong.StatusCode, await tooLong.Content.ReadAsStringAsync()));
     }
 
     [Theory]
@@ -106,14 +108,13 @@ public class FaultResourceTests
     [InlineData("-1\r\n", "400")]
     [InlineData("fffffffff\r\n", "400")]
     [InlineData("ffffffff\r\n", "400")]
-    [InlineData("10001\r\n", "400")]
     public async Task Pieces_have_their_length_in_front(string body, string status)
     {
         await using MonitoredBroker broker = await MonitoredBroker.StartAsync("faults.enable=true");
         using TcpClient client = new();
         await client.ConnectAsync("localhost", broker.Broker.MetricsPort!.Value);
         using StreamReader reader = new(client.GetStream());
-        await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"POST /faults HTTP/1.1\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n{body}"));
+        await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"POST /faults HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n{body}"));
 
         Assert.StartsWith($"HTTP/1.1 {status} ", await reader.ReadLineAsync(), StringComparison.Ordinal);
     }
@@ -128,6 +129,7 @@ public class FaultResourceTests
         using HttpResponseMessage posted = await client.PostAsync(url, form);
         client.DefaultRequestHeaders.Host = "rebound.example";
         using HttpResponseMessage rebound = await client.PostAsJsonAsync(url, new { drop = true });
+        Assert.Equal("[]", await client.GetStringAsync(url));
 
         Assert.Equal((HttpStatusCode.UnsupportedMediaType, HttpStatusCode.Forbidden), (posted.StatusCode, rebound.StatusCode));
         Assert.Equal("[]", (await SendAsync(broker, HttpMethod.Get, "/faults")).Text);
@@ -177,7 +179,7 @@ public class FaultResourceTests
         using TcpClient client = new();
         await client.ConnectAsync("localhost", broker.Broker.MetricsPort!.Value);
         using StreamReader reader = new(client.GetStream());
-        await client.GetStream().WriteAsync("POST /faults HTTP/1.1\r\nContent-Length: 500000\r\n\r\n"u8.ToArray());
+        await client.GetStream().WriteAsync("POST /faults HTTP/1.1\r\nHost: localhost\r\nContent-Length: 500000\r\n\r\n"u8.ToArray());
 
         string? status = await reader.ReadLineAsync();
         await client.GetStream().WriteAsync(new byte[500_000]);

@@ -10,27 +10,27 @@ public class HealthTests
     [Fact]
     public async Task A_report_is_healthy_when_every_check_passes()
     {
-        HealthReport report = await ReportAsync(new Check("a", null), new Check("b", null));
+        HealthReport report = await ReportAsync(Check("a", null), Check("b", null));
         Assert.True(report.IsHealthy);
-        Assert.Equal("ok   a\nok   b\n", report.ToString());
+        Assert.Equal("ok   a\nok   b\n", report.Text);
     }
 
     [Fact]
     public async Task A_report_says_which_check_fails_and_why()
     {
-        HealthReport report = await ReportAsync(new Check("a", null), new Check("b", "it is broken"));
+        HealthReport report = await ReportAsync(Check("a", null), Check("b", "it is broken"));
         Assert.False(report.IsHealthy);
-        Assert.Equal("ok   a\nFAIL b: it is broken\n", report.ToString());
+        Assert.Equal("ok   a\nFAIL b: it is broken\n", report.Text);
     }
 
     [Fact]
     public async Task A_check_that_does_not_answer_fails()
     {
         FakeTimeProvider time = new();
-        Task<HealthReport> report = HealthReport.MakeAsync([new HangingCheck()], TimeSpan.FromSeconds(5), time, CancellationToken.None);
+        Task<HealthReport> report = HealthReport.MakeAsync([new HealthCheck("hangs", HangAsync)], TimeSpan.FromSeconds(5), time, CancellationToken.None);
         Assert.False(report.IsCompleted);
         time.Advance(TimeSpan.FromSeconds(5));
-        Assert.Equal("FAIL hangs: no answer within 5 s\n", (await report).ToString());
+        Assert.Equal("FAIL hangs: no answer within 5 s\n", (await report).Text);
     }
 
     [Fact]
@@ -56,17 +56,17 @@ public class HealthTests
     }
 
     [Fact]
-    public async Task A_broker_that_cannot_write_is_alive_and_not_ready()
+    public void A_broker_that_cannot_write_is_alive_and_not_ready()
     {
         LogDirectoriesCheck check = new(() => [("/data", null)], new ReadOnlyStorage());
-        Assert.Equal("/data: read-only file system", await check.CheckAsync(CancellationToken.None));
+        Assert.Equal("/data: read-only file system", check.Run());
     }
 
     [Fact]
-    public async Task A_directory_that_failed_is_told_with_its_failure()
+    public void A_directory_that_failed_is_told_with_its_failure()
     {
         LogDirectoriesCheck check = new(() => [("/data", new IOException("input/output error"))], new ReadOnlyStorage());
-        Assert.Equal("/data: input/output error", await check.CheckAsync(CancellationToken.None));
+        Assert.Equal("/data: input/output error", check.Run());
     }
 
     [Fact]
@@ -112,24 +112,14 @@ public class HealthTests
         return (isReady, output.ToString().Trim());
     }
 
-    private static Task<HealthReport> ReportAsync(params IHealthCheck[] checks) =>
+    private static Task<HealthReport> ReportAsync(params HealthCheck[] checks) =>
         HealthReport.MakeAsync(checks, TimeSpan.FromSeconds(5), TimeProvider.System, CancellationToken.None);
 
-    private sealed class Check(string name, string? problem) : IHealthCheck
+    private static HealthCheck Check(string name, string? problem) => new(name, _ => new(problem));
+
+    private static async ValueTask<string?> HangAsync(CancellationToken cancellation)
     {
-        public string Name => name;
-
-        public ValueTask<string?> CheckAsync(CancellationToken cancellation) => ValueTask.FromResult(problem);
-    }
-
-    private sealed class HangingCheck : IHealthCheck
-    {
-        public string Name => "hangs";
-
-        public async ValueTask<string?> CheckAsync(CancellationToken cancellation)
-        {
-            await Task.Delay(Timeout.Infinite, cancellation);
-            return null;
-        }
+        await Task.Delay(Timeout.Infinite, cancellation);
+        return null;
     }
 }

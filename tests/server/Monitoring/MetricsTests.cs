@@ -183,11 +183,13 @@ public class MetricsTests
     }
 
     [Theory]
-    [InlineData("GET /metrics HTTP/1.1\r\n\r\n", "HTTP/1.1 200 OK")]
+    [InlineData("GET /metrics HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", "HTTP/1.1 200 OK")]
     [InlineData("GET /metrics?name=x HTTP/1.0\r\nHost: x\r\n\r\n", "HTTP/1.1 200 OK")]
-    [InlineData("HEAD /metrics HTTP/1.1\r\n\r\n", "HTTP/1.1 200 OK")]
-    [InlineData("GET /other HTTP/1.1\r\n\r\n", "HTTP/1.1 404 Not Found")]
-    [InlineData("POST /metrics HTTP/1.1\r\n\r\n", "HTTP/1.1 405 Method Not Allowed")]
+    [InlineData("HEAD /metrics HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", "HTTP/1.1 200 OK")]
+    [InlineData("GET /other HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", "HTTP/1.1 404 Not Found")]
+    [InlineData("POST /metrics HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", "HTTP/1.1 405 Method Not Allowed")]
+    [InlineData("GET /metrics HTTP/1.0\r\n\r\n", "HTTP/1.1 200 OK")]
+    [InlineData("GET /metrics HTTP/1.1\r\n\r\n", "HTTP/1.1 400 Bad Request")]
     [InlineData("nonsense\r\n\r\n", "HTTP/1.1 400 Bad Request")]
     [InlineData("GET /metrics SPDY/1\r\n\r\n", "HTTP/1.1 400 Bad Request")]
     public async Task The_listener_answers_what_HTTP_demands(string request, string status)
@@ -195,7 +197,10 @@ public class MetricsTests
         await using MonitoredBroker broker = await MonitoredBroker.StartAsync();
         string answer = await SendAsync(broker, Encoding.ASCII.GetBytes(request));
         Assert.StartsWith(status + "\r\n", answer, StringComparison.Ordinal);
-        Assert.Equal(request.StartsWith("HEAD", StringComparison.Ordinal), answer.EndsWith("\r\n\r\n", StringComparison.Ordinal));
+
+        // Kestrel refuses a malformed head without a body.
+        bool hasBody = !request.StartsWith("HEAD", StringComparison.Ordinal) && !status.Contains("400", StringComparison.Ordinal);
+        Assert.Equal(hasBody, answer.Split("\r\n\r\n", 2)[1].Length > 0);
     }
 
     [Fact]

@@ -7,6 +7,7 @@ using Compat.Brokers.Hosting;
 using Compat.Log.Storage;
 using Compat.Server.Tests.Configuration;
 using Compat.Server.Tests.Coverage;
+using Compat.Web;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -52,6 +53,7 @@ internal sealed class MonitoredBroker : IAsyncDisposable
             CreateRandom = () => new Random(1),
             Loggers = NullLoggerFactory.Instance,
             CreateRequestMeter = () => new PrometheusMeter(),
+            CreateHttpServer = MetricsSite.Create,
         });
         await broker.StartAsync();
         return new MonitoredBroker(broker, storage);

@@ -1,0 +1,117 @@
+using System.IO.Pipelines;
+using System.Net;
+using Compat.Platform;
+
+namespace Compat.Brokers.Http;
+
+/// <summary>An accepted channel as a pair of pipes. A pending read of a pipe can be cancelled, which an HTTP server needs for its timeouts.</summary>
+public sealed class HttpConnection : IDuplexPipe
+{
+    private readonly Pipe _requests = new(new PipeOptions(useSynchronizationContext: false));
+    private readonly Pipe _responses = new(new PipeOptions(useSynchronizationContext: false));
+    private readonly CancellationTokenSource _aborted = new();
+    private readonly IByteChannel _channel;
+    private volatile bool _isBusy;
+
+    internal HttpConnection(IByteChannel channel) => _channel = channel;
+
+    /// <inheritdoc/>
+    public PipeReader Input => _requests.Reader;
+
+    /// <inheritdoc/>
+    public PipeWriter Output => _responses.Writer;
+
+    /// <summary>The client's address.</summary>
+    public IPEndPoint RemoteEndPoint => _channel.RemoteEndPoint;
+
+    /// <summary>Whether the listener encrypts the connection. The pipes carry plain text either way.</summary>
+    public bool IsTls { get; internal init; }
+
+    /// <summary>Cancelled when the connection fails or is aborted. A client that only closes its sending side still gets its responses.</summary>
+    public CancellationToken Aborted => _aborted.Token;
+
+    /// <summary>Set by the server while it answers a request. A busy connection is not closed to admit a new one.</summary>
+    public bool IsBusy
+    {
+        get => _isBusy;
+        set => _isBusy = value;
+    }
+
+    /// <summary>Closes the connection at once. Safe to call from any thread, any number of times.</summary>
+    public void Abort()
+    {
+        _channel.Abort();
+        _ = _aborted.CancelAsync();
+    }
+
+    /// <summary>Waits for the first request, passes the connection to the server, and sends what the server has left.</summary>
+    /// <param name="serve">Serves the connection.</param>
+    /// <param name="timeout">The limit for the time before and after <paramref name="serve"/>, where the server's own timeouts do not apply.</param>
+    /// <param name="time">The clock.</param>
+    internal async Task RunAsync(Func<HttpConnection, Task> serve, TimeSpan timeout, TimeProvider time)
+    {
+        using ITimer deadline = time.CreateTimer(_ => Abort(), null, timeout, Timeout.InfiniteTimeSpan);
+        if (await _channel.AuthenticateAsync() is null)
+        {
+            return;
+        }
+
+        (Task receiving, Task sending) = (ReceiveAsync(), SendAsync());
+        try
+        {
+            // A probe that only checks whether the port is open does not start the server.
+            ReadResult first = await Input.ReadAsync();
+            bool hasRequest = !first.Buffer.IsEmpty;
+            Input.AdvanceTo(first.Buffer.Start);
+            deadline.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            await (hasRequest ? serve(this) : Task.CompletedTask);
+        }
+        finally
+        {
+            deadline.Change(timeout, Timeout.InfiniteTimeSpan);
+            await Input.CompleteAsync();
+            await Output.CompleteAsync();
+            await sending;
+            Abort();
+            await receiving;
+        }
+    }
+
+    private async Task ReceiveAsync()
+    {
+        PipeWriter writer = _requests.Writer;
+        int received;
+        do
+        {
+            received = await _channel.ReceiveAsync(writer.GetMemory());
+            writer.Advance(Math.Max(received, 0));
+        }
+        while (received > 0 && !(await writer.FlushAsync()).IsCompleted);
+
+        if (received == IByteChannel.Failed)
+        {
+            Abort();
+        }
+
+        await writer.CompleteAsync();
+    }
+
+    private async Task SendAsync()
+    {
+        PipeReader reader = _responses.Reader;
+        for (bool isOpen = true; isOpen;)
+        {
+            ReadResult result = await reader.ReadAsync();
+            isOpen = !result.IsCompleted;
+            if (!result.Buffer.IsEmpty && !await _channel.SendAsync([.. result.Buffer]))
+            {
+                Abort();
+                break;
+            }
+
+            reader.AdvanceTo(result.Buffer.End);
+        }
+
+        await reader.CompleteAsync();
+    }
+}

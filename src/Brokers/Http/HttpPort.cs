@@ -1,0 +1,122 @@
+using System.Net;
+using System.Net.Sockets;
+using Compat.Brokers.Platform;
+using Compat.Brokers.Transport;
+using Compat.Platform;
+using Microsoft.Extensions.Logging;
+
+namespace Compat.Brokers.Http;
+
+/// <summary>
+/// Accepts HTTP connections and passes them to a server. It creates the server at the first request, because Kestrel takes several megabytes and a thread.
+/// </summary>
+internal sealed partial class HttpPort(Func<IHttpServer> createServer, TimeProvider time, ILogger logger) : IAsyncDisposable
+{
+    /// <summary>The most open connections. The oldest one that is not busy is closed for a new one, so silent clients cannot block the port.</summary>
+    internal const int MaxConnections = 80;
+
+    private static readonly TimeSpan ClientTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly Lock _lock = new();
+    private readonly List<HttpConnection> _connections = [];
+    private List<SocketChannelListener> _sockets = [];
+    private Task _accepting = Task.CompletedTask;
+    private IHttpServer? _server;
+    private bool _isStopped;
+
+    /// <summary>Encrypts the connections; null for plain HTTP.</summary>
+    public IListenerSecurity? Security { get; init; }
+
+    /// <summary>The bound port.</summary>
+    public int Port => _sockets[0].EndPoint.Port;
+
+    /// <summary>Starts to listen. Port 0 selects one that is free on all addresses.</summary>
+    /// <exception cref="SocketException">The port is in use, or this machine has none of the addresses.</exception>
+    public void Listen(IReadOnlyList<IPAddress> addresses, int port)
+    {
+        var options = new SocketOptions(ReceiveBufferBytes: -1, SendBufferBytes: -1, MaxConnections);
+        _sockets = SharedPort.Bind(addresses, port, endPoint => SocketChannelListener.Bind(endPoint, options), socket => socket.EndPoint.Port);
+        _sockets.ForEach(socket => socket.Listen());
+        _accepting = Task.WhenAll(_sockets.ConvertAll(socket => Task.Run(() => AcceptAsync(socket))));
+    }
+
+    /// <summary>Stops listening and aborts all connections.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        _sockets.ForEach(socket => socket.Dispose());
+        await _accepting;
+        lock (_lock)
+        {
+            _isStopped = true;
+            Array.ForEach([.. _connections], connection => connection.Abort());
+        }
+
+        await (_server?.DisposeAsync() ?? ValueTask.CompletedTask);
+    }
+
+    private async Task AcceptAsync(SocketChannelListener socket)
+    {
+        while (await socket.AcceptAsync() is var accepted && accepted != AcceptResult.Closed)
+        {
+            if (accepted.Channel is null)
+            {
+                // File handles are short until a connection ends.
+                await Task.Delay(ConnectionServer.AcceptPause, time);
+            }
+            else
+            {
+                _ = RunAsync(accepted.Channel);
+            }
+        }
+    }
+
+    private async Task RunAsync(IByteChannel accepted)
+    {
+        if (!accepted.TryOpen())
+        {
+            accepted.Dispose();
+            return;
+        }
+
+        using IByteChannel channel = Security?.Protect(accepted) ?? accepted;
+        var connection = new HttpConnection(channel) { IsTls = channel != accepted };
+        Admit(connection);
+        try
+        {
+            await connection.RunAsync(ServeAsync, ClientTimeout, time);
+        }
+        catch (Exception e)
+        {
+            LogFailed(logger, e);
+        }
+
+        lock (_lock)
+        {
+            _connections.Remove(connection);
+        }
+    }
+
+    private void Admit(HttpConnection connection)
+    {
+        lock (_lock)
+        {
+            _connections.Add(connection);
+            if (_connections.Count > MaxConnections && _connections.Find(open => !open.IsBusy) is { } oldest)
+            {
+                _connections.Remove(oldest);
+                oldest.Abort();
+            }
+        }
+    }
+
+    private Task ServeAsync(HttpConnection connection)
+    {
+        lock (_lock)
+        {
+            return _isStopped ? Task.CompletedTask : (_server ??= createServer()).ServeAsync(connection);
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Serving an HTTP connection failed")]
+    private static partial void LogFailed(ILogger logger, Exception exception);
+}

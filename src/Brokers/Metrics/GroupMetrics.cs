@@ -1,0 +1,84 @@
+using System.Globalization;
+using Compat.Brokers.Views;
+using Compat.Coordination.Groups;
+
+namespace Compat.Brokers.Metrics;
+
+/// <summary>The groups that this broker coordinates. Each group is reported by one broker, so a sum over the cluster counts it once.</summary>
+internal static class GroupMetrics
+{
+    /// <summary>kafka_consumergroup_*: offsets and lag, as kafka_exporter reports them.</summary>
+    public static void WriteLag(MetricWriter writer, ClusterState cluster)
+    {
+        IReadOnlyList<CommittedOffsetSummary> offsets = cluster.Groups.Offsets;
+        WriteWithSums(writer, "kafka_consumergroup_current_offset", "Offset the group has committed", offsets, offset => offset.Offset);
+        WriteWithSums(writer, "kafka_consumergroup_lag", "Records between the group's committed offset and the high watermark", offsets, offset => cluster.LagOf(offset));
+        writer.Gauge("kafka_consumergroup_members", "Members of the group.").Samples("consumergroup", cluster.Groups.Groups, group => group.GroupId, group => group.MemberCount);
+    }
+
+    /// <summary>The counts of Kafka's group coordinator.</summary>
+    public static void WriteCounts(MetricWriter writer, GroupCoordinatorSnapshot snapshot, GroupCoordinatorMetrics counts)
+    {
+        const string Prefix = "kafka_coordinator_group_groupmetadatamanager_";
+        writer.Gauge(Prefix + "numgroups", "Groups coordinated here.").Sample(snapshot.Groups.Count);
+        writer.Gauge(Prefix + "numoffsets", "Committed offsets kept here.").Sample(snapshot.Offsets.Count);
+        foreach (string state in (string[])["Empty", "PreparingRebalance", "CompletingRebalance", "Stable", "Dead"])
+        {
+            writer.Gauge($"{Prefix}numgroups{state.ToLowerInvariant()}", $"Groups in state {state}.").Sample(snapshot.Groups.Count(group => group.State == state));
+        }
+
+        const string CountPrefix = "kafka_server_group_coordinator_metrics_";
+        writer.Counter(CountPrefix + "group_completed_rebalance_count", "Rebalances that were completed.").Sample(counts.CompletedRebalances);
+        writer.Counter(CountPrefix + "consumer_group_rebalance_count", "How often members or topics of consumer groups called for another assignment.")
+            .Sample(counts.ConsumerGroupRebalances);
+        writer.Counter(CountPrefix + "share_group_rebalance_count", "How often members or topics of share groups called for another assignment.")
+            .Sample(counts.ShareGroupRebalances);
+        writer.Counter(CountPrefix + "streams_group_rebalance_count", "How often members, topics or settings of streams groups called for another assignment.")
+            .Sample(counts.StreamsGroupRebalances);
+        writer.Gauge(CountPrefix + "group_count", "Groups coordinated here, by protocol.")
+            .Samples("protocol", ["classic", "consumer", "share", "streams"], protocol => snapshot.Groups.Count(group => group.GroupType == protocol));
+        WriteStates("consumer", "Empty", "Assigning", "Reconciling", "Stable", "Dead");
+        WriteStates("share", "Empty", "Stable", "Dead");
+        WriteStates("streams", "Empty", "NotReady", "Assigning", "Reconciling", "Stable", "Dead");
+        writer.Counter(CountPrefix + "offset_commit_count", "Offsets committed.").Sample(counts.OffsetCommits);
+        writer.Counter(CountPrefix + "offset_expiration_count", "Offsets that expired.").Sample(counts.OffsetExpirations);
+        writer.Counter(CountPrefix + "offset_deletion_count", "Offsets deleted.").Sample(counts.OffsetDeletions);
+
+        void WriteStates(string protocol, params string[] states) =>
+            writer.Gauge($"{CountPrefix}{protocol}_group_count", $"Groups of the {protocol} protocol coordinated here, by state.")
+                .Samples("state", states, state => snapshot.Groups.Count(group => group.GroupType == protocol && group.State == state));
+    }
+
+    /// <summary>kafka_server_sharegroupmetrics_*: the dead letters of share groups.</summary>
+    public static void WriteDeadLetters(MetricWriter writer, long written, long failures)
+    {
+        const string Prefix = "kafka_server_sharegroupmetrics_deadletterqueue";
+        writer.Counter(Prefix + "recordcount_count", "Records written to dead-letter topics.").Sample(written);
+        writer.Counter(Prefix + "failedproducerequestspersec_count", "Attempts to write one that failed. The record is kept and tried again.").Sample(failures);
+    }
+
+    /// <summary>Writes a family by partition and its sums by topic. An unknown value is left out rather than shown as zero, and so is its sum.</summary>
+    private static void WriteWithSums(MetricWriter writer, string name, string help, IReadOnlyList<CommittedOffsetSummary> offsets, Func<CommittedOffsetSummary, long?> valueOf)
+    {
+        writer.Gauge(name, $"{help}.");
+        Dictionary<(string Group, string Topic), long?> sums = [];
+        foreach (CommittedOffsetSummary offset in offsets)
+        {
+            (string topic, long? value) = (offset.TopicPartition.Topic, valueOf(offset));
+            sums[(offset.GroupId, topic)] = sums.GetValueOrDefault((offset.GroupId, topic), 0) + value;
+            if (value is { } known)
+            {
+                writer.Sample([("consumergroup", offset.GroupId), ("topic", topic), ("partition", offset.TopicPartition.Partition.ToString(CultureInfo.InvariantCulture))], known);
+            }
+        }
+
+        writer.Gauge(name + "_sum", $"{help}, summed over the topic's partitions.");
+        foreach (((string group, string topic), long? sum) in sums)
+        {
+            if (sum is { } known)
+            {
+                writer.Sample("consumergroup", group, "topic", topic, known);
+            }
+        }
+    }
+}

@@ -1,0 +1,59 @@
+using System.Reflection;
+using System.Runtime.InteropServices;
+using System.Runtime.Loader;
+using Compat.Brokers.Hosting;
+using Compat.Brokers.Http;
+using Compat.Brokers.Platform;
+using Compat.Log.Storage;
+
+namespace Compat.Testing.Cluster;
+
+/// <summary>
+/// Loads src/Web with the ASP.NET Core that is installed beside the running .NET. A framework reference would make every test project depend on
+/// ASP.NET Core, although only brokers with an HTTP port use it. The separate context keeps the project's own Microsoft.Extensions versions out of Kestrel.
+/// </summary>
+internal sealed class WebLoader(string framework) : AssemblyLoadContext(Web)
+{
+    private const string Web = "Compat.Web";
+
+    /// <summary>An assembly that only the shared framework has. The old Kestrel packages on NuGet do not.</summary>
+    private const string Marker = "Microsoft.AspNetCore.Server.Kestrel.Transport.Quic.dll";
+
+    private static readonly Lazy<AssemblyLoadContext?> Context = new(FindContext);
+
+    /// <summary>Returns the factory of the HTTP server, which loads the assemblies when it is called.</summary>
+    /// <exception cref="BrokerStartException">ASP.NET Core is not installed.</exception>
+    public static Func<Broker, IHttpServer> Find()
+    {
+        AssemblyLoadContext context = Context.Value ?? throw new BrokerStartException(
+            $"metrics.port needs the ASP.NET Core {Environment.Version.Major} runtime, which comes with the SDK of that version. Install it, "
+            + "or add <FrameworkReference Include=\"Microsoft.AspNetCore.App\" /> to a self-contained test project.");
+        return broker => context.LoadFromAssemblyName(new AssemblyName(Web)).GetType("Compat.Web.MetricsSite")!.GetMethod("Create")!.CreateDelegate<Func<Broker, IHttpServer>>()(broker);
+    }
+
+    protected override Assembly? Load(AssemblyName assemblyName)
+    {
+        string path = assemblyName.Name == Web ? Default.LoadFromAssemblyName(assemblyName).Location : Path.Combine(framework, assemblyName.Name + ".dll");
+
+        // The broker passes types of these assemblies to the server, so both must use the same copy.
+        bool isShared = assemblyName.Name is "Microsoft.Extensions.Logging.Abstractions" or "Microsoft.Extensions.DependencyInjection.Abstractions" or "System.IO.Pipelines";
+        return !isShared && Path.Exists(path) ? LoadFromAssemblyPath(path) : null;
+    }
+
+    private static AssemblyLoadContext? FindContext()
+    {
+        if (AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES") is string assemblies && assemblies.Contains(Marker, StringComparison.Ordinal))
+        {
+            // The test project references ASP.NET Core itself.
+            return Default;
+        }
+
+        IStorage files = HostMachine.CreateStorage();
+        string versions = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "Microsoft.AspNetCore.App"));
+        string? latest = (files.DirectoryExists(versions) ? files.List(versions) : [])
+            .Select(version => version.Name)
+            .Where(version => version.StartsWith($"{Environment.Version.Major}.", StringComparison.Ordinal) && files.FileExists(Path.Combine(versions, version, Marker)))
+            .MaxBy(version => Version.TryParse(version, out Version? released) ? released : new Version());
+        return latest is null ? null : new WebLoader(Path.Combine(versions, latest));
+    }
+}

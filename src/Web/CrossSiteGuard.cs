@@ -1,0 +1,49 @@
+using System.Net;
+using Microsoft.AspNetCore.Http;
+
+namespace Compat.Web;
+
+/// <summary>
+/// Keeps web pages from changing a resource through the user's browser. A page can post a form to any address, and it can point its own domain at this
+/// machine (DNS rebinding). It cannot forge Origin or Host, and it cannot send JSON to another origin without a preflight, which is never granted.
+/// </summary>
+/// <param name="configuredHosts">The host names in the broker's configuration.</param>
+internal sealed class CrossSiteGuard(IReadOnlyCollection<string?> configuredHosts)
+{
+    /// <summary>Domains that public DNS does not delegate: those of this machine, of container runtimes and of Kubernetes.</summary>
+    private static readonly string[] PrivateDomains = [".localhost", ".localdomain", ".internal", ".svc", ".cluster.local"];
+
+    /// <summary>Checks a request that may change something. Returns null if it is allowed.</summary>
+    public (int Status, string Reason)? FindRefusal(HttpRequest request)
+    {
+        // Browsers always send a Host.
+        string? host = request.Headers.Host;
+        if (host is not null && !IsOwn(host))
+        {
+            return (StatusCodes.Status403Forbidden, $"the host {host} is not a name of this broker; use an IP address, localhost or a host of advertised.listeners");
+        }
+
+        if ((string?)request.Headers.Origin is { } origin && !origin.Equals($"{request.Scheme}://{host}", StringComparison.OrdinalIgnoreCase))
+        {
+            return (StatusCodes.Status403Forbidden, $"pages of the origin {origin} may not change this broker; send the request from the test's own process");
+        }
+
+        // A DELETE has no body to describe, and browsers send none to another origin without a preflight.
+        bool needsType = request.Method == "POST" || request.Body.Length > 0;
+        return needsType && !"application/json".Equals(request.ContentType?.Split(';')[0].Trim(), StringComparison.OrdinalIgnoreCase)
+            ? (StatusCodes.Status415UnsupportedMediaType, "send the header Content-Type: application/json")
+            : null;
+    }
+
+    private bool IsOwn(string authority)
+    {
+        int port = authority.LastIndexOf(':');
+        string host = (port > authority.LastIndexOf(']') ? authority[..port] : authority).TrimEnd('.');
+
+        // A name without a dot, such as localhost or a container's, is no public domain.
+        return IPAddress.TryParse(host, out _)
+            || !host.Contains('.', StringComparison.Ordinal)
+            || PrivateDomains.Any(domain => host.EndsWith(domain, StringComparison.OrdinalIgnoreCase))
+            || configuredHosts.Contains(host, StringComparer.OrdinalIgnoreCase);
+    }
+}

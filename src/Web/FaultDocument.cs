@@ -1,0 +1,175 @@
+using System.Text.Json;
+using Compat.Brokers.Faults;
+using Compat.Wire;
+
+namespace Compat.Web;
+
+/// <summary>A fault as JSON, for tests in any language.</summary>
+internal static class FaultDocument
+{
+    private const string Effects = "answer, delayMs, drop, close, loseAnswer, cutAnswer or hold";
+
+    /// <summary>Reads a fault.</summary>
+    /// <exception cref="FormatException">The document is not a fault; the message is one line for the user.</exception>
+    public static Fault Read(Stream json)
+    {
+        using JsonDocument document = Parse(json);
+        JsonElement root = document.RootElement.ValueKind == JsonValueKind.Object ? document.RootElement : throw new FormatException("a fault is a JSON object");
+        var fault = new Fault
+        {
+            Effect = ReadEffect(root),
+            Api = Text(root, "api") is { } api ? ParseApi(api) : null,
+            Topic = Text(root, "topic"),
+            Partitions = Numbers(root, "partitions"),
+            ClientId = Text(root, "client"),
+            Error = Text(root, "answer") is { } error ? ParseError(error) : ErrorCode.None,
+            Delay = TimeSpan.FromMilliseconds(Number(root, "delayMs", 0) ?? 0),
+            AnswerBytes = Number(root, "cutAnswer", 0) ?? 0,
+            After = Number(root, "after", 0) ?? 0,
+            Times = Number(root, "times", 1),
+        };
+        double probability = !root.TryGetProperty("probability", out JsonElement value) ? 1
+            : value.ValueKind == JsonValueKind.Number && value.GetDouble() is > 0 and <= 1 and var number ? number
+            : throw new FormatException("probability is a number above 0 and up to 1");
+        fault.HitByChance(probability, Number(root, "seed", int.MinValue) ?? 0);
+        return fault;
+    }
+
+    /// <summary>Writes a fault with its id and its hits.</summary>
+    public static void Write(Utf8JsonWriter writer, int id, Fault fault)
+    {
+        writer.WriteStartObject();
+        writer.WriteNumber("id", id);
+        if (fault.Api is { } api)
+        {
+            writer.WriteString("api", api.ToString());
+        }
+
+        WriteText(writer, "topic", fault.Topic);
+        WritePartitions(writer, fault.Partitions);
+        WriteText(writer, "client", fault.ClientId);
+        WriteEffect(writer, fault);
+        if (fault.After > 0)
+        {
+            writer.WriteNumber("after", fault.After);
+        }
+
+        if (fault.Times is { } times)
+        {
+            writer.WriteNumber("times", times);
+        }
+
+        if (fault.Probability < 1)
+        {
+            writer.WriteNumber("probability", fault.Probability);
+        }
+
+        writer.WriteNumber("hits", fault.Hits);
+        writer.WriteEndObject();
+    }
+
+    private static JsonDocument Parse(Stream json)
+    {
+        try
+        {
+            return JsonDocument.Parse(json);
+        }
+        catch (JsonException e)
+        {
+            throw new FormatException($"the body is not JSON: {e.Message}");
+        }
+    }
+
+    private static void WriteText(Utf8JsonWriter writer, string name, string? value)
+    {
+        if (value is not null)
+        {
+            writer.WriteString(name, value);
+        }
+    }
+
+    private static void WritePartitions(Utf8JsonWriter writer, IReadOnlyList<int>? partitions)
+    {
+        if (partitions is not null)
+        {
+            writer.WriteStartArray("partitions");
+            foreach (int partition in partitions)
+            {
+                writer.WriteNumberValue(partition);
+            }
+
+            writer.WriteEndArray();
+        }
+    }
+
+    private static void WriteEffect(Utf8JsonWriter writer, Fault fault)
+    {
+        switch (fault.Effect)
+        {
+            case FaultEffect.Answer:
+                writer.WriteString("answer", fault.Error.KafkaName());
+                break;
+            case FaultEffect.Delay:
+                writer.WriteNumber("delayMs", (long)fault.Delay.TotalMilliseconds);
+                break;
+            case FaultEffect.CutAnswer:
+                writer.WriteNumber("cutAnswer", fault.AnswerBytes);
+                break;
+            default:
+                writer.WriteBoolean(JsonNamingPolicy.CamelCase.ConvertName(fault.Effect.ToString()), true);
+                break;
+        }
+    }
+
+    /// <summary>Finds the one member that names an effect, and refuses unknown members.</summary>
+    private static FaultEffect ReadEffect(JsonElement fault)
+    {
+        FaultEffect? found = null;
+        foreach (JsonProperty member in fault.EnumerateObject())
+        {
+            FaultEffect? effect = member.Name switch
+            {
+                "api" or "topic" or "partitions" or "client" or "after" or "times" or "probability" or "seed" => null,
+                "answer" => FaultEffect.Answer,
+                "delayMs" => FaultEffect.Delay,
+                "cutAnswer" => FaultEffect.CutAnswer,
+                "drop" or "close" or "loseAnswer" or "hold" => member.Value.ValueKind == JsonValueKind.True
+                    ? Enum.Parse<FaultEffect>(member.Name, ignoreCase: true)
+                    : throw new FormatException($"{member.Name} can only be true"),
+                _ => throw new FormatException($"{member.Name} is not known; a fault has api, topic, partitions, client, one of {Effects}, and after, times, probability, seed"),
+            };
+            found = found is null || effect is null ? found ?? effect : throw new FormatException($"only one of {Effects} can happen");
+        }
+
+        return found ?? throw new FormatException($"it does not say what happens: {Effects}");
+    }
+
+    private static string? Text(JsonElement fault, string name) => !fault.TryGetProperty(name, out JsonElement value) ? null
+        : value.ValueKind == JsonValueKind.String && value.GetString() is { Length: > 0 } text ? text : throw new FormatException($"{name} is a text");
+
+    private static int? Number(JsonElement fault, string name, int least) => fault.TryGetProperty(name, out JsonElement value) ? ParseNumber(name, value, least) : null;
+
+    private static int[]? Numbers(JsonElement fault, string name) => !fault.TryGetProperty(name, out JsonElement value) ? null
+        : value.ValueKind == JsonValueKind.Array && value.GetArrayLength() > 0 ? [.. value.EnumerateArray().Select(each => ParseNumber(name, each, 0))]
+        : throw new FormatException($"{name} is a list of numbers such as [0, 2]");
+
+    private static int ParseNumber(string name, JsonElement value, int least) =>
+        value.ValueKind == JsonValueKind.Number && value.TryGetInt32(out int number) && number >= least
+            ? number : throw new FormatException(least == int.MinValue ? $"{name} is a whole number" : $"{name} is a whole number from {least} on");
+
+    private static ApiKey ParseApi(string name) => Enum.TryParse(name, out ApiKey api) && Enum.IsDefined(api) && !char.IsDigit(name[0])
+        ? api : throw new FormatException($"{name} is not the name of an API, such as Produce or Fetch");
+
+    private static ErrorCode ParseError(string name)
+    {
+        foreach (ErrorCode error in Enum.GetValues<ErrorCode>())
+        {
+            if (error != ErrorCode.None && error.KafkaName() == name)
+            {
+                return error;
+            }
+        }
+
+        throw new FormatException($"{name} is not one of Kafka's errors, such as NOT_LEADER_OR_FOLLOWER");
+    }
+}

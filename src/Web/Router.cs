@@ -1,0 +1,108 @@
+using Compat.Brokers.Http;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Logging;
+
+namespace Compat.Web;
+
+/// <summary>A path and its handler. By default a route serves only GET and HEAD, and only its exact path.</summary>
+internal sealed record Route(string Path, RequestDelegate AnswerAsync)
+{
+    /// <summary>Whether it also gets all other methods and all paths below its own. <see cref="CrossSiteGuard"/> checks the requests that can change it.</summary>
+    public bool IsResource { get; init; }
+
+    public bool Matches(string path) => path == Path || (IsResource && path.StartsWith(Path + "/", StringComparison.Ordinal));
+}
+
+/// <summary>Applies the limits to each request and calls its route. The route finds the complete body in memory.</summary>
+internal sealed partial class Router(IReadOnlyList<Route> routes, CrossSiteGuard guard, TimeProvider time, ILogger logger) : IHttpApplication<HttpContext>
+{
+    /// <summary>Requests that are answered at the same time. Others wait.</summary>
+    internal const int MaxConcurrentRequests = 16;
+
+    internal const int MaxBodyBytes = 64 * 1024;
+
+    /// <summary>The time from a request's head to the end of its response. After that the connection is closed.</summary>
+    internal static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly SemaphoreSlim _slots = new(MaxConcurrentRequests);
+
+    /// <inheritdoc/>
+    public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
+
+    /// <inheritdoc/>
+    public async Task ProcessRequestAsync(HttpContext context)
+    {
+        HttpConnection connection = context.Features.GetRequiredFeature<HttpConnection>();
+        using ITimer deadline = time.CreateTimer(_ => connection.Abort(), null, RequestTimeout, Timeout.InfiniteTimeSpan);
+        context.Request.IsHttps = connection.IsTls;
+        context.Response.Headers.CacheControl = "no-store";
+        if (!await TryBufferBodyAsync(context.Request))
+        {
+            await context.Response.SendTextAsync(StatusCodes.Status400BadRequest, "bad request\n");
+            return;
+        }
+
+        // A client that sends slowly holds no slot.
+        await _slots.WaitAsync(context.RequestAborted);
+        try
+        {
+            connection.IsBusy = true;
+            await AnswerAsync(context);
+        }
+        catch (Exception e) when (!connection.Aborted.IsCancellationRequested)
+        {
+            // Kestrel responds with status 500, or breaks off a response that has begun.
+            LogFailed(logger, e);
+            throw;
+        }
+        finally
+        {
+            connection.IsBusy = false;
+            _slots.Release();
+        }
+    }
+
+    /// <inheritdoc/>
+    public void DisposeContext(HttpContext context, Exception? exception)
+    {
+    }
+
+    /// <summary>Replaces the body with a copy in memory. Returns false if it is too long or malformed.</summary>
+    private static async Task<bool> TryBufferBodyAsync(HttpRequest request)
+    {
+        if (request.ContentLength > MaxBodyBytes)
+        {
+            return false;
+        }
+
+        // One more byte than allowed shows that a chunked body is too long.
+        byte[] body = new byte[request.ContentLength ?? (request.Headers.TransferEncoding.Count > 0 ? MaxBodyBytes + 1 : 0)];
+        try
+        {
+            int length = await request.Body.ReadAtLeastAsync(body, body.Length, throwOnEndOfStream: false);
+            request.Body = new MemoryStream(body, 0, length);
+            return length <= MaxBodyBytes;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+
+    private Task AnswerAsync(HttpContext context)
+    {
+        bool isRead = context.Request.Method is "GET" or "HEAD";
+        return routes.FirstOrDefault(route => route.Matches(context.Request.Path.Value ?? "")) switch
+        {
+            { IsResource: true } when !isRead && guard.FindRefusal(context.Request) is var (status, reason) => context.Response.SendErrorAsync(status, reason),
+            { } route when isRead || route.IsResource => route.AnswerAsync(context),
+            _ when isRead => context.Response.SendTextAsync(StatusCodes.Status404NotFound, string.Concat(routes.Where(route => !route.IsResource).Select(route => route.Path + "\n"))),
+            _ => context.Response.SendTextAsync(StatusCodes.Status405MethodNotAllowed, "only GET\n"),
+        };
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Answering an HTTP request failed")]
+    private static partial void LogFailed(ILogger logger, Exception exception);
+}
