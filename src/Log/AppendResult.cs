@@ -33,7 +33,8 @@ public readonly struct AppendResult
     /// <summary>The records that made the batch invalid; null or empty when it is not about single records (KIP-467).</summary>
     public IReadOnlyList<RecordError>? RecordErrors { get; init; }
 
-    internal static AppendResult Failed(ErrorCode code, string message, long logStartOffset, IReadOnlyList<RecordError>? records = null) => new()
+    /// <summary>The result of an append that was rejected.</summary>
+    public static AppendResult Failed(ErrorCode code, string message, long logStartOffset, IReadOnlyList<RecordError>? records = null) => new()
     {
         ErrorCode = code,
         ErrorMessage = message,

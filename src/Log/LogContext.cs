@@ -1,3 +1,4 @@
+using Compat.Log.Configuration;
 using Compat.Log.Flushing;
 using Compat.Log.Segments;
 using Compat.Log.Storage;
@@ -8,38 +9,28 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Log;
 
 /// <summary>What all logs of a broker share, so that a log itself is small.</summary>
-public sealed class LogContext
+/// <param name="storage">Where files are.</param>
+/// <param name="time">The clock.</param>
+/// <param name="random">For jitter and unique directory names.</param>
+/// <param name="logger">Where what happens is said.</param>
+public sealed class LogContext(IStorage storage, TimeProvider time, Random random, ILogger logger)
 {
-    private readonly Lock _randomLock = new();
-    private readonly Random _random;
+    /// <summary>Between two attempts to delete a directory that is still in use.</summary>
+    private static readonly TimeSpan DeletionPause = TimeSpan.FromSeconds(5);
 
-    /// <summary>Brings together what logs need from outside.</summary>
-    /// <param name="storage">Where files are.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="random">For jitter and unique directory names.</param>
-    /// <param name="logger">Where what happens is said.</param>
-    public LogContext(IStorage storage, TimeProvider time, Random random, ILogger logger)
-    {
-        Storage = new NameTrackingStorage(storage);
-        Time = time;
-        _random = random;
-        Logger = logger;
-        Later = new DelayedActions(time, logger);
-        RetentionClock = new RetentionClock(time, logger);
-        RefusedWrites = new RefusedWrites(time, logger);
-    }
+    private readonly Lock _randomLock = new();
 
     /// <summary>Where files are.</summary>
-    public IStorage Storage { get; }
+    public IStorage Storage { get; } = new NameTrackingStorage(storage);
 
     /// <summary>The clock.</summary>
-    public TimeProvider Time { get; }
+    public TimeProvider Time { get; } = time;
 
     /// <summary>Where what happens is said.</summary>
-    public ILogger Logger { get; }
+    public ILogger Logger { get; } = logger;
 
     /// <summary>Work that is done beside the requests.</summary>
-    public DelayedActions Later { get; }
+    public DelayedActions Later { get; } = new(time, logger);
 
     /// <summary>Runs flushes in the background.</summary>
     public IFlushScheduler Flushes { get; init; } = new FlushThreads();
@@ -82,13 +73,13 @@ public sealed class LogContext
     public Action<PartitionLog>? OnCheckpointUndercut { get; set; }
 
     /// <summary>Tells of writes that found no room.</summary>
-    internal RefusedWrites RefusedWrites { get; }
+    internal RefusedWrites RefusedWrites { get; } = new(time, logger);
 
     /// <summary>The segments whose file is open.</summary>
     internal OpenSegments OpenSegments { get; } = new();
 
     /// <summary>The time that retention goes by.</summary>
-    internal RetentionClock RetentionClock { get; }
+    internal RetentionClock RetentionClock { get; } = new(time, logger);
 
     /// <summary>The wall clock, ms since 1970.</summary>
     internal long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -98,16 +89,19 @@ public sealed class LogContext
     {
         lock (_randomLock)
         {
-            return bound <= 0 ? 0 : _random.NextInt64(bound);
+            return bound <= 0 ? 0 : random.NextInt64(bound);
         }
     }
+
+    /// <summary>The time by which a new segment rolls before <c>segment.ms</c>.</summary>
+    internal long NextRollJitterMs(LogConfig config) => NextRandom(Math.Min(config.SegmentJitterMs, config.SegmentMs));
 
     /// <summary>A new id.</summary>
     internal Uuid NextUuid()
     {
         lock (_randomLock)
         {
-            return Uuid.Create(_random);
+            return Uuid.Create(random);
         }
     }
 
@@ -117,13 +111,46 @@ public sealed class LogContext
         Span<byte> bytes = stackalloc byte[16];
         lock (_randomLock)
         {
-            _random.NextBytes(bytes);
+            random.NextBytes(bytes);
         }
 
         return Convert.ToHexStringLower(bytes);
     }
 
-    internal void ReportFailure(PartitionLog log, Exception exception) => OnFailure?.Invoke(log, exception);
+    /// <summary>
+    /// Deletes a directory after a delay, and again until it is gone: where files keep their names until they are closed, it waits for the slowest
+    /// answer that is read from them. What is left at the end is deleted by the next start.
+    /// </summary>
+    internal void DeleteLater(TimeSpan delay, string path, Action? delete = null, Action? whenGone = null) => Later.Add(delay, () =>
+    {
+        (delete ?? (() => Storage.DeleteDirectory(path)))();
+        if (Storage.DirectoryExists(path))
+        {
+            DeleteLater(DeletionPause, path, delete, whenGone);
+        }
+        else
+        {
+            whenGone?.Invoke();
+        }
+    });
 
-    internal void OnIndexRebuilt(Segment segment) => LogMessages.IndexRebuilt(Logger, segment);
+    /// <summary>Runs a background task of a log; false if the device fails, which is logged.</summary>
+    internal bool Try(PartitionLog log, Action action)
+    {
+        try
+        {
+            action();
+            return true;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            LogMessages.TaskFailed(Logger, log.DirectoryPath, exception);
+            return false;
+        }
+        catch (ObjectDisposedException)
+        {
+            // Deleted meanwhile.
+            return true;
+        }
+    }
 }

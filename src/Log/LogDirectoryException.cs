@@ -4,14 +4,8 @@ namespace Compat.Log;
 /// A log directory cannot be used until an administrator acts: another broker holds it, or it belongs to another cluster. The message names
 /// the directory and the reason.
 /// </summary>
-public sealed class LogDirectoryException : Exception
+public sealed class LogDirectoryException(string message, Exception? inner = null) : Exception(message, inner)
 {
-    /// <summary>Creates the exception.</summary>
-    public LogDirectoryException(string message, Exception? inner = null)
-        : base(message, inner)
-    {
-    }
-
     /// <summary>Whether another broker holds the directory's lock.</summary>
     public bool IsLocked { get; init; }
 }

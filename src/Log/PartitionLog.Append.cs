@@ -42,7 +42,7 @@ public sealed partial class PartitionLog
 
         if (result.ErrorCode == ErrorCode.None && result.LastOffset >= AcknowledgeableOffset)
         {
-            RequestFlush();
+            _flusher.RequestFlush();
         }
 
         return result;
@@ -238,7 +238,7 @@ public sealed partial class PartitionLog
         foreach (RecordBatch batch in new RecordBatches(batches))
         {
             _epochs.Assign(batch.PartitionLeaderEpoch, batch.BaseOffset);
-            ApplyToProducers(batch, segment);
+            ProducerReplay.ApplyAndIndex(_producers, batch, batch.HasProducerId ? _context.NowMs : 0, segment);
         }
 
         UpdateFirstUnstable();
@@ -249,16 +249,7 @@ public sealed partial class PartitionLog
             Volatile.Write(ref _highWatermark, end);
         }
 
-        ScheduleFlush();
-    }
-
-    private void ApplyToProducers(in RecordBatch batch, Segment segment)
-    {
-        if (_producers.Apply(batch, batch.HasProducerId ? _context.NowMs : 0) is { IsAborted: true } ended)
-        {
-            segment.TransactionIndex.Append(new AbortedTransaction(
-                ended.ProducerId, ended.FirstOffset, ended.LastOffset, _producers.LastStableOffsetAfter(ended)));
-        }
+        _flusher.ScheduleFlush();
     }
 
     private AppendResult Duplicate(ProducerBatch batch) => new()
@@ -275,7 +266,7 @@ public sealed partial class PartitionLog
     {
         if (exception is StorageFullException full)
         {
-            _context.RefusedWrites.Note(DeviceDirectory, TopicPartition, full);
+            _context.RefusedWrites.Note(_flusher.DeviceDirectory, TopicPartition, full);
         }
         else
         {

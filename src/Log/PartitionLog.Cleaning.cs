@@ -100,9 +100,6 @@ public sealed partial class PartitionLog
         return true;
     }
 
-    /// <summary>Takes the log offline, because the device failed under the cleaner.</summary>
-    internal void FailCleaning(Exception exception) => Fail(exception);
-
     private void Replace(IReadOnlyList<Segment> old, IReadOnlyList<Segment> cleaned)
     {
         // From the last to the first: a start knows by what is still called .cleaned which of the others do not count.

@@ -88,18 +88,18 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>Notes that the closed log is on the device, because its whole volume was flushed or it need not be.</summary>
-    internal void MarkFlushed() => Volatile.Write(ref _recoveryPoint, LogEndOffset);
+    internal void MarkFlushed() => _flusher.RecoveryPoint = LogEndOffset;
 
     // Indexes and snapshots are not flushed: after a loss of power they are recognized as wrong and rebuilt.
     private void Persist(bool flush)
     {
         lock (_lock)
         {
-            _segments.Active.ReleaseReserve();
+            _segments.Active.Records.ReleaseReserve();
             _segments.Active.PersistIndexes();
             _snapshots.Take(_producers, flush: false);
-            _epochs.Persist(_end.Offset, flush && !_isReadWhole);
-            if (_isReadWhole)
+            _epochs.Persist(_end.Offset, flush && !_flusher.IsReadWhole);
+            if (_flusher.IsReadWhole)
             {
                 _epochs.PutInPlace();
             }
@@ -114,7 +114,7 @@ public sealed partial class PartitionLog
             Volatile.Write(ref _isClosed, true);
             foreach (Segment segment in _segments.AsSpan())
             {
-                segment.CloseFile();
+                segment.Records.Close();
             }
         }
     }

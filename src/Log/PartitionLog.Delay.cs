@@ -76,29 +76,22 @@ public sealed partial class PartitionLog
                 continue;
             }
 
-            SharedFile file = segment.Acquire();
-            try
+            using SharedFile file = segment.Records.Acquire();
+            int size = segment.Size;
+            BatchHeaderScanner scanner = new(file.File, segment.StartOfSearch(Math.Max(known.Offset, segment.BaseOffset), size), size, buffer);
+            while (scanner.MoveNext() || TryPassDamage(segment, file.File, size, buffer, ref scanner))
             {
-                int size = segment.Size;
-                BatchHeaderScanner scanner = new(file.File, segment.StartOfSearch(Math.Max(known.Offset, segment.BaseOffset), size), size, buffer);
-                while (scanner.MoveNext() || TryPassDamage(segment, file.File, size, buffer, ref scanner))
+                RecordBatchHeader batch = scanner.Current;
+                if (batch.BaseOffset >= highWatermark)
                 {
-                    RecordBatchHeader batch = scanner.Current;
-                    if (batch.BaseOffset >= highWatermark)
-                    {
-                        return known with { Offset = highWatermark, Timestamp = null };
-                    }
-
-                    // Markers are for those who have seen what is before them.
-                    if (batch.LastOffset >= known.Offset && batch.MaxTimestamp > dueMs && !batch.IsControl)
-                    {
-                        return known with { Offset = Math.Max(batch.BaseOffset, known.Offset), Timestamp = batch.MaxTimestamp };
-                    }
+                    return known with { Offset = highWatermark, Timestamp = null };
                 }
-            }
-            finally
-            {
-                file.Release();
+
+                // Markers are for those who have seen what is before them.
+                if (batch.LastOffset >= known.Offset && batch.MaxTimestamp > dueMs && !batch.IsControl)
+                {
+                    return known with { Offset = Math.Max(batch.BaseOffset, known.Offset), Timestamp = batch.MaxTimestamp };
+                }
             }
         }
 

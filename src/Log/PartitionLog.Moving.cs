@@ -33,7 +33,7 @@ public sealed partial class PartitionLog
     {
         // A flush under way would miss its files.
         using Lock.Scope maintenance = _maintenanceLock.EnterScope();
-        using Lock.Scope flush = _flushLock.EnterScope();
+        using Lock.Scope flush = _flusher.FlushLock.EnterScope();
         lock (_lock)
         {
             if (!TryCompleteLocked(copy))
@@ -46,11 +46,11 @@ public sealed partial class PartitionLog
             _folder.Path = path;
             foreach (Segment segment in _segments.AsSpan())
             {
-                segment.ReopenFile();
+                segment.Records.Reopen();
             }
 
             // All of it is on the device, and a cleaning that has begun has its files in the former directory.
-            Volatile.Write(ref _recoveryPoint, _end.Offset);
+            _flusher.RecoveryPoint = _end.Offset;
             _cuts++;
             PutAside(former, asidePath);
             return true;

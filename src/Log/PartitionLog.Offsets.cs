@@ -75,32 +75,25 @@ public sealed partial class PartitionLog
             return null;
         }
 
-        SharedFile file = segment.Acquire();
-        try
+        using SharedFile file = segment.Records.Acquire();
+        // Headers first: a batch is read whole only when it holds the answer.
+        Span<byte> buffer = stackalloc byte[BatchHeaderScanner.BufferSize];
+        BatchHeaderScanner scanner = new(file.File, segment.StartOfSearch(fromOffset, size), size, buffer);
+        while (scanner.MoveNext() || TryPassDamage(segment, file.File, size, buffer, ref scanner))
         {
-            // Headers first: a batch is read whole only when it holds the answer.
-            Span<byte> buffer = stackalloc byte[BatchHeaderScanner.BufferSize];
-            BatchHeaderScanner scanner = new(file.File, segment.StartOfSearch(fromOffset, size), size, buffer);
-            while (scanner.MoveNext() || TryPassDamage(segment, file.File, size, buffer, ref scanner))
+            if (scanner.Current.MaxTimestamp < timestamp || scanner.Current.LastOffset < start)
             {
-                if (scanner.Current.MaxTimestamp < timestamp || scanner.Current.LastOffset < start)
-                {
-                    continue;
-                }
-
-                using BatchReader reader = new(file.File, scanner.Position, scanner.NextPosition);
-                if (reader.MoveNext() && FirstInBatch(reader.Current, timestamp, start) is { } found)
-                {
-                    return found;
-                }
+                continue;
             }
 
-            return null;
+            using BatchReader reader = new(file.File, scanner.Position, scanner.NextPosition);
+            if (reader.MoveNext() && FirstInBatch(reader.Current, timestamp, start) is { } found)
+            {
+                return found;
+            }
         }
-        finally
-        {
-            file.Release();
-        }
+
+        return null;
     }
 
     private static bool TryPassDamage(Segment segment, IStorageFile file, int size, Span<byte> buffer, scoped ref BatchHeaderScanner scanner)

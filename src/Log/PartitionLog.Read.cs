@@ -175,38 +175,31 @@ public sealed partial class PartitionLog
             return false;
         }
 
-        SharedFile file = segment.Acquire();
-        try
+        using SharedFile file = segment.Records.Acquire();
+        // In this order: a cut is seen by the size now, or by the number of cuts when the slice is read.
+        int cuts = segment.Records.Cuts;
+        limit = Math.Min(limit, segment.Size);
+        int batchSize = 0;
+        bool isInTail = segment.TryFindInTail(offset, out int position) && position < limit;
+        if (!(isInTail && limit - position <= maxBytes) && !segment.TryFindBatch(file.File, offset, limit, out position, out batchSize))
         {
-            // In this order: a cut is seen by the size now, or by the number of cuts when the slice is read.
-            int cuts = segment.Cuts;
-            limit = Math.Min(limit, segment.Size);
-            int batchSize = 0;
-            bool isInTail = segment.TryFindInTail(offset, out int position) && position < limit;
-            if (!(isInTail && limit - position <= maxBytes) && !segment.TryFindBatch(file.File, offset, limit, out position, out batchSize))
-            {
-                return false;
-            }
-
-            if (batchSize == 0 && !isInTail)
-            {
-                throw new LogDamagedException($"The offset {offset} lies in a damaged part of {segment}.");
-            }
-
-            int length = Math.Min(limit - position, minOneBatch ? Math.Max(maxBytes, batchSize) : maxBytes);
-            if (length > 0 && length >= batchSize)
-            {
-                segment.AddAnswer();
-                slice = new SegmentSlice(segment, cuts, position, length);
-                sliceEnd = position + length;
-            }
-
-            return true;
+            return false;
         }
-        finally
+
+        if (batchSize == 0 && !isInTail)
         {
-            file.Release();
+            throw new LogDamagedException($"The offset {offset} lies in a damaged part of {segment}.");
         }
+
+        int length = Math.Min(limit - position, minOneBatch ? Math.Max(maxBytes, batchSize) : maxBytes);
+        if (length > 0 && length >= batchSize)
+        {
+            segment.Records.AddAnswer();
+            slice = new SegmentSlice(segment.Records, cuts, position, length);
+            sliceEnd = position + length;
+        }
+
+        return true;
     }
 
     private static void CollectAborted(
@@ -277,17 +270,10 @@ public sealed partial class PartitionLog
                 continue;
             }
 
-            SharedFile file = segment.Acquire();
-            try
+            using SharedFile file = segment.Records.Acquire();
+            if (segment.TryFindInTail(offset, out int position) || segment.TryFindBatch(file.File, offset, limit, out position, out _))
             {
-                if (segment.TryFindInTail(offset, out int position) || segment.TryFindBatch(file.File, offset, limit, out position, out _))
-                {
-                    return new LogOffsetMetadata(offset, segment.BaseOffset, position);
-                }
-            }
-            finally
-            {
-                file.Release();
+                return new LogOffsetMetadata(offset, segment.BaseOffset, position);
             }
         }
 

@@ -51,19 +51,12 @@ public sealed partial class PartitionLog
         if (createFile)
         {
             // Last of what may find no room: a start would take an empty file for the end of a log that has gone on without it.
-            next.CreateFile(Config);
+            next.Records.Create(Config);
         }
 
         Volatile.Write(ref _segments, _segments.Add(next));
         MoveEndTo(next);
-
-        // The files of the old segment are made durable beside the requests; until then a start would read it again.
-        _context.Flushes.Schedule(DeviceDirectory, () =>
-        {
-            TryFlush(baseOffset);
-            TryFlushIndexes(previous);
-            _context.OnSegmentFlushed?.Invoke(this);
-        });
+        _flusher.FlushRolled(previous, baseOffset);
         return next;
     }
 
@@ -94,17 +87,12 @@ public sealed partial class PartitionLog
 
     private Segment NewSegment(long baseOffset)
     {
-        LogConfig config = Config;
-
         // Kafka takes a file that is in the way for the rest of a failed roll, too.
         Segment segment = new(_context, _folder, baseOffset, size: 0, hasTransactionIndex: false, isNew: true)
         {
-            RollJitterMs = JitterOf(_context, config),
+            RollJitterMs = _context.NextRollJitterMs(Config),
         };
         segment.DeleteLeftovers();
         return segment;
     }
-
-    internal static long JitterOf(LogContext context, LogConfig config) =>
-        config.SegmentJitterMs > 0 ? context.NextRandom(Math.Min(config.SegmentJitterMs, config.SegmentMs)) : 0;
 }

@@ -123,7 +123,7 @@ public sealed partial class PartitionLog
         }
 
         Volatile.Write(ref _logStartOffset, offset);
-        Volatile.Write(ref _recoveryPoint, Math.Max(_recoveryPoint, offset));
+        _flusher.RecoveryPoint = Math.Max(RecoveryPoint, offset);
         if (_highWatermark.Offset < offset)
         {
             Volatile.Write(ref _highWatermark, offset == _end.Offset ? _end : new LogOffsetMetadata(offset));
@@ -177,7 +177,7 @@ public sealed partial class PartitionLog
     {
         DeleteFromTheEnd(removed);
         Segment next = NewSegment(offset);
-        next.CreateFile(Config);
+        next.Records.Create(Config);
         return next;
     }
 
@@ -198,7 +198,7 @@ public sealed partial class PartitionLog
             Volatile.Write(ref _highWatermark, end);
         }
 
-        Volatile.Write(ref _recoveryPoint, Math.Min(_recoveryPoint, end.Offset));
+        _flusher.RecoveryPoint = Math.Min(RecoveryPoint, end.Offset);
         Volatile.Write(ref _cleanedOffset, Math.Min(_cleanedOffset, end.Offset));
         _cuts++;
     }

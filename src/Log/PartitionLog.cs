@@ -1,9 +1,11 @@
 using Compat.Log.Checkpoints;
 using Compat.Log.Configuration;
 using Compat.Log.Epochs;
+using Compat.Log.Flushing;
 using Compat.Log.Loading;
 using Compat.Log.Producers;
 using Compat.Log.Segments;
+using Compat.Log.Storage;
 using Compat.Wire;
 
 namespace Compat.Log;
@@ -28,7 +30,7 @@ public sealed partial class PartitionLog
     private readonly LeaderEpochCache _epochs;
     private readonly ProducerStates _producers;
     private readonly ProducerSnapshots _snapshots;
-    private readonly bool _isReadWhole;
+    private readonly LogFlusher _flusher;
 
     // Published whole and read without the lock.
     private SegmentList _segments;
@@ -36,37 +38,38 @@ public sealed partial class PartitionLog
     private LogOffsetMetadata _highWatermark;
     private LogOffsetMetadata? _firstUnstable;
     private long _logStartOffset;
-    private long _recoveryPoint;
+    private int _cuts;
     private long _cleanedOffset;
     private LogConfig _config;
     private bool _isClosed;
     private bool _isFailed;
 
-    internal PartitionLog(LogContext context, LogFolder folder, LoadedLog loaded)
+    private PartitionLog(LogContext context, LogFolder folder, LogLoadOptions options)
     {
+        LogLoader loaded = new(context, folder, options);
+        loaded.Load();
         _context = context;
         _folder = folder;
-        TopicPartition = loaded.TopicPartition;
+        TopicPartition = options.TopicPartition;
         TopicId = loaded.TopicId;
-        _config = loaded.Config;
+        _config = options.Config;
         _epochs = loaded.Epochs;
         _producers = loaded.Producers;
         _snapshots = loaded.Snapshots;
-        _isReadWhole = loaded.IsReadWhole;
         _segments = new SegmentList(loaded.Segments);
-        _logStartOffset = Math.Max(loaded.LogStartOffset, _segments.First.BaseOffset);
-        _recoveryPoint = Math.Max(loaded.RecoveryPoint, _logStartOffset);
-        _cleanedOffset = Math.Min(loaded.CleanedOffset ?? NeverCleaned, loaded.NextOffset);
+        _logStartOffset = loaded.LogStartOffset;
+        _flusher = new LogFlusher(this, context, folder, _lock, _epochs, _snapshots, options.IsReadWhole)
+        {
+            RecoveryPoint = Math.Max(loaded.RecoveryPoint, _logStartOffset),
+        };
+        _cleanedOffset = Math.Min(options.CleanedOffset ?? NeverCleaned, loaded.NextOffset);
         _end = new LogOffsetMetadata(loaded.NextOffset, _segments.Active.BaseOffset, _segments.Active.Size);
-        _highWatermark = loaded.HighWatermark >= loaded.NextOffset
+        _highWatermark = options.HighWatermark >= loaded.NextOffset
             ? _end
-            : new LogOffsetMetadata(Math.Max(loaded.HighWatermark, _logStartOffset));
+            : new LogOffsetMetadata(Math.Max(options.HighWatermark, _logStartOffset));
         _producers.OnHighWatermark(_highWatermark.Offset);
         UpdateFirstUnstable();
-        if (_recoveryPoint < _end.Offset)
-        {
-            ScheduleFlush();
-        }
+        _flusher.ScheduleIfUnflushed();
     }
 
     /// <summary>Opens the log in a directory; one is made when the directory is missing or empty.</summary>
@@ -74,11 +77,7 @@ public sealed partial class PartitionLog
     /// <param name="directory">The directory of this partition alone.</param>
     /// <param name="options">What is known of it from elsewhere.</param>
     /// <exception cref="IOException">The device fails, or the directory holds what cannot be read.</exception>
-    public static PartitionLog Open(LogContext context, string directory, LogLoadOptions options)
-    {
-        LogFolder folder = new(directory);
-        return new PartitionLog(context, folder, LogLoader.Load(context, folder, options));
-    }
+    public static PartitionLog Open(LogContext context, string directory, LogLoadOptions options) => new(context, new LogFolder(directory), options);
 
     /// <summary>Whose log it is.</summary>
     public TopicPartition TopicPartition { get; }
@@ -112,7 +111,7 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>The offset up to which the log is known to be on the device; a start after a crash reads what is above.</summary>
-    public long RecoveryPoint => Volatile.Read(ref _recoveryPoint);
+    public long RecoveryPoint => _flusher.RecoveryPoint;
 
     /// <summary>The bytes of all segments, without indexes.</summary>
     public long Size => Volatile.Read(ref _segments).Size;
@@ -144,7 +143,7 @@ public sealed partial class PartitionLog
             Volatile.Write(ref _config, value);
             if (value.FlushMs < long.MaxValue)
             {
-                ScheduleFlushIfNeeded();
+                _flusher.ScheduleIfUnflushed();
             }
         }
     }
@@ -160,7 +159,7 @@ public sealed partial class PartitionLog
         long acknowledgeable = AcknowledgeableOffset;
         if (offset > acknowledgeable)
         {
-            RequestFlush();
+            _flusher.RequestFlush();
             offset = acknowledgeable;
         }
 
@@ -198,8 +197,15 @@ public sealed partial class PartitionLog
     {
         string path = _folder.File(PartitionMetadataFile.FileName);
         PartitionMetadataFile.Write(_context.Storage, path, topicId);
-        PartitionMetadataFile.Flush(_context.Storage, path);
+        _context.Storage.FlushFile(path);
         TopicId = topicId;
+    }
+
+    /// <summary>Takes the log offline, because its device has failed.</summary>
+    internal void Fail(Exception exception)
+    {
+        Volatile.Write(ref _isFailed, true);
+        _context.OnFailure?.Invoke(this, exception);
     }
 
     /// <summary>Name, directory and offsets, for log lines.</summary>

@@ -19,7 +19,7 @@ public sealed class StorageTests : IDisposable
 
         file.Write([1, 2, 3], 0);
         file.Write([4, 5], 10);
-        file.Write([new byte[] { 6 }, new byte[] { 7, 8 }], 3);
+        file.Write([6, 7, 8], 3);
         file.StartFlush(0, 5);
         file.Flush();
 

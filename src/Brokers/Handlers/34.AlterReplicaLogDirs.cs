@@ -49,7 +49,7 @@ public sealed class AlterReplicaLogDirsHandler : ApiHandler<AlterReplicaLogDirsR
 
     private AlterReplicaLogDirsResponse.AlterReplicaLogDirPartitionResult Move(TopicPartition partition, string directory)
     {
-        ErrorCode error = _logs.Move(partition, directory);
+        ErrorCode error = _logs.Mover.Move(partition, directory);
         return new()
         {
             PartitionIndex = partition.Partition,

@@ -46,7 +46,7 @@ public sealed class DescribeLogDirsHandler : ApiHandler<DescribeLogDirsRequest, 
     // Where they are going to, beside where they are.
     private void AddMoves(DescribeLogDirsResponse response, DescribeLogDirsRequest request)
     {
-        foreach (LogMove move in _logs.Moves)
+        foreach (LogMove move in _logs.Mover.Moves)
         {
             TopicPartition partition = move.TopicPartition;
             DescribeLogDirsResponse.DescribeLogDirsResult target = response.Results[_logs.Directories.ToList().IndexOf(move.Target)];

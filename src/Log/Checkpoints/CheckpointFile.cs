@@ -12,10 +12,6 @@ internal static class CheckpointFile
 {
     private const string Version = "0";
 
-    /// <summary>Writes the entries in place of what the file held.</summary>
-    public static void Write<T>(IStorage storage, string path, IReadOnlyCollection<T> entries, Func<T, string> format, bool flush) =>
-        storage.ReplaceAllText(path, Text(entries, format), flush);
-
     /// <summary>The text of a checkpoint.</summary>
     public static string Text<T>(IReadOnlyCollection<T> entries, Func<T, string> format)
     {
@@ -36,13 +32,11 @@ internal static class CheckpointFile
     public static List<T>? Read<T>(IStorage storage, string path, Func<string[], T?> parse)
         where T : struct
     {
-        string? text = storage.ReadAllText(path);
-        return text is null ? null : Parse(text, parse);
-    }
+        if (storage.ReadAllText(path) is not { } text)
+        {
+            return null;
+        }
 
-    private static List<T>? Parse<T>(string text, Func<string[], T?> parse)
-        where T : struct
-    {
         string[] lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         if (lines.Length < 2)
         {

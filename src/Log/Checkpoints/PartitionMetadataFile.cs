@@ -19,16 +19,6 @@ internal static class PartitionMetadataFile
     public static void Write(IStorage storage, string path, Uuid topicId) =>
         storage.WriteAllBytes(path, Encoding.UTF8.GetBytes($"{VersionKey}: 0\n{TopicIdKey}: {topicId}"), flush: false);
 
-    /// <summary>Makes the file durable, if there is one.</summary>
-    public static void Flush(IStorage storage, string path)
-    {
-        if (storage.FileExists(path))
-        {
-            using IStorageFile file = storage.Open(path, StorageOpenMode.Existing);
-            file.Flush();
-        }
-    }
-
     /// <summary>The topic's id, or zero when there is no file or it does not say one.</summary>
     public static Uuid Read(IStorage storage, string path)
     {

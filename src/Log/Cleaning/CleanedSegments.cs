@@ -75,7 +75,7 @@ internal sealed class CleanedSegments
         _segments.Add(segment);
 
         // A segment of which nothing stays has a file nevertheless: the log begins where its first one does.
-        segment.CreateFile(_config);
+        segment.Records.Create(_config);
         return segment;
     }
 

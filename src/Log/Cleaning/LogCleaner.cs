@@ -6,36 +6,23 @@ namespace Compat.Log.Cleaning;
 /// Keeps compacted logs small: its threads look for the log with the greatest dirty share and clean it. Logs are read without blocking
 /// appends, and locked only while the result is put in place.
 /// </summary>
-public sealed class LogCleaner : IDisposable
+/// <param name="context">What all logs share.</param>
+/// <param name="logs">The logs there are now.</param>
+/// <param name="onCleaned">Called when a log was cleaned up to its new <see cref="PartitionLog.CleanedOffset"/>.</param>
+/// <param name="options">How to clean.</param>
+public sealed class LogCleaner(
+    LogContext context, Func<IEnumerable<PartitionLog>> logs, Action<PartitionLog> onCleaned, LogCleanerOptions options) : IDisposable
 {
-    private readonly LogContext _context;
-    private readonly Func<IEnumerable<PartitionLog>> _logs;
-    private readonly Action<PartitionLog> _onCleaned;
-    private readonly CleanerPace _pace;
+    private readonly CleanerPace _pace = new(context.Time) { MaxBytesPerSecond = options.MaxIoBytesPerSecond };
     private readonly Lock _lock = new();
     private readonly Lock _threadsLock = new();
     private readonly HashSet<PartitionLog> _inProgress = [];
     private readonly HashSet<PartitionLog> _uncleanable = [];
-    private volatile LogCleanerOptions _options;
+    private volatile LogCleanerOptions _options = options;
     private volatile CleanerThread[] _threads = [];
-    private long _lastRunTimestamp;
+    private long _lastRunTimestamp = context.Time.GetTimestamp();
     private bool _isStarted;
     private bool _isDisposed;
-
-    /// <summary>Makes a cleaner that does nothing before it is started.</summary>
-    /// <param name="context">What all logs share.</param>
-    /// <param name="logs">The logs there are now.</param>
-    /// <param name="onCleaned">Called when a log was cleaned up to its new <see cref="PartitionLog.CleanedOffset"/>.</param>
-    /// <param name="options">How to clean.</param>
-    public LogCleaner(LogContext context, Func<IEnumerable<PartitionLog>> logs, Action<PartitionLog> onCleaned, LogCleanerOptions options)
-    {
-        _context = context;
-        _logs = logs;
-        _onCleaned = onCleaned;
-        _options = options;
-        _pace = new CleanerPace(context.Time) { MaxBytesPerSecond = options.MaxIoBytesPerSecond };
-        _lastRunTimestamp = context.Time.GetTimestamp();
-    }
 
     /// <summary>The greatest share of dirty bytes that the last look found in a log, percent.</summary>
     public int MaxDirtyPercent { get; private set; }
@@ -44,7 +31,7 @@ public sealed class LogCleaner : IDisposable
     public int MaxCompactionDelaySeconds { get; private set; }
 
     /// <summary>Since a thread has last looked for a log to clean, ms.</summary>
-    public long TimeSinceLastRunMs => (long)_context.Time.GetElapsedTime(Volatile.Read(ref _lastRunTimestamp)).TotalMilliseconds;
+    public long TimeSinceLastRunMs => (long)context.Time.GetElapsedTime(Volatile.Read(ref _lastRunTimestamp)).TotalMilliseconds;
 
     /// <summary>How much of the memory for keys the last cleaning of a thread has used at most, percent.</summary>
     public int MaxBufferUtilizationPercent => _threads.Select(thread => (int)(100 * thread.Stats.BufferUtilization)).DefaultIfEmpty().Max();
@@ -74,7 +61,7 @@ public sealed class LogCleaner : IDisposable
     }
 
     /// <summary>The dirty bytes of a log that could be cleaned.</summary>
-    public long CleanableBytes(PartitionLog log) => LogToClean.Of(log, _context.RetentionClock.NowMs).CleanableBytes;
+    public long CleanableBytes(PartitionLog log) => LogToClean.Of(log, context.RetentionClock.NowMs).CleanableBytes;
 
     /// <summary>
     /// Cleans a log at once and on the calling thread, however little of it is dirty: a test cannot wait until it is due. Returns whether all that can be
@@ -90,7 +77,7 @@ public sealed class LogCleaner : IDisposable
                 return false;
             }
 
-            dirty = LogToClean.Of(log, _context.RetentionClock.NowMs);
+            dirty = LogToClean.Of(log, context.RetentionClock.NowMs);
             if (dirty.CleanableBytes == 0)
             {
                 return true;
@@ -99,7 +86,7 @@ public sealed class LogCleaner : IDisposable
             _inProgress.Add(log);
         }
 
-        return CleanInProgress(new Cleaner(_context, _options.LimitsOfThread, _pace, CancellationToken.None), dirty);
+        return CleanInProgress(new Cleaner(context, _options.LimitsOfThread, _pace, CancellationToken.None), dirty);
     }
 
     /// <summary>Begins to clean.</summary>
@@ -118,7 +105,7 @@ public sealed class LogCleaner : IDisposable
         if (_isStarted && before with { MaxIoBytesPerSecond = options.MaxIoBytesPerSecond } != options)
         {
             // Not on the calling thread: the cleaner threads may be busy for a moment.
-            _context.Later.Add(TimeSpan.Zero, StartThreads);
+            context.Later.Add(TimeSpan.Zero, StartThreads);
         }
     }
 
@@ -162,7 +149,7 @@ public sealed class LogCleaner : IDisposable
                 return false;
             }
 
-            _onCleaned(log);
+            onCleaned(log);
             Report(dirty, cleaner.Stats);
             return true;
         }
@@ -172,7 +159,7 @@ public sealed class LogCleaner : IDisposable
         }
         catch (StorageFullException exception)
         {
-            LogMessages.NoRoomToClean(_context.Logger, log.TopicPartition, exception.Message);
+            LogMessages.NoRoomToClean(context.Logger, log.TopicPartition, exception.Message);
         }
         catch (IOException) when (log.Cuts != dirty.Cuts)
         {
@@ -180,8 +167,8 @@ public sealed class LogCleaner : IDisposable
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            LogMessages.WriteFailed(_context.Logger, log.TopicPartition, log.DirectoryPath, exception);
-            log.FailCleaning(exception);
+            LogMessages.WriteFailed(context.Logger, log.TopicPartition, log.DirectoryPath, exception);
+            log.Fail(exception);
         }
         catch (Exception exception) when (exception is ObjectDisposedException || (exception is not OperationCanceledException && dirty.HasLostSegments))
         {
@@ -199,9 +186,9 @@ public sealed class LogCleaner : IDisposable
     {
         lock (_lock)
         {
-            Volatile.Write(ref _lastRunTimestamp, _context.Time.GetTimestamp());
+            Volatile.Write(ref _lastRunTimestamp, context.Time.GetTimestamp());
             _uncleanable.RemoveWhere(log => log.IsClosed);
-            List<LogToClean> dirty = [.. _logs().Where(IsCandidate).Select(Look).OfType<LogToClean>()];
+            List<LogToClean> dirty = [.. logs().Where(IsCandidate).Select(Look).OfType<LogToClean>()];
             MaxDirtyPercent = dirty.Count == 0 ? 0 : (int)(100 * dirty.Max(each => each.DirtyRatio));
             MaxCompactionDelaySeconds = dirty.Count == 0 ? 0 : (int)(dirty.Max(each => each.MaxDelayMs) / 1000);
             LogToClean? dirtiest = dirty.Where(each => each.IsDue).MaxBy(each => each.DirtyRatio);
@@ -220,13 +207,13 @@ public sealed class LogCleaner : IDisposable
     {
         try
         {
-            return LogToClean.Of(log, _context.RetentionClock.NowMs);
+            return LogToClean.Of(log, context.RetentionClock.NowMs);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ObjectDisposedException)
         {
             if (!log.IsClosed)
             {
-                LogMessages.ReadFailed(_context.Logger, log.TopicPartition, log.DirectoryPath, exception);
+                LogMessages.ReadFailed(context.Logger, log.TopicPartition, log.DirectoryPath, exception);
             }
 
             return null;
@@ -240,16 +227,16 @@ public sealed class LogCleaner : IDisposable
             _uncleanable.Add(log);
         }
 
-        LogMessages.Uncleanable(_context.Logger, log.TopicPartition, exception);
+        LogMessages.Uncleanable(context.Logger, log.TopicPartition, exception);
     }
 
     private void Report(LogToClean dirty, CleanerStats stats)
     {
         LogMessages.Cleaned(
-            _context.Logger, dirty.Log.TopicPartition, dirty.FirstDirtyOffset, dirty.Log.CleanedOffset ?? 0, stats.BytesRead, stats.BytesWritten, stats.Elapsed.TotalSeconds);
+            context.Logger, dirty.Log.TopicPartition, dirty.FirstDirtyOffset, dirty.Log.CleanedOffset ?? 0, stats.BytesRead, stats.BytesWritten, stats.Elapsed.TotalSeconds);
         if (stats.KeylessRecords > 0)
         {
-            LogMessages.KeylessRecords(_context.Logger, stats.KeylessRecords, dirty.Log.TopicPartition);
+            LogMessages.KeylessRecords(context.Logger, stats.KeylessRecords, dirty.Log.TopicPartition);
         }
     }
 
@@ -261,7 +248,7 @@ public sealed class LogCleaner : IDisposable
             LogCleanerOptions options = _options;
             if (!_isDisposed && options.IsEnabled)
             {
-                _threads = [.. Enumerable.Range(0, options.Threads).Select(number => new CleanerThread(_context, options, number, _pace, CleanNext))];
+                _threads = [.. Enumerable.Range(0, options.Threads).Select(number => new CleanerThread(context, options, number, _pace, CleanNext))];
                 Array.ForEach(_threads, thread => thread.Start());
             }
         }

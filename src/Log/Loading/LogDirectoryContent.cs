@@ -7,17 +7,9 @@ namespace Compat.Log.Loading;
 /// The files of a partition's directory after a clean-up: deletions are completed, and an interrupted replacement of segments is completed or
 /// undone, so that only whole segments remain.
 /// </summary>
-internal sealed class LogDirectoryContent
+internal sealed class LogDirectoryContent(IStorage storage, LogFolder folder)
 {
-    private readonly IStorage _storage;
-    private readonly LogFolder _folder;
     private Dictionary<string, long> _files = [];
-
-    private LogDirectoryContent(IStorage storage, LogFolder folder)
-    {
-        _storage = storage;
-        _folder = folder;
-    }
 
     /// <summary>Lists and tidies a directory.</summary>
     public static LogDirectoryContent Read(IStorage storage, LogFolder folder)
@@ -58,7 +50,7 @@ internal sealed class LogDirectoryContent
     private void List()
     {
         _files = new Dictionary<string, long>(StringComparer.Ordinal);
-        foreach (StorageEntry entry in _storage.List(_folder.Path))
+        foreach (StorageEntry entry in storage.List(folder.Path))
         {
             if (!entry.IsDirectory)
             {
@@ -111,7 +103,7 @@ internal sealed class LogDirectoryContent
 
         foreach (string name in swaps)
         {
-            _storage.Rename(_folder.File(name), _folder.File(name[..^LogFileNames.SwapSuffix.Length]));
+            storage.Rename(folder.File(name), folder.File(name[..^LogFileNames.SwapSuffix.Length]));
         }
 
         List();
@@ -136,7 +128,7 @@ internal sealed class LogDirectoryContent
 
     private long NextOffsetOf(string name, long baseOffset)
     {
-        using IStorageFile file = _storage.Open(_folder.File(name), StorageOpenMode.Existing);
+        using IStorageFile file = storage.Open(folder.File(name), StorageOpenMode.Existing);
         using BatchReader reader = new(file, 0, (int)Math.Min(file.Length, int.MaxValue));
         long next = baseOffset;
         while (reader.MoveNext())
@@ -173,6 +165,6 @@ internal sealed class LogDirectoryContent
     private void Delete(string name)
     {
         _files.Remove(name);
-        _storage.DeleteFile(_folder.File(name));
+        storage.DeleteFile(folder.File(name));
     }
 }

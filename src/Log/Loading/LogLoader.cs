@@ -15,98 +15,80 @@ namespace Compat.Log.Loading;
 /// Otherwise it reads the segments from the recovery point on in full: the longest valid prefix stays, and indexes, leader epochs and
 /// producers are rebuilt from it.
 /// </summary>
-internal sealed class LogLoader
+internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOptions options)
 {
-    private readonly LogContext _context;
-    private readonly LogFolder _folder;
-    private readonly LogLoadOptions _options;
-    private readonly LeaderEpochCache _epochs;
-    private readonly ProducerStates _producers = new();
-    private readonly ProducerSnapshots _snapshots;
     private readonly List<Segment> _segments = [];
     private long _recoveredTo;
     private long _flushedTo = long.MaxValue;
 
-    private LogLoader(LogContext context, LogFolder folder, LogLoadOptions options)
-    {
-        _context = context;
-        _folder = folder;
-        _options = options;
-        _epochs = new LeaderEpochCache(context.Storage, folder);
-        _snapshots = new ProducerSnapshots(context.Storage, folder);
-    }
+    public LeaderEpochCache Epochs { get; } = new(context.Storage, folder);
 
-    private LogConfig Config => _options.Config;
+    /// <summary>The producers as of <see cref="NextOffset"/>.</summary>
+    public ProducerStates Producers { get; } = new();
 
-    /// <summary>Loads a log, or makes one when the directory is missing or empty.</summary>
+    public ProducerSnapshots Snapshots { get; } = new(context.Storage, folder);
+
+    /// <summary>At least one, ascending.</summary>
+    public Segment[] Segments => [.. _segments];
+
+    public Uuid TopicId { get; private set; } = options.TopicId;
+
+    public long NextOffset { get; private set; }
+
+    public long LogStartOffset => Math.Max(options.LogStartOffset, _segments[0].BaseOffset);
+
+    public long RecoveryPoint => options.IsClean ? NextOffset : Math.Min(Math.Min(options.RecoveryPoint, NextOffset), _flushedTo);
+
+    private LogConfig Config => options.Config;
+
+    /// <summary>Loads the log, or creates one when the directory is missing or empty. The properties have the result.</summary>
     /// <exception cref="IOException">The device fails, or the directory holds what cannot be read.</exception>
-    public static LoadedLog Load(LogContext context, LogFolder folder, LogLoadOptions options) =>
-        new LogLoader(context, folder, options).Load();
-
-    private LoadedLog Load()
+    public void Load()
     {
-        Uuid topicId = _options.TopicId;
-        if (!_options.IsNew && _context.Storage.DirectoryExists(_folder.Path))
+        if (!options.IsNew && context.Storage.DirectoryExists(folder.Path))
         {
-            topicId = ReadDirectory();
+            TopicId = ReadDirectory();
         }
         else
         {
-            _context.Storage.CreateDirectory(_folder.Path);
+            context.Storage.CreateDirectory(folder.Path);
             WriteMetadata();
         }
 
         long next = FindEnd();
         if (_segments.Count == 0)
         {
-            _segments.Add(NewSegment(_options.LogStartOffset));
-            next = _options.LogStartOffset;
-            if (next > 0 || _options.IsReadWhole)
+            _segments.Add(NewSegment(options.LogStartOffset));
+            next = options.LogStartOffset;
+            if (next > 0 || options.IsReadWhole)
             {
-                _segments[0].CreateFile(Config);
+                _segments[0].Records.Create(Config);
             }
             else
             {
-                UnlessFull(() => _segments[0].CreateEmptyFiles(Config));
+                UnlessFull(() => _segments[0].Records.CreateEmpty(Config));
             }
 
             if (next > 0)
             {
                 // From now on only its name says where the log goes on.
-                _context.Storage.FlushDirectory(_folder.Path);
+                context.Storage.FlushDirectory(folder.Path);
             }
         }
 
-        long start = Math.Max(_options.LogStartOffset, _segments[0].BaseOffset);
-        _epochs.TruncateFromEnd(next);
-        _epochs.TruncateFromStart(start);
+        NextOffset = next;
+        Epochs.TruncateFromEnd(next);
+        Epochs.TruncateFromStart(LogStartOffset);
         LoadProducers(next);
-        if (_producers.FirstInTransaction is { } open)
+        if (Producers.FirstInTransaction is { } open)
         {
-            LogMessages.TransactionOpen(_context.Logger, _options.TopicPartition, open.TransactionFirstOffset, open.ProducerId);
+            LogMessages.TransactionOpen(context.Logger, options.TopicPartition, open.TransactionFirstOffset, open.ProducerId);
         }
-
-        return new LoadedLog
-        {
-            TopicPartition = _options.TopicPartition,
-            TopicId = topicId,
-            Config = Config,
-            Segments = [.. _segments],
-            Epochs = _epochs,
-            Producers = _producers,
-            Snapshots = _snapshots,
-            LogStartOffset = start,
-            RecoveryPoint = _options.IsClean ? next : Math.Min(Math.Min(_options.RecoveryPoint, next), _flushedTo),
-            HighWatermark = _options.HighWatermark,
-            CleanedOffset = _options.CleanedOffset,
-            NextOffset = next,
-            IsReadWhole = _options.IsReadWhole,
-        };
     }
 
     private Uuid ReadDirectory()
     {
-        LogDirectoryContent content = LogDirectoryContent.Read(_context.Storage, _folder);
+        LogDirectoryContent content = LogDirectoryContent.Read(context.Storage, folder);
         foreach (long offset in content.OffsetsOf(LogFileNames.LogSuffix))
         {
             _segments.Add(OpenSegment(content, offset));
@@ -115,21 +97,21 @@ internal sealed class LogLoader
         foreach (long offset in content.OffsetsOf(LogFileNames.ProducerSnapshotSuffix))
         {
             // After a crash a length says nothing: the file may have been cut off there.
-            _snapshots.Discovered(offset, _options.IsClean ? content.LengthOf(LogFileNames.Name(offset, LogFileNames.ProducerSnapshotSuffix)) : null);
+            Snapshots.Discovered(offset, options.IsClean ? content.LengthOf(LogFileNames.Name(offset, LogFileNames.ProducerSnapshotSuffix)) : null);
         }
 
         if (content.Has(LeaderEpochCache.FileName))
         {
-            _epochs.Load(isDurable: _options.IsClean);
+            Epochs.Load(isDurable: options.IsClean);
         }
 
-        if (_options.IsTopicIdRead && _options.TopicId != Uuid.Zero)
+        if (options.IsTopicIdRead && options.TopicId != Uuid.Zero)
         {
-            return _options.TopicId;
+            return options.TopicId;
         }
 
         Uuid found = content.Has(PartitionMetadataFile.FileName)
-            ? PartitionMetadataFile.Read(_context.Storage, _folder.File(PartitionMetadataFile.FileName))
+            ? PartitionMetadataFile.Read(context.Storage, folder.File(PartitionMetadataFile.FileName))
             : Uuid.Zero;
         if (found != Uuid.Zero)
         {
@@ -137,14 +119,14 @@ internal sealed class LogLoader
         }
 
         WriteMetadata();
-        return _options.TopicId;
+        return options.TopicId;
     }
 
     private void WriteMetadata()
     {
-        if (_options.TopicId != Uuid.Zero)
+        if (options.TopicId != Uuid.Zero)
         {
-            PartitionMetadataFile.Write(_context.Storage, _folder.File(PartitionMetadataFile.FileName), _options.TopicId);
+            PartitionMetadataFile.Write(context.Storage, folder.File(PartitionMetadataFile.FileName), options.TopicId);
         }
     }
 
@@ -153,22 +135,22 @@ internal sealed class LogLoader
         long length = content.LengthOf(LogFileNames.Name(offset, LogFileNames.LogSuffix));
         if (length > int.MaxValue)
         {
-            throw new IOException($"The segment {offset} of {_folder} has {length} bytes, more than a segment can have.");
+            throw new IOException($"The segment {offset} of {folder} has {length} bytes, more than a segment can have.");
         }
 
         bool hasTransactions = content.Has(LogFileNames.Name(offset, LogFileNames.TransactionIndexSuffix));
-        return new Segment(_context, _folder, offset, (int)length, hasTransactions, isNew: length == 0)
+        return new Segment(context, folder, offset, (int)length, hasTransactions, isNew: length == 0)
         {
-            RollJitterMs = PartitionLog.JitterOf(_context, Config),
+            RollJitterMs = context.NextRollJitterMs(Config),
             // A process that was killed has given nothing back.
-            HasReserve = !_options.IsClean && Config.Preallocate,
+            Records = { HasReserve = !options.IsClean && Config.Preallocate },
             HasNoIndexEntries = content.IsEmpty(LogFileNames.Name(offset, LogFileNames.OffsetIndexSuffix)),
         };
     }
 
-    private Segment NewSegment(long offset) => new(_context, _folder, offset, size: 0, hasTransactionIndex: false, isNew: true)
+    private Segment NewSegment(long offset) => new(context, folder, offset, size: 0, hasTransactionIndex: false, isNew: true)
     {
-        RollJitterMs = PartitionLog.JitterOf(_context, Config),
+        RollJitterMs = context.NextRollJitterMs(Config),
     };
 
     // Returns the log end offset, with everything behind it removed.
@@ -176,13 +158,13 @@ internal sealed class LogLoader
     {
         if (_segments.Count == 0)
         {
-            return _options.LogStartOffset;
+            return options.LogStartOffset;
         }
 
-        if (!_options.IsClean)
+        if (!options.IsClean)
         {
             // Segments below the log start are logically deleted, so damage in them does not matter.
-            Recover(FloorIndex(Math.Max(_options.RecoveryPoint, _options.LogStartOffset)));
+            Recover(FloorIndex(Math.Max(options.RecoveryPoint, options.LogStartOffset)));
         }
 
         if (!_segments[^1].TryReadNextOffset(out long next))
@@ -191,13 +173,13 @@ internal sealed class LogLoader
             _ = _segments[^1].TryReadNextOffset(out next);
         }
 
-        if (next < _options.LogStartOffset)
+        if (next < options.LogStartOffset)
         {
-            LogMessages.LogEndsBelowStart(_context.Logger, _folder.Path, next, _options.LogStartOffset);
+            LogMessages.LogEndsBelowStart(context.Logger, folder.Path, next, options.LogStartOffset);
             KeepProducersOf(next);
             DeleteSegmentsFrom(0);
-            _epochs.Clear();
-            _snapshots.DeleteWhere(offset => offset != _options.LogStartOffset);
+            Epochs.Clear();
+            Snapshots.DeleteWhere(offset => offset != options.LogStartOffset);
         }
 
         return next;
@@ -206,13 +188,13 @@ internal sealed class LogLoader
     // Everything below the log start was committed, so what is there of it is certain. What is missing may have been more of the same producers.
     private void KeepProducersOf(long end)
     {
-        if (_producers.EndOffset != end)
+        if (Producers.EndOffset != end)
         {
-            ProducerReplay.Load(_producers, _snapshots, CollectionsMarshal.AsSpan(_segments), end, _context);
+            ProducerReplay.Load(Producers, Snapshots, CollectionsMarshal.AsSpan(_segments), end, context);
         }
 
-        _producers.RestartAt(_options.LogStartOffset, end);
-        UnlessFull(() => _snapshots.Replace(_producers));
+        Producers.RestartAt(options.LogStartOffset, end);
+        UnlessFull(() => Snapshots.Replace(Producers));
     }
 
     private void Recover(int first)
@@ -220,8 +202,8 @@ internal sealed class LogLoader
         // Snapshots further on may be as torn as the segments; they are taken again on the way.
         long from = _segments[first].BaseOffset;
         _recoveredTo = from;
-        _snapshots.DeleteWhere(offset => offset > from);
-        ProducerReplay.Load(_producers, _snapshots, CollectionsMarshal.AsSpan(_segments), from, _context);
+        Snapshots.DeleteWhere(offset => offset > from);
+        ProducerReplay.Load(Producers, Snapshots, CollectionsMarshal.AsSpan(_segments), from, context);
         for (int index = first; index < _segments.Count; index++)
         {
             Segment segment = _segments[index];
@@ -233,11 +215,11 @@ internal sealed class LogLoader
 
             if (index > first)
             {
-                _producers.EndOffset = Math.Max(_producers.EndOffset, segment.BaseOffset);
-                UnlessFull(() => _snapshots.Take(_producers, flush: false));
+                Producers.EndOffset = Math.Max(Producers.EndOffset, segment.BaseOffset);
+                UnlessFull(() => Snapshots.Take(Producers, flush: false));
             }
 
-            long writtenMs = Math.Min(segment.LastModifiedMs, _context.NowMs);
+            long writtenMs = Math.Min(segment.LastModifiedMs, context.NowMs);
             if (segment.Recover(Config.IndexIntervalBytes, batch => Recovered(batch, segment, writtenMs)) is { } end)
             {
                 CutOff(index, end);
@@ -281,9 +263,9 @@ internal sealed class LogLoader
         Segment[] behind = [.. _segments.Skip(index + 1).Where(each => each.Size > 0)];
         if (behind.Length == 0 && !end.IsFollowedByBatch)
         {
-            LogMessages.RecordsCutOff(_context.Logger, segment, segment.Size - end.Position, end.NextOffset, end.Problem);
+            LogMessages.RecordsCutOff(context.Logger, segment, segment.Size - end.Position, end.NextOffset, end.Problem);
         }
-        else if (_options.IsDamageRefused)
+        else if (options.IsDamageRefused)
         {
             throw new LogDamagedException(
                 $"{segment} is damaged from offset {end.NextOffset} on (position {end.Position}): {end.Problem}; valid records follow, which must not be lost");
@@ -294,13 +276,8 @@ internal sealed class LogLoader
         }
 
         segment.CutInvalidEnd(end);
-        foreach (Segment removed in _segments.Skip(index + 1))
-        {
-            removed.DeleteFiles();
-        }
-
-        _segments.RemoveRange(index + 1, _segments.Count - index - 1);
-        _context.Storage.FlushDirectory(_folder.Path);
+        DeleteSegmentsFrom(index + 1);
+        context.Storage.FlushDirectory(folder.Path);
     }
 
     private void PutAside(Segment segment, InvalidEnd end, Segment[] behind)
@@ -314,30 +291,30 @@ internal sealed class LogLoader
         catch (StorageFullException)
         {
             // The next try copies all again.
-            copies.ForEach(copy => _context.Storage.DeleteFile(copy));
+            copies.ForEach(copy => context.Storage.DeleteFile(copy));
             throw;
         }
 
-        _context.Storage.FlushDirectory(_folder.Path);
-        LogMessages.RecordsPutAside(_context.Logger, segment, end.NextOffset, end.Problem, behind.Length, copies[0]);
+        context.Storage.FlushDirectory(folder.Path);
+        LogMessages.RecordsPutAside(context.Logger, segment, end.NextOffset, end.Problem, behind.Length, copies[0]);
 
         void Copy(Segment from, long offset, int position)
         {
             copies.Add(DamagedFile(offset));
-            from.CopyTo(copies[^1], position);
+            from.Records.CopyTo(copies[^1], position);
         }
     }
 
     private string DamagedFile(long offset)
     {
-        string name = _folder.File(offset, LogFileNames.LogSuffix + LogFileNames.DamagedSuffix);
-        return _context.Storage.FileExists(name) ? $"{name}-{_context.NextUniqueName()}" : name;
+        string name = folder.File(offset, LogFileNames.LogSuffix + LogFileNames.DamagedSuffix);
+        return context.Storage.FileExists(name) ? $"{name}-{context.NextUniqueName()}" : name;
     }
 
     // A segment whose last records were lost as whole batches looks whole. Only compaction leaves gaps for good, or one that no segment can span.
     private bool IsHole(long nextBase) =>
         nextBase > _recoveredTo && nextBase - _recoveredTo <= int.MaxValue
-        && !Config.CleanupCompact && _recoveredTo >= (_options.CleanedOffset ?? 0);
+        && !Config.CleanupCompact && _recoveredTo >= (options.CleanedOffset ?? 0);
 
     private void Recovered(in RecordBatch batch, Segment segment, long writtenMs)
     {
@@ -345,29 +322,23 @@ internal sealed class LogLoader
         _recoveredTo = batch.NextOffset;
 
         // Also below the log start: a producer may repeat a batch whose records have been deleted.
-        if (batch.LastOffset < _producers.EndOffset)
+        if (batch.LastOffset >= Producers.EndOffset)
         {
-            return;
-        }
-
-        if (_producers.Apply(batch, writtenMs) is { IsAborted: true } ended)
-        {
-            segment.TransactionIndex.Append(new AbortedTransaction(
-                ended.ProducerId, ended.FirstOffset, ended.LastOffset, _producers.LastStableOffsetAfter(ended)));
+            ProducerReplay.ApplyAndIndex(Producers, batch, writtenMs, segment);
         }
     }
 
     // The file may be of before records were cut off and others appended.
     private void RecoverEpoch(in RecordBatch batch)
     {
-        if (batch.PartitionLeaderEpoch >= 0 && batch.PartitionLeaderEpoch < _epochs.EpochFor(batch.BaseOffset))
+        if (batch.PartitionLeaderEpoch >= 0 && batch.PartitionLeaderEpoch < Epochs.EpochFor(batch.BaseOffset))
         {
-            _epochs.TruncateFromEnd(_recoveredTo);
+            Epochs.TruncateFromEnd(_recoveredTo);
         }
 
-        if (batch.PartitionLeaderEpoch != _epochs.EpochFor(batch.BaseOffset))
+        if (batch.PartitionLeaderEpoch != Epochs.EpochFor(batch.BaseOffset))
         {
-            _epochs.Assign(batch.PartitionLeaderEpoch, batch.BaseOffset);
+            Epochs.Assign(batch.PartitionLeaderEpoch, batch.BaseOffset);
         }
     }
 
@@ -386,11 +357,11 @@ internal sealed class LogLoader
         HashSet<long> bases = [.. _segments.Select(segment => segment.BaseOffset)];
 
         // One per segment, and the one of the last close.
-        long latest = _snapshots.Latest;
-        _snapshots.DeleteWhere(offset => offset > next || (offset != latest && !bases.Contains(offset)));
-        if (_producers.EndOffset != next || next == 0)
+        long latest = Snapshots.Latest;
+        Snapshots.DeleteWhere(offset => offset > next || (offset != latest && !bases.Contains(offset)));
+        if (Producers.EndOffset != next || next == 0)
         {
-            ProducerReplay.Load(_producers, _snapshots, CollectionsMarshal.AsSpan(_segments), next, _context);
+            ProducerReplay.Load(Producers, Snapshots, CollectionsMarshal.AsSpan(_segments), next, context);
         }
     }
 

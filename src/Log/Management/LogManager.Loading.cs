@@ -65,7 +65,7 @@ public sealed partial class LogManager
         {
             if (directory.IsOnline && LogDirectoryName.TryParse(name, out TopicPartition partition, out LogDirectoryKind kind) && kind == LogDirectoryKind.Future)
             {
-                ResumeMove(directory, name, partition, configOf);
+                Mover.Resume(directory, name, partition, configOf);
             }
         }
 
@@ -147,7 +147,7 @@ public sealed partial class LogManager
         {
             case LogDirectoryKind.Deleted:
                 directory.HasUnflushedRemoval = true;
-                DeleteLater(TimeSpan.Zero, Path.Combine(directory.Path, name));
+                _context.DeleteLater(TimeSpan.Zero, Path.Combine(directory.Path, name));
                 break;
             case LogDirectoryKind.Current when _directoryOf.GetValueOrDefault(partition) != directory && directory.IsOnline:
                 LoadCurrent(directory, partition, isTwice, configOf);
@@ -170,10 +170,10 @@ public sealed partial class LogManager
             }
 
             string path = directory.PathOfLog(partition);
-            string aside = LogDirectoryName.Aside(partition, _context.NextUniqueName(), LogDirectoryKind.Stray);
-            _context.Storage.Rename(path, Path.Combine(directory.Path, aside));
+            string aside = directory.AsidePathOf(partition, LogDirectoryKind.Stray);
+            _context.Storage.Rename(path, aside);
             directory.HasUnflushedRemoval = true;
-            LogMessages.StrayLog(_context.Logger, partition, found.TopicId, directory.Path, aside);
+            LogMessages.StrayLog(_context.Logger, partition, found.TopicId, directory.Path, Path.GetFileName(aside));
         }
         catch (StorageFullException exception)
         {

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Compat.Log.Checkpoints;
 using Compat.Log.Storage;
 using Compat.Wire;
 
@@ -19,24 +18,14 @@ public sealed partial class LogManager
         LogMessages.LogWithoutRoom(_context.Logger, partition, directory.Path, reason.Message);
     }
 
-    /// <summary>Whether all logs that the start has found in a directory were opened.</summary>
-    private bool IsAllOpened(LogDirectory directory) => !_withoutRoom.Values.Contains(directory);
-
-    /// <summary>What the checkpoints said of the logs that are still closed.</summary>
-    private IEnumerable<KeyValuePair<TopicPartition, long>> RememberedOffsets(LogDirectory directory, string checkpoint)
+    /// <summary>The partitions of a directory whose logs are still closed.</summary>
+    private IEnumerable<TopicPartition> UnopenedIn(LogDirectory directory)
     {
-        Dictionary<TopicPartition, long> remembered = checkpoint switch
-        {
-            OffsetCheckpointFile.RecoveryPoint => directory.RecoveryPoints,
-            OffsetCheckpointFile.LogStartOffset => directory.LogStartOffsets,
-            OffsetCheckpointFile.HighWatermark => directory.HighWatermarks,
-            _ => directory.CleanedOffsets,
-        };
         foreach ((TopicPartition partition, LogDirectory each) in _withoutRoom)
         {
-            if (each == directory && remembered.TryGetValue(partition, out long offset))
+            if (each == directory)
             {
-                yield return new KeyValuePair<TopicPartition, long>(partition, offset);
+                yield return partition;
             }
         }
     }
@@ -52,7 +41,7 @@ public sealed partial class LogManager
         string path = directory.PathOfLog(partition);
         directory.Forget(partition);
         directory.HasUnflushedRemoval = true;
-        string aside = Path.Combine(directory.Path, LogDirectoryName.Aside(partition, _context.NextUniqueName(), LogDirectoryKind.Deleted));
+        string aside = directory.AsidePathOf(partition);
         try
         {
             _context.Storage.Rename(path, aside);
@@ -63,7 +52,7 @@ public sealed partial class LogManager
             throw AsIOException(exception);
         }
 
-        DeleteLater(TimeSpan.Zero, aside);
+        _context.DeleteLater(TimeSpan.Zero, aside);
         return true;
     }
 }

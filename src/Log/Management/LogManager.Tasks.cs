@@ -1,5 +1,4 @@
 using Compat.Log.Checkpoints;
-using Compat.Log.Moving;
 using Compat.Wire;
 
 namespace Compat.Log;
@@ -16,11 +15,9 @@ public sealed partial class LogManager
     private const int WatchIntervalMs = 1_000;
 
     private readonly List<ITimer> _timers = [];
-    private int _areRecoveryPointsDue;
     private int _isClosed;
     private volatile bool _hasBegunToLoad;
     private volatile bool _hasLoaded;
-    private int _isStartsWritingScheduled;
 
     /// <summary>Begins to delete old segments, write checkpoints and forget producers, each at its interval, and to compact.</summary>
     public void Start()
@@ -32,7 +29,7 @@ public sealed partial class LogManager
         AddTask(_options.HighWatermarkCheckpointIntervalMs, () => WriteHighWatermarks());
         AddTask(_options.ProducerIdExpirationCheckIntervalMs, RemoveExpiredProducers);
         Cleaner.Start();
-        StartMoves();
+        Mover.Start();
     }
 
     /// <summary>Deletes the segments that retention has given up, of all logs.</summary>
@@ -42,39 +39,23 @@ public sealed partial class LogManager
         int deleted = 0;
         foreach (PartitionLog log in Logs)
         {
-            Try(log, () => deleted += log.DeleteOldSegments());
+            _context.Try(log, () => deleted += log.DeleteOldSegments());
         }
 
         return deleted;
     }
 
     /// <summary>Writes up to where each log is on the device.</summary>
-    public void WriteRecoveryPoints() => WriteCheckpoints(OffsetCheckpointFile.RecoveryPoint, log => log.RecoveryPoint, _options.FlushOnClose);
+    public void WriteRecoveryPoints() => WriteCheckpoints(directory => directory.RecoveryPoints, _options.FlushOnClose);
 
     /// <summary>Writes where each log starts, of those whose first segment does not say it.</summary>
-    public void WriteLogStartOffsets() => WriteCheckpoints(
-        OffsetCheckpointFile.LogStartOffset,
-        log => log.LogStartOffset > log.FirstSegmentOffset ? log.LogStartOffset : null,
-        _options.FlushOnClose);
-
-    // A process that is killed in the next minute would otherwise have the deleted records again.
-    private void WriteLogStartOffsetsSoon()
-    {
-        if (Interlocked.Exchange(ref _isStartsWritingScheduled, 1) == 0)
-        {
-            _context.Later.Add(TimeSpan.Zero, () =>
-            {
-                Volatile.Write(ref _isStartsWritingScheduled, 0);
-                WriteLogStartOffsets();
-            });
-        }
-    }
+    public void WriteLogStartOffsets() => WriteCheckpoints(directory => directory.LogStartOffsets, _options.FlushOnClose);
 
     /// <summary>Writes the high watermarks. A stale one is no harm: it only moves up again.</summary>
-    public void WriteHighWatermarks() => WriteCheckpoints(OffsetCheckpointFile.HighWatermark, log => log.HighWatermark, flush: false);
+    public void WriteHighWatermarks() => WriteCheckpoints(directory => directory.HighWatermarks, flush: false);
 
     /// <summary>Writes up to where compaction has come. A stale one is no harm: the same records are only looked at again.</summary>
-    public void WriteCleanedOffsets() => WriteCheckpoints(OffsetCheckpointFile.Cleaner, log => log.CleanedOffset, _options.FlushOnClose);
+    public void WriteCleanedOffsets() => WriteCheckpoints(directory => directory.CleanedOffsets, _options.FlushOnClose);
 
     /// <summary>
     /// Closes all logs and gives the directories back. When everything went well, the next start takes the logs as they
@@ -88,7 +69,7 @@ public sealed partial class LogManager
             return;
         }
 
-        StopMoves();
+        Mover.Stop();
         _timers.ForEach(timer => timer.Dispose());
         Cleaner.Dispose();
         _context.Later.Dispose();
@@ -131,7 +112,7 @@ public sealed partial class LogManager
         try
         {
             MaybeFlushVolume();
-            if (isAllWritten && _hasBegunToLoad == _hasLoaded && IsAllOpened(directory) && TryPutAllInPlace())
+            if (isAllWritten && _hasBegunToLoad == _hasLoaded && !UnopenedIn(directory).Any() && TryPutAllInPlace())
             {
                 logs.ForEach(log => log.MarkFlushed());
                 WriteAllCheckpoints(directory);
@@ -174,7 +155,7 @@ public sealed partial class LogManager
         int failed = 0;
         Parallel.ForEach(logs, log =>
         {
-            if (!Try(log, () => action(log)))
+            if (!_context.Try(log, () => action(log)))
             {
                 Interlocked.Increment(ref failed);
             }
@@ -184,11 +165,7 @@ public sealed partial class LogManager
 
     private void WriteAllCheckpoints(LogDirectory directory)
     {
-        Write(directory, OffsetCheckpointFile.RecoveryPoint, log => log.RecoveryPoint, _options.FlushOnClose);
-        Write(directory, OffsetCheckpointFile.LogStartOffset,
-            log => log.LogStartOffset > log.FirstSegmentOffset ? log.LogStartOffset : null, _options.FlushOnClose);
-        Write(directory, OffsetCheckpointFile.HighWatermark, log => log.HighWatermark, _options.FlushOnClose);
-        Write(directory, OffsetCheckpointFile.Cleaner, log => log.CleanedOffset, _options.FlushOnClose);
+        Array.ForEach(directory.Checkpoints, checkpoint => directory.Write(checkpoint, UnopenedIn(directory), LogsIn(directory), _options.FlushOnClose));
         directory.Forgotten();
     }
 
@@ -215,16 +192,21 @@ public sealed partial class LogManager
         .Select(log => Path.GetFileName(log.DirectoryPath))
         .Concat(directory == MetadataDirectory ? [MetadataPlace.LogName] : []);
 
-    private void WriteRecoveryPointsSoon()
+    // An action that runs another one after a delay, once for all calls in between.
+    private Action<PartitionLog> Coalesced(TimeSpan delay, Action action)
     {
-        if (Interlocked.Exchange(ref _areRecoveryPointsDue, 1) == 0)
+        int isPending = 0;
+        return _ =>
         {
-            _context.Later.Add(RecoveryPointDelay, () =>
+            if (Interlocked.Exchange(ref isPending, 1) == 0)
             {
-                Interlocked.Exchange(ref _areRecoveryPointsDue, 0);
-                WriteRecoveryPoints();
-            });
-        }
+                _context.Later.Add(delay, () =>
+                {
+                    Interlocked.Exchange(ref isPending, 0);
+                    action();
+                });
+            }
+        };
     }
 
     private void RemoveExpiredProducers()
@@ -235,7 +217,7 @@ public sealed partial class LogManager
         }
     }
 
-    private void WriteCheckpoints(string fileName, Func<PartitionLog, long?> offsetOf, bool flush)
+    private void WriteCheckpoints(Func<LogDirectory, OffsetCheckpoint> checkpointOf, bool flush)
     {
         // The metadata log is at work already; what the files say of logs that are not open yet has to stay.
         if (!_hasLoaded && (_hasBegunToLoad || _logs.IsEmpty))
@@ -243,16 +225,11 @@ public sealed partial class LogManager
             return;
         }
 
-        foreach (LogDirectory directory in Directories)
+        foreach (LogDirectory directory in Directories.Where(directory => directory.IsOnline))
         {
-            if (!directory.IsOnline)
-            {
-                continue;
-            }
-
             try
             {
-                Write(directory, fileName, offsetOf, flush);
+                directory.Write(checkpointOf(directory), UnopenedIn(directory), LogsIn(directory), flush);
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
@@ -262,48 +239,9 @@ public sealed partial class LogManager
         }
     }
 
-    private void Write(LogDirectory directory, string fileName, Func<PartitionLog, long?> offsetOf, bool flush) => directory.WriteCheckpoint(
-        fileName,
-        () =>
-        {
-            List<KeyValuePair<TopicPartition, long>> offsets = [.. RememberedOffsets(directory, fileName)];
-            foreach (PartitionLog log in LogsIn(directory))
-            {
-                if (offsetOf(log) is { } offset)
-                {
-                    offsets.Add(new KeyValuePair<TopicPartition, long>(log.TopicPartition, offset));
-                }
-            }
-
-            return offsets;
-        },
-        flush);
-
     // In an order that stays the same, so that an unchanged checkpoint is recognised.
     private IEnumerable<PartitionLog> LogsIn(LogDirectory directory) =>
-        _logs.Where(entry => _directoryOf.GetValueOrDefault(entry.Key) == directory || IsArriving(entry.Key, directory)).Select(entry => entry.Value);
-
-    private bool IsArriving(TopicPartition partition, LogDirectory directory) =>
-        !_moves.IsEmpty && _moves.TryGetValue(partition, out LogMove? move) && move.IsArriving && move.Target == directory;
-
-    private bool Try(PartitionLog log, Action action)
-    {
-        try
-        {
-            action();
-            return true;
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            LogMessages.TaskFailed(_context.Logger, log.DirectoryPath, exception);
-            return false;
-        }
-        catch (ObjectDisposedException)
-        {
-            // Deleted meanwhile.
-            return true;
-        }
-    }
+        _logs.Where(entry => _directoryOf.GetValueOrDefault(entry.Key) == directory || Mover.IsArriving(entry.Key, directory)).Select(entry => entry.Value);
 
     // A run that takes longer than the interval makes the next one wait for it: the timer is set again at the end.
     private void AddTask(long intervalMs, Action task)

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using Compat.Log.Cleaning;
 using Compat.Log.Configuration;
 using Compat.Log.Loading;
+using Compat.Log.Moving;
 using Compat.Log.Storage;
 using Compat.Wire;
 
@@ -13,7 +14,7 @@ namespace Compat.Log;
 /// steps: <see cref="Open"/> takes the directories into use, and <see cref="LoadLogs"/> opens the logs once the metadata
 /// says what they are; <see cref="Start"/> begins the work in the background.
 /// </summary>
-public sealed partial class LogManager : IDisposable
+public sealed partial class LogManager : ILogPlaces, IDisposable
 {
     private readonly LogContext _context;
     private readonly LogManagerOptions _options;
@@ -31,9 +32,12 @@ public sealed partial class LogManager : IDisposable
         _options = options;
         Directories = directories;
         Cleaner = new LogCleaner(context, () => Logs, _ => WriteCleanedOffsets(), options.Cleaner);
-        context.OnRecordsDeleted = _ => WriteLogStartOffsetsSoon();
-        context.OnFailure = (log, exception) => OnLogFailure(log, exception);
-        context.OnSegmentFlushed = _ => WriteRecoveryPointsSoon();
+        Mover = new LogMover(context, this);
+
+        // A process that is killed before the next periodic checkpoint would otherwise have the deleted records again.
+        context.OnRecordsDeleted = Coalesced(TimeSpan.Zero, WriteLogStartOffsets);
+        context.OnFailure = OnLogFailure;
+        context.OnSegmentFlushed = Coalesced(RecoveryPointDelay, WriteRecoveryPoints);
         context.OnCheckpointUndercut = _ =>
         {
             WriteRecoveryPoints();
@@ -56,6 +60,9 @@ public sealed partial class LogManager : IDisposable
     /// <summary>What compacts logs; it runs from <see cref="Start"/> to <see cref="Close(long)"/>.</summary>
     public LogCleaner Cleaner { get; }
 
+    /// <summary>Moves logs between directories, in the same period.</summary>
+    public LogMover Mover { get; }
+
     /// <summary>All open logs, in no particular order.</summary>
     public IEnumerable<PartitionLog> Logs => _logs.Select(entry => entry.Value);
 
@@ -71,6 +78,8 @@ public sealed partial class LogManager : IDisposable
             return Directories.All(directory => directory.IsOnline && directory.CleanShutdownEpoch == epoch) ? epoch : -1;
         }
     }
+
+    Lock ILogPlaces.CreationLock => _creationLock;
 
     /// <summary>Takes the log directories into use: makes and locks them and checks whose they are.</summary>
     /// <exception cref="LogDirectoryException">
@@ -162,12 +171,7 @@ public sealed partial class LogManager : IDisposable
 
         lock (_creationLock)
         {
-            if (_logs.TryGetValue(partition, out existing))
-            {
-                return EnsureTopicId(existing, topicId);
-            }
-
-            return EnsureTopicId(OpenOrMake(partition, topicId, config, directoryId, isCopied), topicId);
+            return EnsureTopicId(_logs.GetValueOrDefault(partition) ?? OpenOrMake(partition, topicId, config, directoryId, isCopied), topicId);
         }
     }
 
@@ -186,13 +190,13 @@ public sealed partial class LogManager : IDisposable
                 return DeleteUnopened(partition);
             }
 
-            CancelMove(partition);
+            Mover.Cancel(partition);
             directory.Forget(partition);
             directory.HasUnflushedRemoval = true;
             _deleted[log] = true;
             try
             {
-                log.MoveAside(Path.Combine(directory.Path, LogDirectoryName.Aside(partition, _context.NextUniqueName(), LogDirectoryKind.Deleted)));
+                log.MoveAside(directory.AsidePathOf(partition));
             }
             catch (Exception exception) when (IsFailure(exception))
             {
@@ -200,11 +204,15 @@ public sealed partial class LogManager : IDisposable
                 throw AsIOException(exception);
             }
 
-            DeleteLater(
+            _context.DeleteLater(
                 TimeSpan.FromMilliseconds(Math.Min(log.Config.FileDeleteDelayMs, int.MaxValue)), log.DirectoryPath, log.Delete, () => _deleted.TryRemove(log, out _));
             return true;
         }
     }
+
+    void ILogPlaces.SetDirectory(TopicPartition partition, LogDirectory directory) => _directoryOf[partition] = directory;
+
+    void ILogPlaces.WriteAllCheckpoints(LogDirectory directory) => WriteAllCheckpoints(directory);
 
     // Both would be taken for the place of the same logs.
     private static void ThrowIfCopied(List<LogDirectory> directories)
@@ -293,10 +301,10 @@ public sealed partial class LogManager : IDisposable
                 IsTopicIdRead = isFound,
                 IsNew = isNew,
                 Config = config,
-                LogStartOffset = directory.LogStartOffsets.GetValueOrDefault(partition),
-                RecoveryPoint = directory.RecoveryPoints.GetValueOrDefault(partition),
-                HighWatermark = directory.HighWatermarks.GetValueOrDefault(partition),
-                CleanedOffset = directory.CleanedOffsets.TryGetValue(partition, out long cleanedOffset) ? cleanedOffset : null,
+                LogStartOffset = directory.LogStartOffsets.Loaded.GetValueOrDefault(partition),
+                RecoveryPoint = directory.RecoveryPoints.Loaded.GetValueOrDefault(partition),
+                HighWatermark = directory.HighWatermarks.Loaded.GetValueOrDefault(partition),
+                CleanedOffset = directory.CleanedOffsets.Loaded.TryGetValue(partition, out long cleanedOffset) ? cleanedOffset : null,
                 IsClean = directory.WasCleanlyShutDown,
             });
             _directoryOf[partition] = directory;
@@ -342,7 +350,7 @@ public sealed partial class LogManager : IDisposable
 
         if (!isCopied)
         {
-            ThrowIfOnlyCopied(partition, topicId);
+            Mover.ThrowIfOnlyCopied(partition, topicId);
         }
 
         if (Directories.Count == 1 && (directoryId == Uuid.Zero || directoryId == online[0].DirectoryId))
@@ -363,7 +371,7 @@ public sealed partial class LogManager : IDisposable
             throw new IOException($"The log of {partition} is in the log directory with the id {directoryId}, which is offline or missing: is its disk mounted?");
         }
 
-        if (_preferred.TryRemove(partition, out LogDirectory? preferred) && preferred is { IsOnline: true, IsCordoned: false })
+        if (Mover.TakePreferred(partition) is { IsOnline: true, IsCordoned: false } preferred)
         {
             return preferred;
         }

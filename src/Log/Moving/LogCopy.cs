@@ -10,26 +10,16 @@ namespace Compat.Log.Moving;
 /// truncation has changed are copied again. The copy is always a prefix of the log, which Apache Kafka can continue from. Used by one thread
 /// at a time.
 /// </summary>
-internal sealed class LogCopy
+internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
 {
-    private readonly IStorage _storage;
-    private readonly PartitionLog _log;
     private readonly Dictionary<Segment, CopiedSegment> _segments = [];
     private int _cuts = -1;
-
-    /// <summary>Describes a copy; <see cref="Mark"/> or the first piece makes it.</summary>
-    public LogCopy(IStorage storage, PartitionLog log, string path)
-    {
-        _storage = storage;
-        _log = log;
-        Path = path;
-    }
 
     /// <summary>The most bytes that are copied at a time.</summary>
     public const int MaxPieceBytes = 1024 * 1024;
 
     /// <summary>The directory of the copy.</summary>
-    public string Path { get; }
+    public string Path { get; } = path;
 
     /// <summary>The bytes of records in it.</summary>
     public long Size
@@ -51,9 +41,9 @@ internal sealed class LogCopy
             lock (_segments)
             {
                 long missing = 0;
-                foreach (Segment segment in _log.Segments.AsSpan())
+                foreach (Segment segment in log.Segments.AsSpan())
                 {
-                    missing += segment.Size - (_cuts == _log.Cuts && _segments.TryGetValue(segment, out CopiedSegment? copied) ? copied.Bytes : 0);
+                    missing += segment.Size - (_cuts == log.Cuts && _segments.TryGetValue(segment, out CopiedSegment? copied) ? copied.Bytes : 0);
                 }
 
                 return missing;
@@ -69,14 +59,14 @@ internal sealed class LogCopy
     /// <exception cref="IOException">A device fails.</exception>
     public int CopyPiece(int maxBytes = MaxPieceBytes)
     {
-        if (_cuts != _log.Cuts)
+        if (_cuts != log.Cuts)
         {
             // Other records may have come in the place of those that were copied.
             Restart();
         }
 
-        long end = _log.LogEndOffset;
-        SegmentList segments = _log.Segments;
+        long end = log.LogEndOffset;
+        SegmentList segments = log.Segments;
         DropDeletedSegments(segments);
         int total = 0;
         foreach (Segment segment in segments.AsSpan())
@@ -104,7 +94,7 @@ internal sealed class LogCopy
     /// <exception cref="IOException">A device fails.</exception>
     public void Prepare()
     {
-        Flush(_log.Segments.Active.BaseOffset);
+        Flush(log.Segments.Active.BaseOffset);
         CopyOtherFiles();
     }
 
@@ -119,18 +109,18 @@ internal sealed class LogCopy
             // Little is left, or the caller would not hold the locks.
         }
 
-        Segment active = _log.Segments.Active;
+        Segment active = log.Segments.Active;
         Complete(active, CopyOf(active));
         CopyOtherFiles();
-        _storage.FlushDirectory(Path);
+        storage.FlushDirectory(Path);
     }
 
     /// <summary>Makes the copy's directory with nothing in it but whose it is, by which the next start knows of the move.</summary>
     /// <exception cref="IOException">The device fails.</exception>
     public void Mark()
     {
-        _storage.DeleteDirectory(Path);
-        _storage.CreateDirectory(Path);
+        storage.DeleteDirectory(Path);
+        storage.CreateDirectory(Path);
 
         // Apache Kafka does not start without.
         CopyFile(PartitionMetadataFile.FileName);
@@ -141,12 +131,12 @@ internal sealed class LogCopy
     public void Delete()
     {
         Forget();
-        _storage.DeleteDirectory(Path);
+        storage.DeleteDirectory(Path);
     }
 
     private void Restart()
     {
-        int cuts = _log.Cuts;
+        int cuts = log.Cuts;
         Forget();
         Mark();
         _cuts = cuts;
@@ -170,7 +160,7 @@ internal sealed class LogCopy
             {
                 _segments[segment] = copied = new CopiedSegment();
                 // The name of an empty one says where the log goes on.
-                _storage.Open(FileOf(segment.BaseOffset, LogFileNames.LogSuffix), StorageOpenMode.Truncate).Dispose();
+                storage.Open(FileOf(segment.BaseOffset, LogFileNames.LogSuffix), StorageOpenMode.Truncate).Dispose();
             }
 
             return copied;
@@ -187,7 +177,7 @@ internal sealed class LogCopy
                 _segments.Remove(gone);
                 foreach (string kind in SideFiles.Append(LogFileNames.LogSuffix))
                 {
-                    _storage.DeleteFile(FileOf(gone.BaseOffset, kind));
+                    storage.DeleteFile(FileOf(gone.BaseOffset, kind));
                 }
             }
         }
@@ -198,25 +188,21 @@ internal sealed class LogCopy
         SharedFile source;
         try
         {
-            source = segment.Acquire();
+            source = segment.Records.Acquire();
         }
-        catch (ObjectDisposedException) when (!_log.IsClosed)
+        catch (ObjectDisposedException) when (!log.IsClosed)
         {
             // It has left the log this moment, which the next look shows.
             return 0;
         }
 
-        try
+        using (source)
         {
-            using IStorageFile target = _storage.Open(FileOf(segment.BaseOffset, LogFileNames.LogSuffix), StorageOpenMode.OpenOrCreate);
+            using IStorageFile target = storage.Open(FileOf(segment.BaseOffset, LogFileNames.LogSuffix), StorageOpenMode.OpenOrCreate);
             int read = Copy(source.File, target, copied.Bytes, bytes);
             copied.Bytes += read;
             copied.IsWhole = false;
             return read > 0 ? read : throw new IOException($"{segment} ends in the middle of its records.");
-        }
-        finally
-        {
-            source.Release();
         }
     }
 
@@ -234,12 +220,12 @@ internal sealed class LogCopy
     // Epochs, the topic's id, producers at the log's start, and records that a start has put aside. What segments have was copied with them.
     private void CopyOtherFiles()
     {
-        string firstProducers = LogFileNames.Name(_log.Segments.First.BaseOffset, LogFileNames.ProducerSnapshotSuffix);
-        HashSet<string> copied = [.. _storage.List(Path).Select(entry => entry.Name)];
-        HashSet<string> wanted = [.. _storage.List(_log.DirectoryPath).Where(entry => !entry.IsDirectory && !IsPassing(entry.Name)).Select(entry => entry.Name)];
+        string firstProducers = LogFileNames.Name(log.Segments.First.BaseOffset, LogFileNames.ProducerSnapshotSuffix);
+        HashSet<string> copied = [.. storage.List(Path).Select(entry => entry.Name)];
+        HashSet<string> wanted = [.. storage.List(log.DirectoryPath).Where(entry => !entry.IsDirectory && !IsPassing(entry.Name)).Select(entry => entry.Name)];
         foreach (string name in copied.Except(wanted))
         {
-            _storage.DeleteFile(System.IO.Path.Combine(Path, name));
+            storage.DeleteFile(System.IO.Path.Combine(Path, name));
         }
 
         foreach (string name in wanted)
@@ -254,26 +240,19 @@ internal sealed class LogCopy
 
     private void CopyFile(string name)
     {
-        IStorageFile source;
-        try
-        {
-            source = _storage.Open(System.IO.Path.Combine(_log.DirectoryPath, name), StorageOpenMode.Existing);
-        }
-        catch (Exception exception) when (exception is FileNotFoundException or DirectoryNotFoundException)
+        using IStorageFile? source = storage.OpenIfExists(System.IO.Path.Combine(log.DirectoryPath, name));
+        if (source is null)
         {
             return;
         }
 
-        using (source)
+        using IStorageFile target = storage.Open(System.IO.Path.Combine(Path, name), StorageOpenMode.Truncate);
+        for (long position = 0; Copy(source, target, position, MaxPieceBytes) is > 0 and var copied; position += copied)
         {
-            using IStorageFile target = _storage.Open(System.IO.Path.Combine(Path, name), StorageOpenMode.Truncate);
-            for (long position = 0; Copy(source, target, position, MaxPieceBytes) is > 0 and var copied; position += copied)
-            {
-                // A piece at a time: what was damaged may be as long as a segment.
-            }
-
-            target.Flush();
+            // A piece at a time: a file of damaged records may be as long as a segment.
         }
+
+        target.Flush();
     }
 
     private static int Copy(IStorageFile source, IStorageFile target, long position, int maxBytes)
@@ -292,15 +271,7 @@ internal sealed class LogCopy
         }
     }
 
-    private void Flush(long baseOffset)
-    {
-        string path = FileOf(baseOffset, LogFileNames.LogSuffix);
-        if (_storage.FileExists(path))
-        {
-            using IStorageFile file = _storage.Open(path, StorageOpenMode.Existing);
-            file.Flush();
-        }
-    }
+    private void Flush(long baseOffset) => storage.FlushFile(FileOf(baseOffset, LogFileNames.LogSuffix));
 
     private string FileOf(long baseOffset, string kind) => System.IO.Path.Combine(Path, LogFileNames.Name(baseOffset, kind));
 

@@ -1,4 +1,5 @@
 using Compat.Log.Segments;
+using Compat.Wire.Records;
 
 namespace Compat.Log.Producers;
 
@@ -19,13 +20,38 @@ internal static class ProducerReplay
         snapshots.LoadInto(producers, offset, segments[0].BaseOffset, context.RetentionClock.NowMs, context.ProducerIdExpirationMs);
         for (int index = 0; index < segments.Length && segments[index].BaseOffset < offset && producers.EndOffset < offset; index++)
         {
-            if (index + 1 == segments.Length || segments[index + 1].BaseOffset > producers.EndOffset)
+            if (segments[index].Size > 0 && (index + 1 == segments.Length || segments[index + 1].BaseOffset > producers.EndOffset))
             {
-                segments[index].ReplayInto(producers, offset);
+                Replay(producers, segments[index], offset);
             }
         }
 
         producers.LimitAppendTimes(context.NowMs);
         producers.EndOffset = offset;
+    }
+
+    /// <summary>Applies a batch of a segment. If it aborts a transaction, the segment's transaction index gets the entry.</summary>
+    public static void ApplyAndIndex(ProducerStates producers, in RecordBatch batch, long appendedMs, Segment segment)
+    {
+        if (producers.Apply(batch, appendedMs) is { IsAborted: true } ended)
+        {
+            segment.TransactionIndex.Append(new AbortedTransaction(
+                ended.ProducerId, ended.FirstOffset, ended.LastOffset, producers.LastStableOffsetAfter(ended)));
+        }
+    }
+
+    private static void Replay(ProducerStates producers, Segment segment, long toOffset)
+    {
+        // Records do not say when they were appended. This is an upper limit, and close for producers that may still repeat a batch.
+        long writtenMs = segment.LastModifiedMs;
+        long fromOffset = producers.EndOffset;
+        using BatchReader reader = segment.OpenReader(fromOffset, segment.Size);
+        while (reader.MoveNext() && reader.Current.BaseOffset < toOffset)
+        {
+            if (reader.Current.LastOffset >= fromOffset)
+            {
+                producers.Apply(reader.Current, writtenMs);
+            }
+        }
     }
 }

@@ -122,15 +122,8 @@ internal sealed class ProducerSnapshots(IStorage storage, LogFolder folder)
     /// <summary>Makes a snapshot durable if there is one at the offset. Retention may delete it at the same time.</summary>
     public void Flush(long offset)
     {
-        try
-        {
-            using IStorageFile file = storage.Open(PathOf(offset), StorageOpenMode.Existing);
-            file.Flush();
-        }
-        catch (Exception exception) when (exception is FileNotFoundException or DirectoryNotFoundException)
-        {
-            // There is none, or no longer.
-        }
+        using IStorageFile? file = storage.OpenIfExists(PathOf(offset));
+        file?.Flush();
     }
 
     private void Delete(long offset)

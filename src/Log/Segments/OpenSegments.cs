@@ -11,7 +11,7 @@ internal sealed class OpenSegments
     private const int AttemptsAtOnce = 8;
 
     private readonly Lock _lock = new();
-    private readonly LinkedList<Segment> _segments = new();
+    private readonly LinkedList<RecordFile> _segments = new();
     private int _kept;
 
     /// <summary>How many files may be open.</summary>
@@ -30,16 +30,16 @@ internal sealed class OpenSegments
     }
 
     /// <summary>Notes that the file of a segment was opened.</summary>
-    public LinkedListNode<Segment> Add(Segment segment)
+    public LinkedListNode<RecordFile> Add(RecordFile file)
     {
         lock (_lock)
         {
-            return _segments.AddLast(segment);
+            return _segments.AddLast(file);
         }
     }
 
     /// <summary>Notes that it was closed.</summary>
-    public void Remove(LinkedListNode<Segment>? segment)
+    public void Remove(LinkedListNode<RecordFile>? segment)
     {
         lock (_lock)
         {
@@ -55,7 +55,7 @@ internal sealed class OpenSegments
     {
         for (int attempt = 0; attempt < AttemptsAtOnce && TakeIdle(Limit) is { } idle; attempt++)
         {
-            idle.TryCloseIdleFile();
+            idle.TryCloseIdle();
         }
     }
 
@@ -64,7 +64,7 @@ internal sealed class OpenSegments
     {
         for (int attempt = 0; attempt < AttemptsAtOnce && TakeIdle(0) is { } idle; attempt++)
         {
-            if (idle.TryCloseIdleFile())
+            if (idle.TryCloseIdle())
             {
                 return true;
             }
@@ -94,13 +94,13 @@ internal sealed class OpenSegments
     }
 
     // The one that was opened first and not used since it was last looked at here.
-    private Segment? TakeIdle(int limit)
+    private RecordFile? TakeIdle(int limit)
     {
         lock (_lock)
         {
             for (int left = _segments.Count; left >= 0 && _segments.Count > 0 && _segments.Count + _kept > limit; left--)
             {
-                LinkedListNode<Segment> first = _segments.First!;
+                LinkedListNode<RecordFile> first = _segments.First!;
                 _segments.Remove(first);
                 if (!first.Value.TakeUsed())
                 {

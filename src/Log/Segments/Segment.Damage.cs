@@ -32,15 +32,8 @@ internal sealed partial class Segment
     /// <summary>The same for callers without an open file.</summary>
     public DamagedRange? DamageAt(int position, long fromOffset, int end)
     {
-        SharedFile file = Acquire();
-        try
-        {
-            return DamageAt(file.File, position, fromOffset, end);
-        }
-        finally
-        {
-            file.Release();
-        }
+        using SharedFile file = Records.Acquire();
+        return DamageAt(file.File, position, fromOffset, end);
     }
 
     // A search for an offset after known damage begins after it.
@@ -57,14 +50,9 @@ internal sealed partial class Segment
     private DamagedRange Explore(IStorageFile file, int position, long fromOffset, int end)
     {
         int next = BatchFinder.Find(file, position + 1, end, fromOffset, BaseOffset + int.MaxValue);
-        if (next < 0)
-        {
-            return new DamagedRange(position, end, fromOffset, long.MaxValue);
-        }
-
-        Span<byte> header = stackalloc byte[RecordBatch.HeaderSize];
-        file.Read(header, next);
-        return new DamagedRange(position, next, fromOffset, RecordBatchHeader.Read(header).BaseOffset);
+        return next < 0
+            ? new DamagedRange(position, end, fromOffset, long.MaxValue)
+            : new DamagedRange(position, next, fromOffset, ReadHeader(file, next).BaseOffset);
     }
 
     private DamagedRange Remember(DamagedRange found)

@@ -12,16 +12,13 @@ internal sealed partial class Segment
     // A segment as large as this whose index file has no entries has lost them.
     private const int MaxBytesWithoutEntry = 1 << 20;
 
-    /// <summary>How many bytes are worth a request to the device.</summary>
-    private const int StartedTogether = 4 << 20;
-
     private readonly Lock _indexLock = new();
 
     /// <summary>The greatest timestamp of the first batch, ms; no timestamp when there is none.</summary>
-    public long RollingTimestamp => _rollingTimestamp >= 0 || _size == 0 ? _rollingTimestamp : _rollingTimestamp = ReadFirstTimestamp();
+    public long RollingTimestamp => _rollingTimestamp >= 0 || Size == 0 ? _rollingTimestamp : _rollingTimestamp = ReadFirstTimestamp();
 
     /// <summary>Whether the segment was appended to since its indexes were last written.</summary>
-    public bool HasUnwrittenIndexes => _size > 0 && OffsetIndex.IsInMemory;
+    public bool HasUnwrittenIndexes => Size > 0 && OffsetIndex.IsInMemory;
 
     /// <summary>Clears both indexes in memory; for a segment that is empty or about to be read from its beginning.</summary>
     public void ResetIndexes()
@@ -33,9 +30,6 @@ internal sealed partial class Segment
         _rollingTimestamp = RecordBatch.NoTimestamp;
         Volatile.Write(ref _maximum, new MaximumTimestamp(new TimestampOffset(RecordBatch.NoTimestamp, BaseOffset)));
     }
-
-    /// <summary>Adds a batch that is in the file already; recovery calls it for each after <see cref="ResetIndexes"/>.</summary>
-    public void Reindex(in RecordBatchHeader header, int position, int indexIntervalBytes) => Index(header, position, indexIntervalBytes);
 
     /// <summary>Brings the indexes into memory, so that the segment can be appended to.</summary>
     public void EnsureIndexesLoaded()
@@ -59,13 +53,13 @@ internal sealed partial class Segment
             }
 
             IndexEntry? last = OffsetIndex.Last();
-            if (last is { } entry ? !IsTrue(entry) : _size > MaxBytesWithoutEntry)
+            if (last is { } entry ? !IsTrue(entry) : Size > MaxBytesWithoutEntry)
             {
                 RebuildIndexes();
                 return;
             }
 
-            _bytesSinceIndexEntry = _size - (last?.Position ?? 0);
+            _bytesSinceIndexEntry = Size - (last?.Position ?? 0);
         }
     }
 
@@ -76,7 +70,7 @@ internal sealed partial class Segment
     public void PersistIndexes()
     {
         TransactionIndex.Persist();
-        if (!OffsetIndex.IsInMemory || _size == 0)
+        if (!OffsetIndex.IsInMemory || Size == 0)
         {
             return;
         }
@@ -89,9 +83,9 @@ internal sealed partial class Segment
     /// <summary>The segment is no longer appended to: its indexes go to their files and out of memory.</summary>
     public void OnBecomeInactive()
     {
-        ReleaseReserve();
+        Records.ReleaseReserve();
         PersistIndexes();
-        if (_size > 0)
+        if (Size > 0)
         {
             OffsetIndex.Unload();
             TimeIndex.Unload();
@@ -109,45 +103,12 @@ internal sealed partial class Segment
     /// <summary>Makes the segment durable: its records, and unless it is still appended to its indexes.</summary>
     public void Flush(bool withIndexes)
     {
-        SharedFile file = Acquire();
-        try
-        {
-            file.File.Flush();
-        }
-        finally
-        {
-            file.Release();
-        }
-
+        Records.Flush();
         TransactionIndex.Flush();
         if (withIndexes)
         {
             FlushIndexes();
         }
-    }
-
-    /// <summary>Has the device begin with the records that were appended since the last call, once there are enough of them.</summary>
-    public void StartFlush()
-    {
-        int size = Size;
-        // Less than before: the end was cut off.
-        int from = size < _flushStartedUpTo ? 0 : _flushStartedUpTo;
-        if (size - from < StartedTogether)
-        {
-            return;
-        }
-
-        SharedFile file = Acquire();
-        try
-        {
-            file.File.StartFlush(from, size - from);
-        }
-        finally
-        {
-            file.Release();
-        }
-
-        _flushStartedUpTo = size;
     }
 
     /// <summary>Makes the index files durable, as far as there are any.</summary>
@@ -163,89 +124,51 @@ internal sealed partial class Segment
     /// </summary>
     public (int Position, long BaseOffset) FindCut(long offset)
     {
-        if (_size == 0)
+        if (Size == 0)
         {
             return (0, offset);
         }
 
-        SharedFile file = Acquire();
-        try
+        using SharedFile file = Records.Acquire();
+        if (!TryFindBatch(file.File, offset, Size, out int position, out int size))
         {
-            if (!TryFindBatch(file.File, offset, _size, out int position, out int size))
-            {
-                return (_size, offset);
-            }
-
-            if (size == 0)
-            {
-                return (position, DamageAt(file.File, position, BaseOffset, _size)?.FromOffset ?? offset);
-            }
-
-            Span<byte> header = stackalloc byte[RecordBatch.HeaderSize];
-            file.File.Read(header, position);
-            return (position, RecordBatchHeader.Read(header).BaseOffset);
+            return (Size, offset);
         }
-        finally
+
+        if (size == 0)
         {
-            file.Release();
+            return (position, DamageAt(file.File, position, BaseOffset, Size)?.FromOffset ?? offset);
         }
+
+        return (position, ReadHeader(file.File, position).BaseOffset);
     }
 
     /// <summary>Cuts the segment off at a position where a batch with this offset begins, and goes on being appended to.</summary>
     public void CutAt(long offset, int position)
     {
         EnsureIndexesLoaded();
-        if (position == _size)
+        if (position == Size)
         {
             return;
         }
 
-        Volatile.Write(ref _size, position);
-        SharedFile file = Acquire();
-        try
-        {
-            CutFile(file, position);
-        }
-        finally
-        {
-            file.Release();
-        }
-
+        Records.CutAt(position);
         ForgetDamage();
         TransactionIndex.TruncateTo(offset);
         TruncateIndexes(offset);
-        EmptyIndexFiles();
-    }
-
-    // kafka-dump-log fails on a missing index file. The entries of an active segment are in memory, so its files stay empty until it is rolled or closed.
-    private void CreateIndexFiles() => ForEachIndexFile(kind => _files.OpenOrCreate(kind).Dispose());
-
-    // After a cut, entries in the files may point past the end of the segment.
-    private void EmptyIndexFiles() => ForEachIndexFile(kind => _files.WriteAllBytes(kind, [], flush: false));
-
-    private static void ForEachIndexFile(Action<string> write)
-    {
-        try
-        {
-            write(LogFileNames.OffsetIndexSuffix);
-            write(LogFileNames.TimeIndexSuffix);
-        }
-        catch (StorageFullException)
-        {
-            // Only tools read these files while the segment is active.
-        }
+        _files.EmptyIndexFiles();
     }
 
     // A time index ends with the greatest timestamp. An empty one is correct only if no batch has a timestamp.
     private bool IsTimeIndexLost()
     {
-        if (_size == 0 || TimeIndex.Last.Timestamp != RecordBatch.NoTimestamp)
+        if (Size == 0 || TimeIndex.Last.Timestamp != RecordBatch.NoTimestamp)
         {
             return false;
         }
 
         bool hasTimestamp = RollingTimestamp >= 0;
-        return hasTimestamp || ScanHeaders(0, (header, _) => hasTimestamp |= header.MaxTimestamp >= 0) < _size || hasTimestamp;
+        return hasTimestamp || ScanHeaders(0, (header, _) => hasTimestamp |= header.MaxTimestamp >= 0) < Size || hasTimestamp;
     }
 
     // What remains of the time index may miss the timestamps after its last entry, so these are read again.
@@ -254,7 +177,7 @@ internal sealed partial class Segment
         _tail?.Clear();
         OffsetIndex.TruncateTo(offset);
         TimeIndex.TruncateTo(offset);
-        if (_size == 0)
+        if (Size == 0)
         {
             CreatedMs = _context.NowMs;
             ResetIndexes();
@@ -271,22 +194,22 @@ internal sealed partial class Segment
             }
         });
         Volatile.Write(ref _maximum, new MaximumTimestamp(maximum));
-        _bytesSinceIndexEntry = _size - (OffsetIndex.Last()?.Position ?? 0);
+        _bytesSinceIndexEntry = Size - (OffsetIndex.Last()?.Position ?? 0);
     }
 
     private void RebuildIndexes()
     {
-        _context.OnIndexRebuilt(this);
+        LogMessages.IndexRebuilt(_context.Logger, this);
         ResetIndexes();
         long next = BaseOffset;
-        for (int position = 0; position < _size;)
+        for (int position = 0; position < Size;)
         {
             position = ScanHeaders(position, (header, at) =>
             {
                 Index(header, at, RebuildIntervalBytes);
                 next = header.NextOffset;
             });
-            position = position < _size ? BehindDamage(position, next) : position;
+            position = position < Size ? BehindDamage(position, next) : position;
         }
 
         try
@@ -303,7 +226,7 @@ internal sealed partial class Segment
     private int BehindDamage(int position, long nextOffset)
     {
         _bytesSinceIndexEntry = int.MaxValue;
-        return DamageAt(position, nextOffset, _size)?.End ?? _size;
+        return DamageAt(position, nextOffset, Size)?.End ?? Size;
     }
 
     // Kafka 3 has one entry for all batches that were appended together, as on a follower or by compaction: the offset of the last and
@@ -311,49 +234,35 @@ internal sealed partial class Segment
     // None stands for the beginning: that is what the zeros behind the entries of a file look like that was never trimmed.
     private bool IsTrue(IndexEntry entry)
     {
-        if (entry.Position <= 0 || entry.Position >= _size)
+        if (entry.Position <= 0 || entry.Position >= Size)
         {
             return false;
         }
 
-        SharedFile file = Acquire();
-        try
+        using SharedFile file = Records.Acquire();
+        BatchHeaderScanner scanner = new(file.File, entry.Position, Size, stackalloc byte[BatchHeaderScanner.BufferSize]);
+        while (scanner.MoveNext())
         {
-            BatchHeaderScanner scanner = new(file.File, entry.Position, _size, stackalloc byte[BatchHeaderScanner.BufferSize]);
-            while (scanner.MoveNext())
+            if (scanner.Current.LastOffset >= entry.Offset)
             {
-                if (scanner.Current.LastOffset >= entry.Offset)
-                {
-                    return scanner.Current.BaseOffset <= entry.Offset;
-                }
+                return scanner.Current.BaseOffset <= entry.Offset;
             }
+        }
 
-            return false;
-        }
-        finally
-        {
-            file.Release();
-        }
+        return false;
     }
 
     // Calls back for each batch that begins before a position; returns where the last of them ends.
     private int ScanHeaders(int from, Action<RecordBatchHeader, int> onBatch, int startsBefore = int.MaxValue)
     {
-        SharedFile file = Acquire();
-        try
+        using SharedFile file = Records.Acquire();
+        BatchHeaderScanner scanner = new(file.File, from, Size, stackalloc byte[BatchHeaderScanner.BufferSize]);
+        while (scanner.NextPosition < startsBefore && scanner.MoveNext())
         {
-            BatchHeaderScanner scanner = new(file.File, from, _size, stackalloc byte[BatchHeaderScanner.BufferSize]);
-            while (scanner.NextPosition < startsBefore && scanner.MoveNext())
-            {
-                onBatch(scanner.Current, scanner.Position);
-            }
+            onBatch(scanner.Current, scanner.Position);
+        }
 
-            return scanner.NextPosition;
-        }
-        finally
-        {
-            file.Release();
-        }
+        return scanner.NextPosition;
     }
 
     private long ReadFirstTimestamp()

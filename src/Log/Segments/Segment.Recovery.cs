@@ -1,6 +1,3 @@
-using System.Buffers;
-using Compat.Log.Producers;
-using Compat.Log.Storage;
 using Compat.Wire.Records;
 
 namespace Compat.Log.Segments;
@@ -17,83 +14,24 @@ internal sealed partial class Segment
     /// <exception cref="IOException">The device fails, or the segment has batches of the formats before magic 2.</exception>
     public InvalidEnd? Recover(int indexIntervalBytes, Action<RecordBatch> onBatch)
     {
-        SharedFile file = Acquire();
-        try
-        {
-            ResetIndexes();
-            ForgetDamage();
-            TransactionIndex.Reset();
-            using BatchReader reader = new(file.File, 0, _size);
-            string? problem = Walk(reader, indexIntervalBytes, onBatch, out int validBytes, out long nextOffset);
-            return problem is null ? null : new InvalidEnd(
-                validBytes, nextOffset, problem, BatchFinder.Find(file.File, validBytes + 1, _size, nextOffset, BaseOffset + int.MaxValue) >= 0);
-        }
-        finally
-        {
-            file.Release();
-        }
+        using SharedFile file = Records.Acquire();
+        ResetIndexes();
+        ForgetDamage();
+        TransactionIndex.Reset();
+        using BatchReader reader = new(file.File, 0, Size);
+        string? problem = Walk(reader, indexIntervalBytes, onBatch, out int validBytes, out long nextOffset);
+        return problem is null ? null : new InvalidEnd(
+            validBytes, nextOffset, problem, BatchFinder.Find(file.File, validBytes + 1, Size, nextOffset, BaseOffset + int.MaxValue) >= 0);
     }
 
     /// <summary>Cuts off what lies behind the valid prefix, durably: it must not come back in place of what is appended next.</summary>
     public void CutInvalidEnd(InvalidEnd end)
     {
-        SharedFile file = Acquire();
-        try
-        {
-            file.File.Truncate(end.Position);
-            file.File.Flush();
-            Volatile.Write(ref _size, end.Position);
-            EmptyIndexFiles();
-        }
-        finally
-        {
-            file.Release();
-        }
-    }
-
-    /// <summary>Copies the file from a position on to another one, and returns when the copy is on the device.</summary>
-    public void CopyTo(string path, int position)
-    {
-        SharedFile file = Acquire();
-        byte[] buffer = ArrayPool<byte>.Shared.Rent(BatchReader.ChunkBytes);
-        try
-        {
-            using IStorageFile copy = _context.Storage.Open(path, StorageOpenMode.Truncate);
-            for (int at = position; at < _size;)
-            {
-                int read = file.File.Read(buffer.AsSpan(0, Math.Min(buffer.Length, _size - at)), at);
-                copy.Write(buffer.AsSpan(0, read), at - position);
-                at += read == 0 ? _size : read;
-            }
-
-            copy.Flush();
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(buffer);
-            file.Release();
-        }
-    }
-
-    /// <summary>Has producers take in what follows their end offset, up to a batch that begins at or after another offset.</summary>
-    public void ReplayInto(ProducerStates producers, long toOffset)
-    {
-        if (Size == 0)
-        {
-            return;
-        }
-
-        // Records do not say when they were appended. This is an upper limit, and close for producers that may still repeat a batch.
-        long writtenMs = LastModifiedMs;
-        long fromOffset = producers.EndOffset;
-        using BatchReader reader = OpenReader(fromOffset, Size);
-        while (reader.MoveNext() && reader.Current.BaseOffset < toOffset)
-        {
-            if (reader.Current.LastOffset >= fromOffset)
-            {
-                producers.Apply(reader.Current, writtenMs);
-            }
-        }
+        using SharedFile file = Records.Acquire();
+        file.File.Truncate(end.Position);
+        file.File.Flush();
+        Records.Size = end.Position;
+        _files.EmptyIndexFiles();
     }
 
     private string? Walk(BatchReader reader, int indexIntervalBytes, Action<RecordBatch> onBatch, out int validBytes, out long nextOffset)
@@ -113,7 +51,7 @@ internal sealed partial class Segment
                 return $"the batch at offset {batch.BaseOffset} has a wrong checksum";
             }
 
-            Reindex(batch.Header, reader.Position, indexIntervalBytes);
+            Index(batch.Header, reader.Position, indexIntervalBytes);
             onBatch(batch);
             nextOffset = batch.NextOffset;
             validBytes = reader.NextPosition;

@@ -55,14 +55,14 @@ internal sealed partial class Segment
     /// <exception cref="ObjectDisposedException">The segment was closed.</exception>
     public BatchReader OpenReader(long fromOffset, int end, int chunkBytes = BatchReader.ChunkBytes)
     {
-        SharedFile file = Acquire();
+        SharedFile file = Records.Acquire();
         try
         {
-            return new BatchReader(file.File, StartOfSearch(fromOffset, end), end, chunkBytes, file.Release);
+            return new BatchReader(file.File, StartOfSearch(fromOffset, end), end, chunkBytes, file.Dispose);
         }
         catch
         {
-            file.Release();
+            file.Dispose();
             throw;
         }
     }
@@ -79,19 +79,14 @@ internal sealed partial class Segment
     /// <summary>A position at which a batch begins, at or before the one that holds an offset.</summary>
     public int StartOfSearch(long offset, int end)
     {
-        int position = 0;
         IndexEntry entry = OffsetIndex.Lookup(offset);
-        if (OffsetIndex.IsInMemory)
+        int position = entry.Position < end ? entry.Position : 0;
+        if (!OffsetIndex.IsInMemory
+            && (entry.IsEntry ? !IsTrue(entry) : !OffsetIndex.FileExists || (Size > MaxBytesWithoutEntry && OffsetIndex.Last() is null)))
         {
-            position = entry.Position < end ? entry.Position : 0;
-        }
-        else if (entry.IsEntry ? !IsTrue(entry) : !OffsetIndex.FileExists || (_size > MaxBytesWithoutEntry && OffsetIndex.Last() is null))
-        {
-            position = RepairedPosition(offset);
-        }
-        else
-        {
-            position = entry.Position < end ? entry.Position : 0;
+            // The index file contradicts the records.
+            Repair();
+            position = OffsetIndex.Lookup(offset).Position;
         }
 
         if (_tail is { } tail && tail.TryFind(offset - BaseOffset, out _, out int inTail) && inTail > position && inTail < end)
@@ -156,11 +151,11 @@ internal sealed partial class Segment
         return end == Size;
     }
 
-    // The index file contradicts the records, which are right.
-    private int RepairedPosition(long offset)
+    private static RecordBatchHeader ReadHeader(IStorageFile file, int position)
     {
-        Repair();
-        return OffsetIndex.Lookup(offset).Position;
+        Span<byte> header = stackalloc byte[RecordBatch.HeaderSize];
+        file.Read(header, position);
+        return RecordBatchHeader.Read(header);
     }
 
     private void Repair()
@@ -182,21 +177,12 @@ internal sealed partial class Segment
             return true;
         }
 
-        SharedFile file = Acquire();
-        try
+        using SharedFile file = Records.Acquire();
+        if (entry.Offset < BaseOffset || !TryFindBatch(file.File, entry.Offset, Size, out int position, out _))
         {
-            if (entry.Offset < BaseOffset || !TryFindBatch(file.File, entry.Offset, Size, out int position, out _))
-            {
-                return false;
-            }
+            return false;
+        }
 
-            Span<byte> header = stackalloc byte[RecordBatch.HeaderSize];
-            file.File.Read(header, position);
-            return RecordBatchHeader.Read(header).MaxTimestamp == entry.Timestamp;
-        }
-        finally
-        {
-            file.Release();
-        }
+        return ReadHeader(file.File, position).MaxTimestamp == entry.Timestamp;
     }
 }

@@ -1,5 +1,4 @@
 using Compat.Log.Configuration;
-using Compat.Log.Storage;
 using Compat.Wire.Records;
 
 namespace Compat.Log.Segments;
@@ -10,14 +9,9 @@ namespace Compat.Log.Segments;
 /// </summary>
 internal sealed partial class Segment
 {
-    private static readonly TimeSpan NameCheckInterval = TimeSpan.FromMilliseconds(10);
-
     private readonly LogContext _context;
     private readonly SegmentFiles _files;
-    private int _flushStartedUpTo;
-    private int _size;
     private int _bytesSinceIndexEntry;
-    private long _lastLookAtName;
     private TailPositions? _tail;
     private long _rollingTimestamp = RecordBatch.NoTimestamp;
     private MaximumTimestamp? _maximum;
@@ -34,7 +28,7 @@ internal sealed partial class Segment
     {
         _context = context;
         _files = new SegmentFiles(context.Storage, folder, baseOffset, suffix);
-        _size = size;
+        Records = new RecordFile(context, _files, size);
         CreatedMs = context.NowMs;
         OffsetIndex = new OffsetIndex(_files);
         TimeIndex = new TimeIndex(_files);
@@ -49,7 +43,7 @@ internal sealed partial class Segment
     public long BaseOffset => _files.BaseOffset;
 
     /// <summary>The bytes of whole batches in the file.</summary>
-    public int Size => Volatile.Read(ref _size);
+    public int Size => Records.Size;
 
     /// <summary>When the segment was made or opened, wall clock ms.</summary>
     public long CreatedMs { get; private set; }
@@ -59,6 +53,9 @@ internal sealed partial class Segment
 
     /// <summary>Whether the offset index is known to have a file without entries, which then need not be opened.</summary>
     public bool HasNoIndexEntries { get; init; }
+
+    /// <summary>The file of the batches.</summary>
+    public RecordFile Records { get; }
 
     /// <summary>Where batches begin, by offset.</summary>
     public OffsetIndex OffsetIndex { get; }
@@ -97,44 +94,28 @@ internal sealed partial class Segment
     public void Append(ReadOnlyMemory<byte> batches, LogConfig config)
     {
         EnsureIndexesLoaded();
-        SharedFile file = Acquire(config.Preallocate ? config.SegmentBytes : 0);
-        int position = _size;
-        try
-        {
-            file.File.Write(batches.Span, position);
-            ThrowIfDeleted(file);
-        }
-        catch (StorageFullException)
-        {
-            // What did reach the file takes room and would be a torn end after a crash.
-            file.File.Truncate(position);
-            throw;
-        }
-        finally
-        {
-            file.Release();
-        }
-
+        int position = Size;
+        Records.Write(batches.Span, position, config);
         foreach (RecordBatch batch in new RecordBatches(batches))
         {
             Index(batch.Header, position, config.IndexIntervalBytes);
             position += batch.SizeInBytes;
         }
 
-        Volatile.Write(ref _size, position);
+        Records.Size = position;
     }
 
     /// <summary>Whether a batch of this size, time and offset has to go into a new segment.</summary>
     public bool ShouldRoll(int bytes, long maxTimestamp, long maxOffset, LogConfig config)
     {
-        if (_size == 0)
+        if (Size == 0)
         {
             return maxOffset - BaseOffset > int.MaxValue;
         }
 
         EnsureIndexesLoaded();
         long waited = RollingTimestamp >= 0 ? maxTimestamp - RollingTimestamp : _context.NowMs - CreatedMs;
-        return _size > config.SegmentBytes - bytes
+        return Size > config.SegmentBytes - bytes
             || waited > config.MaxSegmentMs - RollJitterMs
             || OffsetIndex.IsFull(config.SegmentIndexBytes)
             || TimeIndex.IsFull(config.SegmentIndexBytes)
@@ -150,26 +131,11 @@ internal sealed partial class Segment
     /// <summary>Deletes all files of the segment and closes it.</summary>
     public void DeleteFiles()
     {
-        CloseFile();
+        Records.Close();
         _files.DeleteAll();
     }
 
     public override string ToString() => $"{_files} ({Size} bytes)";
-
-    // Nothing may be acknowledged that is gone with the last handle. The question takes a system call, so a busy log asks it now and then.
-    private void ThrowIfDeleted(SharedFile file)
-    {
-        if (_context.Time.GetElapsedTime(_lastLookAtName) < NameCheckInterval)
-        {
-            return;
-        }
-
-        _lastLookAtName = _context.Time.GetTimestamp();
-        if (file.File.IsDeleted)
-        {
-            throw new IOException($"{_files} was deleted while the broker was using it.");
-        }
-    }
 
     private void Index(in RecordBatchHeader header, int position, int indexIntervalBytes)
     {

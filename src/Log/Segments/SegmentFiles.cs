@@ -34,17 +34,15 @@ internal sealed class SegmentFiles(IStorage storage, LogFolder folder, long base
     /// <exception cref="FileNotFoundException">It does not.</exception>
     public IStorageFile Open(string kind)
     {
-        try
+        if (storage.OpenIfExists(PathOf(kind)) is { } file)
+        {
+            return file;
+        }
+
+        // It may have been renamed meanwhile. The lock excludes another rename.
+        lock (Lock)
         {
             return storage.Open(PathOf(kind), StorageOpenMode.Existing);
-        }
-        catch (Exception exception) when (exception is FileNotFoundException or DirectoryNotFoundException)
-        {
-            // It may have been renamed meanwhile; nothing is while the lock is held.
-            lock (Lock)
-            {
-                return storage.Open(PathOf(kind), StorageOpenMode.Existing);
-            }
         }
     }
 
@@ -89,6 +87,12 @@ internal sealed class SegmentFiles(IStorage storage, LogFolder folder, long base
             storage.WriteAllBytes(PathOf(kind), bytes, flush);
         }
     }
+
+    // kafka-dump-log fails on a missing index file. The entries of an active segment are in memory, so its files stay empty until it is rolled or closed.
+    public void CreateIndexFiles() => ForEachIndexFile(kind => OpenOrCreate(kind).Dispose());
+
+    // After a cut, entries in the files may point past the end of the segment.
+    public void EmptyIndexFiles() => ForEachIndexFile(kind => WriteAllBytes(kind, [], flush: false));
 
     /// <summary>When a file was last written, ms since 1970.</summary>
     public long LastModifiedMs(string kind) => storage.LastModifiedMs(PathOf(kind));
@@ -142,5 +146,18 @@ internal sealed class SegmentFiles(IStorage storage, LogFolder folder, long base
         }
 
         return suffix;
+    }
+
+    private static void ForEachIndexFile(Action<string> write)
+    {
+        try
+        {
+            write(LogFileNames.OffsetIndexSuffix);
+            write(LogFileNames.TimeIndexSuffix);
+        }
+        catch (StorageFullException)
+        {
+            // Only tools read these files while the segment is active.
+        }
     }
 }

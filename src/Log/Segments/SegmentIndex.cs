@@ -14,6 +14,8 @@ internal abstract class SegmentIndex(SegmentFiles files, string kind, int entryS
     /// <summary>Entries of a first allocation.</summary>
     private const int SmallestCapacity = 4;
 
+    private const int LargestEntry = TimeIndex.EntrySize;
+
     private byte[]? _bytes;
     private int _count;
     private bool _isDirty;
@@ -113,13 +115,26 @@ internal abstract class SegmentIndex(SegmentFiles files, string kind, int entryS
         // The count first: an array read later holds at least as many entries.
         int count = Volatile.Read(ref _count);
         byte[]? bytes = Volatile.Read(ref _bytes);
-        if (bytes is not null)
+        using IStorageFile? file = bytes is null ? files.OpenIfExists(kind) : null;
+        int low = 0;
+        int high = (bytes is null ? (int)Math.Min((file?.Length ?? 0) / entrySize, int.MaxValue) : Math.Min(count, bytes.Length / entrySize)) - 1;
+        Span<byte> buffer = stackalloc byte[LargestEntry];
+        while (low <= high)
         {
-            return Search(bytes, Math.Min(count, bytes.Length / entrySize), argument, isAtMost, entry);
+            int middle = low + ((high - low) / 2);
+            Span<byte> probe = bytes is null ? buffer[..entrySize] : bytes.AsSpan(middle * entrySize, entrySize);
+            if ((file is null || file.Read(probe, (long)middle * entrySize) == entrySize) && isAtMost(probe, argument))
+            {
+                low = middle + 1;
+                probe.CopyTo(entry);
+            }
+            else
+            {
+                high = middle - 1;
+            }
         }
 
-        using IStorageFile? file = files.OpenIfExists(kind);
-        return file is null ? -1 : SearchFile(file, argument, isAtMost, entry);
+        return high;
     }
 
     /// <summary>Reads an entry by number; negative numbers count from the end.</summary>
@@ -143,55 +158,6 @@ internal abstract class SegmentIndex(SegmentFiles files, string kind, int entryS
         long entries = (file?.Length ?? 0) / entrySize;
         long at = number < 0 ? entries + number : number;
         return at >= 0 && at < entries && file!.Read(entry, at * entrySize) == entrySize;
-    }
-
-    private int Search<TArgument>(byte[] bytes, int count, TArgument argument, EntryTest<TArgument> isAtMost, Span<byte> entry)
-    {
-        int low = 0;
-        int high = count - 1;
-        while (low <= high)
-        {
-            int middle = low + ((high - low) / 2);
-            if (isAtMost(bytes.AsSpan(middle * entrySize, entrySize), argument))
-            {
-                low = middle + 1;
-            }
-            else
-            {
-                high = middle - 1;
-            }
-        }
-
-        if (high >= 0)
-        {
-            bytes.AsSpan(high * entrySize, entrySize).CopyTo(entry);
-        }
-
-        return high;
-    }
-
-    private int SearchFile<TArgument>(IStorageFile file, TArgument argument, EntryTest<TArgument> isAtMost, Span<byte> entry)
-    {
-        int low = 0;
-        int high = (int)Math.Min(file.Length / entrySize, int.MaxValue) - 1;
-        int found = -1;
-        Span<byte> probe = stackalloc byte[entrySize];
-        while (low <= high)
-        {
-            int middle = low + ((high - low) / 2);
-            if (file.Read(probe, (long)middle * entrySize) == entrySize && isAtMost(probe, argument))
-            {
-                low = middle + 1;
-                found = middle;
-                probe.CopyTo(entry);
-            }
-            else
-            {
-                high = middle - 1;
-            }
-        }
-
-        return found;
     }
 
     // Count down before the array changes, up after it: a reader takes the count first and the array second.

@@ -6,11 +6,11 @@ namespace Compat.Log.Segments;
 /// Batches of a segment that are read when they are sent. They stay readable until the slice is disposed, even when the
 /// segment is deleted meanwhile.
 /// </summary>
-/// <param name="segment">The segment, which knows of the slice by <see cref="Segment.AddAnswer"/>.</param>
-/// <param name="cuts">How often the file had been cut when the batches were found; see <see cref="Segment.Cuts"/>.</param>
+/// <param name="file">The segment's file, which knows of the slice by <see cref="RecordFile.AddAnswer"/>.</param>
+/// <param name="cuts">How often the file had been cut when the batches were found; see <see cref="RecordFile.Cuts"/>.</param>
 /// <param name="position">Where the batches begin.</param>
 /// <param name="size">Their bytes.</param>
-internal sealed class SegmentSlice(Segment segment, int cuts, int position, int size) : IRecordsSource, IDisposable
+internal sealed class SegmentSlice(RecordFile file, int cuts, int position, int size) : IRecordsSource, IDisposable
 {
     private int _released;
 
@@ -19,10 +19,10 @@ internal sealed class SegmentSlice(Segment segment, int cuts, int position, int 
     public void Read(int offset, Span<byte> destination)
     {
         ObjectDisposedException.ThrowIf(Volatile.Read(ref _released) != 0, this);
-        int read = segment.ReadForAnswer(destination, position + offset);
+        int read = file.ReadForAnswer(destination, position + offset);
 
         // After the read: what was cut off may have been replaced by other batches before it.
-        if (read < destination.Length || segment.IsCutBelow(position + size, cuts))
+        if (read < destination.Length || file.IsCutBelow(position + size, cuts))
         {
             throw new IOException("A segment was truncated while a part of it was being sent.");
         }
@@ -32,7 +32,7 @@ internal sealed class SegmentSlice(Segment segment, int cuts, int position, int 
     {
         if (Interlocked.Exchange(ref _released, 1) == 0)
         {
-            segment.RemoveAnswer();
+            file.RemoveAnswer();
         }
     }
 }

@@ -5,11 +5,11 @@ namespace Compat.Log.Segments;
 /// <summary>
 /// A handle that lives as long as it is used: by the segment that opened it, and by current reads and writes.
 /// </summary>
-internal sealed class SharedFile(IStorageFile file)
+internal sealed class SharedFile(IStorageFile file) : IDisposable
 {
     private int _references = 1;
 
-    /// <summary>The open file; only to be used between acquiring and releasing.</summary>
+    /// <summary>The open file; only for a user that has acquired it and not disposed it yet.</summary>
     public IStorageFile File => file;
 
     /// <summary>Adds a user; false when the last one has gone and the handle is closed.</summary>
@@ -43,7 +43,7 @@ internal sealed class SharedFile(IStorageFile file)
     }
 
     /// <summary>Removes a user; the last one closes the handle.</summary>
-    public void Release()
+    public void Dispose()
     {
         if (Interlocked.Decrement(ref _references) == 0)
         {

@@ -41,18 +41,6 @@ internal sealed class FileSystemFile(SafeFileHandle handle, string path) : IStor
         }
     }
 
-    public void Write(IReadOnlyList<ReadOnlyMemory<byte>> sources, long position)
-    {
-        try
-        {
-            RandomAccess.Write(handle, sources, position);
-        }
-        catch (IOException exception) when (FileSystemStorage.IsFull(exception))
-        {
-            throw FileSystemStorage.Full(path, exception);
-        }
-    }
-
     public void Truncate(long length) => RandomAccess.SetLength(handle, length);
 
     public void Flush() => FileSystemStorage.Flush(handle, path);

@@ -15,9 +15,6 @@ public interface IStorageFile : IDisposable
     /// <summary>Writes all the bytes at a position; on an error an unknown part of them may have been written.</summary>
     void Write(ReadOnlySpan<byte> source, long position);
 
-    /// <summary>Writes several buffers after one another with one call to the device.</summary>
-    void Write(IReadOnlyList<ReadOnlyMemory<byte>> sources, long position);
-
     /// <summary>Sets the length; what lies beyond is gone.</summary>
     void Truncate(long length);
 

@@ -126,15 +126,6 @@ internal sealed class MemoryFileHandle(MemoryFile file) : IStorageFile
 
     public void Write(ReadOnlySpan<byte> source, long position) => Open.Write(source, position);
 
-    public void Write(IReadOnlyList<ReadOnlyMemory<byte>> sources, long position)
-    {
-        foreach (ReadOnlyMemory<byte> source in sources)
-        {
-            Open.Write(source.Span, position);
-            position += source.Length;
-        }
-    }
-
     public void Truncate(long length) => Open.Truncate(length);
 
     public void Flush() => ObjectDisposedException.ThrowIf(_disposed, this);

@@ -9,14 +9,13 @@ namespace Compat.Log.Storage;
 public sealed class MemoryStorage(TimeProvider time) : IStorage
 {
     private readonly Lock _lock = new();
-    private readonly TimeProvider _time = time;
     private readonly Dictionary<string, MemoryDirectory> _directories = new(StringComparer.Ordinal);
     private readonly HashSet<string> _locks = new(StringComparer.Ordinal);
 
     /// <summary>A copy of everything stored, without the locks; what a killed process would find at its next start.</summary>
     public MemoryStorage Copy()
     {
-        MemoryStorage copy = new(_time);
+        MemoryStorage copy = new(time);
         lock (_lock)
         {
             foreach ((string path, MemoryDirectory directory) in _directories)
@@ -46,7 +45,7 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
                     throw new FileNotFoundException($"Could not find file '{path}'.", path);
                 }
 
-                file = new MemoryFile(_time);
+                file = new MemoryFile(time);
                 directory.Files[name] = file;
             }
             else if (mode == StorageOpenMode.Truncate)

@@ -25,21 +25,8 @@ public enum StorageOpenMode
 }
 
 /// <summary>The device has no room left. What was stored before is still readable, so this alone takes no directory offline.</summary>
-public class StorageFullException : IOException
-{
-    /// <summary>Creates the exception for a path, keeping what the platform reported.</summary>
-    public StorageFullException(string message, Exception? inner = null)
-        : base(message, inner)
-    {
-    }
-}
+public class StorageFullException(string message, Exception? inner = null) : IOException(message, inner);
 
 /// <summary>The process has as many files open as it may. Like a full device this passes, and says nothing about what is stored.</summary>
-public sealed class TooManyOpenFilesException : StorageFullException
-{
-    /// <summary>Creates the exception for a path, keeping what the platform reported.</summary>
-    public TooManyOpenFilesException(string path, Exception? inner = null)
-        : base($"{path} cannot be opened now: the process has as many files open as it may.", inner)
-    {
-    }
-}
+public sealed class TooManyOpenFilesException(string path, Exception? inner = null)
+    : StorageFullException($"{path} cannot be opened now: the process has as many files open as it may.", inner);

@@ -14,28 +14,21 @@ public static class StorageText
     /// <exception cref="IOException">The file is larger than <see cref="MaxWholeFileBytes"/> or cannot be read.</exception>
     public static byte[]? ReadAllBytes(this IStorage storage, string path)
     {
-        IStorageFile file;
-        try
-        {
-            file = storage.Open(path, StorageOpenMode.Existing);
-        }
-        catch (Exception exception) when (exception is FileNotFoundException or DirectoryNotFoundException)
+        using IStorageFile? file = storage.OpenIfExists(path);
+        if (file is null)
         {
             return null;
         }
 
-        using (file)
+        long length = file.Length;
+        if (length > MaxWholeFileBytes)
         {
-            long length = file.Length;
-            if (length > MaxWholeFileBytes)
-            {
-                throw new IOException($"{path} has {length} bytes, more than the {MaxWholeFileBytes} that such a file may have.");
-            }
-
-            byte[] bytes = new byte[length];
-            int read = file.Read(bytes, 0);
-            return read == bytes.Length ? bytes : bytes[..read];
+            throw new IOException($"{path} has {length} bytes, more than the {MaxWholeFileBytes} that such a file may have.");
         }
+
+        byte[] bytes = new byte[length];
+        int read = file.Read(bytes, 0);
+        return read == bytes.Length ? bytes : bytes[..read];
     }
 
     /// <summary>The UTF-8 text of a file, or null when it does not exist.</summary>
@@ -83,4 +76,24 @@ public static class StorageText
     /// <summary><see cref="ReplaceAllBytes"/> for UTF-8 text.</summary>
     public static void ReplaceAllText(this IStorage storage, string path, string text, bool flush) =>
         storage.ReplaceAllBytes(path, Encoding.UTF8.GetBytes(text), flush);
+
+    /// <summary>Opens a file; null if it is missing, also if another thread has just deleted it.</summary>
+    internal static IStorageFile? OpenIfExists(this IStorage storage, string path)
+    {
+        try
+        {
+            return storage.Open(path, StorageOpenMode.Existing);
+        }
+        catch (Exception exception) when (exception is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Makes a file durable, if there is one.</summary>
+    internal static void FlushFile(this IStorage storage, string path)
+    {
+        using IStorageFile? file = storage.FileExists(path) ? storage.Open(path, StorageOpenMode.Existing) : null;
+        file?.Flush();
+    }
 }

@@ -34,11 +34,6 @@ public sealed class DirectoryAssignments(
     // Their logs are opened when the device has room.
     private readonly HashSet<(Uuid TopicId, int Partition)> _unopened = [];
     private readonly CancellationTokenSource _stopping = new();
-    private readonly int _brokerId = brokerId;
-    private readonly LogManager _logs = logs;
-    private readonly Func<long> _brokerEpoch = brokerEpoch;
-    private readonly IControllerChannel _controller = controller;
-    private readonly TimeProvider _time = time;
     private bool _isStarted;
     private bool _isTelling;
 
@@ -71,9 +66,9 @@ public sealed class DirectoryAssignments(
         {
             foreach ((int index, PartitionRegistration registration) in topic.ChangedPartitions)
             {
-                if (registration.Replicas.Contains(_brokerId))
+                if (registration.Replicas.Contains(brokerId))
                 {
-                    Compare(topic.Name, topic.Id, index, registration.DirectoryOf(_brokerId));
+                    Compare(topic.Name, topic.Id, index, registration.DirectoryOf(brokerId));
                 }
             }
         }
@@ -85,9 +80,9 @@ public sealed class DirectoryAssignments(
     {
         foreach ((Uuid topicId, int index) in TakeUnopened())
         {
-            if (image.Topics.TryGet(topicId, out TopicImage? topic) && topic.Partition(index) is { } registration && registration.Replicas.Contains(_brokerId))
+            if (image.Topics.TryGet(topicId, out TopicImage? topic) && topic.Partition(index) is { } registration && registration.Replicas.Contains(brokerId))
             {
-                Compare(topic.Name, topicId, index, registration.DirectoryOf(_brokerId));
+                Compare(topic.Name, topicId, index, registration.DirectoryOf(brokerId));
             }
         }
         MaybeTell();
@@ -129,7 +124,7 @@ public sealed class DirectoryAssignments(
         lock (_lock)
         {
             // The metadata may be older than what the controller has still to be told of a move, so it is compared with where the log is going.
-            LogDirectory? directory = _logs.AssignedDirectoryOf(partition);
+            LogDirectory? directory = logs.Mover.AssignedDirectoryOf(partition);
             if (directory is null)
             {
                 _unopened.Add((topicId, index));
@@ -137,7 +132,7 @@ public sealed class DirectoryAssignments(
             else if (directory.DirectoryId == told)
             {
                 _untold.Remove((topicId, index));
-                _logs.ConfirmMove(partition, told);
+                logs.Mover.ConfirmMove(partition, told);
             }
             else
             {
@@ -171,7 +166,7 @@ public sealed class DirectoryAssignments(
         {
             while (NextToTell() is { Count: > 0 } next)
             {
-                using PeerAnswer<AssignReplicasToDirsResponse> answer = await _controller.SendAsync(PeerRequest.Of(Request(next), Timeout), cancellation)
+                using PeerAnswer<AssignReplicasToDirsResponse> answer = await controller.SendAsync(PeerRequest.Of(Request(next), Timeout), cancellation)
                     .ConfigureAwait(false);
                 if (answer.IsAnswered && answer.Response.ErrorCode == ErrorCode.None)
                 {
@@ -184,7 +179,7 @@ public sealed class DirectoryAssignments(
                     ConfirmMoves();
                 }
                 TimeSpan pause = Retries.After(++failures);
-                await Task.Delay(pause, _time, cancellation).ConfigureAwait(false);
+                await Task.Delay(pause, time, cancellation).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException)
@@ -224,7 +219,7 @@ public sealed class DirectoryAssignments(
                     _untold.Remove(replica);
                     if (!refused.Contains(replica))
                     {
-                        _logs.ConfirmMove(assignment.Partition, assignment.DirectoryId);
+                        logs.Mover.ConfirmMove(assignment.Partition, assignment.DirectoryId);
                     }
                 }
             }
@@ -238,15 +233,15 @@ public sealed class DirectoryAssignments(
         {
             foreach (Assignment assignment in _untold.Values)
             {
-                _logs.ConfirmMove(assignment.Partition, assignment.DirectoryId);
+                logs.Mover.ConfirmMove(assignment.Partition, assignment.DirectoryId);
             }
         }
     }
 
     private AssignReplicasToDirsRequest Request(List<(Uuid TopicId, Assignment Assignment)> replicas) => new()
     {
-        BrokerId = _brokerId,
-        BrokerEpoch = _brokerEpoch(),
+        BrokerId = brokerId,
+        BrokerEpoch = brokerEpoch(),
         Directories =
         [
             .. replicas.GroupBy(replica => replica.Assignment.DirectoryId).Select(directory => new AssignReplicasToDirsRequest.DirectoryData

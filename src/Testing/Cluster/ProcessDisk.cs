@@ -156,19 +156,6 @@ internal sealed class ProcessDisk(IStorage device, DiskCondition condition) : IS
             }
         }
 
-        public void Write(IReadOnlyList<ReadOnlyMemory<byte>> sources, long position)
-        {
-            disk.BeginGrowth(position + sources.Sum(source => (long)source.Length) - file.Length);
-            try
-            {
-                file.Write(sources, position);
-            }
-            finally
-            {
-                disk._changes.ExitReadLock();
-            }
-        }
-
         public void Truncate(long length) => disk.Change(() => file.Truncate(length));
 
         public void Flush() => disk.Change(file.Flush);

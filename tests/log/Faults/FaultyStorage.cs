@@ -246,15 +246,6 @@ internal sealed class FaultyStorage(IStorage inner) : IStorage
             file.Write(source, position);
         }
 
-        public void Write(IReadOnlyList<ReadOnlyMemory<byte>> sources, long position)
-        {
-            foreach (ReadOnlyMemory<byte> source in sources)
-            {
-                Write(source.Span, position);
-                position += source.Length;
-            }
-        }
-
         public void Truncate(long length)
         {
             storage.CheckChange(StorageOperation.Truncate, path);

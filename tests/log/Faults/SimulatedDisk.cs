@@ -241,15 +241,6 @@ internal sealed class SimulatedDisk : IStorage
 
         public void Write(ReadOnlySpan<byte> source, long position) => disk.Write(Open, source, position);
 
-        public void Write(IReadOnlyList<ReadOnlyMemory<byte>> sources, long position)
-        {
-            foreach (ReadOnlyMemory<byte> source in sources)
-            {
-                disk.Write(Open, source.Span, position);
-                position += source.Length;
-            }
-        }
-
         public void Truncate(long length) => disk.Locked(() => Open.Truncate((int)length));
 
         public void Flush() => disk.Locked(() => Open.Flush());

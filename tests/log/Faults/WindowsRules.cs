@@ -308,8 +308,6 @@ internal sealed partial class WindowsRules(IStorage files) : IStorage
 
         public void Write(ReadOnlySpan<byte> source, long position) => file.Write(source, position);
 
-        public void Write(IReadOnlyList<ReadOnlyMemory<byte>> sources, long position) => file.Write(sources, position);
-
         public void Truncate(long length) => file.Truncate(length);
 
         public void Flush() => file.Flush();

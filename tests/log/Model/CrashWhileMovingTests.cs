@@ -45,10 +45,10 @@ public class CrashWhileMovingTests
         manager.LoadLogs(_ => Config);
         Uuid told = manager.Directories[0].DirectoryId;
         Uuid target = manager.Directories[1].DirectoryId;
-        manager.OnAssignment = (_, directory) =>
+        manager.Mover.OnAssignment = (_, directory) =>
         {
             told = storage.IsKilled ? told : directory.DirectoryId;
-            manager.ConfirmMove(Partition, directory.DirectoryId);
+            manager.Mover.ConfirmMove(Partition, directory.DirectoryId);
         };
         manager.Start();
         PartitionLog log = manager.GetOrCreate(Partition, new Uuid(1, 2), Config, told);
@@ -80,8 +80,8 @@ public class CrashWhileMovingTests
 
     private void Move(LogManager manager, PartitionLog log, FaultyStorage storage)
     {
-        manager.Move(Partition, "/b");
-        for (int step = 0; step < 200 && manager.Moves.Any() && !storage.IsKilled; step++)
+        manager.Mover.Move(Partition, "/b");
+        for (int step = 0; step < 200 && manager.Mover.Moves.Any() && !storage.IsKilled; step++)
         {
             _time.Advance(TimeSpan.FromMilliseconds(1));
             if (step < 5)

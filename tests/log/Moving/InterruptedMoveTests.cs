@@ -14,10 +14,10 @@ public class InterruptedMoveTests
     {
         using LogManager manager = _fixture.Start();
         Append(Make(manager), "x");
-        manager.Move(Partition, "/b");
+        manager.Mover.Move(Partition, "/b");
 
         using LogManager next = _fixture.Start(_fixture.Memory.Copy());
-        Assert.Equal("/b", Assert.Single(next.Moves).Target.Path);
+        Assert.Equal("/b", Assert.Single(next.Mover.Moves).Target.Path);
     }
 
     [Fact]
@@ -27,9 +27,9 @@ public class InterruptedMoveTests
         using (LogManager manager = _fixture.Start())
         {
             Append(Make(manager), "x");
-            manager.MoveBytesPerSecond = 4;
-            manager.Move(Partition, "/b");
-            manager.OnAssignment = (_, _) => { };
+            manager.Mover.MoveBytesPerSecond = 4;
+            manager.Mover.Move(Partition, "/b");
+            manager.Mover.OnAssignment = (_, _) => { };
             _fixture.Pass(1);
             killed = _fixture.Memory.Copy();
         }
@@ -38,7 +38,7 @@ public class InterruptedMoveTests
         foreach (MemoryStorage left in (MemoryStorage[])[killed, _fixture.Memory])
         {
             using LogManager next = _fixture.Start(left);
-            Assert.Equal("/b", Assert.Single(next.Moves).Target.Path);
+            Assert.Equal("/b", Assert.Single(next.Mover.Moves).Target.Path);
             _fixture.UntilIn(next, "/b");
             Assert.True(next.TryGet(Partition, out PartitionLog? log));
             Assert.Equal(("/b/t-0", 1), (log.DirectoryPath, log.LogEndOffset));
@@ -54,8 +54,8 @@ public class InterruptedMoveTests
         {
             PartitionLog log = Make(manager);
             Append(log, "x");
-            manager.OnAssignment = (_, _) => { };
-            manager.Move(Partition, "/b");
+            manager.Mover.OnAssignment = (_, _) => { };
+            manager.Mover.Move(Partition, "/b");
             _fixture.Pass(1);
             Append(log, "y");
         }
@@ -70,8 +70,8 @@ public class InterruptedMoveTests
         using (LogManager manager = _fixture.Start())
         {
             Append(Make(manager), Numbers(0, 40));
-            manager.OnAssignment = (_, _) => { };
-            manager.Move(Partition, "/b");
+            manager.Mover.OnAssignment = (_, _) => { };
+            manager.Mover.Move(Partition, "/b");
             _fixture.Pass(1);
         }
 
@@ -110,7 +110,7 @@ public class InterruptedMoveTests
             // The former directory cannot be put aside.
             _fixture.Storage.Fault = (operation, path) =>
                 operation == Faults.StorageOperation.Rename && path.StartsWith("/a/t-0", StringComparison.Ordinal) ? new IOException("EIO") : null;
-            manager.Move(Partition, "/b");
+            manager.Mover.Move(Partition, "/b");
             _fixture.UntilIn(manager, "/b");
             Append(log, "y");
         }

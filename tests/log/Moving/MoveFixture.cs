@@ -65,12 +65,12 @@ internal sealed class MoveFixture
     /// <summary>Lets time pass until the partition is in a directory and its move is over.</summary>
     public void UntilIn(LogManager manager, string directory)
     {
-        for (int step = 0; step < 1000 && (manager.Moves.Any() || manager.DirectoryOf(Partition)?.Path != directory); step++)
+        for (int step = 0; step < 1000 && (manager.Mover.Moves.Any() || manager.DirectoryOf(Partition)?.Path != directory); step++)
         {
             Time.Advance(TimeSpan.FromMilliseconds(1));
         }
 
-        Assert.Empty(manager.Moves);
+        Assert.Empty(manager.Mover.Moves);
         Assert.Equal(directory, manager.DirectoryOf(Partition)?.Path);
     }
 

@@ -22,8 +22,8 @@ public class MoveTests
         Append(log, Numbers(2, 40));
         log.DeleteRecordsBefore(1);
 
-        Assert.Equal(ErrorCode.None, manager.Move(Partition, "/b"));
-        Assert.Equal("/b", Assert.Single(manager.Moves).Target.Path);
+        Assert.Equal(ErrorCode.None, manager.Mover.Move(Partition, "/b"));
+        Assert.Equal("/b", Assert.Single(manager.Mover.Moves).Target.Path);
         _fixture.UntilIn(manager, "/b");
 
         Assert.Equal("/b/t-0", log.DirectoryPath);
@@ -58,7 +58,7 @@ public class MoveTests
         Assert.Contains("00000000000000000000.txnindex", before.Keys);
         Assert.Contains("leader-epoch-checkpoint", before.Keys);
 
-        manager.Move(Partition, "/b");
+        manager.Mover.Move(Partition, "/b");
         _fixture.UntilIn(manager, "/b");
 
         Assert.Equal(before.OrderBy(file => file.Key), _fixture.Files("/b/t-0").OrderBy(file => file.Key));
@@ -70,21 +70,21 @@ public class MoveTests
         using LogManager manager = _fixture.Start();
         PartitionLog log = Make(manager);
         Append(log, "x");
-        manager.OnAssignment = (_, _) => { };
-        Assert.Equal(ErrorCode.None, manager.Move(Partition, "/b"));
+        manager.Mover.OnAssignment = (_, _) => { };
+        Assert.Equal(ErrorCode.None, manager.Mover.Move(Partition, "/b"));
         _fixture.Pass(1);
         Assert.EndsWith("-future", Assert.Single(_fixture.Logs("/b")), StringComparison.Ordinal);
 
-        Assert.Equal(ErrorCode.None, manager.Move(Partition, "/a"));
+        Assert.Equal(ErrorCode.None, manager.Mover.Move(Partition, "/a"));
         _fixture.Pass(1);
-        Assert.Empty(manager.Moves);
+        Assert.Empty(manager.Mover.Moves);
         Assert.Equal("/a/t-0", log.DirectoryPath);
         Assert.Empty(_fixture.Logs("/b"));
 
-        manager.Move(Partition, "/b");
+        manager.Mover.Move(Partition, "/b");
         _fixture.Pass(1);
-        manager.OnAssignment = null;
-        manager.Move(Partition, "/c");
+        manager.Mover.OnAssignment = null;
+        manager.Mover.Move(Partition, "/c");
         _fixture.UntilIn(manager, "/c");
         _fixture.Pass(1);
         Assert.Equal((0, 0), (_fixture.Logs("/a").Length, _fixture.Logs("/b").Length));
@@ -97,19 +97,19 @@ public class MoveTests
         PartitionLog log = Make(manager);
         Append(log, "x");
         List<string> assigned = [];
-        manager.OnAssignment = (_, directory) => assigned.Add(directory.Path);
+        manager.Mover.OnAssignment = (_, directory) => assigned.Add(directory.Path);
 
-        manager.Move(Partition, "/b");
+        manager.Mover.Move(Partition, "/b");
         _fixture.Pass(3);
         Append(log, "y");
         _fixture.Pass(1);
-        Assert.Equal(("/a/t-0", 0), (log.DirectoryPath, Assert.Single(manager.Moves).OffsetLag));
+        Assert.Equal(("/a/t-0", 0), (log.DirectoryPath, Assert.Single(manager.Mover.Moves).OffsetLag));
         Assert.Equal(["/b"], assigned);
 
-        manager.ConfirmMove(Partition, manager.Directories[2].DirectoryId);
+        manager.Mover.ConfirmMove(Partition, manager.Directories[2].DirectoryId);
         _fixture.Pass(1);
         Assert.Equal("/a/t-0", log.DirectoryPath);
-        manager.ConfirmMove(Partition, manager.Directories[1].DirectoryId);
+        manager.Mover.ConfirmMove(Partition, manager.Directories[1].DirectoryId);
         _fixture.UntilIn(manager, "/b");
         Assert.Equal(["/b"], assigned);
     }
@@ -121,15 +121,15 @@ public class MoveTests
         PartitionLog log = Make(manager);
         Append(log, "x");
         List<string> assigned = [];
-        manager.OnAssignment = (_, directory) => assigned.Add(directory.Path);
-        manager.Move(Partition, "/b");
+        manager.Mover.OnAssignment = (_, directory) => assigned.Add(directory.Path);
+        manager.Mover.Move(Partition, "/b");
         _fixture.Pass(1);
 
         _fixture.Storage.Fault = (operation, path) => operation == StorageOperation.Write && path.StartsWith("/b", StringComparison.Ordinal) ? new IOException("EROFS") : null;
         Append(log, "y");
         _fixture.Pass(1);
 
-        Assert.Empty(manager.Moves);
+        Assert.Empty(manager.Mover.Moves);
         Assert.Equal(["/b", "/a"], assigned);
         Append(log, "z");
         Assert.Equal(("/a/t-0", 3), (log.DirectoryPath, log.LogEndOffset));
@@ -143,8 +143,8 @@ public class MoveTests
         PartitionLog log = Make(manager);
         Append(log, "x");
         List<string> assigned = [];
-        manager.OnAssignment = (_, directory) => assigned.Add(directory.Path);
-        manager.Move(Partition, "/b");
+        manager.Mover.OnAssignment = (_, directory) => assigned.Add(directory.Path);
+        manager.Mover.Move(Partition, "/b");
 
         // Another directory is named while a piece is being copied.
         _fixture.Storage.Before = (operation, path) =>
@@ -152,14 +152,14 @@ public class MoveTests
             if (operation == StorageOperation.Write && path.StartsWith("/b", StringComparison.Ordinal) && path.EndsWith(".log", StringComparison.Ordinal))
             {
                 _fixture.Storage.Before = (_, _) => { };
-                manager.Move(Partition, "/c");
+                manager.Mover.Move(Partition, "/c");
             }
         };
         _fixture.Pass(1);
 
-        Assert.Equal("/c", Assert.Single(manager.Moves).Target.Path);
+        Assert.Equal("/c", Assert.Single(manager.Mover.Moves).Target.Path);
         Assert.Equal("/c", assigned[^1]);
-        manager.ConfirmMove(Partition, manager.Directories[2].DirectoryId);
+        manager.Mover.ConfirmMove(Partition, manager.Directories[2].DirectoryId);
         _fixture.UntilIn(manager, "/c");
     }
 
@@ -174,12 +174,12 @@ public class MoveTests
         }
 
         // Three megabytes, of which the last one is copied at once.
-        manager.MoveBytesPerSecond = 1_000_000;
-        manager.Move(Partition, "/b");
+        manager.Mover.MoveBytesPerSecond = 1_000_000;
+        manager.Mover.Move(Partition, "/b");
         _fixture.Pass(1.5);
-        Assert.InRange(Assert.Single(manager.Moves).Size, 1_000_000, 2_000_000);
+        Assert.InRange(Assert.Single(manager.Mover.Moves).Size, 1_000_000, 2_000_000);
         _fixture.Pass(1.5);
-        Assert.Empty(manager.Moves);
+        Assert.Empty(manager.Mover.Moves);
     }
 
     [Fact]
@@ -190,7 +190,7 @@ public class MoveTests
         Append(log, Numbers(0, 40));
         _fixture.Memory.Room = new StorageVolume(1_000_000, log.Size - 1);
 
-        manager.Move(Partition, "/b");
+        manager.Mover.Move(Partition, "/b");
         _fixture.Pass(5);
         Assert.Equal(["partition.metadata"], _fixture.Files($"/b/{Assert.Single(_fixture.Logs("/b"))}").Keys);
         Assert.Single(_fixture.Logger.Lines, line => line.Contains("which is full", StringComparison.Ordinal));
@@ -198,7 +198,7 @@ public class MoveTests
         _fixture.Memory.Room = new StorageVolume(1_000_000, log.Size);
         _fixture.Storage.Fault = (operation, path) => operation == StorageOperation.Write && path.Contains("-future", StringComparison.Ordinal) ? new StorageFullException("ENOSPC") : null;
         _fixture.Pass(5);
-        Assert.Equal(0, Assert.Single(manager.Moves).Size);
+        Assert.Equal(0, Assert.Single(manager.Mover.Moves).Size);
         Append(log, "x");
 
         _fixture.Memory.Room = new StorageVolume(-1, -1);
@@ -216,12 +216,12 @@ public class MoveTests
         Append(manager.GetOrCreate(other, new Uuid(3, 4), SmallSegments, manager.Directories[0].DirectoryId), "y");
         _fixture.Storage.Fault = (operation, path) => operation == StorageOperation.Write && path.StartsWith("/b", StringComparison.Ordinal) ? new StorageFullException("ENOSPC") : null;
 
-        manager.Move(Partition, "/b");
-        manager.Move(other, "/c");
+        manager.Mover.Move(Partition, "/b");
+        manager.Mover.Move(other, "/c");
         _fixture.Pass(0.5);
 
         Assert.Equal("/c", manager.DirectoryOf(other)!.Path);
-        Assert.Equal(Partition, Assert.Single(manager.Moves).TopicPartition);
+        Assert.Equal(Partition, Assert.Single(manager.Mover.Moves).TopicPartition);
     }
 
     [Fact]
@@ -230,14 +230,14 @@ public class MoveTests
         using LogManager manager = _fixture.Start();
         PartitionLog log = Make(manager);
         Append(log, "x");
-        manager.OnAssignment = (_, _) => { };
-        manager.Move(Partition, "/b");
+        manager.Mover.OnAssignment = (_, _) => { };
+        manager.Mover.Move(Partition, "/b");
         _fixture.Pass(0.5);
 
         _fixture.Memory.DeleteDirectory("/b");
         _fixture.Pass(3);
 
-        Assert.Empty(manager.Moves);
+        Assert.Empty(manager.Mover.Moves);
         Assert.False(_fixture.Memory.DirectoryExists("/b"));
         Append(log, "y");
         Assert.Equal("/a/t-0", log.DirectoryPath);
@@ -249,24 +249,24 @@ public class MoveTests
         using LogManager manager = _fixture.Start();
         Make(manager);
 
-        Assert.Equal(ErrorCode.LogDirNotFound, manager.Move(Partition, "/d"));
-        Assert.Equal(ErrorCode.LogDirNotFound, manager.Move(Partition, "b"));
-        Assert.Equal(ErrorCode.LogDirNotFound, manager.Move(Partition, ""));
-        Assert.Equal(ErrorCode.ReplicaNotAvailable, manager.Move(new TopicPartition("other", 0), "/b"));
-        Assert.Equal(ErrorCode.InvalidTopicException, manager.Move(new TopicPartition(new string('x', 249), 0), "/b"));
+        Assert.Equal(ErrorCode.LogDirNotFound, manager.Mover.Move(Partition, "/d"));
+        Assert.Equal(ErrorCode.LogDirNotFound, manager.Mover.Move(Partition, "b"));
+        Assert.Equal(ErrorCode.LogDirNotFound, manager.Mover.Move(Partition, ""));
+        Assert.Equal(ErrorCode.ReplicaNotAvailable, manager.Mover.Move(new TopicPartition("other", 0), "/b"));
+        Assert.Equal(ErrorCode.InvalidTopicException, manager.Mover.Move(new TopicPartition(new string('x', 249), 0), "/b"));
 
         _fixture.Memory.DeleteDirectory("/b");
         _fixture.Pass(3);
-        Assert.Equal(ErrorCode.KafkaStorageError, manager.Move(Partition, "/b"));
-        Assert.Equal(ErrorCode.KafkaStorageError, manager.Move(Partition, "/c"));
-        Assert.Equal(ErrorCode.None, manager.Move(Partition, "/a"));
+        Assert.Equal(ErrorCode.KafkaStorageError, manager.Mover.Move(Partition, "/b"));
+        Assert.Equal(ErrorCode.KafkaStorageError, manager.Mover.Move(Partition, "/c"));
+        Assert.Equal(ErrorCode.None, manager.Mover.Move(Partition, "/a"));
     }
 
     [Fact]
     public void A_partition_that_is_not_here_yet_is_made_where_it_was_asked_for()
     {
         using LogManager manager = _fixture.Start();
-        Assert.Equal(ErrorCode.ReplicaNotAvailable, manager.Move(Partition, "/c"));
+        Assert.Equal(ErrorCode.ReplicaNotAvailable, manager.Mover.Move(Partition, "/c"));
 
         Assert.Equal("/c/t-0", manager.GetOrCreate(Partition, TopicId, SmallSegments).DirectoryPath);
     }
@@ -277,11 +277,11 @@ public class MoveTests
         using LogManager manager = _fixture.Start();
         PartitionLog log = Make(manager);
         Append(log, Numbers(0, 10));
-        manager.MoveBytesPerSecond = 0;
-        manager.Move(Partition, "/b");
+        manager.Mover.MoveBytesPerSecond = 0;
+        manager.Mover.Move(Partition, "/b");
         _fixture.Pass(1);
 
-        LogMove move = Assert.Single(manager.Moves);
+        LogMove move = Assert.Single(manager.Mover.Moves);
         Assert.Equal((Partition, 0, 10), (move.TopicPartition, move.Size, move.OffsetLag));
     }
 }

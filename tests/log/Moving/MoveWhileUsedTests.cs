@@ -27,16 +27,16 @@ public class MoveWhileUsedTests
         }
 
         log.AdvanceHighWatermark(30);
-        manager.OnAssignment = (_, _) => { };
-        manager.Move(Partition, "/b");
+        manager.Mover.OnAssignment = (_, _) => { };
+        manager.Mover.Move(Partition, "/b");
         _fixture.Pass(1);
-        Assert.Equal(0, Assert.Single(manager.Moves).OffsetLag);
+        Assert.Equal(0, Assert.Single(manager.Mover.Moves).OffsetLag);
 
         Change(log, change);
         _fixture.Pass(0.5);
         Append(log, "last");
         string before = Content(log);
-        manager.ConfirmMove(Partition, manager.Directories[1].DirectoryId);
+        manager.Mover.ConfirmMove(Partition, manager.Directories[1].DirectoryId);
         _fixture.UntilIn(manager, "/b");
 
         Assert.Equal(before, Content(log));
@@ -52,15 +52,15 @@ public class MoveWhileUsedTests
     {
         using LogManager manager = _fixture.Start();
         Append(Make(manager), "x");
-        manager.OnAssignment = (_, _) => { };
-        manager.Move(Partition, "/b");
+        manager.Mover.OnAssignment = (_, _) => { };
+        manager.Mover.Move(Partition, "/b");
         _fixture.Pass(1);
         Assert.Single(_fixture.Logs("/b"));
 
         manager.Delete(Partition);
         _fixture.Pass(1);
 
-        Assert.Empty(manager.Moves);
+        Assert.Empty(manager.Mover.Moves);
         Assert.Equal((0, 0), (_fixture.Logs("/a").Length, _fixture.Logs("/b").Length));
     }
 
@@ -70,15 +70,15 @@ public class MoveWhileUsedTests
         using LogManager manager = _fixture.Start();
         PartitionLog log = Make(manager);
         Append(log, Numbers(0, 40));
-        manager.OnAssignment = (_, _) => { };
-        manager.Move(Partition, "/b");
+        manager.Mover.OnAssignment = (_, _) => { };
+        manager.Mover.Move(Partition, "/b");
         _fixture.Pass(1);
         _fixture.Storage.Before = (operation, path) =>
         {
             if (operation == StorageOperation.Write && path.Contains(".cleaned", StringComparison.Ordinal))
             {
                 _fixture.Storage.Before = (_, _) => { };
-                manager.ConfirmMove(Partition, manager.Directories[1].DirectoryId);
+                manager.Mover.ConfirmMove(Partition, manager.Directories[1].DirectoryId);
                 _fixture.UntilIn(manager, "/b");
             }
         };
@@ -112,7 +112,7 @@ public class MoveWhileUsedTests
             for (int move = 0; move < 10; move++)
             {
                 LogDirectory target = manager.Directories[(move + 1) % 2];
-                Assert.Equal(ErrorCode.None, manager.Move(Partition, target.FullPath));
+                Assert.Equal(ErrorCode.None, manager.Mover.Move(Partition, target.FullPath));
                 Eventually.Holds(() => manager.DirectoryOf(Partition) == target || writer.IsCompleted || reader.IsCompleted);
             }
 

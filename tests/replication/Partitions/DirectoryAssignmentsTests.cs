@@ -120,7 +120,7 @@ public sealed class DirectoryAssignmentsTests : IControllerChannel, IDisposable
         (LogDirectory source, LogDirectory target) = MakeMovableLog();
 
         // As long as nobody can be told, the log stays.
-        _logs.Move(_partition, target.FullPath);
+        _logs.Mover.Move(_partition, target.FullPath);
         _time.Advance(TimeSpan.FromSeconds(1));
         Assert.Same(source, _logs.DirectoryOf(_partition));
 
@@ -135,8 +135,8 @@ public sealed class DirectoryAssignmentsTests : IControllerChannel, IDisposable
     public async Task A_replica_moves_although_the_metadata_names_its_former_place_meanwhile()
     {
         (LogDirectory source, LogDirectory target) = MakeMovableLog();
-        _logs.Move(_partition, target.FullPath);
-        await ThenAsync(() => _logs.AssignedDirectoryOf(_partition) == target, "the copy lacks little");
+        _logs.Mover.Move(_partition, target.FullPath);
+        await ThenAsync(() => _logs.Mover.AssignedDirectoryOf(_partition) == target, "the copy lacks little");
 
         // The answer to what was told before the move.
         Apply(Of(new PartitionChangeRecord { TopicId = Id(1), PartitionId = 0, Directories = [source.DirectoryId] }, 2));
@@ -153,7 +153,7 @@ public sealed class DirectoryAssignmentsTests : IControllerChannel, IDisposable
         _assignments.Start();
         LogDirectory target = MakeMovableLog().Target;
 
-        _logs.Move(_partition, target.FullPath);
+        _logs.Mover.Move(_partition, target.FullPath);
 
         await ThenAsync(() => _logs.DirectoryOf(_partition) == target, "the replica has moved");
         Assert.Equal(1, _assignments.UnreportedCount);
@@ -168,7 +168,7 @@ public sealed class DirectoryAssignmentsTests : IControllerChannel, IDisposable
         var partition = new TopicPartition("t", 0);
         LogDirectory source = _logs.DirectoryOf(partition)!;
         LogDirectory target = _logs.Directories.Single(directory => directory != source);
-        _logs.Move(partition, target.FullPath);
+        _logs.Mover.Move(partition, target.FullPath);
 
         // As after a process that was killed when the copy was about to take the log's place.
         Apply(Of(new PartitionChangeRecord { TopicId = Id(1), PartitionId = 0, Directories = [target.DirectoryId] }, 2));
@@ -186,7 +186,7 @@ public sealed class DirectoryAssignmentsTests : IControllerChannel, IDisposable
     /// <summary>A replica that can move, where it is and where it can go.</summary>
     private (LogDirectory Source, LogDirectory Target) MakeMovableLog()
     {
-        _logs.OnAssignment = (log, directory) => _assignments.Assign(log.TopicPartition, log.TopicId, directory.DirectoryId);
+        _logs.Mover.OnAssignment = (log, directory) => _assignments.Assign(log.TopicPartition, log.TopicId, directory.DirectoryId);
         Apply([Broker(1), .. TopicOf(_partition.Topic, Id(1), 1, 1)]);
         _logs.Start();
         LogDirectory source = _logs.DirectoryOf(_partition)!;

@@ -110,12 +110,6 @@ internal sealed class LeverStorage : IStorage
             inner.Write(source, position);
         }
 
-        public void Write(IReadOnlyList<ReadOnlyMemory<byte>> sources, long position)
-        {
-            storage.ThrowIfNoRoom(position + sources.Sum(source => source.Length), inner.Length);
-            inner.Write(sources, position);
-        }
-
         public void Truncate(long length) => inner.Truncate(length);
 
         public void Flush() => storage.OnFlush(inner);

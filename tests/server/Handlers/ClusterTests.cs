@@ -204,7 +204,7 @@ public class ClusterTests
         partition.AppendAsLeader(Data.DataFixture.BatchAt(1_700_000_000_000, "a"), 1, Compat.Log.AppendOrigin.Client);
         Compat.Log.LogDirectory source = broker.Parts.Logs.DirectoryOf(partition.TopicPartition)!;
         Compat.Log.LogDirectory target = broker.Parts.Logs.Directories.Single(directory => directory != source);
-        broker.Parts.Logs.MoveBytesPerSecond = 0;
+        broker.Parts.Logs.Mover.MoveBytesPerSecond = 0;
 
         Assert.Equal([ErrorCode.None, ErrorCode.UnknownTopicOrPartition], await MoveAsync(client, version, target.Path, 0, 9));
         Assert.Equal([ErrorCode.LogDirNotFound], await MoveAsync(client, version, "/three", 0));
@@ -216,7 +216,7 @@ public class ClusterTests
         ];
         Assert.Equal([(false, 0L), (true, 1L)], shown.Select(each => (each.IsFutureKey, each.OffsetLag)).Order());
 
-        broker.Parts.Logs.MoveBytesPerSecond = long.MaxValue;
+        broker.Parts.Logs.Mover.MoveBytesPerSecond = long.MaxValue;
         await Eventually.True(() => broker.Parts.Logs.DirectoryOf(partition.TopicPartition) == target, broker.Time, TimeSpan.FromMilliseconds(100));
         Assert.Equal(target.DirectoryId, broker.Parts.Image.Topics.Partition(partition.TopicPartition)!.DirectoryOf(broker.Parts.NodeId));
         Assert.Equal((true, 1), (partition.IsLeader, partition.Log.LogEndOffset));

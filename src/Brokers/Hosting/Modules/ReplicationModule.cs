@@ -43,7 +43,7 @@ internal sealed class ReplicationModule
             node.Time,
             node.Logger<FollowerFetchers>(),
             Vanished.Add);
-        storage.Logs.OnAssignment = (log, directory) => Directories.Assign(log.TopicPartition, log.TopicId, directory.DirectoryId);
+        storage.Logs.Mover.OnAssignment = (log, directory) => Directories.Assign(log.TopicPartition, log.TopicId, directory.DirectoryId);
         storage.Logs.OnDirectoryOffline = new DirectoryFailures(node, storage.Logs, lifecycle, Followers).OnOffline;
     }
 

@@ -40,6 +40,6 @@ internal sealed class StorageModule
         Context.VerifiesTransactions = config.Transactions.VerifiesPartitions;
         Logs.RecoveryThreadsPerDataDir = config.Storage.RecoveryThreadsPerDataDir;
         Logs.Cleaner.Reconfigure(config.Storage.Cleaner);
-        Logs.MoveBytesPerSecond = config.Storage.MoveBytesPerSecond;
+        Logs.Mover.MoveBytesPerSecond = config.Storage.MoveBytesPerSecond;
     }
 }

@@ -11,7 +11,6 @@ public sealed partial class LogDirectory : IDisposable
 
     private readonly LogContext _context;
     private readonly Lock _checkpointLock = new();
-    private readonly Dictionary<string, int> _writtenHashes = [];
     private readonly HashSet<TopicPartition> _forgotten = [];
     private IDisposable? _lock;
     private volatile Exception? _failure;
@@ -20,6 +19,10 @@ public sealed partial class LogDirectory : IDisposable
     {
         _context = context;
         Path = path;
+        RecoveryPoints = new(context, PathOf("recovery-point-offset-checkpoint"), log => log.RecoveryPoint);
+        LogStartOffsets = new(context, PathOf("log-start-offset-checkpoint"), log => log.LogStartOffset > log.FirstSegmentOffset ? log.LogStartOffset : null);
+        HighWatermarks = new(context, PathOf("replication-offset-checkpoint"), log => log.HighWatermark);
+        CleanedOffsets = new(context, PathOf("cleaner-offset-checkpoint"), log => log.CleanedOffset);
     }
 
     /// <summary>The path as it was configured.</summary>
@@ -52,13 +55,18 @@ public sealed partial class LogDirectory : IDisposable
     /// <summary>Whether a log was moved aside since the names were last flushed for that reason, so that a power loss may bring it back.</summary>
     internal bool HasUnflushedRemoval { get; set; }
 
-    internal Dictionary<TopicPartition, long> RecoveryPoints { get; private set; } = [];
+    /// <summary>The offsets below which logs are on the device.</summary>
+    internal OffsetCheckpoint RecoveryPoints { get; }
 
-    internal Dictionary<TopicPartition, long> LogStartOffsets { get; private set; } = [];
+    /// <summary>The start of each log that starts within its first segment.</summary>
+    internal OffsetCheckpoint LogStartOffsets { get; }
 
-    internal Dictionary<TopicPartition, long> HighWatermarks { get; private set; } = [];
+    internal OffsetCheckpoint HighWatermarks { get; }
 
-    internal Dictionary<TopicPartition, long> CleanedOffsets { get; private set; } = [];
+    /// <summary>The offsets below which compaction has seen every key.</summary>
+    internal OffsetCheckpoint CleanedOffsets { get; }
+
+    internal OffsetCheckpoint[] Checkpoints => [RecoveryPoints, LogStartOffsets, HighWatermarks, CleanedOffsets];
 
     private IStorage Storage => _context.Storage;
 
@@ -124,49 +132,24 @@ public sealed partial class LogDirectory : IDisposable
     /// <summary>Says in the log why the directory is offline.</summary>
     internal void TellFailure() => LogMessages.DirectoryOffline(_context.Logger, Path, _failure!.Message, _failure);
 
-    /// <summary>
-    /// Writes a checkpoint unless it says the same as the last time. One at a time from the look at the logs on: an offset that has
-    /// moved must not be overwritten with what it was before.
-    /// </summary>
+    /// <summary>Writes a checkpoint. The logs are enumerated under a lock, so that an older offset never overwrites a newer one.</summary>
     /// <exception cref="IOException">The device fails.</exception>
-    internal void WriteCheckpoint(string fileName, Func<IReadOnlyCollection<KeyValuePair<TopicPartition, long>>> offsetsNow, bool flush)
+    internal void Write(OffsetCheckpoint checkpoint, IEnumerable<TopicPartition> unopened, IEnumerable<PartitionLog> logs, bool flush)
     {
         lock (_checkpointLock)
         {
-            IReadOnlyCollection<KeyValuePair<TopicPartition, long>> offsets = offsetsNow();
-            HashCode hash = default;
-            foreach ((TopicPartition partition, long offset) in offsets)
-            {
-                // Each for itself: the hash of a pair is that of its key.
-                hash.Add(partition);
-                hash.Add(offset);
-            }
-
-            int written = hash.ToHashCode();
-            if (_writtenHashes.TryGetValue(fileName, out int before) && before == written)
-            {
-                return;
-            }
-
-            // If the writing fails, it is not known which of the two the file has.
-            _writtenHashes.Remove(fileName);
-            OffsetCheckpointFile.Write(Storage, PathOf(fileName), offsets, flush);
-            _writtenHashes[fileName] = written;
+            checkpoint.Write(unopened, logs, flush);
         }
     }
 
     /// <summary>Whether a checkpoint on the device may still have an offset of a partition that has no log here.</summary>
     internal bool Remembers(TopicPartition partition) =>
-        _forgotten.Contains(partition) || RecoveryPoints.ContainsKey(partition)
-        || LogStartOffsets.ContainsKey(partition) || HighWatermarks.ContainsKey(partition) || CleanedOffsets.ContainsKey(partition);
+        _forgotten.Contains(partition) || Array.Exists(Checkpoints, checkpoint => checkpoint.Loaded.ContainsKey(partition));
 
     /// <summary>Forgets the offsets of a partition; the checkpoints on the device follow with their next writing.</summary>
     internal void Forget(TopicPartition partition)
     {
-        RecoveryPoints.Remove(partition);
-        LogStartOffsets.Remove(partition);
-        HighWatermarks.Remove(partition);
-        CleanedOffsets.Remove(partition);
+        Array.ForEach(Checkpoints, checkpoint => checkpoint.Loaded.Remove(partition));
         _names.TryRemove(partition, out _);
         _forgotten.Add(partition);
     }
@@ -224,10 +207,7 @@ public sealed partial class LogDirectory : IDisposable
             }
         }
 
-        RecoveryPoints = ReadCheckpoint(OffsetCheckpointFile.RecoveryPoint);
-        LogStartOffsets = ReadCheckpoint(OffsetCheckpointFile.LogStartOffset);
-        HighWatermarks = ReadCheckpoint(OffsetCheckpointFile.HighWatermark);
-        CleanedOffsets = ReadCheckpoint(OffsetCheckpointFile.Cleaner);
+        Array.ForEach(Checkpoints, checkpoint => checkpoint.Load());
     }
 
     // Everything in the directory is lost with its name. Without permission to read the parent the name cannot be flushed.
@@ -273,17 +253,5 @@ public sealed partial class LogDirectory : IDisposable
             // The metadata log is opened next, before anything leaves the node, and flushes the names beside its own.
             _owner.Write(Storage, Path, _context.Time, options.FlushOnClose, flushName: Path != MetadataPlace.PathOf(options));
         }
-    }
-
-    // A damaged checkpoint costs time, not records: logs are then read from their beginning.
-    private Dictionary<TopicPartition, long> ReadCheckpoint(string fileName)
-    {
-        if (OffsetCheckpointFile.Read(Storage, PathOf(fileName)) is { } offsets)
-        {
-            return offsets;
-        }
-
-        LogMessages.CheckpointDamaged(_context.Logger, PathOf(fileName));
-        return [];
     }
 }

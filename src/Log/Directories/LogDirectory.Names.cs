@@ -17,6 +17,10 @@ public sealed partial class LogDirectory
     /// <summary>Where the log of a partition is, or will be.</summary>
     internal string PathOfLog(TopicPartition partition) => System.IO.Path.Combine(Path, NameOf(partition));
 
+    /// <summary>A new path for the directory of a log that is deleted or stray.</summary>
+    internal string AsidePathOf(TopicPartition partition, LogDirectoryKind kind = LogDirectoryKind.Deleted) =>
+        PathOf(LogDirectoryName.Aside(partition, _context.NextUniqueName(), kind));
+
     /// <summary>Notes the name of a log's directory that a start has found.</summary>
     internal void Found(TopicPartition partition, string name)
     {

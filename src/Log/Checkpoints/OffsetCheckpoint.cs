@@ -1,0 +1,78 @@
+using System.Globalization;
+using Compat.Log.Storage;
+using Compat.Wire;
+
+namespace Compat.Log.Checkpoints;
+
+/// <summary>A file with an offset for each partition of a log directory, in Kafka's text form: a line <c>topic partition offset</c> each.</summary>
+/// <param name="context">Storage and logger.</param>
+/// <param name="path">The file.</param>
+/// <param name="offsetOf">The offset of a log; null if the log needs no entry.</param>
+internal sealed class OffsetCheckpoint(LogContext context, string path, Func<PartitionLog, long?> offsetOf)
+{
+    private int? _writtenHash;
+
+    /// <summary>The offsets that the file had at the start, without those of logs that were deleted or moved since.</summary>
+    public Dictionary<TopicPartition, long> Loaded { get; } = [];
+
+    /// <summary>Reads the file. A damaged one costs time, not records: logs are then read from their beginning.</summary>
+    public void Load()
+    {
+        List<KeyValuePair<TopicPartition, long>>? entries = context.Storage.FileExists(path) ? CheckpointFile.Read(context.Storage, path, ParseLine) : [];
+        if (entries is null)
+        {
+            LogMessages.CheckpointDamaged(context.Logger, path);
+        }
+
+        entries?.ForEach(entry => Loaded[entry.Key] = entry.Value);
+    }
+
+    /// <summary>Replaces the file, unless its content is the same as at the last write.</summary>
+    /// <param name="unopened">Partitions whose logs are still closed; they keep their offsets.</param>
+    /// <param name="logs">The open logs, in the same order each time.</param>
+    /// <param name="flush">Whether to return only when the file is durable.</param>
+    /// <exception cref="IOException">The device fails.</exception>
+    public void Write(IEnumerable<TopicPartition> unopened, IEnumerable<PartitionLog> logs, bool flush)
+    {
+        List<KeyValuePair<TopicPartition, long>> offsets = [];
+        HashCode hash = default;
+        foreach (TopicPartition partition in unopened)
+        {
+            Add(partition, Loaded.TryGetValue(partition, out long offset) ? offset : null);
+        }
+
+        foreach (PartitionLog log in logs)
+        {
+            Add(log.TopicPartition, offsetOf(log));
+        }
+
+        int content = hash.ToHashCode();
+        if (content != _writtenHash)
+        {
+            // After a failed write the file may have either content.
+            _writtenHash = null;
+            context.Storage.ReplaceAllText(path, CheckpointFile.Text(offsets, FormatLine), flush);
+            _writtenHash = content;
+        }
+
+        void Add(TopicPartition partition, long? offset)
+        {
+            if (offset is { } value)
+            {
+                offsets.Add(new(partition, value));
+                hash.Add(partition);
+                hash.Add(value);
+            }
+        }
+    }
+
+    private static string FormatLine(KeyValuePair<TopicPartition, long> entry) =>
+        string.Create(CultureInfo.InvariantCulture, $"{entry.Key.Topic} {entry.Key.Partition} {entry.Value}");
+
+    private static KeyValuePair<TopicPartition, long>? ParseLine(string[] fields) =>
+        fields.Length == 3
+        && int.TryParse(fields[1], CultureInfo.InvariantCulture, out int partition)
+        && long.TryParse(fields[2], CultureInfo.InvariantCulture, out long offset)
+            ? new KeyValuePair<TopicPartition, long>(new TopicPartition(fields[0], partition), offset)
+            : null;
+}

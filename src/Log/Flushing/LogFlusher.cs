@@ -1,0 +1,319 @@
+using Compat.Log.Checkpoints;
+using Compat.Log.Epochs;
+using Compat.Log.Producers;
+using Compat.Log.Segments;
+using Compat.Log.Storage;
+
+namespace Compat.Log.Flushing;
+
+/// <summary>
+/// Makes one log durable and keeps its recovery point. One flush runs at a time and answers all requests that wait for it; records that are
+/// appended meanwhile wait for the next one.
+/// </summary>
+/// <remarks>The flush lock is taken before <c>logLock</c>, the lock of the log's writers, which also guards epochs and the recovery point.</remarks>
+internal sealed class LogFlusher(
+    PartitionLog log, LogContext context, LogFolder folder, Lock logLock, LeaderEpochCache epochs, ProducerSnapshots snapshots, bool isReadWhole)
+{
+    // A device without room may have some again soon.
+    private static readonly TimeSpan RefusedFlushRetry = TimeSpan.FromSeconds(1);
+
+    private Action? _runRequestedFlush;
+    private FlushRequest _flushRequest;
+    // The flush.ms of the flush that is scheduled.
+    private long _scheduledFlushMs = long.MaxValue;
+    private long _recoveryPoint;
+    private int _cutsOfNames;
+    private bool _isNameFlushed;
+    private long _namesFlushedUpTo = -1;
+    private bool _isFlushRefused;
+    private bool _isRetryWaiting;
+
+    // In this order: a request during a flush may be for what the flush does not see.
+    private enum FlushRequest
+    {
+        None,
+        Waiting,
+        UnderWay,
+        UnderWayAndWaiting,
+    }
+
+    /// <summary>The offset below which the log is on the device. The log's lock covers every change.</summary>
+    public long RecoveryPoint
+    {
+        get => Volatile.Read(ref _recoveryPoint);
+        set => Volatile.Write(ref _recoveryPoint, value);
+    }
+
+    /// <summary>Whether the last flush found no disk space.</summary>
+    public bool IsRefused => Volatile.Read(ref _isFlushRefused);
+
+    /// <summary>Whether every start reads the whole log, so that only its records have to be durable.</summary>
+    public bool IsReadWhole => isReadWhole;
+
+    /// <summary>Held during a flush.</summary>
+    public Lock FlushLock { get; } = new();
+
+    /// <summary>The log directory. Flushes are queued by it, because it has one device.</summary>
+    public string DeviceDirectory => Path.GetDirectoryName(folder.Path) ?? "";
+
+    /// <summary>Returns when the log is durable up to an offset. A concurrent flush may have covered it already.</summary>
+    public void FlushUpTo(long offset)
+    {
+        if (RecoveryPoint >= offset)
+        {
+            return;
+        }
+
+        lock (FlushLock)
+        {
+            // What was cut off since the caller looked is not to be flushed, and what is appended in its place not yet.
+            (long from, long end, int cuts) = Extent();
+            offset = Math.Min(offset, end);
+            if (cuts != _cutsOfNames)
+            {
+                // Files may have been deleted and created again under the same names.
+                (_cutsOfNames, _namesFlushedUpTo) = (cuts, -1);
+            }
+
+            if (from >= offset)
+            {
+                return;
+            }
+
+            try
+            {
+                // The list was published before the end, so it holds the segments of all that lies below the offset.
+                FlushSegments(log.Segments, from, offset);
+            }
+            catch (StorageFullException)
+            {
+                Volatile.Write(ref _isFlushRefused, true);
+                throw;
+            }
+            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+            {
+                log.Fail(exception);
+                throw new IOException($"Flushing {log.TopicPartition} failed.", exception);
+            }
+            catch (ObjectDisposedException)
+            {
+                // Deleted or closed meanwhile; what is gone need not be durable.
+                return;
+            }
+
+            AdvanceRecoveryPoint(offset, cuts);
+        }
+    }
+
+    /// <summary>Starts a background flush of everything appended so far.</summary>
+    public void RequestFlush()
+    {
+        // A device without room is not asked all the time.
+        if (log.IsClosed || log.IsFailed || Volatile.Read(ref _isRetryWaiting))
+        {
+            return;
+        }
+
+        FlushRequest before = FlushRequest.None;
+        while (before is FlushRequest.None or FlushRequest.UnderWay)
+        {
+            FlushRequest seen = Interlocked.CompareExchange(ref _flushRequest, before + 1, before);
+            if (seen == before)
+            {
+                break;
+            }
+
+            before = seen;
+        }
+
+        Volatile.Write(ref _isFlushRefused, false);
+        if (before == FlushRequest.None)
+        {
+            ScheduleRequestedFlush();
+        }
+    }
+
+    /// <summary>Applies <c>flush.ms</c> to records that are in the log already.</summary>
+    public void ScheduleIfUnflushed()
+    {
+        lock (logLock)
+        {
+            if (_recoveryPoint < log.LogEndOffset)
+            {
+                ScheduleFlush();
+            }
+        }
+    }
+
+    /// <summary>Starts the timer of <c>flush.ms</c>, unless one of at most that length runs. The log's lock is held.</summary>
+    public void ScheduleFlush()
+    {
+        long flushMs = log.Config.FlushMs;
+        if (flushMs < _scheduledFlushMs)
+        {
+            ScheduleFlush(flushMs);
+        }
+    }
+
+    /// <summary>Makes a segment durable in the background after a roll; until then a start would read it again.</summary>
+    public void FlushRolled(Segment closed, long endOffset) => context.Flushes.Schedule(DeviceDirectory, () =>
+    {
+        TryFlush(endOffset);
+        TryFlushIndexes(closed);
+        context.OnSegmentFlushed?.Invoke(log);
+    });
+
+    private void FlushSegments(SegmentList segments, long from, long to)
+    {
+        long newest = -1;
+        for (int index = Math.Max(0, segments.FloorIndex(from)); index < segments.Count; index++)
+        {
+            Segment segment = segments[index];
+            if (segment.Size > 0 && segment.BaseOffset < to)
+            {
+                bool isActive = ReferenceEquals(segment, segments.Active);
+                segment.Flush(withIndexes: !isActive);
+                newest = segment.BaseOffset;
+                if (!isActive)
+                {
+                    snapshots.Flush(segments[index + 1].BaseOffset);
+                }
+            }
+        }
+
+        if (!isReadWhole)
+        {
+            lock (logLock)
+            {
+                epochs.Persist(log.LogEndOffset, flush: true);
+            }
+        }
+
+        // Not by the recovery point: a deletion moves it past files whose names were never flushed.
+        if (newest > _namesFlushedUpTo)
+        {
+            if (!isReadWhole)
+            {
+                context.Storage.FlushFile(folder.File(PartitionMetadataFile.FileName));
+            }
+
+            context.Storage.FlushDirectory(folder.Path);
+            FlushOwnName();
+            _namesFlushedUpTo = newest;
+        }
+    }
+
+    // Once: what is in a directory is lost with the directory's own name.
+    private void FlushOwnName()
+    {
+        if (!_isNameFlushed)
+        {
+            context.Storage.FlushDirectory(DeviceDirectory);
+            _isNameFlushed = true;
+        }
+    }
+
+    private (long RecoveryPoint, long EndOffset, int Cuts) Extent()
+    {
+        lock (logLock)
+        {
+            return (_recoveryPoint, log.LogEndOffset, log.Cuts);
+        }
+    }
+
+    private void AdvanceRecoveryPoint(long offset, int cuts)
+    {
+        lock (logLock)
+        {
+            // Records that were truncated during the flush may have been replaced by appends that the flush has not covered.
+            if (cuts == log.Cuts)
+            {
+                RecoveryPoint = Math.Max(_recoveryPoint, offset);
+            }
+
+            Volatile.Write(ref _isFlushRefused, false);
+        }
+    }
+
+    private void ScheduleRequestedFlush() =>
+        context.Flushes.Schedule(DeviceDirectory, _runRequestedFlush ??= RunRequestedFlush);
+
+    private void RunRequestedFlush()
+    {
+        Interlocked.Exchange(ref _flushRequest, FlushRequest.UnderWay);
+        TryFlush(log.LogEndOffset);
+
+        // The next flush starts before the requests that waited for this one are answered.
+        if (Interlocked.CompareExchange(ref _flushRequest, FlushRequest.None, FlushRequest.UnderWay) != FlushRequest.UnderWay)
+        {
+            Interlocked.Exchange(ref _flushRequest, FlushRequest.Waiting);
+            ScheduleRequestedFlush();
+        }
+
+        log.OnFlushed?.Invoke();
+    }
+
+    private void TryFlush(long upTo)
+    {
+        if (log.IsClosed || log.IsFailed)
+        {
+            return;
+        }
+
+        try
+        {
+            FlushUpTo(upTo);
+        }
+        catch (StorageFullException exception)
+        {
+            context.RefusedWrites.Note(DeviceDirectory, log.TopicPartition, exception);
+            RetryLater();
+        }
+        catch (IOException exception)
+        {
+            LogMessages.FlushFailed(context.Logger, log.TopicPartition, folder.Path, exception);
+        }
+    }
+
+    // One retry at a time, however many find no room.
+    private void RetryLater()
+    {
+        if (!Interlocked.Exchange(ref _isRetryWaiting, true))
+        {
+            context.Later.Add(RefusedFlushRetry, () =>
+            {
+                Volatile.Write(ref _isRetryWaiting, false);
+                RequestFlush();
+            });
+        }
+    }
+
+    // With flush.messages=1 the records of a closed segment may be durable before its indexes are written, and then no flush of
+    // records comes by here. A time index that has lost its end would have retention take young records for old.
+    private void TryFlushIndexes(Segment closed)
+    {
+        try
+        {
+            closed.FlushIndexes();
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            LogMessages.FlushFailed(context.Logger, log.TopicPartition, folder.Path, exception);
+        }
+    }
+
+    // A method of its own, or every append would allocate the closure.
+    private void ScheduleFlush(long flushMs)
+    {
+        _scheduledFlushMs = flushMs;
+        context.Later.Add(TimeSpan.FromMilliseconds(Math.Min(flushMs, int.MaxValue)), () =>
+        {
+            lock (logLock)
+            {
+                _scheduledFlushMs = _scheduledFlushMs == flushMs ? long.MaxValue : _scheduledFlushMs;
+            }
+
+            RequestFlush();
+        });
+    }
+}
