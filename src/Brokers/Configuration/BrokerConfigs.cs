@@ -8,7 +8,6 @@ using Compat.Log.Configuration;
 using Compat.Replication.Brokers;
 using Compat.Replication.Controller;
 using Compat.Replication.Following;
-using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;
 
 namespace Compat.Brokers.Configuration;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Reflection;
-using Compat.Replication.Quorum;
+using Compat.Replication.Metadata;
 
 namespace Compat.Brokers.Hosting;
 

@@ -1,6 +1,7 @@
 using Compat.Brokers.Configuration;
 using Compat.Client.Peers;
 using Compat.Platform;
+using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;
 using Microsoft.Extensions.Logging;
 

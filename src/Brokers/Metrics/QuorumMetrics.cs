@@ -1,5 +1,6 @@
 using Compat.Brokers.Views;
 using Compat.Client.Peers;
+using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;
 
 namespace Compat.Brokers.Metrics;

@@ -1,3 +1,5 @@
+using Compat.Replication.Quorum;
+
 namespace Compat.Brokers.Platform;
 
 /// <summary>

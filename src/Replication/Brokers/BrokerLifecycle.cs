@@ -15,7 +15,17 @@ namespace Compat.Replication.Brokers;
 /// <remarks>
 /// One loop sends one request at a time. It rests for the heartbeat's interval, or until there is something to say.
 /// </remarks>
-public sealed partial class BrokerLifecycle : IMetadataPublisher, IAsyncDisposable
+/// <param name="options">What the broker says of itself.</param>
+/// <param name="controller">The way to the active controller, with a connection of its own.</param>
+/// <param name="offlineDirectories">The ids of the log directories that failed.</param>
+/// <param name="time">For intervals.</param>
+/// <param name="logger">Where the broker's states are said.</param>
+public sealed partial class BrokerLifecycle(
+    BrokerLifecycleOptions options,
+    IControllerChannel controller,
+    Func<IReadOnlyList<Uuid>> offlineDirectories,
+    TimeProvider time,
+    ILogger<BrokerLifecycle> logger) : IMetadataPublisher, IAsyncDisposable
 {
     // No fields: the messages of this class would be prepared together with them, at every start.
     private static TimeSpan FirstRetry => TimeSpan.FromMilliseconds(20);
@@ -28,16 +38,9 @@ public sealed partial class BrokerLifecycle : IMetadataPublisher, IAsyncDisposab
     /// </summary>
     private static TimeSpan FarewellPause => TimeSpan.FromMilliseconds(200);
 
-    private readonly BrokerLifecycleOptions _options;
-    private readonly IControllerChannel _controller;
-    private readonly Func<IReadOnlyList<Uuid>> _offlineDirectories;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
-    private readonly WakeSignal _wake;
+    private readonly RequestLoop _loop = new(time);
     private readonly TaskCompletionSource _serving = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly CancellationTokenSource _stopping = new();
-    private Task _loop = Task.CompletedTask;
     private int _failures;
     private string? _failure;
     private MetadataImage _image = MetadataImage.Empty;
@@ -46,28 +49,6 @@ public sealed partial class BrokerLifecycle : IMetadataPublisher, IAsyncDisposab
     private volatile bool _wantsShutdown;
     private volatile Uuid[] _reported = [];
     private volatile bool _isFencedForSpace;
-    private bool _isDisposed;
-
-    /// <summary>Makes a lifecycle that has said nothing.</summary>
-    /// <param name="options">What the broker says of itself.</param>
-    /// <param name="controller">The way to the active controller, with a connection of its own.</param>
-    /// <param name="offlineDirectories">The ids of the log directories that failed.</param>
-    /// <param name="time">For intervals.</param>
-    /// <param name="logger">Where the broker's states are said.</param>
-    public BrokerLifecycle(
-        BrokerLifecycleOptions options,
-        IControllerChannel controller,
-        Func<IReadOnlyList<Uuid>> offlineDirectories,
-        TimeProvider time,
-        ILogger<BrokerLifecycle> logger)
-    {
-        _options = options;
-        _controller = controller;
-        _offlineDirectories = offlineDirectories;
-        _time = time;
-        _logger = logger;
-        _wake = new WakeSignal(time);
-    }
 
     /// <summary>Raised when <see cref="IsWithdrawn"/> has become true.</summary>
     public event Action? Withdrawn;
@@ -88,7 +69,7 @@ public sealed partial class BrokerLifecycle : IMetadataPublisher, IAsyncDisposab
     public long BrokerEpoch => Interlocked.Read(ref _brokerEpoch);
 
     /// <summary>True if there are other brokers that could take over what this one leads.</summary>
-    public bool HasSuccessors => Volatile.Read(ref _image).Cluster.Brokers.Values.Any(broker => broker.IsActive && broker.Id != _options.BrokerId);
+    public bool HasSuccessors => Volatile.Read(ref _image).Cluster.Brokers.Values.Any(broker => broker.IsActive && broker.Id != options.BrokerId);
 
     /// <summary>True once a controller has let this process serve. Before that it leads nothing.</summary>
     public bool IsLetIn => _serving.Task.IsCompletedSuccessfully;
@@ -104,13 +85,13 @@ public sealed partial class BrokerLifecycle : IMetadataPublisher, IAsyncDisposab
     /// <exception cref="BrokerRegistrationException">The controller will never let this broker in, or did not in time.</exception>
     public async Task StartAsync(Func<bool>? isBusy = null, CancellationToken cancellation = default)
     {
-        _loop = RunAsync();
+        _loop.Start(stopping => _isRegistered ? HeartbeatAsync(stopping) : RegisterAsync(stopping));
         while (true)
         {
             bool hadImage = HasImage;
             try
             {
-                await _serving.Task.WaitAsync(_options.RegistrationTimeout, _time, cancellation).ConfigureAwait(false);
+                await _serving.Task.WaitAsync(options.RegistrationTimeout, time, cancellation).ConfigureAwait(false);
                 return;
             }
             catch (TimeoutException) when (isBusy?.Invoke() == true || hadImage != HasImage)
@@ -120,7 +101,7 @@ public sealed partial class BrokerLifecycle : IMetadataPublisher, IAsyncDisposab
             catch (TimeoutException e)
             {
                 throw new BrokerRegistrationException(
-                    $"no controller let this broker in within {_options.RegistrationTimeout.TotalSeconds:0} s "
+                    $"no controller let this broker in within {options.RegistrationTimeout.TotalSeconds:0} s "
                         + "(initial.broker.registration.timeout.ms)",
                     e);
             }
@@ -130,27 +111,27 @@ public sealed partial class BrokerLifecycle : IMetadataPublisher, IAsyncDisposab
     /// <summary>
     /// Hands over what the broker leads and returns when the controller lets it stop, or the time is over.
     /// </summary>
-    /// <param name="patience">The most to wait: without a controller no other broker can take over.</param>
-    public async Task ShutDownAsync(TimeSpan patience)
+    /// <param name="timeout">The most to wait: without a controller no other broker can take over.</param>
+    public async Task ShutDownAsync(TimeSpan timeout)
     {
-        if (!IsLetIn || _stopping.IsCancellationRequested)
+        if (!IsLetIn || _loop.IsStopped)
         {
             return;
         }
         _wantsShutdown = true;
-        _wake.Set();
+        _loop.Wake();
         try
         {
-            await _released.Task.WaitAsync(patience, _time).ConfigureAwait(false);
+            await _released.Task.WaitAsync(timeout, time).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
-            LogNotReleased(_options.BrokerId, patience.TotalSeconds);
+            LogNotReleased(options.BrokerId, timeout.TotalSeconds);
         }
     }
 
     /// <summary>Says at once what the next heartbeat would say: a directory failed, or there is another controller.</summary>
-    public void SendNow() => _wake.Set();
+    public void SendNow() => _loop.Wake();
 
     /// <inheritdoc/>
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
@@ -165,64 +146,34 @@ public sealed partial class BrokerLifecycle : IMetadataPublisher, IAsyncDisposab
         {
             _serving.TrySetResult();
         }
-        bool someoneStops = image.Cluster.Brokers.Values.Any(broker => broker.InControlledShutdown && !broker.Fenced && broker.Id != _options.BrokerId);
+        bool someoneStops = image.Cluster.Brokers.Values.Any(broker => broker.InControlledShutdown && !broker.Fenced && broker.Id != options.BrokerId);
         // A broker that stops waits until all others have caught up with the metadata.
         if (someoneStops || !_isRegistered || !_serving.Task.IsCompleted)
         {
-            _wake.Set();
+            _loop.Wake();
         }
     }
 
-    /// <summary>Sends nothing more.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        if (!_isDisposed)
-        {
-            _isDisposed = true;
-            await _stopping.CancelAsync().ConfigureAwait(false);
-            _wake.Set();
-            await _loop.ConfigureAwait(false);
-            _wake.Dispose();
-            _stopping.Dispose();
-        }
-    }
+    /// <summary>Sends no further requests.</summary>
+    public ValueTask DisposeAsync() => _loop.DisposeAsync();
 
     private bool HasImage => !ReferenceEquals(Volatile.Read(ref _image), MetadataImage.Empty);
 
     /// <summary>The registration of this process, or null.</summary>
     private BrokerRegistration? SelfIn(MetadataImage image) =>
-        image.Cluster.TryGetBroker(_options.BrokerId, out BrokerRegistration? self) && self.IncarnationId == _options.IncarnationId ? self : null;
+        image.Cluster.TryGetBroker(options.BrokerId, out BrokerRegistration? self) && self.IncarnationId == options.IncarnationId ? self : null;
 
-    private async Task RunAsync()
+    private async Task<TimeSpan> RegisterAsync(CancellationToken stopping)
     {
-        try
-        {
-            while (!_stopping.IsCancellationRequested)
-            {
-                TimeSpan rest = _isRegistered ? await HeartbeatAsync().ConfigureAwait(false) : await RegisterAsync().ConfigureAwait(false);
-                if (rest > TimeSpan.Zero)
-                {
-                    await _wake.WaitAsync(rest).ConfigureAwait(false);
-                }
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // It was told to send nothing more while it waited for an answer.
-        }
-    }
-
-    private async Task<TimeSpan> RegisterAsync()
-    {
-        using PeerAnswer<BrokerRegistrationResponse> answer = await _controller.SendAsync(
-            PeerRequest.Of(Registration(), _options.HeartbeatInterval), _stopping.Token).ConfigureAwait(false);
+        using PeerAnswer<BrokerRegistrationResponse> answer = await controller.SendAsync(
+            PeerRequest.Of(Registration(), options.HeartbeatInterval), stopping).ConfigureAwait(false);
         ErrorCode? error = answer.IsAnswered ? answer.Response.ErrorCode : null;
         switch (error)
         {
             case ErrorCode.None:
                 Interlocked.Exchange(ref _brokerEpoch, answer.Response.BrokerEpoch);
                 _isRegistered = true;
-                LogRegistered(_options.BrokerId, answer.Response.BrokerEpoch);
+                LogRegistered(options.BrokerId, answer.Response.BrokerEpoch);
                 return Succeeded(TimeSpan.Zero);
             case ErrorCode.InconsistentClusterId or ErrorCode.InvalidRegistration:
                 Refuse($"{error}, {ErrorCodes.Message(error.Value)}");
@@ -238,7 +189,7 @@ public sealed partial class BrokerLifecycle : IMetadataPublisher, IAsyncDisposab
     private void Refuse(string reason) =>
         _serving.TrySetException(new BrokerRegistrationException($"the controller refuses this broker: {reason}"));
 
-    private async Task<TimeSpan> HeartbeatAsync()
+    private async Task<TimeSpan> HeartbeatAsync(CancellationToken stopping)
     {
         bool wantsShutdown = _wantsShutdown;
         bool wantsFence = IsSuspended();
@@ -246,12 +197,12 @@ public sealed partial class BrokerLifecycle : IMetadataPublisher, IAsyncDisposab
         if (_isFencedForSpace && !wantsShutdown)
         {
             // A fenced broker stays fenced without heartbeats.
-            return _options.HeartbeatInterval;
+            return options.HeartbeatInterval;
         }
-        Uuid[] offline = [.. _offlineDirectories()];
-        using PeerAnswer<BrokerHeartbeatResponse> answer = await _controller.SendAsync(
-            PeerRequest.From(ApiKey.BrokerHeartbeat, 0, _options.HeartbeatInterval, version => Heartbeat(version, wantsShutdown, wantsFence, offline)),
-            _stopping.Token).ConfigureAwait(false);
+        Uuid[] offline = [.. offlineDirectories()];
+        using PeerAnswer<BrokerHeartbeatResponse> answer = await controller.SendAsync(
+            PeerRequest.From(ApiKey.BrokerHeartbeat, 0, options.HeartbeatInterval, version => Heartbeat(version, wantsShutdown, wantsFence, offline)),
+            stopping).ConfigureAwait(false);
         if (!answer.IsAnswered || answer.Response.ErrorCode != ErrorCode.None)
         {
             return Failed("send a heartbeat", answer.IsAnswered ? answer.Response.ErrorCode : null, answer.Reason);
@@ -260,16 +211,16 @@ public sealed partial class BrokerLifecycle : IMetadataPublisher, IAsyncDisposab
         if (wantsFence && answer.Response.IsFenced && !_isFencedForSpace)
         {
             _isFencedForSpace = true;
-            LogWithdrawn(_options.BrokerId);
+            LogWithdrawn(options.BrokerId);
             Withdrawn?.Invoke();
         }
         if (wantsShutdown && answer.Response.ShouldShutDown)
         {
             _released.TrySetResult();
-            await _stopping.CancelAsync().ConfigureAwait(false);
+            await _loop.StopAsync().ConfigureAwait(false);
         }
         // What is not caught up yet is said again with the next image.
-        return Succeeded(!wantsShutdown ? _options.HeartbeatInterval : HasSuccessors ? FarewellPause : ShutdownPoll);
+        return Succeeded(!wantsShutdown ? options.HeartbeatInterval : HasSuccessors ? FarewellPause : ShutdownPoll);
     }
 
     private TimeSpan Succeeded(TimeSpan rest)
@@ -281,24 +232,24 @@ public sealed partial class BrokerLifecycle : IMetadataPublisher, IAsyncDisposab
 
     private TimeSpan Failed(string what, ErrorCode? error, string? reason)
     {
-        var retries = new Backoff(FirstRetry, _options.HeartbeatInterval);
+        var retries = new Backoff(FirstRetry, options.HeartbeatInterval);
         TimeSpan rest = retries.After(++_failures);
         string failure = error is { } code ? $"the controller answers {code}" : reason ?? "no answer";
         // It may last for hours, and is said once.
         if (retries.After(_failures + 1) == retries.Longest && failure != _failure)
         {
             _failure = failure;
-            LogFailed(_options.BrokerId, what, failure);
+            LogFailed(options.BrokerId, what, failure);
         }
         return rest;
     }
 
     private BrokerRegistrationRequest Registration() => new()
     {
-        BrokerId = _options.BrokerId,
-        ClusterId = _options.ClusterId,
-        IncarnationId = _options.IncarnationId,
-        Listeners = [.. _options.Endpoints.Select(endpoint => new BrokerRegistrationRequest.Listener
+        BrokerId = options.BrokerId,
+        ClusterId = options.ClusterId,
+        IncarnationId = options.IncarnationId,
+        Listeners = [.. options.Endpoints.Select(endpoint => new BrokerRegistrationRequest.Listener
         {
             Name = endpoint.ListenerName,
             Host = endpoint.Host,
@@ -311,14 +262,14 @@ public sealed partial class BrokerLifecycle : IMetadataPublisher, IAsyncDisposab
             MinSupportedVersion = feature.Value.Min,
             MaxSupportedVersion = feature.Value.Max,
         })],
-        Rack = _options.Rack,
-        LogDirs = [.. _options.Directories],
-        PreviousBrokerEpoch = _options.PreviousBrokerEpoch,
+        Rack = options.Rack,
+        LogDirs = [.. options.Directories],
+        PreviousBrokerEpoch = options.PreviousBrokerEpoch,
     };
 
     private BrokerHeartbeatRequest Heartbeat(short version, bool wantsShutdown, bool wantsFence, Uuid[] offline) => new()
     {
-        BrokerId = _options.BrokerId,
+        BrokerId = options.BrokerId,
         BrokerEpoch = BrokerEpoch,
         CurrentMetadataOffset = Volatile.Read(ref _image).Provenance.LastContainedOffset,
         WantFence = wantsFence,

@@ -16,27 +16,23 @@ public sealed class BrokerProbe(QuorumController controller, IPeers peers, strin
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
-    private readonly QuorumController _controller = controller;
-    private readonly IPeers _peers = peers;
-    private readonly string _listenerName = listenerName;
-
     /// <summary>Looks for all brokers but this node's own that are not fenced. Completes when each is found or was given up.</summary>
     public Task RunAsync(MetadataImage image) => Task.WhenAll(image.Cluster.Brokers.Values
-        .Where(broker => !broker.Fenced && broker.Id != _controller.NodeId)
+        .Where(broker => !broker.Fenced && broker.Id != controller.NodeId)
         .Select(ProbeAsync));
 
     private async Task ProbeAsync(BrokerRegistration broker)
     {
-        if (broker.Endpoint(_listenerName) is not { } endpoint)
+        if (broker.Endpoint(listenerName) is not { } endpoint)
         {
             return;
         }
-        await using IPeerConnection connection = _peers.Open(endpoint);
+        await using IPeerConnection connection = peers.Open(endpoint);
         using PeerAnswer<ApiVersionsResponse> answer = await connection.SendAsync(
             PeerRequest.Of(new ApiVersionsRequest { ClientSoftwareName = "compat", ClientSoftwareVersion = "1" }, Timeout)).ConfigureAwait(false);
         if (answer.Failure == PeerFailure.Unreachable)
         {
-            await _controller.BrokerNotFoundAsync(broker.Id, broker.Epoch).ConfigureAwait(false);
+            await controller.BrokerNotFoundAsync(broker.Id, broker.Epoch).ConfigureAwait(false);
         }
     }
 }

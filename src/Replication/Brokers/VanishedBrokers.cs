@@ -16,8 +16,6 @@ public sealed class VanishedBrokers(MetadataLoader loader, TimeProvider time)
 
     private readonly Lock _lock = new();
     private readonly Dictionary<int, Task> _vanished = [];
-    private readonly MetadataLoader _loader = loader;
-    private readonly TimeProvider _time = time;
     private volatile bool _isEmpty = true;
 
     /// <summary>Whether no broker has vanished, so that there is nothing to wait for.</summary>
@@ -28,7 +26,7 @@ public sealed class VanishedBrokers(MetadataLoader loader, TimeProvider time)
     {
         lock (_lock)
         {
-            if (IsThere(_loader.Image, brokerId) && !_vanished.ContainsKey(brokerId))
+            if (IsThere(loader.Image, brokerId) && !_vanished.ContainsKey(brokerId))
             {
                 _vanished[brokerId] = EndAsync(brokerId);
                 _isEmpty = false;
@@ -52,8 +50,8 @@ public sealed class VanishedBrokers(MetadataLoader loader, TimeProvider time)
     {
         // It must not end before it is in its place.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        using var over = new CancellationTokenSource(Patience, _time);
-        Task known = _loader.WaitUntilAsync(image => !IsThere(image, brokerId), over.Token).AsTask();
+        using var over = new CancellationTokenSource(Patience, time);
+        Task known = loader.WaitUntilAsync(image => !IsThere(image, brokerId), over.Token).AsTask();
         await known.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_lock)
         {

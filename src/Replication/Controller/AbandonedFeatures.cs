@@ -23,7 +23,7 @@ internal sealed class AbandonedFeatures
 
     /// <summary>What turns them off.</summary>
     public IReadOnlyList<MetadataRecord> Records =>
-        [.. Names.Select(name => new MetadataRecord(new FeatureLevelRecord { Name = name, FeatureLevel = 0 }, 0))];
+        [.. Names.Select(name => FeatureCatalog.ToRecord(name, 0))];
 
     /// <summary>Finds those that keep a broker out and are unused: neither this controller nor another live broker supports them.</summary>
     public static AbandonedFeatures Of(ControllerTurn turn, BrokerRegistrationRequest request)

@@ -1,6 +1,5 @@
 using Compat.Replication.Metadata;
 using Compat.Wire;
-using Compat.Wire.Messages;
 
 namespace Compat.Replication.Controller;
 
@@ -9,17 +8,6 @@ internal static class AlterConfigs
 {
     /// <summary>Longest value, in characters: what an append makes must fit, too.</summary>
     public const int MaxValueLength = short.MaxValue;
-
-    /// <summary>The record that sets a value, or removes it if it is null.</summary>
-    public static MetadataRecord Record(ConfigResource resource, string name, string? value) => new(
-        new ConfigRecord
-        {
-            ResourceType = (sbyte)resource.Type,
-            ResourceName = resource.Name,
-            Name = name,
-            Value = value,
-        },
-        0);
 
     /// <summary>Checks all values a resource would have.</summary>
     public static ApiError Validate(
@@ -74,8 +62,7 @@ internal static class AlterConfigs
     /// <summary>Checks that a request names each configuration once, and none without the value it needs.</summary>
     public static ApiError CheckNames(IEnumerable<string> names, IEnumerable<string> withoutValue)
     {
-        var seen = new HashSet<string>();
-        if (!names.All(seen.Add))
+        if (Duplicates.Of(names).Count > 0)
         {
             return new ApiError(ErrorCode.InvalidRequest, "Error due to duplicate config keys");
         }
@@ -84,8 +71,4 @@ internal static class AlterConfigs
             ? new ApiError(ErrorCode.InvalidRequest, $"Null value not supported for : {string.Join(", ", nulls)}")
             : ApiError.None;
     }
-
-    /// <summary>The resources that are named several times.</summary>
-    public static HashSet<ConfigResource> Duplicates(IEnumerable<ConfigResource> resources) =>
-        [.. resources.GroupBy(resource => resource).Where(group => group.Count() > 1).Select(group => group.Key)];
 }

@@ -10,23 +10,15 @@ namespace Compat.Replication.Controller;
 /// so, and only replicas whose broker lives, is the process that the leader means (KIP-903) and has their log may be in the ISR.
 /// A leader that names only other members of the ISR hands the partition over to them. Apache Kafka refuses that.
 /// </summary>
-internal sealed class AlterPartition
+internal sealed class AlterPartition(ControllerTurn turn, int brokerId)
 {
     private const sbyte Recovered = 0;
     private const sbyte Recovering = 1;
 
-    private readonly ControllerTurn _turn;
-    private readonly int _brokerId;
     private readonly List<MetadataRecord> _records = [];
 
-    private AlterPartition(ControllerTurn turn, int brokerId)
-    {
-        _turn = turn;
-        _brokerId = brokerId;
-    }
-
     public static Decision<AlterPartitionResponse> Decide(ControllerTurn turn, AlterPartitionRequest request) =>
-        turn.Image.Cluster.TryGetBroker(request.BrokerId, out BrokerRegistration? broker) && broker.Epoch == request.BrokerEpoch
+        turn.Image.Cluster.BrokerInEpoch(request.BrokerId, request.BrokerEpoch) is not null
             ? new AlterPartition(turn, request.BrokerId).Decide(request)
             : Decision<AlterPartitionResponse>.Unchanged(new AlterPartitionResponse { ErrorCode = ErrorCode.StaleBrokerEpoch });
 
@@ -35,7 +27,7 @@ internal sealed class AlterPartition
         var response = new AlterPartitionResponse();
         foreach (AlterPartitionRequest.TopicData topic in request.Topics)
         {
-            _turn.Image.Topics.TryGet(topic.TopicId, out TopicImage? image);
+            turn.Image.Topics.TryGet(topic.TopicId, out TopicImage? image);
             response.Topics.Add(new AlterPartitionResponse.TopicData
             {
                 TopicId = topic.TopicId,
@@ -59,7 +51,7 @@ internal sealed class AlterPartition
         {
             return Refused(request, error);
         }
-        PartitionChange change = new PartitionChange(_turn, topic, request.PartitionIndex).WithTopicElection();
+        PartitionChange change = new PartitionChange(turn, topic, request.PartitionIndex).WithTopicElection();
         change.Isr = [.. isr.Select(replica => replica.BrokerId)];
         change.LeaderRecoveryState = request.LeaderRecoveryState;
         PartitionRegistration after = partition!;
@@ -69,7 +61,7 @@ internal sealed class AlterPartition
             after = after.Apply((PartitionChangeRecord)record.Message);
         }
         // A handover or the end of a reassignment elects another leader. The requesting broker learns it from the metadata.
-        return after.Leader == _brokerId
+        return after.Leader == brokerId
             ? Answer(request.PartitionIndex, after)
             : Refused(request, ErrorCode.NewLeaderElected);
     }
@@ -95,7 +87,7 @@ internal sealed class AlterPartition
             && request.LeaderRecoveryState is Recovered or Recovering
             && !(request.LeaderRecoveryState == Recovering && (ids.Length > 1 || partition.LeaderRecoveryState == Recovered));
         return !isValid ? ErrorCode.InvalidRequest
-            : !isr.All(replica => _turn.Image.Cluster.MayJoinIsr(partition, replica.BrokerId, replica.BrokerEpoch)) ? ErrorCode.IneligibleReplica
+            : !isr.All(replica => turn.Image.Cluster.MayJoinIsr(partition, replica.BrokerId, replica.BrokerEpoch)) ? ErrorCode.IneligibleReplica
             : ErrorCode.None;
     }
 
@@ -103,7 +95,7 @@ internal sealed class AlterPartition
         // A leader that knows more than this controller knows a newer controller.
         request.LeaderEpoch > partition.LeaderEpoch || request.PartitionEpoch > partition.PartitionEpoch ? ErrorCode.NotController
         : request.LeaderEpoch < partition.LeaderEpoch ? ErrorCode.FencedLeaderEpoch
-        : _brokerId != partition.Leader ? ErrorCode.InvalidRequest
+        : brokerId != partition.Leader ? ErrorCode.InvalidRequest
         : request.PartitionEpoch < partition.PartitionEpoch ? ErrorCode.InvalidUpdateVersion
         : ErrorCode.None;
 

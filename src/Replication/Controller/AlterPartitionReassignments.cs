@@ -8,18 +8,10 @@ namespace Compat.Replication.Controller;
 /// Decides AlterPartitionReassignments (KIP-455): begins to move partitions to other brokers, or goes back. A move that goes
 /// on ends by itself, when the leader says that the new replicas are in sync.
 /// </summary>
-internal sealed class AlterPartitionReassignments
+internal sealed class AlterPartitionReassignments(ControllerTurn turn, bool allowsOtherFactor)
 {
-    private readonly ControllerTurn _turn;
-    private readonly bool _allowsOtherFactor;
     private readonly List<MetadataRecord> _records = [];
     private readonly HashSet<(Uuid Topic, int Partition)> _seen = [];
-
-    private AlterPartitionReassignments(ControllerTurn turn, bool allowsOtherFactor)
-    {
-        _turn = turn;
-        _allowsOtherFactor = allowsOtherFactor;
-    }
 
     public static Decision<AlterPartitionReassignmentsResponse> Decide(
         ControllerTurn turn, AlterPartitionReassignmentsRequest request) =>
@@ -49,7 +41,7 @@ internal sealed class AlterPartitionReassignments
 
     private ApiError Alter(string name, AlterPartitionReassignmentsRequest.ReassignablePartition request)
     {
-        if (!_turn.Image.Topics.TryGet(name, out TopicImage? topic))
+        if (!turn.Image.Topics.TryGet(name, out TopicImage? topic))
         {
             return new ApiError(ErrorCode.UnknownTopicOrPartition, $"Unable to find a topic named {name}.");
         }
@@ -68,24 +60,24 @@ internal sealed class AlterPartitionReassignments
 
     private ApiError Begin(TopicImage topic, int index, PartitionRegistration partition, List<int> replicas)
     {
-        if (PartitionAssignments.ProblemWith(_turn.Cluster, replicas, expectedCount: null, partition.Replicas) is { } problem)
+        if (PartitionAssignments.ProblemWith(turn.Cluster, replicas, expectedCount: null, partition.Replicas) is { } problem)
         {
             return new ApiError(ErrorCode.InvalidReplicaAssignment, problem);
         }
         int factor = partition.Replicas.Length - partition.RemovingReplicas.Length;
-        if (!_allowsOtherFactor && factor != replicas.Count)
+        if (!allowsOtherFactor && factor != replicas.Count)
         {
             return new ApiError(
                 ErrorCode.InvalidReplicationFactor, $"The replication factor is changed from {factor} to {replicas.Count}");
         }
         var reassignment = Reassignment.Of(partition, replicas);
-        Add(new PartitionChange(_turn, topic, index)
+        new PartitionChange(turn, topic, index)
         {
             Replicas = reassignment.Replicas,
             RemovingReplicas = reassignment.Removing,
             AddingReplicas = reassignment.Adding,
             TargetReplicationFactor = MissingReplicas.TargetOfChoice(topic.Name),
-        });
+        }.AddTo(_records);
         return ApiError.None;
     }
 
@@ -96,13 +88,13 @@ internal sealed class AlterPartitionReassignments
             return new ApiError(ErrorCode.NoReassignmentInProgress);
         }
         (var replicas, var isr, bool isUnclean) = Reassignment.Revert(partition);
-        if (isUnclean && !_turn.AllowsUncleanElection(topic.Name))
+        if (isUnclean && !turn.AllowsUncleanElection(topic.Name))
         {
             return new ApiError(
                 ErrorCode.InvalidReplicaAssignment,
                 $"Unable to revert partition assignment for {topic.Name}:{index} because it would require an unclean leader election.");
         }
-        Add(new PartitionChange(_turn, topic, index)
+        new PartitionChange(turn, topic, index)
         {
             Isr = isr,
             Replicas = replicas,
@@ -110,16 +102,8 @@ internal sealed class AlterPartitionReassignments
             AddingReplicas = [],
             LeaderRecoveryState = isUnclean ? (sbyte)1 : partition.LeaderRecoveryState,
             TargetReplicationFactor = MissingReplicas.TargetOfChoice(topic.Name),
-        }.WithTopicElection());
+        }.WithTopicElection().AddTo(_records);
         return ApiError.None;
-    }
-
-    private void Add(PartitionChange change)
-    {
-        if (change.Build() is { } record)
-        {
-            _records.Add(record);
-        }
     }
 
     private static AlterPartitionReassignmentsResponse.ReassignablePartitionResponse Answer(int index, ApiError error) => new()

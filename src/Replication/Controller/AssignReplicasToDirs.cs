@@ -6,19 +6,11 @@ namespace Compat.Replication.Controller;
 
 /// <summary>
 /// Decides AssignReplicasToDirs (KIP-858): a broker says in which log directory its replicas are. A replica in one that is
-/// offline leaves the ISR. One whose former directory the broker no longer has was copied anew, or will be: it has not what made it eligible to lead.
+/// offline leaves the ISR. One whose former directory the broker no longer has has a new log, so it is no longer eligible to lead.
 /// </summary>
-internal sealed class AssignReplicasToDirs
+internal sealed class AssignReplicasToDirs(ControllerTurn turn, BrokerRegistration broker)
 {
-    private readonly ControllerTurn _turn;
-    private readonly BrokerRegistration _broker;
     private readonly List<MetadataRecord> _records = [];
-
-    private AssignReplicasToDirs(ControllerTurn turn, BrokerRegistration broker)
-    {
-        _turn = turn;
-        _broker = broker;
-    }
 
     public static Decision<AssignReplicasToDirsResponse> Decide(ControllerTurn turn, AssignReplicasToDirsRequest request)
     {
@@ -26,7 +18,7 @@ internal sealed class AssignReplicasToDirs
         {
             return Refuse(ErrorCode.UnsupportedVersion);
         }
-        return turn.Image.Cluster.TryGetBroker(request.BrokerId, out BrokerRegistration? broker) && broker.Epoch == request.BrokerEpoch
+        return turn.Image.Cluster.BrokerInEpoch(request.BrokerId, request.BrokerEpoch) is { } broker
             ? new AssignReplicasToDirs(turn, broker).Decide(request)
             : Refuse(ErrorCode.StaleBrokerEpoch);
     }
@@ -49,7 +41,7 @@ internal sealed class AssignReplicasToDirs
 
     private AssignReplicasToDirsResponse.TopicData Assign(Uuid directory, AssignReplicasToDirsRequest.TopicData request)
     {
-        _turn.Image.Topics.TryGet(request.TopicId, out TopicImage? topic);
+        turn.Image.Topics.TryGet(request.TopicId, out TopicImage? topic);
         return new AssignReplicasToDirsResponse.TopicData
         {
             TopicId = request.TopicId,
@@ -67,24 +59,21 @@ internal sealed class AssignReplicasToDirs
         {
             return ErrorCode.UnknownTopicOrPartition;
         }
-        if (!partition.Replicas.Contains(_broker.Id))
+        if (!partition.Replicas.Contains(broker.Id))
         {
             return ErrorCode.NotLeaderOrFollower;
         }
-        PartitionChange change = new PartitionChange(_turn, topic, index).WithTopicElection();
-        change.SetDirectory(_broker.Id, directory);
-        if (!DirectoryIds.IsOnline(partition.DirectoryOf(_broker.Id), _broker.Directories))
+        PartitionChange change = new PartitionChange(turn, topic, index).WithTopicElection();
+        change.SetDirectory(broker.Id, directory);
+        if (!DirectoryIds.IsOnline(partition.DirectoryOf(broker.Id), broker.Directories))
         {
-            change.BeginsAnew = _broker.Id;
+            change.NewLogOn = broker.Id;
         }
-        if (!DirectoryIds.IsOnline(directory, _broker.Directories))
+        if (!DirectoryIds.IsOnline(directory, broker.Directories))
         {
-            change.Isr = change.Isr.Remove(_broker.Id);
+            change.Isr = change.Isr.Remove(broker.Id);
         }
-        if (change.Build() is { } record)
-        {
-            _records.Add(record);
-        }
+        change.AddTo(_records);
         return ErrorCode.None;
     }
 }

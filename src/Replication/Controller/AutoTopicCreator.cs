@@ -64,12 +64,6 @@ public sealed partial class AutoTopicCreator(
     // Much longer: a request that runs out takes the connection with it, and others have theirs under way on it.
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly IControllerChannel _controller = controller;
-    private readonly MetadataLoader _loader = loader;
-    private readonly AutoTopicOptions _options = options;
-    private readonly TimeProvider _time = time;
-    private readonly ILogger _logger = logger;
-
     // Clients ask again several times a second; the same failure is said once in a row.
     private volatile string? _lastFailure;
 
@@ -106,7 +100,7 @@ public sealed partial class AutoTopicCreator(
     private async Task CreateAsync(
         CreateTopicsRequest request, Dictionary<string, ErrorCode> results, Dictionary<string, string> reasons, CancellationToken cancellation)
     {
-        using var patience = new CancellationTokenSource(Patience, _time);
+        using var patience = new CancellationTokenSource(Patience, time);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellation);
         try
         {
@@ -125,7 +119,7 @@ public sealed partial class AutoTopicCreator(
     private async Task SendAsync(
         CreateTopicsRequest request, Dictionary<string, ErrorCode> results, Dictionary<string, string> reasons, CancellationToken cancellation)
     {
-        using PeerAnswer<CreateTopicsResponse> answer = await _controller.SendAsync(PeerRequest.Of(request, RequestTimeout), cancellation)
+        using PeerAnswer<CreateTopicsResponse> answer = await controller.SendAsync(PeerRequest.Of(request, RequestTimeout), cancellation)
             .ConfigureAwait(false);
         foreach (CreateTopicsRequest.CreatableTopic topic in request.Topics)
         {
@@ -137,7 +131,7 @@ public sealed partial class AutoTopicCreator(
                 reasons[topic.Name] = result?.ErrorMessage ?? answer.Reason ?? $"{result?.ErrorCode}";
             }
         }
-        await _loader.WaitUntilAsync(
+        await loader.WaitUntilAsync(
             image => results.All(result => result.Value != ErrorCode.None || image.Topics.ByName.ContainsKey(result.Key)),
             cancellation).ConfigureAwait(false);
     }
@@ -168,14 +162,14 @@ public sealed partial class AutoTopicCreator(
         }
     }
 
-    private InternalTopic? Internal(string topic) => _options.InternalTopics.FirstOrDefault(candidate => candidate.Name == topic);
+    private InternalTopic? Internal(string topic) => options.InternalTopics.FirstOrDefault(candidate => candidate.Name == topic);
 
     // Our controllers begin with the brokers that are there, and add replicas as others come. One of Apache Kafka goes by this number, and what
     // the first client finds stays for good there: so it is told to wait for a cluster that is still starting.
-    private short ReplicasOfInternalTopics() => Replicas(expectedBrokers: _options.Voters);
+    private short ReplicasOfInternalTopics() => Replicas(expectedBrokers: options.Voters);
 
     private short Replicas(int expectedBrokers = 0) =>
-        (short)Math.Clamp(Math.Max(ReplicaPlacer.UsableOf(_loader.Image.Cluster).Length, expectedBrokers), 1, InternalTopic.MostReplicas);
+        (short)Math.Clamp(Math.Max(ReplicaPlacer.UsableOf(loader.Image.Cluster).Length, expectedBrokers), 1, InternalTopic.MostReplicas);
 
     private CreateTopicsRequest.CreatableTopic Describe(string name) => Internal(name) is { } topic
         ? new CreateTopicsRequest.CreatableTopic
@@ -189,8 +183,8 @@ public sealed partial class AutoTopicCreator(
         : new CreateTopicsRequest.CreatableTopic
         {
             Name = name,
-            NumPartitions = _options.Partitions ?? -1,
-            ReplicationFactor = _options.ReplicationFactor ?? (_options.ReplicatesByDefault ? Replicas() : (short)-1),
+            NumPartitions = options.Partitions ?? -1,
+            ReplicationFactor = options.ReplicationFactor ?? (options.ReplicatesByDefault ? Replicas() : (short)-1),
         };
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Creating topic {Topic} on demand failed: {Code}, {Reason}")]

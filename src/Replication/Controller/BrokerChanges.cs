@@ -15,7 +15,7 @@ internal static class BrokerChanges
     public static List<MetadataRecord> Fence(ControllerTurn turn, BrokerRegistration broker) => WithMissingReplicas(
         turn,
         [
-            .. LeaveIsr(turn, broker.Id, partition => partition.Isr.Contains(broker.Id)),
+            .. LeaveIsr(turn, broker.Id),
             Change(broker, 0, record => record.Fenced = BrokerRegistration.FenceChange),
         ]);
 
@@ -39,14 +39,14 @@ internal static class BrokerChanges
         {
             records.Add(Change(broker, 1, record => record.InControlledShutdown = 1));
         }
-        records.AddRange(LeaveIsr(turn, broker.Id, partition => partition.Isr.Contains(broker.Id)));
+        records.AddRange(LeaveIsr(turn, broker.Id));
         return records;
     }
 
     /// <summary>Takes a registration away.</summary>
     public static List<MetadataRecord> Unregister(ControllerTurn turn, BrokerRegistration broker) =>
     [
-        .. LeaveIsr(turn, broker.Id, partition => partition.Isr.Contains(broker.Id)),
+        .. LeaveIsr(turn, broker.Id),
         new MetadataRecord(new UnregisterBrokerRecord { BrokerId = broker.Id, BrokerEpoch = broker.Epoch }, 0),
     ];
 
@@ -54,7 +54,7 @@ internal static class BrokerChanges
     /// The end of a former process of a broker. If that did not end in order, the broker may have lost what it had not
     /// flushed, and is not eligible to lead (KIP-966).
     /// </summary>
-    public static IEnumerable<MetadataRecord> EndIncarnation(ControllerTurn turn, int brokerId, bool isClean) =>
+    public static List<MetadataRecord> EndIncarnation(ControllerTurn turn, int brokerId, bool isClean) =>
         turn.HasEligibleLeaderReplicas && !isClean
             ? Update(
                 turn,
@@ -64,7 +64,7 @@ internal static class BrokerChanges
                     change.Isr = change.Isr.Remove(brokerId);
                     change.UncleanShutdown = brokerId;
                 })
-            : LeaveIsr(turn, brokerId, partition => partition.Isr.Contains(brokerId));
+            : LeaveIsr(turn, brokerId);
 
     /// <summary>Log directories of a broker are lost; those of its replicas that were in them leave the ISR.</summary>
     public static List<MetadataRecord> LoseDirectories(ControllerTurn turn, BrokerRegistration broker, IReadOnlyList<Uuid> offline)
@@ -95,34 +95,28 @@ internal static class BrokerChanges
         return records;
     }
 
-    private static IEnumerable<MetadataRecord> LeaveIsr(
-        ControllerTurn turn, int brokerId, Func<PartitionRegistration, bool> isConcerned) => Update(
+    private static List<MetadataRecord> LeaveIsr(ControllerTurn turn, int brokerId, Func<PartitionRegistration, bool>? isConcerned = null) => Update(
         turn,
-        isConcerned,
+        isConcerned ?? (partition => partition.Isr.Contains(brokerId)),
         change =>
         {
             change.Isr = change.Isr.Remove(brokerId);
             change.Excluded = brokerId;
         });
 
-    private static IEnumerable<MetadataRecord> Update(
-        ControllerTurn turn, Func<PartitionRegistration, bool> isConcerned, Action<PartitionChange> want)
+    private static List<MetadataRecord> Update(ControllerTurn turn, Func<PartitionRegistration, bool> isConcerned, Action<PartitionChange> want)
     {
-        foreach (TopicImage topic in turn.Image.Topics.ById.Values)
+        var records = new List<MetadataRecord>();
+        foreach ((TopicImage topic, int index, PartitionRegistration partition) in turn.Image.Topics.AllPartitions())
         {
-            for (int i = 0; i < topic.Partitions.Length; i++)
+            if (isConcerned(partition))
             {
-                if (isConcerned(topic.Partitions[i]))
-                {
-                    PartitionChange change = new PartitionChange(turn, topic, i).WithTopicElection();
-                    want(change);
-                    if (change.Build() is { } record)
-                    {
-                        yield return record;
-                    }
-                }
+                PartitionChange change = new PartitionChange(turn, topic, index).WithTopicElection();
+                want(change);
+                change.AddTo(records);
             }
         }
+        return records;
     }
 
     private static MetadataRecord Change(BrokerRegistration broker, short version, Action<BrokerRegistrationChangeRecord> set)

@@ -1,5 +1,5 @@
 using Compat.Client.Peers;
-using Compat.Replication.Quorum;
+using Compat.Replication.Metadata;
 using Compat.Wire;
 
 namespace Compat.Replication.Controller;
@@ -8,32 +8,24 @@ namespace Compat.Replication.Controller;
 /// The way to the active controller: a call if it is this node's, else a request to the leader of the metadata quorum. A
 /// channel has one connection, so that what must not wait behind other requests has a channel of its own.
 /// </summary>
-public sealed class ControllerChannel : IControllerChannel, IAsyncDisposable
+/// <param name="local">This node's controller, which may never be the active one.</param>
+/// <param name="leader">The leader of the quorum as this node knows it.</param>
+/// <param name="endpointOf">Where a controller listens for brokers, or null if that is not known.</param>
+/// <param name="peers">The other nodes.</param>
+public sealed class ControllerChannel(
+    QuorumController local, Func<LeaderAndEpoch> leader, Func<int, BrokerEndpoint?> endpointOf, IPeers peers) : IControllerChannel, IAsyncDisposable
 {
-    private readonly QuorumController _local;
-    private readonly PeerChannel _remote;
-
-    /// <summary>Makes a channel without a connection.</summary>
-    /// <param name="local">This node's controller, which may never be the active one.</param>
-    /// <param name="leader">The leader of the quorum as this node knows it.</param>
-    /// <param name="endpointOf">Where a controller listens for brokers, or null if that is not known.</param>
-    /// <param name="peers">The other nodes.</param>
-    public ControllerChannel(
-        QuorumController local, Func<LeaderAndEpoch> leader, Func<int, BrokerEndpoint?> endpointOf, IPeers peers)
-    {
-        _local = local;
-        _remote = new PeerChannel(
-            peers,
-            () => leader() is { HasLeader: true } other && !other.IsLeader(local.NodeId) ? endpointOf(other.LeaderId) : null,
-            "no active controller is known");
-    }
+    private readonly PeerChannel _remote = new(
+        peers,
+        () => leader() is { HasLeader: true } other && !other.IsLeader(local.NodeId) ? endpointOf(other.LeaderId) : null,
+        "no active controller is known");
 
     /// <inheritdoc/>
     public async ValueTask<PeerAnswer<TResponse>> SendAsync<TResponse>(
         PeerRequest<TResponse> request, CancellationToken cancellation = default)
         where TResponse : class, IWireMessage<TResponse>
     {
-        if (_local.IsActive && await _local.AnswerAsync(request.Build(request.MaxVersion), request.MaxVersion, cancellation).ConfigureAwait(false) is { } answer)
+        if (local.IsActive && await local.AnswerAsync(request.Build(request.MaxVersion), request.MaxVersion, cancellation).ConfigureAwait(false) is { } answer)
         {
             return PeerAnswer<TResponse>.Of(answer, request.MaxVersion);
         }
@@ -42,7 +34,7 @@ public sealed class ControllerChannel : IControllerChannel, IAsyncDisposable
 
     /// <summary>The part of a range of versions that the active controller serves; null if none of it, and all of it while that is not known.</summary>
     public (short Min, short Max)? Served(ApiKey key, short min, short max) =>
-        _local.IsActive || _remote.Connection is not { } connection ? (min, max) : connection.Served(key, min, max);
+        local.IsActive || _remote.Connection is not { } connection ? (min, max) : connection.Served(key, min, max);
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _remote.DisposeAsync();

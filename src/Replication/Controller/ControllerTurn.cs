@@ -55,15 +55,8 @@ public sealed record ControllerTurn(
     public bool HasEligibleLeaderReplicas => Image.Features.LevelOf(FeatureCatalog.EligibleLeaderReplicas) > 0;
 
     /// <summary>The turn after some records, for a decision that goes on from what it has decided.</summary>
-    internal ControllerTurn After(params IReadOnlyCollection<MetadataRecord> records)
-    {
-        var delta = new MetadataDelta(Image);
-        foreach (MetadataRecord record in records)
-        {
-            delta.Replay(record);
-        }
-        return this with { Image = delta.Apply(Image.Provenance), NextOffset = NextOffset + records.Count };
-    }
+    internal ControllerTurn After(params IReadOnlyCollection<MetadataRecord> records) =>
+        this with { Image = Image.After(records), NextOffset = NextOffset + records.Count };
 }
 
 /// <summary>What a decision comes to.</summary>

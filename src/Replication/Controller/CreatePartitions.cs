@@ -5,12 +5,9 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Controller;
 
 /// <summary>Decides CreatePartitions: every topic succeeds or fails by itself.</summary>
-internal sealed class CreatePartitions
+internal sealed class CreatePartitions(ControllerTurn turn)
 {
-    private readonly ControllerTurn _turn;
     private readonly List<MetadataRecord> _records = [];
-
-    private CreatePartitions(ControllerTurn turn) => _turn = turn;
 
     public static Decision<CreatePartitionsResponse> Decide(ControllerTurn turn, CreatePartitionsRequest request) =>
         new CreatePartitions(turn).Decide(request);
@@ -36,7 +33,7 @@ internal sealed class CreatePartitions
 
     private ApiError Grow(CreatePartitionsRequest.CreatePartitionsTopic request)
     {
-        if (!_turn.Image.Topics.TryGet(request.Name, out TopicImage? topic))
+        if (!turn.Image.Topics.TryGet(request.Name, out TopicImage? topic))
         {
             return new ApiError(ErrorCode.UnknownTopicOrPartition);
         }
@@ -57,15 +54,15 @@ internal sealed class CreatePartitions
         }
         ApiError error = request.Assignments is { } assignments
             ? Assigned(topic, request.Count - present, assignments, out IReadOnlyList<PartitionRegistration> added)
-            : new TopicPartitionPlan(_turn, topic.Name).Place(
+            : new TopicPartitionPlan(turn, topic.Name).Place(
                 request.Count - present, (short)topic.Partitions[0].Replicas.Length, topic.Partitions[0].TargetReplicationFactor, out added);
-        if (!error.IsError && !_turn.MayChangePartitions(added.Count))
+        if (!error.IsError && !turn.MayChangePartitions(added.Count))
         {
             return new ApiError(ErrorCode.ThrottlingQuotaExceeded);
         }
         for (int i = 0; i < added.Count; i++)
         {
-            _records.Add(added[i].ToRecord(topic.Id, present + i, _turn.MetadataVersion));
+            _records.Add(added[i].ToRecord(topic.Id, present + i, turn.MetadataVersion));
         }
         return error;
     }
@@ -83,24 +80,17 @@ internal sealed class CreatePartitions
                 ErrorCode.InvalidReplicaAssignment,
                 $"Attempted to add {count} additional partition(s), but only {assignments.Count} assignment(s) were specified.");
         }
-        ClusterImage cluster = _turn.Cluster;
-        var registrations = new List<PartitionRegistration>(count);
+        var plan = new TopicPartitionPlan(turn, topic.Name);
+        var planned = new SortedDictionary<int, PartitionRegistration>();
         foreach (CreatePartitionsRequest.CreatePartitionsAssignment assignment in assignments)
         {
-            if (PartitionAssignments.ProblemWith(
-                cluster, assignment.BrokerIds, topic.Partitions[0].Replicas.Length) is { } problem)
+            int index = topic.Partitions.Length + planned.Count;
+            if (plan.Assign(index, assignment.BrokerIds, topic.Partitions[0].Replicas.Length, planned) is { IsError: true } error)
             {
-                return new ApiError(ErrorCode.InvalidReplicaAssignment, problem);
+                return error;
             }
-            if (PartitionAssignments.Register(_turn, topic.Name, assignment.BrokerIds, MissingReplicas.TargetOfChoice(topic.Name)) is not { } registration)
-            {
-                return new ApiError(
-                    ErrorCode.InvalidReplicaAssignment,
-                    PartitionAssignments.AllInactive(topic.Partitions.Length + registrations.Count));
-            }
-            registrations.Add(registration);
         }
-        added = registrations;
+        added = [.. planned.Values];
         return ApiError.None;
     }
 

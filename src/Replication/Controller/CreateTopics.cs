@@ -5,20 +5,12 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Controller;
 
 /// <summary>Decides CreateTopics: every topic succeeds or fails by itself.</summary>
-internal sealed class CreateTopics
+internal sealed class CreateTopics(ControllerTurn turn, CreateTopicsRequest request)
 {
     /// <summary>Most partitions that one request may create, as in Kafka.</summary>
     public const int MaxPartitionsPerRequest = 10_000;
 
-    private readonly ControllerTurn _turn;
-    private readonly CreateTopicsRequest _request;
     private readonly List<MetadataRecord> _records = [];
-
-    private CreateTopics(ControllerTurn turn, CreateTopicsRequest request)
-    {
-        _turn = turn;
-        _request = request;
-    }
 
     public static Decision<CreateTopicsResponse> Decide(ControllerTurn turn, CreateTopicsRequest request) =>
         new CreateTopics(turn, request).Decide();
@@ -29,10 +21,10 @@ internal sealed class CreateTopics
         if (TotalPartitions() > MaxPartitionsPerRequest)
         {
             var error = new ApiError(ErrorCode.PolicyViolation, "Excessively large number of partitions per request.");
-            return Decision<CreateTopicsResponse>.Unchanged(Failure(_request, error));
+            return Decision<CreateTopicsResponse>.Unchanged(Failure(request, error));
         }
-        HashSet<string> duplicates = DuplicateNames();
-        foreach (CreateTopicsRequest.CreatableTopic topic in _request.Topics)
+        HashSet<string> duplicates = Duplicates.Of(request.Topics.Select(topic => topic.Name));
+        foreach (CreateTopicsRequest.CreatableTopic topic in request.Topics)
         {
             if (!duplicates.Contains(topic.Name))
             {
@@ -43,7 +35,7 @@ internal sealed class CreateTopics
         {
             response.Topics.Add(Failed(name, new ApiError(ErrorCode.InvalidRequest, "Duplicate topic name.")));
         }
-        return new Decision<CreateTopicsResponse>(_request.ValidateOnly ? [] : _records, response);
+        return new Decision<CreateTopicsResponse>(request.ValidateOnly ? [] : _records, response);
     }
 
     /// <summary>The answer that fails all topics of a request.</summary>
@@ -52,23 +44,9 @@ internal sealed class CreateTopics
         Topics = [.. request.Topics.Select(topic => topic.Name).Distinct().Select(name => Failed(name, error))],
     };
 
-    private long TotalPartitions() => _request.Topics.Sum(topic => topic.Assignments.Count > 0
+    private long TotalPartitions() => request.Topics.Sum(topic => topic.Assignments.Count > 0
         ? topic.Assignments.Count
-        : topic.NumPartitions == -1 ? _turn.Options.DefaultPartitions : Math.Max(0L, topic.NumPartitions));
-
-    private HashSet<string> DuplicateNames()
-    {
-        var seen = new HashSet<string>();
-        var duplicates = new HashSet<string>();
-        foreach (CreateTopicsRequest.CreatableTopic topic in _request.Topics)
-        {
-            if (!seen.Add(topic.Name))
-            {
-                duplicates.Add(topic.Name);
-            }
-        }
-        return duplicates;
-    }
+        : topic.NumPartitions == -1 ? turn.Options.DefaultPartitions : Math.Max(0L, topic.NumPartitions));
 
     private CreateTopicsResponse.CreatableTopicResult Create(CreateTopicsRequest.CreatableTopic topic)
     {
@@ -83,8 +61,8 @@ internal sealed class CreateTopics
         {
             return Failed(topic.Name, error);
         }
-        error = new TopicPartitionPlan(_turn, topic.Name).Plan(topic, out IReadOnlyList<PartitionRegistration> partitions);
-        if (!error.IsError && !_turn.MayChangePartitions(partitions.Count))
+        error = new TopicPartitionPlan(turn, topic.Name).Plan(topic, out IReadOnlyList<PartitionRegistration> partitions);
+        if (!error.IsError && !turn.MayChangePartitions(partitions.Count))
         {
             error = new ApiError(ErrorCode.ThrottlingQuotaExceeded);
         }
@@ -102,12 +80,12 @@ internal sealed class CreateTopics
         {
             return new ApiError(ErrorCode.InvalidTopicException, reason);
         }
-        if (_turn.Image.Topics.ByName.ContainsKey(name))
+        if (turn.Image.Topics.ByName.ContainsKey(name))
         {
             return new ApiError(ErrorCode.TopicAlreadyExists, $"Topic '{name}' already exists.");
         }
         return TopicName.HasCollisionCharacters(name)
-            && _turn.Image.Topics.ByUnifiedName.TryGetValue(TopicName.UnifyCollisionCharacters(name), out string? other)
+            && turn.Image.Topics.ByUnifiedName.TryGetValue(TopicName.UnifyCollisionCharacters(name), out string? other)
             ? new ApiError(ErrorCode.InvalidTopicException, $"Topic '{name}' collides with existing topic: {other}")
             : ApiError.None;
     }
@@ -126,7 +104,7 @@ internal sealed class CreateTopics
         }
         return configs.Count == 0
             ? ApiError.None
-            : AlterConfigs.Validate(_turn, ConfigResource.Topic(topic.Name), configs, ConfigurationsImage.None);
+            : AlterConfigs.Validate(turn, ConfigResource.Topic(topic.Name), configs, ConfigurationsImage.None);
     }
 
     private CreateTopicsResponse.CreatableTopicResult Succeed(
@@ -134,16 +112,16 @@ internal sealed class CreateTopics
         SortedDictionary<string, string> configs,
         IReadOnlyList<PartitionRegistration> partitions)
     {
-        Uuid id = Uuid.Create(_turn.Random);
+        Uuid id = Uuid.Create(turn.Random);
         _records.Add(new MetadataRecord(new TopicRecord { Name = name, TopicId = id }, 0));
         // Configurations come before the partitions, so that a partition begins with them.
         foreach ((string key, string value) in configs)
         {
-            _records.Add(AlterConfigs.Record(ConfigResource.Topic(name), key, value));
+            _records.Add(ConfigResource.Topic(name).ToRecord(key, value));
         }
         for (int i = 0; i < partitions.Count; i++)
         {
-            _records.Add(partitions[i].ToRecord(id, i, _turn.MetadataVersion));
+            _records.Add(partitions[i].ToRecord(id, i, turn.MetadataVersion));
         }
         return new CreateTopicsResponse.CreatableTopicResult
         {
@@ -152,7 +130,7 @@ internal sealed class CreateTopics
             ErrorMessage = null,
             NumPartitions = partitions.Count,
             ReplicationFactor = (short)partitions[0].Replicas.Length,
-            Configs = [.. _turn.Configs.EffectiveTopicConfigs(_turn.Image, configs).Select(ToResponse)],
+            Configs = [.. turn.Configs.EffectiveTopicConfigs(turn.Image, configs).Select(ToResponse)],
         };
     }
 

@@ -7,13 +7,10 @@ namespace Compat.Replication.Controller;
 /// <summary>
 /// Decides DeleteTopics. Topics are given by name or by id; one that is given twice is refused.
 /// </summary>
-internal sealed class DeleteTopics
+internal sealed class DeleteTopics(ControllerTurn turn)
 {
-    private readonly ControllerTurn _turn;
     private readonly DeleteTopicsResponse _response = new();
     private readonly List<MetadataRecord> _records = [];
-
-    private DeleteTopics(ControllerTurn turn) => _turn = turn;
 
     public static Decision<DeleteTopicsResponse> Decide(ControllerTurn turn, DeleteTopicsRequest request, short version)
     {
@@ -39,29 +36,27 @@ internal sealed class DeleteTopics
 
     private Decision<DeleteTopicsResponse> Decide(DeleteTopicsRequest request)
     {
-        var names = new RequestedOnce<string>();
-        var ids = new RequestedOnce<Uuid>();
-        foreach (string name in request.TopicNames)
-        {
-            names.Add(name);
-        }
+        List<string> names = [.. request.TopicNames];
+        List<Uuid> ids = [];
         foreach (DeleteTopicsRequest.DeleteTopicState topic in request.Topics)
         {
             Collect(topic, names, ids);
         }
-        foreach (string name in names.Duplicates)
+        HashSet<string> duplicateNames = Duplicates.Of(names);
+        HashSet<Uuid> duplicateIds = Duplicates.Of(ids);
+        foreach (string name in duplicateNames)
         {
             Answer(name, Uuid.Zero, new ApiError(ErrorCode.InvalidRequest, "Duplicate topic name."));
         }
-        foreach (Uuid id in ids.Duplicates)
+        foreach (Uuid id in duplicateIds)
         {
             Answer(null, id, new ApiError(ErrorCode.InvalidRequest, "Duplicate topic id."));
         }
-        Delete(Resolve(names, ids));
+        Delete(Resolve(names.Except(duplicateNames), ids.Except(duplicateIds), duplicateIds));
         return new Decision<DeleteTopicsResponse>(_records, _response);
     }
 
-    private void Collect(DeleteTopicsRequest.DeleteTopicState topic, RequestedOnce<string> names, RequestedOnce<Uuid> ids)
+    private void Collect(DeleteTopicsRequest.DeleteTopicState topic, List<string> names, List<Uuid> ids)
     {
         bool hasId = topic.TopicId != Uuid.Zero;
         if (topic.Name is null && hasId)
@@ -80,12 +75,12 @@ internal sealed class DeleteTopics
         }
     }
 
-    private List<TopicImage> Resolve(RequestedOnce<string> names, RequestedOnce<Uuid> ids)
+    private List<TopicImage> Resolve(IEnumerable<string> names, IEnumerable<Uuid> ids, HashSet<Uuid> duplicateIds)
     {
         var found = new Dictionary<Uuid, TopicImage>();
-        foreach (Uuid id in ids.Once)
+        foreach (Uuid id in ids)
         {
-            if (_turn.Image.Topics.TryGet(id, out TopicImage? topic))
+            if (turn.Image.Topics.TryGet(id, out TopicImage? topic))
             {
                 found.Add(id, topic);
             }
@@ -94,13 +89,13 @@ internal sealed class DeleteTopics
                 Answer(null, id, new ApiError(ErrorCode.UnknownTopicId));
             }
         }
-        foreach (string name in names.Once)
+        foreach (string name in names)
         {
-            if (!_turn.Image.Topics.TryGet(name, out TopicImage? topic))
+            if (!turn.Image.Topics.TryGet(name, out TopicImage? topic))
             {
                 Answer(name, Uuid.Zero, new ApiError(ErrorCode.UnknownTopicOrPartition));
             }
-            else if (ids.Duplicates.Contains(topic.Id) || !found.TryAdd(topic.Id, topic))
+            else if (duplicateIds.Contains(topic.Id) || !found.TryAdd(topic.Id, topic))
             {
                 found.Remove(topic.Id);
                 Answer(name, topic.Id, new ApiError(
@@ -114,7 +109,7 @@ internal sealed class DeleteTopics
     {
         foreach (TopicImage topic in topics)
         {
-            if (!_turn.MayChangePartitions(topic.Partitions.Length))
+            if (!turn.MayChangePartitions(topic.Partitions.Length))
             {
                 Answer(topic.Name, topic.Id, new ApiError(ErrorCode.ThrottlingQuotaExceeded));
                 continue;
@@ -133,23 +128,4 @@ internal sealed class DeleteTopics
         ErrorCode = error.Code,
         ErrorMessage = error.Message,
     };
-
-    /// <summary>Keeps apart what was requested once and what several times.</summary>
-    private sealed class RequestedOnce<T>
-        where T : notnull
-    {
-        private readonly HashSet<T> _all = [];
-
-        public HashSet<T> Duplicates { get; } = [];
-
-        public IEnumerable<T> Once => _all.Where(item => !Duplicates.Contains(item));
-
-        public void Add(T item)
-        {
-            if (!_all.Add(item))
-            {
-                Duplicates.Add(item);
-            }
-        }
-    }
 }

@@ -5,18 +5,10 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Controller;
 
 /// <summary>Decides ElectLeaders (KIP-460).</summary>
-internal sealed class ElectLeaders
+internal sealed class ElectLeaders(ControllerTurn turn, Election election)
 {
-    private readonly ControllerTurn _turn;
-    private readonly Election _election;
     private readonly List<MetadataRecord> _records = [];
     private readonly HashSet<(Uuid Topic, int Partition)> _seen = [];
-
-    private ElectLeaders(ControllerTurn turn, Election election)
-    {
-        _turn = turn;
-        _election = election;
-    }
 
     public static Decision<ElectLeadersResponse> Decide(ControllerTurn turn, ElectLeadersRequest request)
     {
@@ -39,7 +31,7 @@ internal sealed class ElectLeaders
         }
         else
         {
-            foreach (TopicImage topic in _turn.Image.Topics.ById.Values)
+            foreach (TopicImage topic in turn.Image.Topics.ById.Values)
             {
                 response.ReplicaElectionResults.Add(
                     Elect(topic.Name, Enumerable.Range(0, topic.Partitions.Length), isForAll: true));
@@ -70,7 +62,7 @@ internal sealed class ElectLeaders
 
     private ApiError Elect(string topicName, int index)
     {
-        if (!_turn.Image.Topics.TryGet(topicName, out TopicImage? topic))
+        if (!turn.Image.Topics.TryGet(topicName, out TopicImage? topic))
         {
             return new ApiError(ErrorCode.UnknownTopicOrPartition, $"No such topic as {topicName}");
         }
@@ -78,19 +70,19 @@ internal sealed class ElectLeaders
         {
             return new ApiError(ErrorCode.UnknownTopicOrPartition, $"No such partition as {topicName}-{index}");
         }
-        bool isNeeded = _election == Election.Preferred
+        bool isNeeded = election == Election.Preferred
             ? partition.Leader != partition.Replicas[0]
             : partition.Leader == PartitionRegistration.NoLeader;
         if (!isNeeded)
         {
             return new ApiError(ErrorCode.ElectionNotNeeded);
         }
-        if (_seen.Add((topic.Id, index)) && new PartitionChange(_turn, topic, index) { Election = _election }.Build() is { } record)
+        if (_seen.Add((topic.Id, index)) && new PartitionChange(turn, topic, index) { Election = election }.Build() is { } record)
         {
             _records.Add(record);
             return ApiError.None;
         }
-        return new ApiError(_election == Election.Preferred
+        return new ApiError(election == Election.Preferred
             ? ErrorCode.PreferredLeaderNotAvailable
             : ErrorCode.EligibleLeadersNotAvailable);
     }

@@ -19,13 +19,13 @@ internal static class EligibleReplicaConfigs
         if (!configs.Of(ConfigResource.BrokerDefault).ContainsKey(TopicSettings.MinInsyncReplicasName))
         {
             string value = turn.Options.Log.MinInsyncReplicas.ToString(CultureInfo.InvariantCulture);
-            yield return AlterConfigs.Record(ConfigResource.BrokerDefault, TopicSettings.MinInsyncReplicasName, value);
+            yield return ConfigResource.BrokerDefault.ToRecord(TopicSettings.MinInsyncReplicasName, value);
         }
         foreach ((ConfigResource resource, var values) in configs.ByResource)
         {
             if (IsOfOneBroker(resource) && values.ContainsKey(TopicSettings.MinInsyncReplicasName))
             {
-                yield return AlterConfigs.Record(resource, TopicSettings.MinInsyncReplicasName, null);
+                yield return resource.ToRecord(TopicSettings.MinInsyncReplicasName, null);
             }
         }
     }

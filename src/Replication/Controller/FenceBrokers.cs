@@ -42,10 +42,8 @@ internal static class FenceBrokers
 
     private static Decision<bool> Fence(ControllerTurn turn, int brokerId, long brokerEpoch)
     {
-        bool isActive = turn.Image.Cluster.TryGetBroker(brokerId, out BrokerRegistration? broker)
-            && broker.Epoch == brokerEpoch
-            && !broker.Fenced;
-        return new Decision<bool>(isActive ? BrokerChanges.Fence(turn, broker!) : [], true)
+        BrokerRegistration? broker = turn.Image.Cluster.BrokerInEpoch(brokerId, brokerEpoch);
+        return new Decision<bool>(broker is { Fenced: false } ? BrokerChanges.Fence(turn, broker) : [], true)
         {
             MayBeSplit = true,
             Sessions = _ => turn.Sessions.Without(brokerId),

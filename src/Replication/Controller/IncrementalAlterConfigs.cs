@@ -6,7 +6,7 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Controller;
 
 /// <summary>Decides IncrementalAlterConfigs (KIP-339): every resource changes as a whole or not at all.</summary>
-internal sealed class IncrementalAlterConfigs
+internal sealed class IncrementalAlterConfigs(ControllerTurn turn)
 {
     public const sbyte Set = 0;
     public const sbyte Delete = 1;
@@ -14,10 +14,7 @@ internal sealed class IncrementalAlterConfigs
     private const sbyte Append = 2;
     private const sbyte Subtract = 3;
 
-    private readonly ControllerTurn _turn;
     private readonly List<MetadataRecord> _records = [];
-
-    private IncrementalAlterConfigs(ControllerTurn turn) => _turn = turn;
 
     public static Decision<IncrementalAlterConfigsResponse> Decide(
         ControllerTurn turn,
@@ -32,7 +29,7 @@ internal sealed class IncrementalAlterConfigs
     private Decision<IncrementalAlterConfigsResponse> Decide(IncrementalAlterConfigsRequest request)
     {
         var response = new IncrementalAlterConfigsResponse();
-        HashSet<ConfigResource> duplicates = AlterConfigs.Duplicates(request.Resources.Select(ResourceOf));
+        HashSet<ConfigResource> duplicates = Duplicates.Of(request.Resources.Select(ResourceOf));
         foreach (IncrementalAlterConfigsRequest.AlterConfigsResource resource in request.Resources)
         {
             ConfigResource key = ResourceOf(resource);
@@ -45,7 +42,7 @@ internal sealed class IncrementalAlterConfigs
     private ApiError Alter(ConfigResource resource, IncrementalAlterConfigsRequest.AlterConfigsResource request)
     {
         ApiError error = Check(resource, request);
-        ImmutableSortedDictionary<string, string> existing = _turn.Image.Configs.Of(resource);
+        ImmutableSortedDictionary<string, string> existing = turn.Image.Configs.Of(resource);
         ImmutableSortedDictionary<string, string>.Builder values = existing.ToBuilder();
         var changes = new List<MetadataRecord>();
         for (int i = 0; i < request.Configs.Count && !error.IsError; i++)
@@ -56,15 +53,15 @@ internal sealed class IncrementalAlterConfigs
             // A broker's value is written even if it does not change: it makes brokers read files that it names again.
             if (value != existing.GetValueOrDefault(name) || resource.Type == ConfigResourceType.Broker)
             {
-                changes.Add(AlterConfigs.Record(resource, name, value));
+                changes.Add(resource.ToRecord(name, value));
             }
         }
-        error = error.IsError ? error : AlterConfigs.Validate(_turn, resource, values, existing);
-        error = error.IsError ? error : AlterConfigs.CheckExists(_turn, resource);
-        error = error.IsError ? error : EligibleReplicaConfigs.Check(_turn, resource, changes);
+        error = error.IsError ? error : AlterConfigs.Validate(turn, resource, values, existing);
+        error = error.IsError ? error : AlterConfigs.CheckExists(turn, resource);
+        error = error.IsError ? error : EligibleReplicaConfigs.Check(turn, resource, changes);
         if (!error.IsError)
         {
-            _records.AddRange([.. changes, .. EligibleReplicaConfigs.RecordsToFollow(_turn, resource, changes)]);
+            _records.AddRange([.. changes, .. EligibleReplicaConfigs.RecordsToFollow(turn, resource, changes)]);
         }
         return error;
     }
@@ -104,14 +101,14 @@ internal sealed class IncrementalAlterConfigs
         IncrementalAlterConfigsRequest.AlterableConfig config,
         ImmutableSortedDictionary<string, string>.Builder values)
     {
-        if (!_turn.Configs.IsList(resource.Type, config.Name))
+        if (!turn.Configs.IsList(resource.Type, config.Name))
         {
             string operation = config.ConfigOperation == Append ? "APPEND" : "SUBTRACT";
             return new ApiError(
                 ErrorCode.InvalidConfig, $"Can't {operation} to key {config.Name} because its type is not LIST.");
         }
         string current = values.GetValueOrDefault(config.Name)
-            ?? _turn.Configs.DefaultOf(_turn.Image, resource.Type, config.Name)
+            ?? turn.Configs.DefaultOf(turn.Image, resource.Type, config.Name)
             ?? "";
         List<string> parts = [.. current.Split(',', StringSplitOptions.RemoveEmptyEntries)];
         foreach (string part in config.Value!.Split(','))

@@ -27,15 +27,11 @@ internal static class LeaderElections
         ControllerTurn turn, Election election, Func<TopicImage, PartitionRegistration, bool> isConcerned)
     {
         var records = new List<MetadataRecord>();
-        foreach (TopicImage topic in turn.Image.Topics.ById.Values)
+        foreach ((TopicImage topic, int index, PartitionRegistration partition) in turn.Image.Topics.AllPartitions())
         {
-            for (int i = 0; i < topic.Partitions.Length && records.Count < MaxElections; i++)
+            if (records.Count < MaxElections && isConcerned(topic, partition))
             {
-                if (isConcerned(topic, topic.Partitions[i])
-                    && new PartitionChange(turn, topic, i) { Election = election }.Build() is { } record)
-                {
-                    records.Add(record);
-                }
+                new PartitionChange(turn, topic, index) { Election = election }.AddTo(records);
             }
         }
         return new Decision<bool>(records, records.Count == MaxElections) { MayBeSplit = true };

@@ -23,15 +23,12 @@ internal static class MissingReplicas
     {
         var records = new List<MetadataRecord>();
         var added = ReplicaPlacer.UsableOf(turn.Cluster).Where(broker => broker.IsActive).ToDictionary(broker => broker, _ => 0);
-        foreach (TopicImage topic in turn.Image.Topics.ById.Values)
+        foreach ((TopicImage topic, int index, PartitionRegistration partition) in turn.Image.Topics.AllPartitions())
         {
-            for (int i = 0; i < topic.Partitions.Length; i++)
+            // Without a leader there is no log to copy from.
+            if (partition.Leader != PartitionRegistration.NoLeader)
             {
-                // Without a leader there is no log to copy from.
-                if (topic.Partitions[i].Leader != PartitionRegistration.NoLeader && Grow(turn, topic, i, added) is { } record)
-                {
-                    records.Add(record);
-                }
+                Grow(turn, topic, index, added)?.AddTo(records);
             }
         }
         return records;
@@ -43,7 +40,7 @@ internal static class MissingReplicas
             ? turn.Options.OffsetsTargetReplicationFactor
             : partition.TargetReplicationFactor;
 
-    private static MetadataRecord? Grow(ControllerTurn turn, TopicImage topic, int index, Dictionary<BrokerRegistration, int> added)
+    private static PartitionChange? Grow(ControllerTurn turn, TopicImage topic, int index, Dictionary<BrokerRegistration, int> added)
     {
         PartitionRegistration partition = topic.Partitions[index];
         short target = TargetOf(turn, topic, partition);
@@ -68,7 +65,7 @@ internal static class MissingReplicas
         {
             Replicas = [.. replicas[first..], .. replicas[..first]],
             AddingReplicas = [.. replicas.Except(partition.Replicas.Except(partition.AddingReplicas))],
-        }.Build();
+        };
     }
 
     /// <summary>A broker in a rack of its own if there is one, and of those the one that was given least.</summary>

@@ -40,19 +40,15 @@ internal static class PartitionAssignments
             : null;
     }
 
-    /// <summary>The registration of a new partition, or null if none of its replicas may lead.</summary>
+    /// <summary>The registration of a new partition. At least one of its brokers must be active.</summary>
     /// <param name="turn">The turn.</param>
     /// <param name="topic">The name of the partition's topic.</param>
     /// <param name="replicas">The brokers.</param>
     /// <param name="targetReplicationFactor">The replicas that the partition gets once there are as many brokers; 0 for these.</param>
-    public static PartitionRegistration? Register(ControllerTurn turn, string topic, IReadOnlyList<int> replicas, short targetReplicationFactor)
+    public static PartitionRegistration Register(ControllerTurn turn, string topic, IReadOnlyList<int> replicas, short targetReplicationFactor)
     {
         ClusterImage cluster = turn.Image.Cluster;
         int[] isr = [.. replicas.Where(cluster.IsActive)];
-        if (isr.Length == 0)
-        {
-            return null;
-        }
         return new PartitionRegistration
         {
             Replicas = [.. replicas],
@@ -74,15 +70,4 @@ internal static class PartitionAssignments
             1 => broker.Directories[0],
             _ => DirectoryIds.Unassigned,
         };
-
-    /// <summary>The text when none of the replicas of a partition that a client assigned may lead.</summary>
-    public static string AllInactive(int partition) =>
-        $"All brokers specified in the manual partition assignment for partition {partition} are fenced or in controlled shutdown.";
-
-    /// <summary>The text when no broker may lead.</summary>
-    public static string CannotReplicate(int replicationFactor, string why) =>
-        $"Unable to replicate the partition {replicationFactor} time(s): {why}";
-
-    /// <summary>Why no broker may lead.</summary>
-    public const string NoActiveBroker = "All brokers are currently fenced or in controlled shutdown.";
 }

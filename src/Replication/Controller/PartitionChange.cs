@@ -27,18 +27,16 @@ internal sealed class PartitionChange
 {
     private readonly ControllerTurn _turn;
     private readonly TopicImage _topic;
-    private readonly int _index;
     private readonly PartitionRegistration _before;
     private readonly Dictionary<int, Uuid> _directories = [];
     private readonly PartitionChangeRecord _record;
     private ImmutableArray<int> _eligible;
 
-    /// <summary>Begins a change of a partition that exists; without more it re-elects a leader that cannot stay.</summary>
+    /// <summary>Begins a change of an existing partition. If no property is set, it only replaces a leader that cannot stay.</summary>
     public PartitionChange(ControllerTurn turn, TopicImage topic, int index)
     {
         _turn = turn;
         _topic = topic;
-        _index = index;
         _before = topic.Partitions[index];
         _record = new PartitionChangeRecord { TopicId = topic.Id, PartitionId = index };
         _eligible = _before.EligibleLeaderReplicas;
@@ -78,7 +76,7 @@ internal sealed class PartitionChange
     public int? UncleanShutdown { get; set; }
 
     /// <summary>A broker whose log of the partition may be a new one, and so is not eligible to lead before it is in sync.</summary>
-    public int? BeginsAnew { get; set; }
+    public int? NewLogOn { get; set; }
 
     /// <summary>The same change, with the election that the topic's settings allow when no replica is known to have all records.</summary>
     public PartitionChange WithTopicElection()
@@ -108,6 +106,15 @@ internal sealed class PartitionChange
         return ChangesNothing(_record) ? null : new MetadataRecord(_record, _turn.MetadataVersion.PartitionChangeRecordVersion);
     }
 
+    /// <summary>Adds the record of the change to a list, if anything changes.</summary>
+    public void AddTo(List<MetadataRecord> records)
+    {
+        if (Build() is { } record)
+        {
+            records.Add(record);
+        }
+    }
+
     private bool HasEligible => _turn.HasEligibleLeaderReplicas;
 
     private void CompleteReassignment()
@@ -135,7 +142,7 @@ internal sealed class PartitionChange
         _eligible = Isr.Length >= _turn.MinInsyncReplicas(_topic.Name, Replicas.Length)
             ? []
             : [.. _eligible.Union(_before.Isr).Where(replica =>
-                !Isr.Contains(replica) && replica != UncleanShutdown && replica != BeginsAnew && Replicas.Contains(replica))];
+                !Isr.Contains(replica) && replica != UncleanShutdown && replica != NewLogOn && Replicas.Contains(replica))];
     }
 
     private void Elect()

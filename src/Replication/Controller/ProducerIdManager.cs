@@ -8,7 +8,8 @@ namespace Compat.Replication.Controller;
 /// Hands out producer ids of the blocks that the controller gives to this broker. The next block is asked for before
 /// the present one is used up, so that producers wait for the metadata log only if ids are used up faster than that.
 /// </summary>
-public sealed class ProducerIdManager
+/// <param name="allocate">Asks the controller for a block; null if it cannot be had at present.</param>
+public sealed class ProducerIdManager(Func<CancellationToken, ValueTask<ProducerIdBlock?>> allocate)
 {
     /// <summary>Ids left in a block when the next one is asked for.</summary>
     private const int PrefetchAt = ProducerIdBlock.Size / 10;
@@ -16,15 +17,10 @@ public sealed class ProducerIdManager
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
-    private readonly Func<CancellationToken, ValueTask<ProducerIdBlock?>> _allocate;
     private long _next;
     private int _left;
     private ProducerIdBlock? _prefetched;
     private Task<ProducerIdBlock?>? _pending;
-
-    /// <summary>Makes a manager without a block.</summary>
-    /// <param name="allocate">Asks the controller for a block; null if it cannot be had at present.</param>
-    public ProducerIdManager(Func<CancellationToken, ValueTask<ProducerIdBlock?>> allocate) => _allocate = allocate;
 
     /// <summary>A manager whose blocks are those of a registered broker.</summary>
     /// <param name="controller">Allocates blocks.</param>
@@ -119,7 +115,7 @@ public sealed class ProducerIdManager
         ProducerIdBlock? block = null;
         try
         {
-            block = await _allocate(CancellationToken.None).ConfigureAwait(false);
+            block = await allocate(CancellationToken.None).ConfigureAwait(false);
         }
         finally
         {

@@ -24,10 +24,9 @@ internal static class ProducerIds
         // A cluster starts at a random block, where Kafka starts at 0. A producer may outlive the previous cluster at the same address, as
         // with --ephemeral. If a new producer got its id, their sequence numbers would collide and records would be dropped as duplicates.
         long first = turn.Image.NextProducerId > 0 ? turn.Image.NextProducerId : (long)turn.Random.Next(1, FirstBlocks) * ProducerIdBlock.Size;
-        ErrorCode error =
-            !turn.Image.Cluster.TryGetBroker(request.BrokerId, out BrokerRegistration? broker) || broker.Epoch != request.BrokerEpoch
-                ? ErrorCode.StaleBrokerEpoch
-                : first > long.MaxValue - ProducerIdBlock.Size ? ErrorCode.UnknownServerError : ErrorCode.None;
+        ErrorCode error = turn.Image.Cluster.BrokerInEpoch(request.BrokerId, request.BrokerEpoch) is null ? ErrorCode.StaleBrokerEpoch
+            : first > long.MaxValue - ProducerIdBlock.Size ? ErrorCode.UnknownServerError
+            : ErrorCode.None;
         if (error != ErrorCode.None)
         {
             return Decision<AllocateProducerIdsResponse>.Unchanged(new AllocateProducerIdsResponse { ErrorCode = error });

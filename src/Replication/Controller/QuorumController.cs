@@ -102,9 +102,7 @@ public sealed partial class QuorumController : IDisposable
     /// <summary>Appends what has to stand before all decisions; those wait for it if the log has no room.</summary>
     private Proposal Activate()
     {
-        Proposal proposal = _activation.Count == 0
-            ? new Proposal(ProposalStatus.Appended, _epoch, _image.Provenance.LastContainedOffset)
-            : Append(_activation);
+        Proposal proposal = Append(_activation);
         if (proposal.Status == ProposalStatus.Appended)
         {
             _activation = [];
@@ -167,9 +165,7 @@ public sealed partial class QuorumController : IDisposable
         {
             return (activated, decision.Response);
         }
-        Proposal proposal = decision.Records.Count == 0
-            ? new Proposal(ProposalStatus.Appended, _epoch, _image.Provenance.LastContainedOffset)
-            : Append(decision);
+        Proposal proposal = decision.MayBeSplit && decision.Records.Count > 0 ? AppendSplit(decision.Records) : Append(decision.Records);
         if (proposal.Status == ProposalStatus.Appended && decision.Sessions is { } sessions)
         {
             _sessions = sessions(proposal.LastOffset);
@@ -191,14 +187,10 @@ public sealed partial class QuorumController : IDisposable
 
     private TimeSpan Now => _time.GetElapsedTime(_startTimestamp);
 
-    private Proposal Append<TResponse>(Decision<TResponse> decision)
+    private Proposal AppendSplit(IReadOnlyList<MetadataRecord> all)
     {
-        if (!decision.MayBeSplit)
-        {
-            return Append(decision.Records);
-        }
         Proposal last = default;
-        foreach (MetadataRecord[] records in decision.Records.Chunk(MaxRecordsPerSplitBatch))
+        foreach (MetadataRecord[] records in all.Chunk(MaxRecordsPerSplitBatch))
         {
             last = Append(records);
             if (last.Status != ProposalStatus.Appended)
@@ -211,13 +203,12 @@ public sealed partial class QuorumController : IDisposable
 
     private Proposal Append(IReadOnlyList<MetadataRecord> records)
     {
-        // The image first: records that contradict it are a bug that must not reach the log.
-        var delta = new MetadataDelta(_image);
-        foreach (MetadataRecord record in records)
+        if (records.Count == 0)
         {
-            delta.Replay(record);
+            return new Proposal(ProposalStatus.Appended, _epoch, _image.Provenance.LastContainedOffset);
         }
-        MetadataImage image = delta.Apply(_image.Provenance);
+        // The image first: records that contradict it are a bug that must not reach the log.
+        MetadataImage image = _image.After(records);
         Proposal proposal = _quorum.Append(_epoch, records);
         if (proposal.Status == ProposalStatus.Appended)
         {

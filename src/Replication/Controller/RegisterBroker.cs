@@ -10,18 +10,9 @@ namespace Compat.Replication.Controller;
 /// begins fenced: what its former process led gets other leaders, or none until the broker has caught up. The same
 /// process may register again to change what it says of itself.
 /// </summary>
-internal sealed class RegisterBroker
+internal sealed class RegisterBroker(ControllerTurn turn, BrokerRegistrationRequest request)
 {
-    private readonly ControllerTurn _turn;
-    private readonly BrokerRegistrationRequest _request;
-    private readonly BrokerRegistration? _existing;
-
-    private RegisterBroker(ControllerTurn turn, BrokerRegistrationRequest request)
-    {
-        _turn = turn;
-        _request = request;
-        _existing = turn.Image.Cluster.Brokers.GetValueOrDefault(request.BrokerId);
-    }
+    private readonly BrokerRegistration? _existing = turn.Image.Cluster.Brokers.GetValueOrDefault(request.BrokerId);
 
     /// <param name="turn">The turn.</param>
     /// <param name="request">The request.</param>
@@ -46,11 +37,11 @@ internal sealed class RegisterBroker
     }
 
     private ErrorCode Check() =>
-        _request.ClusterId != _turn.Options.ClusterId ? ErrorCode.InconsistentClusterId
+        request.ClusterId != turn.Options.ClusterId ? ErrorCode.InconsistentClusterId
         : IsAnotherAlive() ? ErrorCode.DuplicateBrokerRegistration
-        : _request.IsMigratingZkBroker ? ErrorCode.BrokerIdNotRegistered
-        : _turn.MetadataVersion.HasDirectories && !AreDirectoriesValid() ? ErrorCode.InvalidRegistration
-        : !_request.Features.Any(feature => feature.Name == MetadataVersion.FeatureName) ? ErrorCode.InvalidRegistration
+        : request.IsMigratingZkBroker ? ErrorCode.BrokerIdNotRegistered
+        : turn.MetadataVersion.HasDirectories && !AreDirectoriesValid() ? ErrorCode.InvalidRegistration
+        : !request.Features.Any(feature => feature.Name == MetadataVersion.FeatureName) ? ErrorCode.InvalidRegistration
         : !AreFeaturesSupported() ? ErrorCode.UnsupportedVersion
         : ErrorCode.None;
 
@@ -60,74 +51,74 @@ internal sealed class RegisterBroker
     /// </summary>
     private bool IsAnotherAlive()
     {
-        if (_existing is null || _existing.IncarnationId == _request.IncarnationId)
+        if (_existing is null || _existing.IncarnationId == request.IncarnationId)
         {
             return false;
         }
-        bool isInSession = _turn.Sessions.Of(_existing.Id, _existing.Epoch) is { } session
-            && _turn.Now <= session.LastContact + _turn.Options.SessionTimeout
-            && !(session.IsSupposed && _existing.Directories.Any(_request.LogDirs.Contains));
+        bool isInSession = turn.Sessions.Of(_existing.Id, _existing.Epoch) is { } session
+            && turn.Now <= session.LastContact + turn.Options.SessionTimeout
+            && !(session.IsSupposed && _existing.Directories.Any(request.LogDirs.Contains));
         return isInSession;
     }
 
     private bool AreDirectoriesValid() =>
-        _request.LogDirs.Count > 0
-        && !_request.LogDirs.Any(DirectoryIds.IsReserved)
-        && _request.LogDirs.Distinct().Count() == _request.LogDirs.Count
-        && !_turn.Image.Cluster.Brokers.Values.Any(other =>
-            other.Id != _request.BrokerId && other.Directories.Any(_request.LogDirs.Contains));
+        request.LogDirs.Count > 0
+        && !request.LogDirs.Any(DirectoryIds.IsReserved)
+        && request.LogDirs.Distinct().Count() == request.LogDirs.Count
+        && !turn.Image.Cluster.Brokers.Values.Any(other =>
+            other.Id != request.BrokerId && other.Directories.Any(request.LogDirs.Contains));
 
     /// <summary>The broker has to support the level of every feature that is on, and may not ask for one that is off.</summary>
     private bool AreFeaturesSupported()
     {
-        FeaturesImage finalized = _turn.Image.Features;
+        FeaturesImage finalized = turn.Image.Features;
         short LevelOf(string feature) => feature switch
         {
-            FeatureCatalog.KRaftVersion => _turn.KRaftVersion,
+            FeatureCatalog.KRaftVersion => turn.KRaftVersion,
             MetadataVersion.FeatureName => finalized.EffectiveMetadataVersion.Level,
             _ => finalized.LevelOf(feature),
         };
 
-        return _request.Features.All(feature =>
+        return request.Features.All(feature =>
                 new VersionRange(feature.MinSupportedVersion, feature.MaxSupportedVersion).Contains(LevelOf(feature.Name)))
-            && finalized.Finalized.Keys.All(name => _request.Features.Any(feature => feature.Name == name));
+            && finalized.Finalized.Keys.All(name => request.Features.Any(feature => feature.Name == name));
     }
 
     private Decision<BrokerRegistrationResponse> Register(short version)
     {
-        bool isSameProcess = _existing?.IncarnationId == _request.IncarnationId;
+        bool isSameProcess = _existing?.IncarnationId == request.IncarnationId;
         var records = new List<MetadataRecord>();
         if (!isSameProcess)
         {
-            bool isClean = version >= 3 && _existing?.Epoch == _request.PreviousBrokerEpoch;
-            records.AddRange(BrokerChanges.EndIncarnation(_turn, _request.BrokerId, isClean));
+            bool isClean = version >= 3 && _existing?.Epoch == request.PreviousBrokerEpoch;
+            records.AddRange(BrokerChanges.EndIncarnation(turn, request.BrokerId, isClean));
         }
         // The registration comes last: if the records are split and the rest is lost, the broker registers again.
-        long epoch = isSameProcess ? _existing!.Epoch : _turn.NextOffset + records.Count;
-        records.Add(Describe(epoch, isSameProcess ? _existing : null).ToRecord(_turn.MetadataVersion));
+        long epoch = isSameProcess ? _existing!.Epoch : turn.NextOffset + records.Count;
+        records.Add(Describe(epoch, isSameProcess ? _existing : null).ToRecord(turn.MetadataVersion));
         return new Decision<BrokerRegistrationResponse>(records, new BrokerRegistrationResponse { BrokerEpoch = epoch })
         {
             MayBeSplit = true,
-            Sessions = isSameProcess ? null : _ => _turn.Sessions.Without(_request.BrokerId),
+            Sessions = isSameProcess ? null : _ => turn.Sessions.Without(request.BrokerId),
         };
     }
 
     private BrokerRegistration Describe(long epoch, BrokerRegistration? amended) => new()
     {
-        Id = _request.BrokerId,
+        Id = request.BrokerId,
         Epoch = epoch,
-        IncarnationId = _request.IncarnationId,
+        IncarnationId = request.IncarnationId,
         Endpoints =
         [
-            .. _request.Listeners.Select(listener =>
+            .. request.Listeners.Select(listener =>
                 new BrokerEndpoint(listener.Name, listener.Host, listener.Port, (short)listener.SecurityProtocol)),
         ],
-        Features = _request.Features.ToSortedMap(
+        Features = request.Features.ToSortedMap(
             feature => feature.Name,
             feature => new VersionRange(feature.MinSupportedVersion, feature.MaxSupportedVersion)),
-        Rack = _request.Rack,
+        Rack = request.Rack,
         Fenced = amended?.Fenced ?? true,
         InControlledShutdown = amended?.InControlledShutdown ?? false,
-        Directories = [.. _request.LogDirs],
+        Directories = [.. request.LogDirs],
     };
 }

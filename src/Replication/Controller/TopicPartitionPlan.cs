@@ -5,13 +5,8 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Controller;
 
 /// <summary>Plans the partitions of a topic to be created.</summary>
-internal sealed class TopicPartitionPlan
+internal sealed class TopicPartitionPlan(ControllerTurn turn, string topicName)
 {
-    private readonly ControllerTurn _turn;
-    private readonly string _topic;
-
-    public TopicPartitionPlan(ControllerTurn turn, string topic) => (_turn, _topic) = (turn, topic);
-
     /// <summary>Plans by the client's assignments if there are any, else by numbers.</summary>
     public ApiError Plan(CreateTopicsRequest.CreatableTopic topic, out IReadOnlyList<PartitionRegistration> partitions) =>
         topic.Assignments.Count > 0 ? PlanAssigned(topic, out partitions) : PlanPlaced(topic, out partitions);
@@ -37,8 +32,7 @@ internal sealed class TopicPartitionPlan
         int? replicationFactor = null;
         foreach (CreateTopicsRequest.CreatableReplicaAssignment assignment in topic.Assignments)
         {
-            ApiError error = PlanOne(assignment, replicationFactor, MissingReplicas.TargetOfChoice(topic.Name), planned);
-            if (error.IsError)
+            if (Assign(assignment.PartitionIndex, assignment.BrokerIds, replicationFactor, planned) is { IsError: true } error)
             {
                 return error;
             }
@@ -53,29 +47,24 @@ internal sealed class TopicPartitionPlan
         return ApiError.None;
     }
 
-    private ApiError PlanOne(
-        CreateTopicsRequest.CreatableReplicaAssignment assignment,
-        int? replicationFactor,
-        short target,
-        SortedDictionary<int, PartitionRegistration> planned)
+    /// <summary>Checks the brokers that a client chose for a partition, and adds the partition to those that are planned.</summary>
+    public ApiError Assign(int index, List<int> brokers, int? replicationFactor, SortedDictionary<int, PartitionRegistration> planned)
     {
-        int index = assignment.PartitionIndex;
         if (planned.ContainsKey(index))
         {
-            return new ApiError(
-                ErrorCode.InvalidReplicaAssignment,
-                $"Found multiple manual partition assignments for partition {index}");
+            return new ApiError(ErrorCode.InvalidReplicaAssignment, $"Found multiple manual partition assignments for partition {index}");
         }
-        ClusterImage cluster = _turn.Cluster;
-        if (PartitionAssignments.ProblemWith(cluster, assignment.BrokerIds, replicationFactor) is { } problem)
+        if (PartitionAssignments.ProblemWith(turn.Cluster, brokers, replicationFactor) is { } problem)
         {
             return new ApiError(ErrorCode.InvalidReplicaAssignment, problem);
         }
-        if (PartitionAssignments.Register(_turn, _topic, assignment.BrokerIds, target) is not { } registration)
+        if (!brokers.Exists(turn.Image.Cluster.IsActive))
         {
-            return new ApiError(ErrorCode.InvalidReplicaAssignment, PartitionAssignments.AllInactive(index));
+            return new ApiError(
+                ErrorCode.InvalidReplicaAssignment,
+                $"All brokers specified in the manual partition assignment for partition {index} are fenced or in controlled shutdown.");
         }
-        planned.Add(index, registration);
+        planned.Add(index, PartitionAssignments.Register(turn, topicName, brokers, MissingReplicas.TargetOfChoice(topicName)));
         return ApiError.None;
     }
 
@@ -95,10 +84,10 @@ internal sealed class TopicPartitionPlan
             return new ApiError(
                 ErrorCode.InvalidPartitions, "Number of partitions was set to an invalid non-positive value.");
         }
-        int count = topic.NumPartitions == -1 ? _turn.Options.DefaultPartitions : topic.NumPartitions;
+        int count = topic.NumPartitions == -1 ? turn.Options.DefaultPartitions : topic.NumPartitions;
         short target = topic.TargetReplicationFactor;
-        short factor = target > 0 ? (short)Math.Clamp(ReplicaPlacer.UsableOf(_turn.Cluster).Count(broker => broker.IsActive), 1, target)
-            : topic.ReplicationFactor == -1 ? _turn.Options.DefaultReplicationFactor
+        short factor = target > 0 ? (short)Math.Clamp(ReplicaPlacer.UsableOf(turn.Cluster).Count(broker => broker.IsActive), 1, target)
+            : topic.ReplicationFactor == -1 ? turn.Options.DefaultReplicationFactor
             : topic.ReplicationFactor;
         return Place(count, factor, target > 0 ? target : MissingReplicas.TargetOfChoice(topic.Name), out partitions);
     }
@@ -110,28 +99,11 @@ internal sealed class TopicPartitionPlan
     /// <param name="partitions">The partitions, none with an error.</param>
     public ApiError Place(int count, short replicationFactor, short targetReplicationFactor, out IReadOnlyList<PartitionRegistration> partitions)
     {
-        partitions = [];
-        ClusterImage cluster = _turn.Cluster;
-        (IReadOnlyList<int[]> assignments, string? problem) =
-            ReplicaPlacer.Place(cluster, count, replicationFactor, _turn.Random);
-        var registrations = new List<PartitionRegistration>(assignments.Count);
-        foreach (int[] replicas in assignments)
-        {
-            if (PartitionAssignments.Register(_turn, _topic, replicas, targetReplicationFactor) is { } registration)
-            {
-                registrations.Add(registration);
-            }
-            else
-            {
-                problem = PartitionAssignments.NoActiveBroker;
-            }
-        }
-        if (problem is not null)
-        {
-            return new ApiError(
-                ErrorCode.InvalidReplicationFactor, PartitionAssignments.CannotReplicate(replicationFactor, problem));
-        }
-        partitions = registrations;
-        return ApiError.None;
+        // The placer puts an active broker first in each assignment.
+        (IReadOnlyList<int[]> assignments, string? problem) = ReplicaPlacer.Place(turn.Cluster, count, replicationFactor, turn.Random);
+        partitions = [.. assignments.Select(replicas => PartitionAssignments.Register(turn, topicName, replicas, targetReplicationFactor))];
+        return problem is null
+            ? ApiError.None
+            : new ApiError(ErrorCode.InvalidReplicationFactor, $"Unable to replicate the partition {replicationFactor} time(s): {problem}");
     }
 }

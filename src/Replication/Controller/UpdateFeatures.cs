@@ -5,17 +5,14 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Controller;
 
 /// <summary>Decides UpdateFeatures (KIP-584): all updates of a request happen, or none.</summary>
-internal sealed class UpdateFeatures
+internal sealed class UpdateFeatures(ControllerTurn turn)
 {
     private const sbyte Upgrade = 1;
     private const sbyte SafeDowngrade = 2;
     private const sbyte UnsafeDowngrade = 3;
 
-    private readonly ControllerTurn _turn;
     private readonly List<MetadataRecord> _records = [];
     private short? _kraftVersion;
-
-    private UpdateFeatures(ControllerTurn turn) => _turn = turn;
 
     /// <param name="turn">The turn.</param>
     /// <param name="request">The request.</param>
@@ -39,7 +36,7 @@ internal sealed class UpdateFeatures
             }
         }
         // Last, because it is in force at once.
-        if (!request.ValidateOnly && _kraftVersion is { } level && _turn.UpgradeKRaftVersion(level, false) is { } reason)
+        if (!request.ValidateOnly && _kraftVersion is { } level && turn.UpgradeKRaftVersion(level, false) is { } reason)
         {
             return Refuse(reason);
         }
@@ -67,12 +64,12 @@ internal sealed class UpdateFeatures
             .ToLookup(update => FeatureCatalog.Supported.GetValueOrDefault(update.Feature)?.Contains(update.MaxVersionLevel) == true);
         return !updates[false].Any() || !updates[true].Any() ? null
             : $" Missing here: {string.Join(", ", updates[false].Select(update => $"{update.Feature}={update.MaxVersionLevel}"))}. For the others: "
-                + $"{FeatureCommands.Upgrade(_turn.Image.Cluster, updates[true].Select(update => (update.Feature, update.MaxVersionLevel)))}";
+                + $"{FeatureCommands.Upgrade(turn.Image.Cluster, updates[true].Select(update => (update.Feature, update.MaxVersionLevel)))}";
     }
 
     private string? Update(string feature, short level, sbyte type)
     {
-        short current = feature == FeatureCatalog.KRaftVersion ? _turn.KRaftVersion : _turn.Image.Features.LevelOf(feature);
+        short current = feature == FeatureCatalog.KRaftVersion ? turn.KRaftVersion : turn.Image.Features.LevelOf(feature);
         string? problem = ProblemWith(feature, level, current, type);
         if (problem is not null)
         {
@@ -95,7 +92,7 @@ internal sealed class UpdateFeatures
             // The empty record is committed behind those of the quorum, and the answer waits for it.
             _kraftVersion = level;
             _records.Add(new MetadataRecord(new NoOpRecord(), 0));
-            return _turn.UpgradeKRaftVersion(level, true);
+            return turn.UpgradeKRaftVersion(level, true);
         }
         _records.AddRange(RecordsOf(feature, level));
         return null;
@@ -103,9 +100,9 @@ internal sealed class UpdateFeatures
 
     private IEnumerable<MetadataRecord> RecordsOf(string feature, short level)
     {
-        var record = new MetadataRecord(new FeatureLevelRecord { Name = feature, FeatureLevel = level }, 0);
+        var record = FeatureCatalog.ToRecord(feature, level);
         return feature != FeatureCatalog.EligibleLeaderReplicas ? [record]
-            : level > 0 ? [.. EligibleReplicaConfigs.RecordsToEnable(_turn), record]
+            : level > 0 ? [.. EligibleReplicaConfigs.RecordsToEnable(turn), record]
             : [new MetadataRecord(new ClearElrRecord { TopicName = "" }, 0), record];
     }
 
@@ -137,8 +134,8 @@ internal sealed class UpdateFeatures
     }
 
     private bool Exists(string feature) => FeatureCatalog.IsKnown(feature)
-        || _turn.Image.Features.LevelOf(feature) > 0
-        || _turn.Image.Cluster.Brokers.Values.Any(broker => broker.Features.ContainsKey(feature));
+        || turn.Image.Features.LevelOf(feature) > 0
+        || turn.Image.Cluster.Brokers.Values.Any(broker => broker.Features.ContainsKey(feature));
 
     private string? ReasonNotSupported(string feature, short level)
     {
@@ -150,14 +147,14 @@ internal sealed class UpdateFeatures
             { } supported => $"{who} only supports versions {supported}",
         };
 
-        string? reason = Check("Local controller " + _turn.Options.NodeId, RangeOf(FeatureCatalog.Supported, feature));
-        foreach (BrokerRegistration broker in _turn.Image.Cluster.Brokers.Values)
+        string? reason = Check("Local controller " + turn.Options.NodeId, RangeOf(FeatureCatalog.Supported, feature));
+        foreach (BrokerRegistration broker in turn.Image.Cluster.Brokers.Values)
         {
             reason ??= Check("Broker " + broker.Id, RangeOf(broker.Features, feature));
         }
-        foreach (int controller in _turn.MetadataVersion.HasControllerRegistration ? OtherControllers() : [])
+        foreach (int controller in turn.MetadataVersion.HasControllerRegistration ? OtherControllers() : [])
         {
-            reason ??= _turn.Image.Cluster.Controllers.TryGetValue(controller, out RegisterControllerRecord? registration)
+            reason ??= turn.Image.Cluster.Controllers.TryGetValue(controller, out RegisterControllerRecord? registration)
                 ? Check("Controller " + controller, RangeOf(registration, feature))
                 : $"controller {controller} has not registered, and may not support this feature";
         }
@@ -165,7 +162,7 @@ internal sealed class UpdateFeatures
     }
 
     private IEnumerable<int> OtherControllers() =>
-        _turn.Image.Cluster.Controllers.Keys.Union(_turn.Voters).Where(id => id != _turn.Options.NodeId);
+        turn.Image.Cluster.Controllers.Keys.Union(turn.Voters).Where(id => id != turn.Options.NodeId);
 
     private static VersionRange? RangeOf(RegisterControllerRecord controller, string feature)
     {
@@ -179,7 +176,7 @@ internal sealed class UpdateFeatures
     private string? ProblemWithDependency(UpdateFeaturesRequest.FeatureUpdateKey update, UpdateFeaturesRequest request)
     {
         short metadataLevel = request.FeatureUpdates.FirstOrDefault(other => other.Feature == MetadataVersion.FeatureName)?.MaxVersionLevel
-            ?? _turn.MetadataVersion.Level;
+            ?? turn.MetadataVersion.Level;
         return update.Feature == FeatureCatalog.EligibleLeaderReplicas
             && update.MaxVersionLevel > 0
             && !new MetadataVersion(metadataLevel).HasEligibleLeaderReplicas

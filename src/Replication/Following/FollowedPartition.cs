@@ -11,7 +11,7 @@ internal readonly record struct FollowedKey(Uuid TopicId, int Partition);
 /// One partition of a fetcher, in one leader epoch: what its leader was last asked for, and whether it may be asked again.
 /// The fetch offset is the end of its log, which only the fetcher moves. Guarded by the fetcher's lock.
 /// </summary>
-internal sealed class FollowedPartition
+internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
 {
     /// <summary>
     /// After how many answers that left it behind a partition is no more with those that keep up. One that has missed little, or is
@@ -24,16 +24,10 @@ internal sealed class FollowedPartition
     // In a row.
     private int _answersBehind;
 
-    public FollowedPartition(Partition partition, int leaderEpoch)
-    {
-        Partition = partition;
-        LeaderEpoch = leaderEpoch;
-    }
-
-    public Partition Partition { get; }
+    public Partition Partition { get; } = partition;
 
     /// <summary>The epoch in which the leader is asked.</summary>
-    public int LeaderEpoch { get; }
+    public int LeaderEpoch { get; } = leaderEpoch;
 
     public FollowedKey Key => new(Partition.TopicId, Partition.TopicPartition.Partition);
 

@@ -27,9 +27,6 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
     private readonly HashSet<FollowedPartition> _pausing = [];
     private readonly HashSet<FollowedPartition> _outOfRange = [];
     private readonly FetcherSession _session = new();
-    private readonly ReplicaFetchOptions _options = options;
-    private readonly FollowerPace _pace = pace;
-    private readonly ILogger _logger = logger;
 
     /// <summary>How many partitions there are.</summary>
     public int Count
@@ -100,8 +97,8 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
             var request = new FetchRequest
             {
                 MaxWaitMs = MaxWaitMs(nowMs),
-                MinBytes = _options.MinBytes,
-                MaxBytes = _options.MaxBytesOf(_pace),
+                MinBytes = options.MinBytes,
+                MaxBytes = options.MaxBytesOf(pace),
                 SessionId = _session.Id,
                 SessionEpoch = _session.Epoch,
             };
@@ -195,7 +192,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
     private int MaxWaitMs(long nowMs)
     {
         long? readyMs = _pausing.Min(partition => partition.ReadyAtMs);
-        return readyMs is { } ms ? (int)Math.Clamp(ms - nowMs, 0, _options.MaxWaitMs) : _options.MaxWaitMs;
+        return readyMs is { } ms ? (int)Math.Clamp(ms - nowMs, 0, options.MaxWaitMs) : options.MaxWaitMs;
     }
 
     private void AddPartitions(FetchRequest request)
@@ -204,7 +201,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
         foreach (IGrouping<Uuid, FollowedPartition> topic in asked.Where(each => each.IsReady).GroupBy(each => each.Partition.TopicId))
         {
             var asking = new FetchRequest.FetchTopic { TopicId = topic.Key };
-            asking.Partitions.AddRange(topic.Select(each => each.Ask(_options.PartitionMaxBytes)));
+            asking.Partitions.AddRange(topic.Select(each => each.Ask(options.PartitionMaxBytes)));
             request.Topics.Add(asking);
         }
         foreach (IGrouping<Uuid, FollowedKey> topic in _forgotten.Where(IsOut).GroupBy(key => key.TopicId))
@@ -248,7 +245,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
     private ErrorCode Append(FollowedPartition followed, FetchResponse.PartitionData data)
     {
         ErrorCode code = followed.Partition.AppendAsFollower(followed.LeaderEpoch, data);
-        if (code == ErrorCode.None && _pace == FollowerPace.Behind)
+        if (code == ErrorCode.None && pace == FollowerPace.Behind)
         {
             followed.Partition.Log.StartFlush();
         }
@@ -280,11 +277,11 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
     private void CountFetched(FollowedPartition followed, FetchResponse.PartitionData data, long nowMs, FetchOutcome outcome)
     {
         followed.OnFetched(data.HighWatermark, outcome);
-        if (!followed.Keeps(_pace))
+        if (!followed.Keeps(pace))
         {
             outcome.Misplaced.Add(followed);
         }
-        _options.Throttle?.CountFetched(followed.Partition, data.Records.Size);
+        options.Throttle?.CountFetched(followed.Partition, data.Records.Size);
         if (followed.IsReady && IsHeld(followed))
         {
             Rest(followed, nowMs + ThrottledMs);
@@ -292,12 +289,12 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
     }
 
     private bool IsHeld(FollowedPartition followed) =>
-        _options.Throttle?.HoldsFetch(followed.Partition, followed.LeaderHighWatermark) ?? false;
+        options.Throttle?.HoldsFetch(followed.Partition, followed.LeaderHighWatermark) ?? false;
 
     private void Pause(FollowedPartition followed, ErrorCode code, long nowMs)
     {
-        long pauseMs = _options.PauseMs(followed.Failures++);
-        if (pauseMs == _options.BackoffMs)
+        long pauseMs = options.PauseMs(followed.Failures++);
+        if (pauseMs == options.BackoffMs)
         {
             LogPaused(followed.Partition.TopicPartition, code);
         }

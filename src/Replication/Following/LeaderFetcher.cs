@@ -40,7 +40,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
     private readonly SemaphoreSlim _wakeUp = new(0);
     private readonly long _start;
     private readonly Task _running;
-    private readonly FetchPatience _patience;
+    private readonly SilenceLimit _silence;
     private readonly CatchUpPauses _pauses = new();
     private readonly PeerChannel _leader;
 
@@ -56,7 +56,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
         Pace = pace;
         _logger = environment.Logger;
         _start = environment.Time.GetTimestamp();
-        _patience = new FetchPatience(environment.Options);
+        _silence = new SilenceLimit(environment.Options);
         Partitions = new FollowedPartitions(environment.Options, pace, environment.Logger);
         _leader = new PeerChannel(environment.Peers, () => environment.EndpointOf(leaderId), "its address is not known", this);
         _running = Task.Run(RunAsync);
@@ -69,6 +69,8 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
     public FollowedPartitions Partitions { get; }
 
     private ReplicaFetchOptions Options => _environment.Options;
+
+    private TimeSpan SocketTimeout => TimeSpan.FromMilliseconds(Options.SocketTimeoutMs);
 
     private long NowMs => (long)_environment.Time.GetElapsedTime(_start).TotalMilliseconds;
 
@@ -145,13 +147,13 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
         using PeerAnswer<FetchResponse> answer = await FetchAsync(Describe(request), cancellation).ConfigureAwait(false);
         if (answer.IsAnswered)
         {
-            _patience.OnAnswer(NowMs - askedAtMs);
+            _silence.OnAnswer(NowMs - askedAtMs);
             await TakeAsync(answer.Response, cancellation).ConfigureAwait(false);
             return;
         }
         if (answer.Failure == PeerFailure.TimedOut)
         {
-            _patience.OnSilence();
+            _silence.OnSilence();
         }
         Partitions.OnFailure();
         NoteUnreachable(answer.Reason!);
@@ -201,13 +203,13 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
     {
         using PeerAnswer<ApiVersionsResponse> answer = await connection.SendAsync(PeerRequest.Of(
             new ApiVersionsRequest { ClientSoftwareName = "compat", ClientSoftwareVersion = "1" },
-            TimeSpan.FromMilliseconds(Options.SocketTimeoutMs))).ConfigureAwait(false);
+            SocketTimeout)).ConfigureAwait(false);
     }
 
     private PeerRequest<FetchResponse> Describe(FetchRequest request)
     {
         PeerRequest<FetchResponse> described = PeerRequest.From(
-            ApiKey.Fetch, FirstWithTopicIds, TimeSpan.FromMilliseconds(Options.SocketTimeoutMs), version =>
+            ApiKey.Fetch, FirstWithTopicIds, SocketTimeout, version =>
             {
                 if (version >= FirstWithReplicaState)
                 {
@@ -219,7 +221,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
                 }
                 return request;
             });
-        return described with { MostSilence = TimeSpan.FromMilliseconds(_patience.Ms) };
+        return described with { MostSilence = TimeSpan.FromMilliseconds(_silence.Ms) };
     }
 
     /// <summary>Finds out where the leader's log starts and ends, for those whose offset it refused.</summary>
@@ -255,8 +257,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
         {
             return new LeaderProducers(null);
         }
-        PeerRequest<DescribeProducersResponse> request = PeerRequest.Of(
-            LeaderProducers.Request(behind), TimeSpan.FromMilliseconds(Options.SocketTimeoutMs));
+        PeerRequest<DescribeProducersResponse> request = PeerRequest.Of(LeaderProducers.Request(behind), SocketTimeout);
         using PeerAnswer<DescribeProducersResponse> answer = await _leader.SendAsync(request, cancellation).ConfigureAwait(false);
         return answer.IsAnswered ? new LeaderProducers(answer.Response)
             : answer.Failure is PeerFailure.UnsupportedVersion or PeerFailure.Malformed ? new LeaderProducers(null)
@@ -266,8 +267,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
     private async Task<LeaderOffsets> AskForOffsetsAsync(
         IReadOnlyList<FollowedPartition> lost, long timestamp, CancellationToken cancellation)
     {
-        PeerRequest<ListOffsetsResponse> request = PeerRequest.Of(
-            LeaderOffsets.Request(lost, timestamp, Options.BrokerId), TimeSpan.FromMilliseconds(Options.SocketTimeoutMs));
+        PeerRequest<ListOffsetsResponse> request = PeerRequest.Of(LeaderOffsets.Request(lost, timestamp, Options.BrokerId), SocketTimeout);
         using PeerAnswer<ListOffsetsResponse> answer = await _leader.SendAsync(request, cancellation).ConfigureAwait(false);
         return new LeaderOffsets(answer.IsAnswered ? answer.Response : null);
     }

@@ -4,7 +4,8 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Following;
 
 /// <summary>A leader's answer to a ListOffsets of a follower: where its logs start, or end.</summary>
-internal readonly struct LeaderOffsets
+/// <param name="response">The response; null if there was none.</param>
+internal readonly struct LeaderOffsets(ListOffsetsResponse? response)
 {
     /// <summary>The timestamp that asks for the end of the log.</summary>
     public const long Latest = -1;
@@ -12,10 +13,7 @@ internal readonly struct LeaderOffsets
     /// <summary>The timestamp that asks for the start of the log.</summary>
     public const long Earliest = -2;
 
-    private readonly Dictionary<(string Topic, int Partition), (ErrorCode, long)> _offsets;
-
-    /// <summary>Reads an answer; null is none.</summary>
-    public LeaderOffsets(ListOffsetsResponse? response) => _offsets = response is null
+    private readonly Dictionary<(string Topic, int Partition), (ErrorCode, long)> _offsets = response is null
         ? []
         : response.Topics
             .SelectMany(topic => topic.Partitions.Select(partition => (topic.Name, partition)))

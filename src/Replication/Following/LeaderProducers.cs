@@ -5,12 +5,10 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Following;
 
 /// <summary>A leader's answer to a DescribeProducers of a follower that will not get the records of some of them.</summary>
-internal readonly struct LeaderProducers
+/// <param name="response">The response; null if there was none.</param>
+internal readonly struct LeaderProducers(DescribeProducersResponse? response)
 {
-    private readonly Dictionary<(string Topic, int Partition), List<DescribeProducersResponse.ProducerState>> _producers;
-
-    /// <summary>Reads an answer; null is none.</summary>
-    public LeaderProducers(DescribeProducersResponse? response) => _producers = response is null
+    private readonly Dictionary<(string Topic, int Partition), List<DescribeProducersResponse.ProducerState>> _producers = response is null
         ? []
         : response.Topics
             .SelectMany(topic => topic.Partitions.Select(partition => (topic.Name, partition)))

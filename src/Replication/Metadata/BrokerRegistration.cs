@@ -46,17 +46,7 @@ public sealed record BrokerRegistration
         CordonedDirectories is not { } cordoned || Directories.IsEmpty || Directories.Any(directory => !cordoned.Contains(directory));
 
     /// <summary>The endpoint under a listener name, or null.</summary>
-    public BrokerEndpoint? Endpoint(string listenerName)
-    {
-        foreach (BrokerEndpoint endpoint in Endpoints)
-        {
-            if (endpoint.ListenerName == listenerName)
-            {
-                return endpoint;
-            }
-        }
-        return null;
-    }
+    public BrokerEndpoint? Endpoint(string listenerName) => BrokerEndpoint.Find(Endpoints, listenerName);
 
     /// <summary>Reads a registration's record.</summary>
     public static BrokerRegistration From(RegisterBrokerRecord record) => new()

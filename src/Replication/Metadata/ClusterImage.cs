@@ -19,6 +19,9 @@ public sealed record ClusterImage(
     public bool TryGetBroker(int id, [NotNullWhen(true)] out BrokerRegistration? broker) =>
         Brokers.TryGetValue(id, out broker);
 
+    /// <summary>A broker's registration if it has this epoch; null for an earlier process or an unknown broker.</summary>
+    public BrokerRegistration? BrokerInEpoch(int id, long epoch) => TryGetBroker(id, out BrokerRegistration? broker) && broker.Epoch == epoch ? broker : null;
+
     /// <summary>True if the broker may lead partitions.</summary>
     public bool IsActive(int brokerId) => TryGetBroker(brokerId, out BrokerRegistration? broker) && broker.IsActive;
 
@@ -34,4 +37,22 @@ public sealed record ClusterImage(
         && broker.IsActive
         && (brokerEpoch == -1 || brokerEpoch == broker.Epoch)
         && DirectoryIds.IsOnline(partition.DirectoryOf(brokerId), broker.Directories);
+
+    /// <summary>The image after a record; the same image if the record is not about nodes.</summary>
+    internal ClusterImage Apply(object record) => record switch
+    {
+        RegisterBrokerRecord register => With(BrokerRegistration.From(register)),
+        UnregisterBrokerRecord unregister => this with { Brokers = Brokers.Remove(unregister.BrokerId) },
+        FenceBrokerRecord fence => With(ToChange(fence.Id, fence.Epoch) with { Fenced = true }),
+        UnfenceBrokerRecord unfence => With(ToChange(unfence.Id, unfence.Epoch) with { Fenced = false }),
+        BrokerRegistrationChangeRecord change => With(ToChange(change.BrokerId, change.BrokerEpoch).Apply(change)),
+        RegisterControllerRecord controller => this with { Controllers = Controllers.SetItem(controller.ControllerId, controller) },
+        UnregisterControllerRecord controller => this with { Controllers = Controllers.Remove(controller.ControllerId) },
+        _ => this,
+    };
+
+    private ClusterImage With(BrokerRegistration broker) => this with { Brokers = Brokers.SetItem(broker.Id, broker) };
+
+    private BrokerRegistration ToChange(int id, long epoch) => BrokerInEpoch(id, epoch) ?? throw new MetadataException(
+        $"A change of broker {id} with epoch {epoch}, but the one registered has epoch {Brokers.GetValueOrDefault(id)?.Epoch ?? -1}.");
 }

@@ -1,3 +1,5 @@
+using Compat.Wire.Messages;
+
 namespace Compat.Replication.Metadata;
 
 /// <summary>Kinds of things that have configurations, with their numbers in requests and records.</summary>
@@ -35,4 +37,8 @@ public sealed record ConfigResource(ConfigResourceType Type, string Name)
 
     /// <summary>The resource whose values hold for all brokers that have none of their own.</summary>
     public static ConfigResource BrokerDefault { get; } = new(ConfigResourceType.Broker, "");
+
+    /// <summary>The record that sets a value, or removes it if it is null.</summary>
+    internal MetadataRecord ToRecord(string name, string? value) =>
+        new(new ConfigRecord { ResourceType = (sbyte)Type, ResourceName = Name, Name = name, Value = value }, 0);
 }

@@ -4,12 +4,9 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Metadata;
 
 /// <summary>What a batch of records does to the configurations.</summary>
-public sealed class ConfigurationsDelta
+public sealed class ConfigurationsDelta(ConfigurationsImage before)
 {
-    private readonly ConfigurationsImage _before;
     private readonly Dictionary<ConfigResource, ImmutableSortedDictionary<string, string>.Builder> _changed = [];
-
-    internal ConfigurationsDelta(ConfigurationsImage before) => _before = before;
 
     /// <summary>Resources with a value set or removed.</summary>
     public IReadOnlyCollection<ConfigResource> Changed => _changed.Keys;
@@ -31,7 +28,7 @@ public sealed class ConfigurationsDelta
     /// <summary>A topic's configurations go with the topic.</summary>
     internal void Remove(ConfigResource resource)
     {
-        if (_changed.ContainsKey(resource) || _before.ByResource.ContainsKey(resource))
+        if (_changed.ContainsKey(resource) || before.ByResource.ContainsKey(resource))
         {
             Touch(resource).Clear();
         }
@@ -39,7 +36,7 @@ public sealed class ConfigurationsDelta
 
     internal void ReplayDifference(ConfigurationsImage after)
     {
-        foreach (ConfigResource resource in _before.ByResource.Keys)
+        foreach (ConfigResource resource in before.ByResource.Keys)
         {
             Touch(resource).Clear();
         }
@@ -51,7 +48,7 @@ public sealed class ConfigurationsDelta
 
     internal ConfigurationsImage Apply()
     {
-        PersistentMap<ConfigResource, ImmutableSortedDictionary<string, string>>.Builder map = _before.ByResource.ToBuilder();
+        PersistentMap<ConfigResource, ImmutableSortedDictionary<string, string>>.Builder map = before.ByResource.ToBuilder();
         foreach ((ConfigResource resource, ImmutableSortedDictionary<string, string>.Builder values) in _changed)
         {
             if (values.Count == 0)
@@ -70,7 +67,7 @@ public sealed class ConfigurationsDelta
     {
         if (!_changed.TryGetValue(resource, out ImmutableSortedDictionary<string, string>.Builder? values))
         {
-            _changed[resource] = values = _before.Of(resource).ToBuilder();
+            _changed[resource] = values = before.Of(resource).ToBuilder();
         }
         return values;
     }

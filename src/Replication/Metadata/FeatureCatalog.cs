@@ -50,4 +50,7 @@ public static class FeatureCatalog
 
     /// <summary>True if there is a feature of a name.</summary>
     public static bool IsKnown(string feature) => Supported.ContainsKey(feature);
+
+    /// <summary>The record that sets the level of a feature.</summary>
+    internal static MetadataRecord ToRecord(string feature, short level) => new(new FeatureLevelRecord { Name = feature, FeatureLevel = level }, 0);
 }

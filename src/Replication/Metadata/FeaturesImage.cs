@@ -1,3 +1,5 @@
+using Compat.Wire.Messages;
+
 namespace Compat.Replication.Metadata;
 
 /// <summary>The feature levels that the cluster has agreed on. Immutable.</summary>
@@ -33,6 +35,15 @@ public sealed record FeaturesImage(MetadataVersion? MetadataVersion, SortedMap<s
         string[] optional = [.. missing.Select(feature => feature.Key).Where(name => name != Metadata.MetadataVersion.FeatureName)];
         return optional.Length < missing.Length ? levels : $"{levels}. To let it in: {FeatureCommands.Disable(cluster, optional)}";
     }
+
+    /// <summary>The image after a record.</summary>
+    internal FeaturesImage Apply(FeatureLevelRecord record) => record.Name switch
+    {
+        Metadata.MetadataVersion.FeatureName => this with { MetadataVersion = new MetadataVersion(record.FeatureLevel) },
+        // The quorum keeps kraft.version in control records; a feature record of it is a mistake to be ignored (KAFKA-18979).
+        FeatureCatalog.KRaftVersion => this,
+        _ => this with { Finalized = record.FeatureLevel == 0 ? Finalized.Remove(record.Name) : Finalized.SetItem(record.Name, record.FeatureLevel) },
+    };
 
     private static VersionRange RangeOf(string feature) => FeatureCatalog.Supported.GetValueOrDefault(feature) ?? new VersionRange(0, 0);
 }

@@ -3,75 +3,47 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Metadata;
 
 /// <summary>Turns an image back into the records that make it.</summary>
-internal sealed class ImageWriter
+internal static class ImageWriter
 {
-    private readonly MetadataImage _image;
-    private readonly MetadataVersion _version;
+    public static IEnumerable<MetadataRecord> Records(MetadataImage image) => Features(image.Features)
+        .Concat(image.Cluster.Brokers.Values.Select(broker => broker.ToRecord(image.Features.EffectiveMetadataVersion)))
+        .Concat(image.Cluster.Controllers.Values.Select(controller => new MetadataRecord(controller, 0)))
+        .Concat(Topics(image))
+        .Concat(Configs(image.Configs))
+        .Concat(ProducerIds(image.NextProducerId))
+        .Concat(image.Retained.Records)
+        .Concat(image.FirstLeaderEpochs.ToRecords());
 
-    public ImageWriter(MetadataImage image)
+    private static IEnumerable<MetadataRecord> Features(FeaturesImage features)
     {
-        _image = image;
-        _version = image.Features.EffectiveMetadataVersion;
-    }
-
-    public IEnumerable<MetadataRecord> Records() =>
-        Features().Concat(Cluster()).Concat(Topics()).Concat(Configs()).Concat(ProducerIds()).Concat(Retained())
-            .Concat(_image.FirstLeaderEpochs.ToRecords());
-
-    private IEnumerable<MetadataRecord> Features()
-    {
-        if (_image.Features.MetadataVersion is { } version)
+        if (features.MetadataVersion is { } version)
         {
-            yield return Feature(MetadataVersion.FeatureName, version.Level);
+            yield return FeatureCatalog.ToRecord(MetadataVersion.FeatureName, version.Level);
         }
-        foreach ((string name, short level) in _image.Features.Finalized)
+        foreach ((string name, short level) in features.Finalized)
         {
-            yield return Feature(name, level);
+            yield return FeatureCatalog.ToRecord(name, level);
         }
     }
 
-    private static MetadataRecord Feature(string name, short level) =>
-        new(new FeatureLevelRecord { Name = name, FeatureLevel = level }, 0);
-
-    private IEnumerable<MetadataRecord> Cluster() =>
-        _image.Cluster.Brokers.Values.Select(broker => broker.ToRecord(_version))
-            .Concat(_image.Cluster.Controllers.Values.Select(controller => new MetadataRecord(controller, 0)));
-
-    private IEnumerable<MetadataRecord> Topics()
+    private static IEnumerable<MetadataRecord> Topics(MetadataImage image)
     {
-        foreach (TopicImage topic in _image.Topics.ById.Values.OrderBy(topic => topic.Name, StringComparer.Ordinal))
+        foreach (TopicImage topic in image.Topics.ById.Values.OrderBy(topic => topic.Name, StringComparer.Ordinal))
         {
             yield return new MetadataRecord(new TopicRecord { Name = topic.Name, TopicId = topic.Id }, 0);
             for (int i = 0; i < topic.Partitions.Length; i++)
             {
-                yield return topic.Partitions[i].ToRecord(topic.Id, i, _version);
+                yield return topic.Partitions[i].ToRecord(topic.Id, i, image.Features.EffectiveMetadataVersion);
             }
         }
     }
 
-    private IEnumerable<MetadataRecord> Configs() =>
-        from entry in _image.Configs.ByResource
+    private static IEnumerable<MetadataRecord> Configs(ConfigurationsImage configs) =>
+        from entry in configs.ByResource
         orderby entry.Key.Type, entry.Key.Name
         from value in entry.Value
-        select new MetadataRecord(
-            new ConfigRecord
-            {
-                ResourceType = (sbyte)entry.Key.Type,
-                ResourceName = entry.Key.Name,
-                Name = value.Key,
-                Value = value.Value,
-            },
-            0);
+        select entry.Key.ToRecord(value.Key, value.Value);
 
-    private IEnumerable<MetadataRecord> ProducerIds()
-    {
-        if (_image.NextProducerId > 0)
-        {
-            yield return new MetadataRecord(
-                new ProducerIdsRecord { BrokerId = -1, BrokerEpoch = -1, NextProducerId = _image.NextProducerId },
-                0);
-        }
-    }
-
-    private IEnumerable<MetadataRecord> Retained() => _image.Retained.Records;
+    private static IEnumerable<MetadataRecord> ProducerIds(long next) =>
+        next > 0 ? [new MetadataRecord(new ProducerIdsRecord { BrokerId = -1, BrokerEpoch = -1, NextProducerId = next }, 0)] : [];
 }

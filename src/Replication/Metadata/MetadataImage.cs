@@ -43,5 +43,17 @@ public sealed record MetadataImage
     /// The records that recreate the image, in the order of Kafka's snapshots: features first, so that a reader knows
     /// the metadata version. The same image always gives the same records.
     /// </summary>
-    public IEnumerable<MetadataRecord> ToRecords() => new ImageWriter(this).Records();
+    public IEnumerable<MetadataRecord> ToRecords() => ImageWriter.Records(this);
+
+    /// <summary>The image after some records, with the same provenance.</summary>
+    /// <exception cref="MetadataException">The records contradict the image.</exception>
+    internal MetadataImage After(IEnumerable<MetadataRecord> records)
+    {
+        var delta = new MetadataDelta(this);
+        foreach (MetadataRecord record in records)
+        {
+            delta.Replay(record);
+        }
+        return delta.Apply(Provenance);
+    }
 }

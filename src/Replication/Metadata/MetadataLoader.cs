@@ -1,4 +1,3 @@
-using Compat.Replication.Quorum;
 using Compat.Wire.Messages;
 
 namespace Compat.Replication.Metadata;
@@ -13,8 +12,6 @@ public sealed class MetadataLoader(Action<LeaderAndEpoch> onLeaderChange, Action
 {
     private readonly List<IMetadataPublisher> _publishers = [];
     private readonly OffsetWaiters<bool> _waiters = new(reached: true);
-    private readonly Action<LeaderAndEpoch> _onLeaderChange = onLeaderChange;
-    private readonly Action<Exception> _onFatal = onFatal;
     private MetadataDelta _delta = new(MetadataImage.Empty);
     private MetadataProvenance _position = MetadataProvenance.Empty;
     private List<MetadataRecord>? _transaction;
@@ -97,13 +94,13 @@ public sealed class MetadataLoader(Action<LeaderAndEpoch> onLeaderChange, Action
     }
 
     /// <inheritdoc/>
-    public void OnLeaderChange(LeaderAndEpoch leader) => _onLeaderChange(leader);
+    public void OnLeaderChange(LeaderAndEpoch leader) => onLeaderChange(leader);
 
     /// <inheritdoc/>
     public void OnFatal(Exception cause)
     {
         _waiters.End(false);
-        _onFatal(cause);
+        onFatal(cause);
     }
 
     private void Replay(CommittedBatch batch)

@@ -5,17 +5,14 @@ namespace Compat.Replication.Metadata;
 /// offset, by the end of all waits or by its own cancellation.
 /// </summary>
 /// <typeparam name="TResult">What a wait ends with.</typeparam>
-internal sealed class OffsetWaiters<TResult>
+/// <param name="reached">The result of a wait for an offset that is reached.</param>
+internal sealed class OffsetWaiters<TResult>(TResult reached)
 {
     private readonly Lock _gate = new();
     private readonly PriorityQueue<TaskCompletionSource<TResult>, long> _waiters = new();
-    private readonly TResult _reached;
     private long _endOffset;
     private bool _isOver;
     private TResult _afterwards = default!;
-
-    /// <param name="reached">The result of a wait for an offset that is reached.</param>
-    public OffsetWaiters(TResult reached) => _reached = reached;
 
     /// <summary>Waits until an offset is reached.</summary>
     public ValueTask<TResult> WaitAsync(long offset, CancellationToken cancellation)
@@ -25,7 +22,7 @@ internal sealed class OffsetWaiters<TResult>
         {
             if (offset < _endOffset)
             {
-                return new ValueTask<TResult>(_reached);
+                return new ValueTask<TResult>(reached);
             }
             if (_isOver)
             {
@@ -46,7 +43,7 @@ internal sealed class OffsetWaiters<TResult>
             while (_waiters.TryPeek(out TaskCompletionSource<TResult>? waiter, out long offset) && offset < endOffset)
             {
                 _waiters.Dequeue();
-                waiter.TrySetResult(_reached);
+                waiter.TrySetResult(reached);
             }
         }
     }
@@ -73,10 +70,7 @@ internal sealed class OffsetWaiters<TResult>
                 return;
             }
             (_isOver, _afterwards) = (true, result);
-            while (_waiters.TryDequeue(out TaskCompletionSource<TResult>? waiter, out _))
-            {
-                waiter.TrySetResult(result);
-            }
+            EndPending(result);
         }
     }
 }

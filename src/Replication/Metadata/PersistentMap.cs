@@ -123,18 +123,6 @@ public sealed class PersistentMap<TKey, TValue> : IReadOnlyCollection<KeyValuePa
         /// <summary>Number of entries as changed so far.</summary>
         public int Count { get; private set; }
 
-        /// <summary>Finds the value of a key, seeing the changes made so far.</summary>
-        public bool TryGetValue(TKey key, [MaybeNullWhen(false)] out TValue value)
-        {
-            Dictionary<TKey, TValue>? shard = _shards[ShardOf(key, _shards.Length)];
-            if (shard is null)
-            {
-                value = default;
-                return false;
-            }
-            return shard.TryGetValue(key, out value);
-        }
-
         /// <summary>Sets the value of a key, new or present.</summary>
         public void Set(TKey key, TValue value)
         {

@@ -124,20 +124,7 @@ public sealed class SortedMap<TKey, TValue> : IReadOnlyCollection<KeyValuePair<T
         return ~low;
     }
 
-    private static T[] Insert<T>(T[] items, int index, T item)
-    {
-        var all = new T[items.Length + 1];
-        Array.Copy(items, all, index);
-        Array.Copy(items, index, all, index + 1, items.Length - index);
-        all[index] = item;
-        return all;
-    }
+    private static T[] Insert<T>(T[] items, int index, T item) => [.. items.AsSpan(0, index), item, .. items.AsSpan(index)];
 
-    private static T[] RemoveAt<T>(T[] items, int index)
-    {
-        var left = new T[items.Length - 1];
-        Array.Copy(items, left, index);
-        Array.Copy(items, index + 1, left, index, left.Length - index);
-        return left;
-    }
+    private static T[] RemoveAt<T>(T[] items, int index) => [.. items.AsSpan(0, index), .. items.AsSpan(index + 1)];
 }

@@ -6,25 +6,18 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Metadata;
 
 /// <summary>What a batch of records does to one topic.</summary>
-public sealed class TopicDelta
+public sealed class TopicDelta(string name, Uuid id, TopicImage? before)
 {
     private readonly SortedDictionary<int, PartitionRegistration> _changed = [];
 
-    internal TopicDelta(string name, Uuid id, TopicImage? before)
-    {
-        Name = name;
-        Id = id;
-        Before = before;
-    }
-
     /// <summary>The topic's name.</summary>
-    public string Name { get; }
+    public string Name { get; } = name;
 
     /// <summary>The topic's id.</summary>
-    public Uuid Id { get; }
+    public Uuid Id { get; } = id;
 
     /// <summary>The topic before; null if it is new.</summary>
-    public TopicImage? Before { get; }
+    public TopicImage? Before { get; } = before;
 
     /// <summary>The new and changed partitions, as they are now, by index.</summary>
     public IReadOnlyDictionary<int, PartitionRegistration> ChangedPartitions => _changed;

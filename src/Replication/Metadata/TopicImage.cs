@@ -4,28 +4,19 @@ using Compat.Wire;
 namespace Compat.Replication.Metadata;
 
 /// <summary>A topic and its partitions. Immutable.</summary>
-public sealed class TopicImage
+public sealed class TopicImage(string name, Uuid id, ImmutableArray<PartitionRegistration> partitions)
 {
-    /// <summary>Makes a topic; partition n is at index n.</summary>
-    public TopicImage(string name, Uuid id, ImmutableArray<PartitionRegistration> partitions)
-    {
-        Name = name;
-        Id = id;
-        Partitions = partitions;
-        IsInternal = TopicName.IsInternal(name);
-    }
-
     /// <summary>The topic's name.</summary>
-    public string Name { get; }
+    public string Name { get; } = name;
 
     /// <summary>The id that it keeps for life; a topic recreated under the same name has another one.</summary>
-    public Uuid Id { get; }
+    public Uuid Id { get; } = id;
 
     /// <summary>The partitions by index.</summary>
-    public ImmutableArray<PartitionRegistration> Partitions { get; }
+    public ImmutableArray<PartitionRegistration> Partitions { get; } = partitions;
 
     /// <summary>True for the topics of coordinators.</summary>
-    public bool IsInternal { get; }
+    public bool IsInternal { get; } = TopicName.IsInternal(name);
 
     /// <summary>The partition of an index, or null if there is none.</summary>
     public PartitionRegistration? Partition(int index) =>

@@ -4,13 +4,10 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Metadata;
 
 /// <summary>What a batch of records does to the topics.</summary>
-public sealed class TopicsDelta
+public sealed class TopicsDelta(TopicsImage before)
 {
-    private readonly TopicsImage _before;
     private readonly Dictionary<Uuid, TopicDelta> _changed = [];
     private readonly Dictionary<Uuid, TopicImage> _deleted = [];
-
-    internal TopicsDelta(TopicsImage before) => _before = before;
 
     /// <summary>Topics that are new or changed, in the order of their first record.</summary>
     public IReadOnlyCollection<TopicDelta> Changed => _changed.Values;
@@ -21,28 +18,20 @@ public sealed class TopicsDelta
     internal void Replay(TopicRecord record) =>
         _changed[record.TopicId] = new TopicDelta(record.Name, record.TopicId, null);
 
-    internal void Replay(PartitionRecord record) => Touch(record.TopicId).Replay(record);
-
-    internal void Replay(PartitionChangeRecord record) => Touch(record.TopicId).Replay(record);
-
-    internal void Replay(RemoveTopicRecord record)
+    internal void Remove(TopicDelta removed)
     {
-        bool changed = _changed.Remove(record.TopicId);
-        if (_before.TryGet(record.TopicId, out TopicImage? topic))
+        _changed.Remove(removed.Id);
+        if (before.TryGet(removed.Id, out TopicImage? topic))
         {
-            _deleted[record.TopicId] = topic;
-        }
-        else if (!changed)
-        {
-            throw new MetadataException($"The removal of topic {record.TopicId}, which does not exist.");
+            _deleted[removed.Id] = topic;
         }
     }
 
     internal void ClearEligibleLeaderReplicas(ClearElrRecord record)
     {
-        foreach (Uuid id in _changed.Keys.Union(_before.ById.Keys).Where(id => !_deleted.ContainsKey(id)).ToArray())
+        foreach (Uuid id in _changed.Keys.Union(before.ById.Keys).Where(id => !_deleted.ContainsKey(id)).ToArray())
         {
-            string name = _changed.TryGetValue(id, out TopicDelta? changed) ? changed.Name : _before.ById.GetValueOrDefault(id)!.Name;
+            string name = _changed.TryGetValue(id, out TopicDelta? changed) ? changed.Name : before.ById.GetValueOrDefault(id)!.Name;
             if (record.TopicName.Length == 0 || record.TopicName == name)
             {
                 ClearEligibleLeaderReplicas(Touch(id));
@@ -70,7 +59,7 @@ public sealed class TopicsDelta
     /// <summary>Marks all differences between the image before and a whole new one, for a loaded snapshot.</summary>
     internal void ReplayDifference(TopicsImage after)
     {
-        foreach (TopicImage topic in _before.ById.Values)
+        foreach (TopicImage topic in before.ById.Values)
         {
             if (!after.ById.ContainsKey(topic.Id))
             {
@@ -79,7 +68,7 @@ public sealed class TopicsDelta
         }
         foreach (TopicImage topic in after.ById.Values)
         {
-            var delta = new TopicDelta(topic.Name, topic.Id, _before.ById.GetValueOrDefault(topic.Id));
+            var delta = new TopicDelta(topic.Name, topic.Id, before.ById.GetValueOrDefault(topic.Id));
             for (int i = 0; i < topic.Partitions.Length; i++)
             {
                 if (!ReferenceEquals(delta.Before?.Partition(i), topic.Partitions[i]))
@@ -93,10 +82,10 @@ public sealed class TopicsDelta
 
     internal TopicsImage Apply()
     {
-        PersistentMap<string, TopicImage>.Builder byName = _before.ByName.ToBuilder();
-        PersistentMap<Uuid, TopicImage>.Builder byId = _before.ById.ToBuilder();
-        PersistentMap<string, string>.Builder byUnifiedName = _before.ByUnifiedName.ToBuilder();
-        int partitionCount = _before.PartitionCount;
+        PersistentMap<string, TopicImage>.Builder byName = before.ByName.ToBuilder();
+        PersistentMap<Uuid, TopicImage>.Builder byId = before.ById.ToBuilder();
+        PersistentMap<string, string>.Builder byUnifiedName = before.ByUnifiedName.ToBuilder();
+        int partitionCount = before.PartitionCount;
         // The deletions first: a topic recreated under the name of a deleted one must win it.
         foreach (TopicImage topic in _deleted.Values)
         {
@@ -126,10 +115,10 @@ public sealed class TopicsDelta
         {
             return delta;
         }
-        if (_deleted.ContainsKey(topicId) || !_before.TryGet(topicId, out TopicImage? before))
+        if (_deleted.ContainsKey(topicId) || !before.TryGet(topicId, out TopicImage? topic))
         {
             throw new MetadataException($"A record of topic {topicId}, which does not exist.");
         }
-        return _changed[topicId] = new TopicDelta(before.Name, topicId, before);
+        return _changed[topicId] = new TopicDelta(topic.Name, topicId, topic);
     }
 }

@@ -4,20 +4,9 @@ using Compat.Wire;
 namespace Compat.Replication.Metadata;
 
 /// <summary>All topics, by name and by id. Immutable.</summary>
-public sealed class TopicsImage
+public sealed class TopicsImage(
+    PersistentMap<string, TopicImage> byName, PersistentMap<Uuid, TopicImage> byId, PersistentMap<string, string> byUnifiedName, int partitionCount)
 {
-    internal TopicsImage(
-        PersistentMap<string, TopicImage> byName,
-        PersistentMap<Uuid, TopicImage> byId,
-        PersistentMap<string, string> byUnifiedName,
-        int partitionCount)
-    {
-        ByName = byName;
-        ById = byId;
-        ByUnifiedName = byUnifiedName;
-        PartitionCount = partitionCount;
-    }
-
     /// <summary>No topics.</summary>
     public static TopicsImage Empty { get; } = new(
         PersistentMap<string, TopicImage>.Empty,
@@ -26,19 +15,19 @@ public sealed class TopicsImage
         0);
 
     /// <summary>The topics by name.</summary>
-    public PersistentMap<string, TopicImage> ByName { get; }
+    public PersistentMap<string, TopicImage> ByName { get; } = byName;
 
     /// <summary>The topics by id.</summary>
-    public PersistentMap<Uuid, TopicImage> ById { get; }
+    public PersistentMap<Uuid, TopicImage> ById { get; } = byId;
 
     /// <summary>Names of topics that have a dot or an underscore, by the name with all dots as underscores.</summary>
-    internal PersistentMap<string, string> ByUnifiedName { get; }
+    internal PersistentMap<string, string> ByUnifiedName { get; } = byUnifiedName;
 
     /// <summary>Number of topics.</summary>
     public int Count => ById.Count;
 
     /// <summary>Number of partitions of all topics.</summary>
-    public int PartitionCount { get; }
+    public int PartitionCount { get; } = partitionCount;
 
     /// <summary>Finds a topic by name.</summary>
     public bool TryGet(string name, [NotNullWhen(true)] out TopicImage? topic) => ByName.TryGetValue(name, out topic);
@@ -49,4 +38,16 @@ public sealed class TopicsImage
     /// <summary>The partition's registration, or null.</summary>
     public PartitionRegistration? Partition(TopicPartition partition) =>
         TryGet(partition.Topic, out TopicImage? topic) ? topic.Partition(partition.Partition) : null;
+
+    /// <summary>All partitions of all topics.</summary>
+    internal IEnumerable<(TopicImage Topic, int Index, PartitionRegistration Partition)> AllPartitions()
+    {
+        foreach (TopicImage topic in ById.Values)
+        {
+            for (int index = 0; index < topic.Partitions.Length; index++)
+            {
+                yield return (topic, index, topic.Partitions[index]);
+            }
+        }
+    }
 }

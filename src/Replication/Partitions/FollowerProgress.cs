@@ -12,7 +12,8 @@ public readonly record struct FollowerFetch(
     int ReplicaId, long ReplicaEpoch, long FetchOffset, long LogStartOffset, long TimeMs, bool HasRecords = false, long ConnectionId = 0);
 
 /// <summary>How far a follower is, as its leader knows from its fetches. Guarded by its leader's lock.</summary>
-internal sealed class FollowerProgress
+/// <remarks>A new follower that is in sync counts as caught up, so that it has time to fetch before it is removed.</remarks>
+internal sealed class FollowerProgress(int brokerId, bool isInSync, long knownSinceMs)
 {
     private const long Unknown = -1;
     private const long Never = long.MinValue / 2;
@@ -23,21 +24,12 @@ internal sealed class FollowerProgress
     /// </summary>
     private const int AnswersInVain = 5;
 
-    private readonly long _knownSinceMs;
     private long _lastFetchLeaderEndOffset = Unknown;
     private long _lastFetchTimeMs = Never;
     private long _lastConnectionId;
     private int _answersInVain;
 
-    /// <summary>A new follower has no offsets yet; one that is in sync has time to fetch before it is removed.</summary>
-    public FollowerProgress(int brokerId, bool isInSync, long nowMs)
-    {
-        BrokerId = brokerId;
-        _knownSinceMs = nowMs;
-        LastCaughtUpMs = isInSync ? nowMs : Never;
-    }
-
-    public int BrokerId { get; }
+    public int BrokerId { get; } = brokerId;
 
     /// <summary>The end of its log, -1 while not known.</summary>
     public long LogEndOffset { get; private set; } = Unknown;
@@ -56,7 +48,7 @@ internal sealed class FollowerProgress
     public long FollowedUntilMs { get; private set; } = Never;
 
     /// <summary>The last time at which it had everything that the leader had, ms of the monotonic clock.</summary>
-    public long LastCaughtUpMs { get; private set; }
+    public long LastCaughtUpMs { get; private set; } = isInSync ? knownSinceMs : Never;
 
     /// <summary>Whether it does not get on although it is sent records: its device has no room, or answers do not arrive.</summary>
     public bool IsStuck => _answersInVain >= AnswersInVain;
@@ -86,7 +78,7 @@ internal sealed class FollowerProgress
         LogStartOffset = fetch.LogStartOffset;
         BrokerEpoch = fetch.ReplicaEpoch;
         _lastFetchLeaderEndOffset = leaderEndOffset;
-        FollowedUntilMs = Math.Max(_knownSinceMs, fetch.ConnectionId == _lastConnectionId ? _lastFetchTimeMs : FollowedUntilMs);
+        FollowedUntilMs = Math.Max(knownSinceMs, fetch.ConnectionId == _lastConnectionId ? _lastFetchTimeMs : FollowedUntilMs);
         _lastConnectionId = fetch.ConnectionId;
         _lastFetchTimeMs = fetch.TimeMs;
     }

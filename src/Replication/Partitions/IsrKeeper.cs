@@ -19,7 +19,8 @@ namespace Compat.Replication.Partitions;
 public sealed partial class IsrKeeper(
     int brokerId, Func<long> brokerEpoch, Func<IControllerChannel> controller, TimeProvider time, ILogger<IsrKeeper> logger) : IIsrChanges, IAsyncDisposable
 {
-    private const short FirstVersion = 2;
+    internal const short FirstVersion = 2;
+
     private const short FirstWithEpochs = 3;
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
@@ -28,11 +29,6 @@ public sealed partial class IsrKeeper(
     private readonly Lock _lock = new();
     private readonly Dictionary<Partition, IsrProposal> _waiting = [];
     private readonly CancellationTokenSource _stopping = new();
-    private readonly int _brokerId = brokerId;
-    private readonly Func<long> _brokerEpoch = brokerEpoch;
-    private readonly Func<IControllerChannel> _controller = controller;
-    private readonly TimeProvider _time = time;
-    private readonly ILogger _logger = logger;
     private ITimer? _timer;
     private Task _sending = Task.CompletedTask;
 
@@ -40,7 +36,7 @@ public sealed partial class IsrKeeper(
     public void Start(PartitionRegistry partitions, long replicaLagTimeMaxMs)
     {
         var interval = TimeSpan.FromMilliseconds(Math.Max(1, replicaLagTimeMaxMs / 2));
-        _timer = _time.CreateTimer(_ => RemoveLaggards(partitions), null, interval, interval);
+        _timer = time.CreateTimer(_ => RemoveLaggards(partitions), null, interval, interval);
     }
 
     /// <inheritdoc/>
@@ -99,18 +95,22 @@ public sealed partial class IsrKeeper(
             : new IsrAnswer(found.ErrorCode, found.LeaderEpoch, [.. found.Isr], found.PartitionEpoch);
     }
 
-    private static AlterPartitionRequest.PartitionData Describe(IsrProposal proposal, short version) => new()
+    /// <summary>One partition of a request.</summary>
+    internal static AlterPartitionRequest.PartitionData Describe(int index, int leaderEpoch, int partitionEpoch, IEnumerable<IsrMember> isr, short version) => new()
     {
-        PartitionIndex = proposal.Partition.TopicPartition.Partition,
-        LeaderEpoch = proposal.LeaderEpoch,
-        PartitionEpoch = proposal.PartitionEpoch,
-        NewIsr = version < FirstWithEpochs ? [.. proposal.NewIsr.Select(member => member.BrokerId)] : [],
-        NewIsrWithEpochs = version < FirstWithEpochs ? [] : [.. proposal.NewIsr.Select(member => new AlterPartitionRequest.BrokerState
+        PartitionIndex = index,
+        LeaderEpoch = leaderEpoch,
+        PartitionEpoch = partitionEpoch,
+        NewIsr = version < FirstWithEpochs ? [.. isr.Select(member => member.BrokerId)] : [],
+        NewIsrWithEpochs = version < FirstWithEpochs ? [] : [.. isr.Select(member => new AlterPartitionRequest.BrokerState
         {
             BrokerId = member.BrokerId,
             BrokerEpoch = member.BrokerEpoch,
         })],
     };
+
+    private static AlterPartitionRequest.PartitionData Describe(IsrProposal proposal, short version) =>
+        Describe(proposal.Partition.TopicPartition.Partition, proposal.LeaderEpoch, proposal.PartitionEpoch, proposal.NewIsr, version);
 
     private void RemoveLaggards(PartitionRegistry partitions)
     {
@@ -128,7 +128,7 @@ public sealed partial class IsrKeeper(
             {
                 if (await TrySendAsync(proposals).ConfigureAwait(false))
                 {
-                    await Task.Delay(RetryPause, _time, _stopping.Token).ConfigureAwait(false);
+                    await Task.Delay(RetryPause, time, _stopping.Token).ConfigureAwait(false);
                 }
             }
         }
@@ -144,8 +144,8 @@ public sealed partial class IsrKeeper(
         try
         {
             PeerRequest<AlterPartitionResponse> request = PeerRequest.From(
-                ApiKey.AlterPartition, FirstVersion, AnswerTimeout, version => Describe(proposals, _brokerId, _brokerEpoch(), version));
-            using PeerAnswer<AlterPartitionResponse> answer = await _controller().SendAsync(request, _stopping.Token).ConfigureAwait(false);
+                ApiKey.AlterPartition, FirstVersion, AnswerTimeout, version => Describe(proposals, brokerId, brokerEpoch(), version));
+            using PeerAnswer<AlterPartitionResponse> answer = await controller().SendAsync(request, _stopping.Token).ConfigureAwait(false);
             return Conclude(proposals, answer.IsAnswered ? answer.Response : null);
         }
         catch (Exception e) when (e is not OperationCanceledException || !_stopping.IsCancellationRequested)

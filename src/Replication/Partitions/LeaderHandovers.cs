@@ -28,9 +28,6 @@ public sealed record Handover(TopicPartition Partition, Uuid TopicId, int Leader
 public sealed partial class LeaderHandovers(
     int brokerId, Func<long> brokerEpoch, IControllerChannel controller, TimeProvider time, ILogger<LeaderHandovers> logger)
 {
-    private const short FirstVersion = 2;
-    private const short FirstWithEpochs = 3;
-
     // Both tables have at most one entry for each partition of this broker.
     private readonly Dictionary<(Uuid TopicId, int Partition), Handover> _waiting = [];
     private readonly Dictionary<(Uuid TopicId, int Partition), (long LogEndOffset, long Timestamp)> _decided = [];
@@ -67,14 +64,8 @@ public sealed partial class LeaderHandovers(
 
     private static (Uuid TopicId, int Partition) KeyOf(Handover handover) => (handover.TopicId, handover.Partition.Partition);
 
-    private static AlterPartitionRequest.PartitionData Describe(Handover handover, short version) => new()
-    {
-        PartitionIndex = handover.Partition.Partition,
-        LeaderEpoch = handover.LeaderEpoch,
-        PartitionEpoch = handover.PartitionEpoch,
-        NewIsr = version < FirstWithEpochs ? [.. handover.Successors] : [],
-        NewIsrWithEpochs = version < FirstWithEpochs ? [] : [.. handover.Successors.Select(id => new AlterPartitionRequest.BrokerState { BrokerId = id })],
-    };
+    private static AlterPartitionRequest.PartitionData Describe(Handover handover, short version) => IsrKeeper.Describe(
+        handover.Partition.Partition, handover.LeaderEpoch, handover.PartitionEpoch, handover.Successors.Select(id => new IsrMember(id, -1)), version);
 
     private bool IsCoolingDown(Handover handover) =>
         _decided.TryGetValue(KeyOf(handover), out (long LogEndOffset, long Timestamp) last)
@@ -115,7 +106,7 @@ public sealed partial class LeaderHandovers(
     private async Task SendAsync(Dictionary<(Uuid TopicId, int Partition), Handover> handovers)
     {
         using PeerAnswer<AlterPartitionResponse> answer = await controller.SendAsync(
-            PeerRequest.From(ApiKey.AlterPartition, FirstVersion, AnswerTimeout, version => Describe(handovers.Values, version))).ConfigureAwait(false);
+            PeerRequest.From(ApiKey.AlterPartition, IsrKeeper.FirstVersion, AnswerTimeout, version => Describe(handovers.Values, version))).ConfigureAwait(false);
         foreach (AlterPartitionResponse.TopicData topic in answer.IsAnswered ? answer.Response.Topics : [])
         {
             foreach (AlterPartitionResponse.PartitionData result in topic.Partitions)

@@ -4,39 +4,27 @@ using Compat.Wire;
 namespace Compat.Replication.Partitions;
 
 /// <summary>What all partitions of a broker share. Safe for any number of threads.</summary>
-internal sealed class PartitionEnvironment
+internal sealed class PartitionEnvironment(PartitionRegistryOptions options, IIsrChanges isrChanges, TimeProvider time)
 {
-    private readonly long _start;
-    private readonly PartitionRegistryOptions _options;
+    private readonly long _start = time.GetTimestamp();
     private volatile ClusterImage _cluster = ClusterImage.Empty;
 
-    public PartitionEnvironment(PartitionRegistryOptions options, IIsrChanges isrChanges, TimeProvider time)
-    {
-        BrokerId = options.BrokerId;
-        ReplicaLagTimeMaxMs = options.ReplicaLagTimeMaxMs;
-        SureForMs = 3L * options.FetchWaitMaxMs;
-        _options = options;
-        IsrChanges = isrChanges;
-        Time = time;
-        _start = time.GetTimestamp();
-    }
-
     /// <summary>node.id of this broker.</summary>
-    public int BrokerId { get; }
+    public int BrokerId => options.BrokerId;
 
     /// <summary>replica.lag.time.max.ms: how long a follower may lag behind before it leaves the ISR.</summary>
-    public long ReplicaLagTimeMaxMs { get; }
+    public long ReplicaLagTimeMaxMs => options.ReplicaLagTimeMaxMs;
 
     /// <summary>
     /// For how long a leader is sure to lead after a follower in sync has followed it: three times as long as fetches are held
     /// (replica.fetch.wait.max.ms). Of one without news that is known until the fetch before its last, which is up to two of them ago.
     /// </summary>
-    private long SureForMs { get; }
+    private long SureForMs => 3L * options.FetchWaitMaxMs;
 
     /// <summary>
     /// Since when a follower in sync must have followed a leader for it to be sure. One that does not hear of changes may have a successor at any moment.
     /// </summary>
-    public long SureSinceMs => _options.UninformedUntil() switch
+    public long SureSinceMs => options.UninformedUntil() switch
     {
         long.MaxValue => long.MaxValue,
         0 => NowMs - SureForMs,
@@ -44,13 +32,13 @@ internal sealed class PartitionEnvironment
     };
 
     /// <summary>Whether this broker would know by now of an election that happened more than a moment ago.</summary>
-    public bool IsMetadataCurrent => _options.IsMetadataCurrent();
+    public bool IsMetadataCurrent => options.IsMetadataCurrent();
 
     /// <summary>Where changes of in-sync sets are asked for.</summary>
-    public IIsrChanges IsrChanges { get; }
+    public IIsrChanges IsrChanges => isrChanges;
 
     /// <summary>The clock of waits.</summary>
-    public TimeProvider Time { get; }
+    public TimeProvider Time { get; } = time;
 
     /// <summary>Milliseconds of the monotonic clock. A wall clock that jumps must not throw followers out.</summary>
     public long NowMs => (long)Time.GetElapsedTime(_start).TotalMilliseconds;
@@ -67,7 +55,7 @@ internal sealed class PartitionEnvironment
     {
         if (isr.Committed.Length > 1)
         {
-            _options.HandOver(new Handover(partition, topicId, leaderEpoch, isr.PartitionEpoch, isr.Committed.Remove(BrokerId), logEndOffset));
+            options.HandOver(new Handover(partition, topicId, leaderEpoch, isr.PartitionEpoch, isr.Committed.Remove(BrokerId), logEndOffset));
         }
     }
 

@@ -153,16 +153,12 @@ public sealed partial class PartitionRegistry : IMetadataPublisher, IDisposable
     private Dictionary<Uuid, TopicPartition> OnlyCopies(MetadataImage image)
     {
         var directories = new Dictionary<Uuid, TopicPartition>();
-        foreach (TopicImage topic in image.Topics.ById.Values)
+        foreach ((TopicImage topic, int index, PartitionRegistration partition) in image.Topics.AllPartitions())
         {
-            for (int index = 0; index < topic.Partitions.Length; index++)
+            if (partition.Replicas.Contains(_options.BrokerId) && !IsLedElsewhere(partition)
+                && partition.DirectoryOf(_options.BrokerId) is var directory && !DirectoryIds.IsReserved(directory))
             {
-                PartitionRegistration partition = topic.Partitions[index];
-                if (partition.Replicas.Contains(_options.BrokerId) && !IsLedElsewhere(partition)
-                    && partition.DirectoryOf(_options.BrokerId) is var directory && !DirectoryIds.IsReserved(directory))
-                {
-                    directories.TryAdd(directory, new TopicPartition(topic.Name, index));
-                }
+                directories.TryAdd(directory, new TopicPartition(topic.Name, index));
             }
         }
         return directories;

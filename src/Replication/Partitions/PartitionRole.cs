@@ -5,11 +5,9 @@ using Compat.Wire;
 namespace Compat.Replication.Partitions;
 
 /// <summary>The role of this broker in a partition in one leader epoch.</summary>
-internal abstract class PartitionRole
+internal abstract class PartitionRole(PartitionRegistration registration)
 {
-    private volatile PartitionRegistration _registration;
-
-    protected PartitionRole(PartitionRegistration registration) => _registration = registration;
+    private volatile PartitionRegistration _registration = registration;
 
     /// <summary>The newest registration of the role's leader epoch.</summary>
     public PartitionRegistration Registration
@@ -31,25 +29,12 @@ internal abstract class PartitionRole
     public static AppendResult NotLeading(PartitionLog log) =>
         Failed(log, ErrorCode.NotLeaderOrFollower, ErrorCodes.Message(ErrorCode.NotLeaderOrFollower));
 
-    protected static AppendResult Failed(PartitionLog log, ErrorCode code, string message) => new()
-    {
-        ErrorCode = code,
-        ErrorMessage = message,
-        FirstOffset = -1,
-        LastOffset = -1,
-        LogAppendTimeMs = -1,
-        LogStartOffset = log.LogStartOffset,
-    };
+    protected static AppendResult Failed(PartitionLog log, ErrorCode code, string message) => AppendResult.Failed(code, message, log.LogStartOffset);
 }
 
 /// <summary>Another broker leads, or none, or this broker is not registered yet.</summary>
-internal sealed class FollowerRole : PartitionRole
+internal sealed class FollowerRole(PartitionRegistration registration) : PartitionRole(registration)
 {
-    public FollowerRole(PartitionRegistration registration)
-        : base(registration)
-    {
-    }
-
     public override AppendResult Append(PartitionLog log, Memory<byte> batches, short requiredAcks, AppendOrigin origin, short transactionVersion) =>
         NotLeading(log);
 

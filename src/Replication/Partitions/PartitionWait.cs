@@ -11,17 +11,15 @@ namespace Compat.Replication.Partitions;
 internal sealed class PartitionWait(Partition partition, Func<Partition, ErrorCode?> findOutcome) : IPartitionWaiter
 {
     private readonly TaskCompletionSource<ErrorCode> _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly Partition _partition = partition;
-    private readonly Func<Partition, ErrorCode?> _findOutcome = findOutcome;
 
     /// <summary>Waits; REQUEST_TIMED_OUT if it takes too long.</summary>
     public async ValueTask<ErrorCode> WaitAsync(TimeSpan timeout, TimeProvider time, CancellationToken cancellation)
     {
-        _partition.AddWaiter(this);
+        partition.AddWaiter(this);
         try
         {
             // A change between the caller's check and the registration has notified no waiter.
-            OnChanged(_partition);
+            OnChanged(partition);
             return await _completion.Task.WaitAsync(timeout, time, cancellation).ConfigureAwait(false);
         }
         catch (TimeoutException)
@@ -30,13 +28,13 @@ internal sealed class PartitionWait(Partition partition, Func<Partition, ErrorCo
         }
         finally
         {
-            _partition.RemoveWaiter(this);
+            partition.RemoveWaiter(this);
         }
     }
 
     public void OnChanged(Partition partition)
     {
-        if (_findOutcome(partition) is { } outcome)
+        if (findOutcome(partition) is { } outcome)
         {
             _completion.TrySetResult(outcome);
         }

@@ -1,3 +1,4 @@
+using Compat.Replication.Metadata;
 using Compat.Wire.Records;
 
 namespace Compat.Replication.Quorum;
@@ -98,30 +99,21 @@ internal sealed class CommittedFeed
     /// <summary>A leader has said for the first time what is committed: nothing is told before that is here.</summary>
     public void Expect(long committed)
     {
-        lock (_gate)
-        {
-            _expected = committed;
-        }
+        Volatile.Write(ref _expected, committed);
         _worker.Signal();
     }
 
     /// <summary>Everything below an offset is committed.</summary>
     public void Commit(long highWatermark)
     {
-        lock (_gate)
-        {
-            _highWatermark = highWatermark;
-        }
+        Volatile.Write(ref _highWatermark, highWatermark);
         _worker.Signal();
     }
 
     /// <summary>Ends with a reason; nothing else is told any more.</summary>
     public void Fail(Exception cause)
     {
-        lock (_gate)
-        {
-            _fatal ??= cause;
-        }
+        Interlocked.CompareExchange(ref _fatal, cause, null);
         _worker.Signal();
     }
 
@@ -143,22 +135,19 @@ internal sealed class CommittedFeed
                 {
                     Volatile.Write(ref _tellingSince, _time.GetTimestamp());
                 }
-                while (TakeFatal() is null && DeliverNext(listener));
+                while (Volatile.Read(ref _fatal) is null && DeliverNext(listener));
             }
             catch (Exception e)
             {
                 // A listener that does not follow the log any more must not serve: the process ends.
-                lock (_gate)
-                {
-                    _fatal ??= e;
-                }
+                Interlocked.CompareExchange(ref _fatal, e, null);
                 Failed(e);
             }
             finally
             {
                 Volatile.Write(ref _tellingSince, Resting);
             }
-            if (TakeFatal() is { } fatal)
+            if (Volatile.Read(ref _fatal) is { } fatal)
             {
                 _isOver = true;
                 listener.OnFatal(fatal);
@@ -166,17 +155,9 @@ internal sealed class CommittedFeed
         }
     }
 
-    private Exception? TakeFatal()
-    {
-        lock (_gate)
-        {
-            return _fatal;
-        }
-    }
-
     private bool DeliverNext(IMetadataQuorumListener listener)
     {
-        long highWatermark = HighWatermark();
+        long highWatermark = Volatile.Read(ref _highWatermark);
         if (_nextOffset < _log.StartOffset || _nextOffset < 0)
         {
             DeliverSnapshot(listener);
@@ -202,13 +183,7 @@ internal sealed class CommittedFeed
     /// says nothing before a record of its own epoch is committed. Until then the snapshot is a past, and a broker that went by it would put
     /// the logs of all topics made since aside.
     /// </summary>
-    private bool IsCaughtUp(long highWatermark)
-    {
-        lock (_gate)
-        {
-            return highWatermark >= _expected;
-        }
-    }
+    private bool IsCaughtUp(long highWatermark) => highWatermark >= Volatile.Read(ref _expected);
 
     private void DeliverSnapshot(IMetadataQuorumListener listener)
     {
@@ -275,14 +250,6 @@ internal sealed class CommittedFeed
             leader = next.Leader;
             _leaders.RemoveAt(0);
             return true;
-        }
-    }
-
-    private long HighWatermark()
-    {
-        lock (_gate)
-        {
-            return _highWatermark;
         }
     }
 }

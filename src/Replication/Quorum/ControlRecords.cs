@@ -83,43 +83,29 @@ internal static class ControlRecords
     }
 
     /// <summary>The voters that the leader of an epoch named at its start, or null if the batch does not begin an epoch.</summary>
-    public static IReadOnlyList<int>? VotersOfLeader(RecordBatch batch)
-    {
-        foreach (Record record in batch.Records())
-        {
-            if (ControlRecordTypes.Parse(record.Key) == ControlRecordType.LeaderChange)
-            {
-                var reader = new WireReader(record.Value.ToArray());
-                return [.. LeaderChangeMessage.Read(ref reader, Version).Voters.Select(voter => voter.VoterId)];
-            }
-        }
-        return null;
-    }
+    public static IReadOnlyList<int>? VotersOfLeader(RecordBatch batch) => TryFind(batch, ControlRecordType.LeaderChange, out WireReader reader)
+        ? [.. LeaderChangeMessage.Read(ref reader, Version).Voters.Select(voter => voter.VoterId)]
+        : null;
 
     /// <summary>The append time that a snapshot's header names, or null if the batch has no header.</summary>
-    public static long? LastContainedLogTimestampOf(RecordBatch batch)
-    {
-        foreach (Record record in batch.Records())
-        {
-            if (ControlRecordTypes.Parse(record.Key) == ControlRecordType.SnapshotHeader)
-            {
-                var reader = new WireReader(record.Value.ToArray());
-                return SnapshotHeaderRecord.Read(ref reader, Version).LastContainedLogTimestamp;
-            }
-        }
-        return null;
-    }
+    public static long? LastContainedLogTimestampOf(RecordBatch batch) => TryFind(batch, ControlRecordType.SnapshotHeader, out WireReader reader)
+        ? SnapshotHeaderRecord.Read(ref reader, Version).LastContainedLogTimestamp
+        : null;
 
     /// <summary>True if the batch ends a snapshot.</summary>
-    public static bool IsFooter(RecordBatch batch)
+    public static bool IsFooter(RecordBatch batch) => TryFind(batch, ControlRecordType.SnapshotFooter, out _);
+
+    private static bool TryFind(RecordBatch batch, ControlRecordType type, out WireReader value)
     {
         foreach (Record record in batch.Records())
         {
-            if (ControlRecordTypes.Parse(record.Key) == ControlRecordType.SnapshotFooter)
+            if (ControlRecordTypes.Parse(record.Key) == type)
             {
+                value = new WireReader(record.Value.ToArray());
                 return true;
             }
         }
+        value = default;
         return false;
     }
 

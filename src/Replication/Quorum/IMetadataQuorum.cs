@@ -50,12 +50,6 @@ public interface IMetadataQuorum : IAsyncDisposable
     /// </summary>
     ValueTask<ProposalOutcome> WaitAsync(Proposal proposal, CancellationToken cancellation = default);
 
-    /// <summary>
-    /// The offset up to which a reader has to see the log for its answer to be up to date at the moment of the call,
-    /// or null if this node cannot say because it does not lead.
-    /// </summary>
-    ValueTask<long?> ReadBarrierAsync(CancellationToken cancellation = default);
-
     /// <summary>Raises kraft.version as the leader of an epoch. In force at once, and committed with what is appended next.</summary>
     /// <param name="epoch">The epoch that the caller believes to lead.</param>
     /// <param name="level">The new level.</param>

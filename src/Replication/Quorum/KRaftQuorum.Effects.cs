@@ -226,10 +226,7 @@ public sealed partial class KRaftQuorum
         }
         catch (IOException e)
         {
-            lock (_gate)
-            {
-                Stop(e);
-            }
+            Stop(e);
             return;
         }
         Step(core => core.Flushed(end, Now));
@@ -269,14 +266,6 @@ public sealed partial class KRaftQuorum
         }
     }
 
-    private void OnListenerFailed(Exception cause)
-    {
-        lock (_gate)
-        {
-            Stop(cause);
-        }
-    }
-
     private void ScheduleTick()
     {
         long dueMs = _core.NextTickMs;
@@ -286,16 +275,19 @@ public sealed partial class KRaftQuorum
 
     private void Stop(Exception cause)
     {
-        if (_isStopped)
+        lock (_gate)
         {
-            return;
+            if (_isStopped)
+            {
+                return;
+            }
+            _isStopped = true;
+            _leader = new LeaderAndEpoch(-1, _core.Epoch);
+            _shutDown.TrySetResult();
+            CancelPendingRequests();
+            _waiters.End(ProposalOutcome.OutcomeUnknown);
+            _feed.Fail(cause);
         }
-        _isStopped = true;
-        _leader = new LeaderAndEpoch(-1, _core.Epoch);
-        _shutDown.TrySetResult();
-        CancelPendingRequests();
-        _waiters.End(ProposalOutcome.OutcomeUnknown);
-        _feed.Fail(cause);
     }
 
     private void CancelPendingRequests()

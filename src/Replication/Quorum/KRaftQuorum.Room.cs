@@ -1,4 +1,5 @@
 using Compat.Log.Storage;
+using Compat.Replication.Metadata;
 using Compat.Replication.Quorum.Core;
 using Microsoft.Extensions.Logging;
 
@@ -35,7 +36,7 @@ public sealed partial class KRaftQuorum
                 _guesses = 0;
                 return _leader;
             }
-            int[] others = [.. _core.Voters.Voters.Select(voter => voter.NodeId).Prepend(_core.Leader.LeaderId).Where(id => id >= 0 && id != NodeId).Distinct()];
+            int[] others = [.. _core.Voters.NodeIds.Prepend(_core.Leader.LeaderId).Where(id => id >= 0 && id != NodeId).Distinct()];
             return others.Length == 0 ? _leader : new LeaderAndEpoch(others[_guesses++ % others.Length], _leader.Epoch);
         }
     }

@@ -5,7 +5,6 @@ using Compat.Log.Storage;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum.Core;
 using Compat.Wire;
-using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Replication.Quorum;
@@ -56,9 +55,9 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
         _stateFile = new QuorumStateFile(context.Storage, _log.DirectoryPath);
         var formatting = QuorumFormatting.Of(options, _log, context);
         BootstrapRecords = formatting.BootstrapRecords;
-        _core = new QuorumCore(formatting.CoreOptions(), _log.Index(), formatting.Voters(), random);
+        _core = new QuorumCore(options, _log.Index(), formatting.Voters(), random);
         _highWatermark = _core.HighWatermark;
-        _feed = new CommittedFeed(_log, context.Time) { Failed = OnListenerFailed };
+        _feed = new CommittedFeed(_log, context.Time) { Failed = Stop };
         _sender = new QuorumSender(options, peers, OnAnswer, OnFailure, context.Logger);
         _wire = new QuorumWire(options.ClusterId);
         _flusher = new SerialWorker(Flush);
@@ -226,25 +225,6 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
                 ? _waiters.WaitAsync(proposal.LastOffset, cancellation)
                 : new ValueTask<ProposalOutcome>(ProposalOutcome.OutcomeUnknown);
         }
-    }
-
-    /// <summary>
-    /// Commits an empty record, unless this node is the only voter: only what a majority has acknowledged after the call proves that
-    /// no other node has been elected meanwhile.
-    /// </summary>
-    public async ValueTask<long?> ReadBarrierAsync(CancellationToken cancellation = default)
-    {
-        LeaderAndEpoch leader = Leader;
-        if (!leader.IsLeader(NodeId))
-        {
-            return null;
-        }
-        if (_core.IsOnlyVoter)
-        {
-            return HighWatermark;
-        }
-        Proposal proposal = Append(leader.Epoch, [new MetadataRecord(new NoOpRecord(), 0)]);
-        return await WaitAsync(proposal, cancellation).ConfigureAwait(false) == ProposalOutcome.Committed ? proposal.LastOffset + 1 : null;
     }
 
     /// <inheritdoc/>

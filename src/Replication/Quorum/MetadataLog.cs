@@ -14,32 +14,20 @@ namespace Compat.Replication.Quorum;
 /// The log of the partition <c>__cluster_metadata-0</c> with its snapshots: what every form of the quorum appends to and
 /// reads from.
 /// </summary>
-internal sealed class MetadataLog
+internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext context, PartitionLog log, MetadataSnapshots snapshots)
 {
-    private readonly MetadataQuorumOptions _options;
-    private readonly LogContext _context;
-    private readonly PartitionLog _log;
-
-    private MetadataLog(MetadataQuorumOptions options, LogContext context, PartitionLog log, MetadataSnapshots snapshots)
-    {
-        _options = options;
-        _context = context;
-        _log = log;
-        Snapshots = snapshots;
-    }
-
     public static TopicPartition TopicPartition { get; } = new(TopicName.ClusterMetadata, 0);
 
-    public MetadataSnapshots Snapshots { get; }
+    public MetadataSnapshots Snapshots { get; } = snapshots;
 
-    public string DirectoryPath => _log.DirectoryPath;
+    public string DirectoryPath => log.DirectoryPath;
 
-    public long StartOffset => _log.LogStartOffset;
+    public long StartOffset => log.LogStartOffset;
 
-    public long EndOffset => _log.LogEndOffset;
+    public long EndOffset => log.LogEndOffset;
 
     /// <summary>The epoch of the last record of log and snapshots, 0 if there is none.</summary>
-    public int LastEpoch => Math.Max(Math.Max(_log.LatestEpoch, 0), Snapshots.Latest?.Epoch ?? 0);
+    public int LastEpoch => Math.Max(Math.Max(log.LatestEpoch, 0), Snapshots.Latest?.Epoch ?? 0);
 
     /// <summary>Opens the log, or makes it.</summary>
     public static MetadataLog Open(MetadataQuorumOptions options, LogContext context)
@@ -67,7 +55,7 @@ internal sealed class MetadataLog
     }
 
     /// <summary>True while what was appended cannot be made durable for want of room on the device.</summary>
-    public bool IsFlushRefused => _log.IsFlushRefused;
+    public bool IsFlushRefused => log.IsFlushRefused;
 
     /// <summary>Appends batches that have their offsets and epochs.</summary>
     /// <exception cref="StorageFullException">The device has no room; the log is as before.</exception>
@@ -75,9 +63,9 @@ internal sealed class MetadataLog
     public void Append(ReadOnlyMemory<byte> batches, int epoch, bool isLeader)
     {
         AppendResult result = isLeader
-            ? _log.AppendAsLeader(MemoryMarshal.AsMemory(batches), epoch, AppendOrigin.RaftLeader)
-            : _log.AppendAsFollower(batches, epoch);
-        if (result.ErrorCode == ErrorCode.KafkaStorageError && !_log.IsFailed && !_log.IsClosed)
+            ? log.AppendAsLeader(MemoryMarshal.AsMemory(batches), epoch, AppendOrigin.RaftLeader)
+            : log.AppendAsFollower(batches, epoch);
+        if (result.ErrorCode == ErrorCode.KafkaStorageError && !log.IsFailed && !log.IsClosed)
         {
             throw new StorageFullException($"The metadata log cannot grow: {result.ErrorMessage}");
         }
@@ -90,23 +78,23 @@ internal sealed class MetadataLog
     /// <summary>Returns when everything appended is on the device.</summary>
     /// <exception cref="StorageFullException">The device has no room for what belongs to the records; it may be tried again.</exception>
     /// <exception cref="IOException">The device fails.</exception>
-    public void Flush() => _log.Flush();
+    public void Flush() => log.Flush();
 
-    public void AdvanceHighWatermark(long offset) => _log.AdvanceHighWatermark(offset);
+    public void AdvanceHighWatermark(long offset) => log.AdvanceHighWatermark(offset);
 
     /// <summary>The batches from an offset to the end of the log as it is now.</summary>
-    public IEnumerable<RecordBatch> ReadBatches(long fromOffset) => _log.ReadBatches(fromOffset);
+    public IEnumerable<RecordBatch> ReadBatches(long fromOffset) => log.ReadBatches(fromOffset);
 
     /// <summary>What the core has to know of the log.</summary>
-    public LogIndex Index() => new(StartOffset, EndOffset, _log.Epochs, Snapshots.Earliest, Snapshots.Latest);
+    public LogIndex Index() => new(StartOffset, EndOffset, log.Epochs, Snapshots.Earliest, Snapshots.Latest);
 
     /// <summary>Removes what is at an offset, where a batch begins, and behind it.</summary>
-    public void TruncateTo(long offset) => _log.TruncateTo(offset);
+    public void TruncateTo(long offset) => log.TruncateTo(offset);
 
     /// <summary>Whole batches from an offset on, one at least.</summary>
     public ReadOnlyMemory<byte> Read(long fromOffset, int maxBytes)
     {
-        using LogReadResult result = _log.Read(fromOffset, maxBytes, FetchIsolation.LogEnd, minOneBatch: true);
+        using LogReadResult result = log.Read(fromOffset, maxBytes, FetchIsolation.LogEnd, minOneBatch: true);
         // What was trimmed a moment ago has a snapshot in its place, of which the next answer tells.
         return result.ErrorCode == ErrorCode.None ? result.Records.Memory
             : fromOffset < StartOffset ? ReadOnlyMemory<byte>.Empty
@@ -126,7 +114,7 @@ internal sealed class MetadataLog
         }
         try
         {
-            using IStorageFile file = _context.Storage.Open(Snapshots.PathOf(answer.SnapshotId), StorageOpenMode.Existing);
+            using IStorageFile file = context.Storage.Open(Snapshots.PathOf(answer.SnapshotId), StorageOpenMode.Existing);
             byte[] bytes = new byte[Math.Min(size - answer.Position, Math.Max(1, answer.MaxBytes))];
             int read = file.Read(bytes, answer.Position);
             return answer with { Size = size, Bytes = bytes.AsMemory(0, read) };
@@ -141,7 +129,7 @@ internal sealed class MetadataLog
     /// <summary>Adds a piece to the temporary file of a snapshot that is fetched; position 0 begins it.</summary>
     public void StoreSnapshotPiece(OffsetAndEpoch id, long position, ReadOnlyMemory<byte> bytes)
     {
-        using IStorageFile file = _context.Storage.Open(FetchedPath(id), position == 0 ? StorageOpenMode.Truncate : StorageOpenMode.Existing);
+        using IStorageFile file = context.Storage.Open(FetchedPath(id), position == 0 ? StorageOpenMode.Truncate : StorageOpenMode.Existing);
         file.Write(bytes.Span, position);
     }
 
@@ -152,36 +140,36 @@ internal sealed class MetadataLog
     /// <exception cref="MetadataException">It is damaged, and nothing has changed.</exception>
     public VoterSet InstallSnapshot(OffsetAndEpoch id)
     {
-        var reader = new SnapshotFileReader(_context.Storage, FetchedPath(id));
+        var reader = new SnapshotFileReader(context.Storage, FetchedPath(id));
         VoterSet voters = ControlRecords.Apply(VoterSet.Empty, reader.Header());
         // Enumerating the records checks every batch, and that the footer is there.
         _ = reader.Records().LongCount();
         long size;
-        using (IStorageFile file = _context.Storage.Open(FetchedPath(id), StorageOpenMode.Existing))
+        using (IStorageFile file = context.Storage.Open(FetchedPath(id), StorageOpenMode.Existing))
         {
             file.Flush();
             size = file.Length;
         }
-        _context.Storage.Rename(FetchedPath(id), Snapshots.PathOf(id));
-        _context.Storage.FlushDirectory(DirectoryPath);
+        context.Storage.Rename(FetchedPath(id), Snapshots.PathOf(id));
+        context.Storage.FlushDirectory(DirectoryPath);
         Snapshots.OnFrozen(id, size);
         Snapshots.DeleteOldest(_ => true);
-        _log.TruncateFullyAndStartAt(id.Offset);
+        log.TruncateFullyAndStartAt(id.Offset);
         return voters;
     }
 
     /// <summary>Removes what was fetched of a snapshot.</summary>
-    public void DiscardSnapshot(OffsetAndEpoch id) => _context.Storage.DeleteFile(FetchedPath(id));
+    public void DiscardSnapshot(OffsetAndEpoch id) => context.Storage.DeleteFile(FetchedPath(id));
 
     /// <summary>Begins a snapshot; its end removes what is not needed any more, and is told.</summary>
     public SnapshotFileWriter CreateSnapshot(
         OffsetAndEpoch id, long lastContainedLogTimestampMs, VoterSet voters, Action<OffsetAndEpoch> onCreated) => new(
-            _context.Storage,
+            context.Storage,
             DirectoryPath,
             id,
             lastContainedLogTimestampMs,
             voters,
-            _context.Time,
+            context.Time,
             (frozen, size) =>
             {
                 try
@@ -197,14 +185,14 @@ internal sealed class MetadataLog
 
     public void Close()
     {
-        if (_log.IsFailed)
+        if (log.IsFailed)
         {
-            _log.Abandon();
+            log.Abandon();
             return;
         }
         try
         {
-            _log.Close();
+            log.Close();
         }
         catch (StorageFullException)
         {
@@ -224,21 +212,21 @@ internal sealed class MetadataLog
         if (id != OffsetAndEpoch.Bootstrap)
         {
             // A new segment, so that the one before can go as a whole once this snapshot is the oldest.
-            _log.Roll();
+            log.Roll();
             Clean();
         }
     }
 
     private void Clean()
     {
-        long oldestMs = _context.Time.GetUtcNow().ToUnixTimeMilliseconds() - _options.MaxRetentionMs;
+        long oldestMs = context.Time.GetUtcNow().ToUnixTimeMilliseconds() - options.MaxRetentionMs;
         OffsetAndEpoch? start = Snapshots.DeleteOldest(oldest =>
-            (_options.MaxRetentionBytes >= 0 && _log.Size + Snapshots.Size > _options.MaxRetentionBytes)
-            || (_options.MaxRetentionMs >= 0 && IsOlder(oldest, oldestMs)));
+            (options.MaxRetentionBytes >= 0 && log.Size + Snapshots.Size > options.MaxRetentionBytes)
+            || (options.MaxRetentionMs >= 0 && IsOlder(oldest, oldestMs)));
         if (start is { } snapshot)
         {
-            _log.DeleteRecordsBefore(snapshot.Offset);
-            _log.DeleteOldSegments();
+            log.DeleteRecordsBefore(snapshot.Offset);
+            log.DeleteOldSegments();
         }
     }
 
@@ -258,9 +246,9 @@ internal sealed class MetadataLog
     /// <summary>A snapshot that was fetched but not yet followed by the removal of the log it replaces.</summary>
     private void TruncateToLatestSnapshot()
     {
-        if (Snapshots.Latest is { } latest && latest.CompareTo(new OffsetAndEpoch(EndOffset, Math.Max(_log.LatestEpoch, 0))) > 0)
+        if (Snapshots.Latest is { } latest && latest.CompareTo(new OffsetAndEpoch(EndOffset, Math.Max(log.LatestEpoch, 0))) > 0)
         {
-            _log.TruncateFullyAndStartAt(latest.Offset);
+            log.TruncateFullyAndStartAt(latest.Offset);
         }
     }
 

@@ -4,7 +4,6 @@ using Compat.Log.Configuration;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum.Core;
 using Compat.Wire;
-using Compat.Wire.Messages;
 using static Compat.Log.Configuration.ConfigRule;
 
 #pragma warning disable CS1591 // A setting has its description in its declaration.
@@ -46,6 +45,18 @@ public sealed record MetadataQuorumOptions(SettingReader Read = default) : Quoru
     /// <summary>True if other nodes are known that may vote.</summary>
     internal bool IsAmongOthers => !BootstrapServers.IsEmpty || !CanBeVoter;
 
+    /// <summary>This node as a voter.</summary>
+    internal Voter AsVoter => new(NodeId, DirectoryId, Endpoints);
+
+    /// <summary>How long a leader may hold a fetch that finds nothing new.</summary>
+    internal int FetchMaxWaitMs => 500;
+
+    /// <summary>
+    /// Voters that notice something together (a start, a broken connection) wait up to this before they ask for votes, so
+    /// that one of them is first. PreVote makes it harmless to be early.
+    /// </summary>
+    internal int ElectionJitterMs => 100;
+
     /// <summary>Whom to ask for the leader. An address alone gets a negative id, as in Kafka.</summary>
     internal ImmutableArray<QuorumNode> BootstrapNodes() => BootstrapServers.IsEmpty
         ? [.. Voters.Select(voter => voter.NodeAt(ControllerListener)).OfType<QuorumNode>()]
@@ -54,12 +65,12 @@ public sealed record MetadataQuorumOptions(SettingReader Read = default) : Quoru
     /// <summary>The records that a new cluster begins with.</summary>
     public IReadOnlyList<MetadataRecord> BootstrapRecords { get; init; } =
     [
-        new(new FeatureLevelRecord { Name = MetadataVersion.FeatureName, FeatureLevel = MetadataVersion.NewClusterLevel }, 0),
-        new(new FeatureLevelRecord { Name = FeatureCatalog.EligibleLeaderReplicas, FeatureLevel = 1 }, 0),
-        new(new FeatureLevelRecord { Name = FeatureCatalog.GroupVersion, FeatureLevel = 1 }, 0),
-        new(new FeatureLevelRecord { Name = FeatureCatalog.ShareVersion, FeatureLevel = 2 }, 0),
-        new(new FeatureLevelRecord { Name = FeatureCatalog.StreamsVersion, FeatureLevel = 1 }, 0),
-        new(new FeatureLevelRecord { Name = FeatureCatalog.TransactionVersion, FeatureLevel = 2 }, 0),
+        FeatureCatalog.ToRecord(MetadataVersion.FeatureName, MetadataVersion.NewClusterLevel),
+        FeatureCatalog.ToRecord(FeatureCatalog.EligibleLeaderReplicas, 1),
+        FeatureCatalog.ToRecord(FeatureCatalog.GroupVersion, 1),
+        FeatureCatalog.ToRecord(FeatureCatalog.ShareVersion, 2),
+        FeatureCatalog.ToRecord(FeatureCatalog.StreamsVersion, 1),
+        FeatureCatalog.ToRecord(FeatureCatalog.TransactionVersion, 2),
     ];
 
     public int SegmentBytes { get; init; } = Read.Internal.IntIfSet("internal.metadata.log.segment.bytes", null, null,

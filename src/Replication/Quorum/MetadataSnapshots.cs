@@ -7,8 +7,6 @@ namespace Compat.Replication.Quorum;
 /// <summary>The snapshot files in the directory of the metadata log.</summary>
 internal sealed class MetadataSnapshots(IStorage storage, string directory)
 {
-    private readonly IStorage _storage = storage;
-    private readonly string _directory = directory;
     private readonly Lock _gate = new();
     private readonly SortedDictionary<OffsetAndEpoch, long> _sizes = [];
 
@@ -56,11 +54,11 @@ internal sealed class MetadataSnapshots(IStorage storage, string directory)
     /// <exception cref="MetadataException">The log begins after the newest snapshot: what was in between is lost.</exception>
     public void Load(long logStartOffset)
     {
-        foreach (StorageEntry entry in _storage.List(_directory))
+        foreach (StorageEntry entry in storage.List(directory))
         {
             if (SnapshotFileNames.IsLeftover(entry.Name))
             {
-                _storage.DeleteFile(Path.Combine(_directory, entry.Name));
+                storage.DeleteFile(Path.Combine(directory, entry.Name));
             }
             else if (SnapshotFileNames.TryParse(entry.Name, out OffsetAndEpoch id))
             {
@@ -70,7 +68,7 @@ internal sealed class MetadataSnapshots(IStorage storage, string directory)
         if (logStartOffset > 0 && (Latest is not { } latest || latest.Offset < logStartOffset))
         {
             throw new MetadataException(
-                $"The metadata log in {_directory} begins at offset {logStartOffset}, but the newest snapshot is {Latest}.");
+                $"The metadata log in {directory} begins at offset {logStartOffset}, but the newest snapshot is {Latest}.");
         }
     }
 
@@ -82,7 +80,7 @@ internal sealed class MetadataSnapshots(IStorage storage, string directory)
         }
         else if (id.Offset < logStartOffset)
         {
-            _storage.DeleteFile(PathOf(id));
+            storage.DeleteFile(PathOf(id));
         }
         else
         {
@@ -90,14 +88,12 @@ internal sealed class MetadataSnapshots(IStorage storage, string directory)
         }
     }
 
-    public string PathOf(OffsetAndEpoch id) => Path.Combine(_directory, SnapshotFileNames.Name(id));
-
-    public SnapshotFileReader Open(OffsetAndEpoch id) => new(_storage, PathOf(id));
+    public string PathOf(OffsetAndEpoch id) => Path.Combine(directory, SnapshotFileNames.Name(id));
 
     /// <summary>Reads a snapshot with its control records.</summary>
     public (MetadataSnapshot Snapshot, VoterSet Voters) Read(OffsetAndEpoch id)
     {
-        SnapshotFileReader reader = Open(id);
+        SnapshotFileReader reader = new(storage, PathOf(id));
         RecordBatch header = reader.Header();
         long timestampMs = (header.IsControl ? ControlRecords.LastContainedLogTimestampOf(header) : null)
             ?? throw new MetadataException($"The snapshot {PathOf(id)} does not begin with a header.");
@@ -127,7 +123,7 @@ internal sealed class MetadataSnapshots(IStorage storage, string directory)
             }
             else if (Latest is { } latest && latest.CompareTo(id) > 0)
             {
-                _storage.DeleteFile(PathOf(id));
+                storage.DeleteFile(PathOf(id));
             }
             else
             {
@@ -151,7 +147,7 @@ internal sealed class MetadataSnapshots(IStorage storage, string directory)
                 _sizes.Remove(oldest);
                 start = _sizes.First().Key;
             }
-            _storage.DeleteFile(PathOf(oldest));
+            storage.DeleteFile(PathOf(oldest));
         }
         return start;
     }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Compat.Client.Peers;
+using Compat.Replication.Metadata;
 using Compat.Wire;
 
 namespace Compat.Replication.Quorum;

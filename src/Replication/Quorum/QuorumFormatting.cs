@@ -10,7 +10,8 @@ namespace Compat.Replication.Quorum;
 /// With voters in the configuration kraft.version is 0 and the log does not keep them; without, the node begins as a quorum
 /// of its own with kraft.version 1, as if it had been formatted as standalone.
 /// </summary>
-internal sealed class QuorumFormatting
+internal sealed class QuorumFormatting(
+    MetadataQuorumOptions options, MetadataLog log, VoterSet bootstrapVoters, IReadOnlyList<MetadataRecord> records)
 {
     /// <summary>
     /// Where <c>kafka-storage format</c> of Kafka 3.3 to 4.3 leaves the records of a new cluster: beside the metadata log. Their bootstrap
@@ -18,27 +19,15 @@ internal sealed class QuorumFormatting
     /// </summary>
     private const string RecordsBesideTheLog = "bootstrap.checkpoint";
 
-    private readonly MetadataQuorumOptions _options;
-    private readonly MetadataLog _log;
-    private readonly VoterSet _bootstrapVoters;
-
-    private QuorumFormatting(MetadataQuorumOptions options, MetadataLog log, VoterSet bootstrapVoters, IReadOnlyList<MetadataRecord> records)
-    {
-        _options = options;
-        _log = log;
-        _bootstrapVoters = bootstrapVoters;
-        BootstrapRecords = records.Count > 0 ? records : options.BootstrapRecords;
-    }
-
     /// <summary>The records that a new cluster begins with.</summary>
-    public IReadOnlyList<MetadataRecord> BootstrapRecords { get; }
+    public IReadOnlyList<MetadataRecord> BootstrapRecords { get; } = records.Count > 0 ? records : options.BootstrapRecords;
 
     /// <summary>Reads the bootstrap snapshot, or writes it if the directory is new.</summary>
     public static QuorumFormatting Of(MetadataQuorumOptions options, MetadataLog log, LogContext context)
     {
         VoterSet voters = !options.Voters.IsEmpty ? new VoterSet(0, options.Voters)
             : options.HasUnknownVoters ? VoterSet.Empty
-            : new VoterSet(1, [new Voter(options.NodeId, options.DirectoryId, options.Endpoints)]);
+            : new VoterSet(1, [options.AsVoter]);
         if (log.Snapshots.HasBootstrap)
         {
             (MetadataSnapshot bootstrap, VoterSet found) = log.Snapshots.Read(OffsetAndEpoch.Bootstrap);
@@ -63,15 +52,15 @@ internal sealed class QuorumFormatting
     /// <exception cref="MetadataException">The configuration and the log do not fit: there could be a second leader, or none.</exception>
     public VoterHistory Voters()
     {
-        VoterSet before = _bootstrapVoters;
+        VoterSet before = bootstrapVoters;
         bool isRecorded = false;
-        if (_log.Snapshots.Latest is { } latest && _log.Snapshots.Read(latest).Voters is { KRaftVersion: > 0 } recorded)
+        if (log.Snapshots.Latest is { } latest && log.Snapshots.Read(latest).Voters is { KRaftVersion: > 0 } recorded)
         {
             (before, isRecorded) = (recorded, true);
         }
         var history = new VoterHistory(before, isRecorded);
         IReadOnlyList<int>? named = null;
-        foreach (RecordBatch batch in _log.ReadBatches(_log.StartOffset))
+        foreach (RecordBatch batch in log.ReadBatches(log.StartOffset))
         {
             if (batch.IsControl)
             {
@@ -84,9 +73,6 @@ internal sealed class QuorumFormatting
         return history;
     }
 
-    /// <summary>The node for the core.</summary>
-    public QuorumCoreOptions CoreOptions() => new(_options) { Self = new ReplicaKey(_options.NodeId, _options.DirectoryId), Bootstrap = _options.BootstrapNodes() };
-
     private static IReadOnlyList<MetadataRecord> ReadBesideTheLog(MetadataQuorumOptions options, LogContext context)
     {
         string path = Path.Combine(options.LogDirectory, RecordsBesideTheLog);
@@ -98,21 +84,21 @@ internal sealed class QuorumFormatting
     /// <param name="named">The voters that the last leader has named, by which a log of kraft.version 0 knows them.</param>
     private void Check(VoterSet voters, IReadOnlyList<int> named)
     {
-        if (!_options.CanBeVoter)
+        if (!options.CanBeVoter)
         {
             return;
         }
-        if (!_options.Voters.IsEmpty)
+        if (!options.Voters.IsEmpty)
         {
             ThrowIfOthersCouldElect(voters);
         }
-        else if (voters.KRaftVersion == 0 && _options.HasUnknownVoters)
+        else if (voters.KRaftVersion == 0 && options.HasUnknownVoters)
         {
             ThrowIfSettingsKnewVoters(named);
         }
-        else if (voters.KRaftVersion == 0 || !_options.IsAmongOthers)
+        else if (voters.KRaftVersion == 0 || !options.IsAmongOthers)
         {
-            ThrowIfOthersVote(voters.KRaftVersion == 0 ? named : [.. voters.Voters.Select(voter => voter.NodeId)]);
+            ThrowIfOthersVote(voters.KRaftVersion == 0 ? named : [.. voters.NodeIds]);
         }
     }
 
@@ -122,11 +108,11 @@ internal sealed class QuorumFormatting
     /// </summary>
     private void ThrowIfOthersCouldElect(VoterSet recorded)
     {
-        int[] strangers = [.. _options.Voters.Select(voter => voter.NodeId).Where(id => recorded.Find(id) is null).Order()];
-        if (recorded.KRaftVersion > 0 && strangers.Length > _options.Voters.Length / 2)
+        int[] strangers = [.. options.Voters.Select(voter => voter.NodeId).Where(id => recorded.Find(id) is null).Order()];
+        if (recorded.KRaftVersion > 0 && strangers.Length > options.Voters.Length / 2)
         {
             throw new MetadataException(
-                $"The metadata log in {_log.DirectoryPath} belongs to a quorum with the voters {string.Join(", ", recorded.Voters.Select(voter => voter.NodeId).Order())}, and "
+                $"The metadata log in {log.DirectoryPath} belongs to a quorum with the voters {string.Join(", ", recorded.NodeIds.Order())}, and "
                 + $"controller.quorum.voters also names {string.Join(", ", strangers)}, which could elect a leader of their own. Set controller.quorum.bootstrap.servers in its place on "
                 + "every node, and add controllers to the running quorum with kafka-metadata-quorum add-controller.");
         }
@@ -134,20 +120,20 @@ internal sealed class QuorumFormatting
 
     private void ThrowIfSettingsKnewVoters(IReadOnlyList<int> voters)
     {
-        if (voters.Contains(_options.NodeId))
+        if (voters.Contains(options.NodeId))
         {
             throw new MetadataException(
-                $"The metadata log in {_log.DirectoryPath} belongs to a quorum whose voters, {string.Join(", ", voters)}, are known by controller.quorum.voters alone: set it as before.");
+                $"The metadata log in {log.DirectoryPath} belongs to a quorum whose voters, {string.Join(", ", voters)}, are known by controller.quorum.voters alone: set it as before.");
         }
     }
 
     private void ThrowIfOthersVote(IEnumerable<int> voters)
     {
-        int[] others = [.. voters.Where(voter => voter != _options.NodeId)];
+        int[] others = [.. voters.Where(voter => voter != options.NodeId)];
         if (others.Length > 0)
         {
             throw new MetadataException(
-                $"The metadata log in {_log.DirectoryPath} belongs to a quorum with the voters {string.Join(", ", voters)}; node {_options.NodeId} cannot lead it alone. "
+                $"The metadata log in {log.DirectoryPath} belongs to a quorum with the voters {string.Join(", ", voters)}; node {options.NodeId} cannot lead it alone. "
                 + "Set controller.quorum.bootstrap.servers, or controller.quorum.voters if that was set before.");
         }
     }

@@ -12,29 +12,15 @@ namespace Compat.Replication.Quorum;
 /// Sends the core's requests. Each node has two connections: fetches, which the leader keeps until there is news, are not to
 /// be in the way of votes. One that may become a voter is looked for by a connection that ends with the answer.
 /// </summary>
-internal sealed partial class QuorumSender : IAsyncDisposable
+internal sealed partial class QuorumSender(
+    MetadataQuorumOptions options, IPeers? peers, Action<int, long, QuorumAnswer> onAnswer, Action<int, long, RequestFailure> onFailure, ILogger logger)
+    : IAsyncDisposable
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<(QuorumNode Node, bool IsFetch), IPeerConnection> _connections = [];
-    private readonly MetadataQuorumOptions _options;
-    private readonly IPeers? _peers;
-    private readonly QuorumWire _wire;
-    private readonly Action<int, long, QuorumAnswer> _onAnswer;
-    private readonly Action<int, long, RequestFailure> _onFailure;
+    private readonly QuorumWire _wire = new(options.ClusterId);
     private readonly CancellationTokenSource _stopping = new();
-    private readonly ILogger _logger;
     private readonly ConcurrentDictionary<QuorumNode, bool> _strangers = new();
-
-    public QuorumSender(
-        MetadataQuorumOptions options, IPeers? peers, Action<int, long, QuorumAnswer> onAnswer, Action<int, long, RequestFailure> onFailure, ILogger logger)
-    {
-        _options = options;
-        _peers = peers;
-        _wire = new QuorumWire(options.ClusterId);
-        _onAnswer = onAnswer;
-        _onFailure = onFailure;
-        _logger = logger;
-    }
 
     /// <summary>Sends a request. Does not wait, and tells of the answer on another thread.</summary>
     public void Send(SendRequest send) => ThreadPool.UnsafeQueueUserWorkItem(
@@ -62,22 +48,22 @@ internal sealed partial class QuorumSender : IAsyncDisposable
         }
         await using IPeerConnection? once = send.Request is ProbeVoterRequest ? connection : null;
         int extraMs = send.Request is FetchLogRequest fetch ? fetch.MaxWaitMs : 0;
-        TimeSpan timeout = TimeSpan.FromMilliseconds((long)_options.RequestTimeoutMs + extraMs);
+        TimeSpan timeout = TimeSpan.FromMilliseconds((long)options.RequestTimeoutMs + extraMs);
         (QuorumAnswer? answer, RequestFailure failure, IDisposable? frame) = await _wire.AskAsync(connection, send.Request, timeout).ConfigureAwait(false);
         using (frame)
         {
             if (frame is PeerAnswer<FetchResponse> { Response.ErrorCode: ErrorCode.InconsistentClusterId }
                 or PeerAnswer<VoteResponse> { Response.ErrorCode: ErrorCode.InconsistentClusterId } && _strangers.TryAdd(send.To, true))
             {
-                LogOfAnotherCluster(send.To.Host, send.To.Port, _options.ClusterId);
+                LogOfAnotherCluster(send.To.Host, send.To.Port, options.ClusterId);
             }
             if (answer is not null)
             {
-                _onAnswer(send.To.Id, send.CorrelationId, answer);
+                onAnswer(send.To.Id, send.CorrelationId, answer);
             }
             else
             {
-                _onFailure(send.To.Id, send.CorrelationId, failure);
+                onFailure(send.To.Id, send.CorrelationId, failure);
             }
         }
     }
@@ -87,18 +73,18 @@ internal sealed partial class QuorumSender : IAsyncDisposable
         bool isFetch = send.Request is FetchLogRequest or FetchSnapshotRequest;
         lock (_gate)
         {
-            if (_stopping.IsCancellationRequested || _peers is null)
+            if (_stopping.IsCancellationRequested || peers is null)
             {
                 return null;
             }
-            var endpoint = new BrokerEndpoint(_options.ControllerListener, send.To.Host, send.To.Port, _options.ControllerProtocol);
+            var endpoint = new BrokerEndpoint(options.ControllerListener, send.To.Host, send.To.Port, options.ControllerProtocol);
             if (send.Request is ProbeVoterRequest)
             {
-                return _peers.Open(endpoint);
+                return peers.Open(endpoint);
             }
             if (!_connections.TryGetValue((send.To, isFetch), out IPeerConnection? connection))
             {
-                connection = _connections[(send.To, isFetch)] = _peers.Open(endpoint);
+                connection = _connections[(send.To, isFetch)] = peers.Open(endpoint);
             }
             return connection;
         }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using System.Text.Json;
 using Compat.Log.Storage;
 using Compat.Replication.Metadata;
@@ -27,19 +26,16 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
     public const string FileName = "quorum-state";
     private const int MaxFileBytes = 64 * 1024;
 
-    private readonly IStorage _storage = storage;
-    private readonly string _directory = directory;
-
-    private string FilePath => Path.Combine(_directory, FileName);
+    private string FilePath => Path.Combine(directory, FileName);
 
     /// <summary>Reads the state; <see cref="QuorumState.Initial"/> if there is none.</summary>
     public QuorumState Read()
     {
-        if (!_storage.FileExists(FilePath))
+        if (!storage.FileExists(FilePath))
         {
             return QuorumState.Initial;
         }
-        using IStorageFile file = _storage.Open(FilePath, StorageOpenMode.Existing);
+        using IStorageFile file = storage.Open(FilePath, StorageOpenMode.Existing);
         byte[] bytes = new byte[Math.Min(file.Length, MaxFileBytes)];
         int length = file.Read(bytes, 0);
         try
@@ -55,17 +51,7 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
     /// <summary>Replaces the state and returns when it is durable.</summary>
     /// <param name="state">The state.</param>
     /// <param name="voters">The voters; the level of kraft.version decides the data version of the file, and version 0 names them.</param>
-    public void Write(QuorumState state, VoterSet voters)
-    {
-        string temporary = FilePath + ".tmp";
-        using (IStorageFile file = _storage.Open(temporary, StorageOpenMode.Truncate))
-        {
-            file.Write(Format(state, voters), 0);
-            file.Flush();
-        }
-        _storage.Rename(temporary, FilePath);
-        _storage.FlushDirectory(_directory);
-    }
+    public void Write(QuorumState state, VoterSet voters) => storage.ReplaceAllText(FilePath, Format(state, voters), flush: true);
 
     private static QuorumState Parse(ReadOnlyMemory<byte> bytes)
     {
@@ -84,14 +70,13 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
     }
 
     // Numbers and an id need no escaping, and a start is spared the machinery that would see to it.
-    private static byte[] Format(QuorumState state, VoterSet voters)
+    private static string Format(QuorumState state, VoterSet voters)
     {
         string vote = string.Create(
             CultureInfo.InvariantCulture, $"\"leaderId\":{state.LeaderId},\"leaderEpoch\":{state.LeaderEpoch},\"votedId\":{state.VotedId}");
-        string text = voters.KRaftVersion == 0
+        return voters.KRaftVersion == 0
             ? $$"""{"clusterId":"",{{vote}},"appliedOffset":0,"currentVoters":[{{string.Join(',', voters.Voters.Select(IdOf))}}],"data_version":0}"""
             : $$"""{{{vote}},"votedDirectoryId":"{{state.VotedDirectoryId}}","data_version":1}""";
-        return Encoding.UTF8.GetBytes(text);
     }
 
     private static string IdOf(Voter voter) => string.Create(CultureInfo.InvariantCulture, $$"""{"voterId":{{voter.NodeId}}}""");

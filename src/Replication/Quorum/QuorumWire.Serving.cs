@@ -15,9 +15,9 @@ internal sealed partial class QuorumWire
     /// <summary>The first version of Fetch that says so.</summary>
     private const short FirstFetchWithEndpoints = 17;
 
-    /// <summary>What is wrong with a request before anybody looks into it, or None.</summary>
-    public ErrorCode Refuse(string? clusterId, bool isOfTheLog) =>
-        clusterId is not null && _clusterId is not null && clusterId != _clusterId ? ErrorCode.InconsistentClusterId
+    /// <summary>The error of a request for another cluster or another partition, or None.</summary>
+    public ErrorCode Refuse(string? requestedClusterId, bool isOfTheLog) =>
+        requestedClusterId is not null && clusterId is not null && requestedClusterId != clusterId ? ErrorCode.InconsistentClusterId
         : isOfTheLog ? ErrorCode.None
         : ErrorCode.InvalidRequest;
 

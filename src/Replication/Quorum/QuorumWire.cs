@@ -8,7 +8,7 @@ using Asked = (Compat.Replication.Quorum.Core.QuorumAnswer? Answer, Compat.Repli
 namespace Compat.Replication.Quorum;
 
 /// <summary>The core's messages as Kafka's, in every version. This part asks; QuorumWire.Serving.cs answers.</summary>
-internal sealed partial class QuorumWire
+internal sealed partial class QuorumWire(string? clusterId)
 {
     /// <summary>The first version of Vote with PreVote (KIP-996).</summary>
     private const short FirstVoteWithPreVote = 2;
@@ -24,10 +24,6 @@ internal sealed partial class QuorumWire
 
     /// <summary>ApiVersions says for whom it is meant (KIP-1242).</summary>
     private const short FirstApiVersionsWithNode = 5;
-
-    private readonly string? _clusterId;
-
-    public QuorumWire(string? clusterId) => _clusterId = clusterId;
 
     /// <summary>Asks another node. The frame of the answer is in use until it is disposed.</summary>
     public async ValueTask<Asked> AskAsync(IPeerConnection connection, QuorumRequest request, TimeSpan timeout) => request switch
@@ -72,7 +68,7 @@ internal sealed partial class QuorumWire
 
     private Wire.Messages.VoteRequest Write(Core.VoteRequest vote) => new()
     {
-        ClusterId = _clusterId,
+        ClusterId = clusterId,
         VoterId = vote.Voter.Id,
         Topics =
         [
@@ -98,7 +94,7 @@ internal sealed partial class QuorumWire
 
     private BeginQuorumEpochRequest Write(BeginEpochRequest begin) => new()
     {
-        ClusterId = _clusterId,
+        ClusterId = clusterId,
         VoterId = begin.Voter.Id,
         Topics =
         [
@@ -113,7 +109,7 @@ internal sealed partial class QuorumWire
 
     private EndQuorumEpochRequest Write(EndEpochRequest end) => new()
     {
-        ClusterId = _clusterId,
+        ClusterId = clusterId,
         Topics =
         [
             new()
@@ -138,7 +134,7 @@ internal sealed partial class QuorumWire
     {
         var request = new FetchRequest
         {
-            ClusterId = _clusterId,
+            ClusterId = clusterId,
             MaxWaitMs = fetch.MaxWaitMs,
             MinBytes = 0,
             MaxBytes = fetch.MaxBytes,
@@ -176,7 +172,7 @@ internal sealed partial class QuorumWire
 
     private Wire.Messages.FetchSnapshotRequest Write(Core.FetchSnapshotRequest fetch) => new()
     {
-        ClusterId = _clusterId,
+        ClusterId = clusterId,
         ReplicaId = fetch.Replica.Id,
         MaxBytes = fetch.MaxBytes,
         Topics =
@@ -202,7 +198,7 @@ internal sealed partial class QuorumWire
     {
         var request = new UpdateRaftVoterRequest
         {
-            ClusterId = _clusterId,
+            ClusterId = clusterId,
             CurrentLeaderEpoch = update.Epoch,
             VoterId = update.Voter.Id,
             VoterDirectoryId = update.Voter.DirectoryId,
@@ -215,7 +211,7 @@ internal sealed partial class QuorumWire
 
     private AddRaftVoterRequest Write(AddVoterRequest add, TimeSpan timeout, short version) => new()
     {
-        ClusterId = _clusterId,
+        ClusterId = clusterId,
         TimeoutMs = (int)timeout.TotalMilliseconds,
         VoterId = add.Voter.Id,
         VoterDirectoryId = add.Voter.DirectoryId,
@@ -224,17 +220,17 @@ internal sealed partial class QuorumWire
     };
 
     private RemoveRaftVoterRequest Write(RemoveVoterRequest remove) =>
-        new() { ClusterId = _clusterId, VoterId = remove.Voter.Id, VoterDirectoryId = remove.Voter.DirectoryId };
+        new() { ClusterId = clusterId, VoterId = remove.Voter.Id, VoterDirectoryId = remove.Voter.DirectoryId };
 
     /// <summary>A node that is not the one that is meant says so: an endpoint may lead anywhere, as localhost does on another machine.</summary>
     private ApiVersionsRequest Write(ProbeVoterRequest probe, short version)
     {
-        bool saysWho = version >= FirstApiVersionsWithNode && _clusterId is not null;
+        bool saysWho = version >= FirstApiVersionsWithNode && clusterId is not null;
         return new ApiVersionsRequest
         {
             ClientSoftwareName = "compat",
             ClientSoftwareVersion = "1",
-            ClusterId = saysWho ? _clusterId : null,
+            ClusterId = saysWho ? clusterId : null,
             NodeId = saysWho ? probe.VoterId : -1,
         };
     }
@@ -245,7 +241,7 @@ internal sealed partial class QuorumWire
             ? new VoteAnswer(
                 partition.ErrorCode,
                 new LeaderAndEpoch(partition.LeaderId, partition.LeaderEpoch),
-                NodeOf(partition.LeaderId, response.NodeEndpoints.Select(node => (node.NodeId, node.Host, (int)node.Port))),
+                NodeOf(partition.LeaderId, response.NodeEndpoints.Select(node => new QuorumNode(node.NodeId, node.Host, node.Port))),
                 partition.VoteGranted)
             : null;
 
@@ -254,7 +250,7 @@ internal sealed partial class QuorumWire
             ? new BeginEpochAnswer(
                 partition.ErrorCode,
                 new LeaderAndEpoch(partition.LeaderId, partition.LeaderEpoch),
-                NodeOf(partition.LeaderId, response.NodeEndpoints.Select(node => (node.NodeId, node.Host, (int)node.Port))))
+                NodeOf(partition.LeaderId, response.NodeEndpoints.Select(node => new QuorumNode(node.NodeId, node.Host, node.Port))))
             : null;
 
     private static EndEpochAnswer? ReadEnd(EndQuorumEpochResponse response) =>
@@ -262,7 +258,7 @@ internal sealed partial class QuorumWire
             ? new EndEpochAnswer(
                 partition.ErrorCode,
                 new LeaderAndEpoch(partition.LeaderId, partition.LeaderEpoch),
-                NodeOf(partition.LeaderId, response.NodeEndpoints.Select(node => (node.NodeId, node.Host, (int)node.Port))))
+                NodeOf(partition.LeaderId, response.NodeEndpoints.Select(node => new QuorumNode(node.NodeId, node.Host, node.Port))))
             : null;
 
     private static UpdateVoterAnswer ReadUpdate(UpdateRaftVoterResponse response)
@@ -288,7 +284,7 @@ internal sealed partial class QuorumWire
         return new FetchLogAnswer(
             partition.ErrorCode,
             leader,
-            NodeOf(leader.LeaderId, response.NodeEndpoints.Select(node => (node.NodeId, node.Host, node.Port))),
+            NodeOf(leader.LeaderId, response.NodeEndpoints.Select(node => new QuorumNode(node.NodeId, node.Host, node.Port))),
             partition.HighWatermark,
             partition.LogStartOffset,
             partition.DivergingEpoch.Epoch >= 0 ? new OffsetAndEpoch(partition.DivergingEpoch.EndOffset, partition.DivergingEpoch.Epoch) : null,
@@ -306,20 +302,20 @@ internal sealed partial class QuorumWire
         return new FetchSnapshotAnswer(
             partition.ErrorCode,
             leader,
-            NodeOf(leader.LeaderId, response.NodeEndpoints.Select(node => (node.NodeId, node.Host, (int)node.Port))),
+            NodeOf(leader.LeaderId, response.NodeEndpoints.Select(node => new QuorumNode(node.NodeId, node.Host, node.Port))),
             new OffsetAndEpoch(partition.SnapshotId.EndOffset, partition.SnapshotId.Epoch),
             partition.Size,
             partition.Position,
             Bytes: partition.UnalignedRecords.Memory);
     }
 
-    private static QuorumNode? NodeOf(int leaderId, IEnumerable<(int Id, string Host, int Port)> nodes)
+    private static QuorumNode? NodeOf(int leaderId, IEnumerable<QuorumNode> nodes)
     {
-        foreach ((int id, string host, int port) in nodes)
+        foreach (QuorumNode node in nodes)
         {
-            if (id == leaderId && leaderId >= 0)
+            if (node.Id == leaderId && leaderId >= 0)
             {
-                return new QuorumNode(id, host, port);
+                return node;
             }
         }
         return null;

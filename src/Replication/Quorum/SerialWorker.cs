@@ -4,14 +4,11 @@ namespace Compat.Replication.Quorum;
 /// Runs one piece of work on the thread pool, never twice at the same time, and at least once after each signal. Many
 /// signals while it runs make one further run.
 /// </summary>
-internal sealed class SerialWorker : IThreadPoolWorkItem
+/// <param name="body">The work. It must not throw.</param>
+internal sealed class SerialWorker(Action body) : IThreadPoolWorkItem
 {
-    private readonly Action _body;
     private int _signals;
     private TaskCompletionSource? _idle;
-
-    /// <param name="body">The work. It must not throw.</param>
-    public SerialWorker(Action body) => _body = body;
 
     /// <summary>Asks for a run.</summary>
     public void Signal()
@@ -36,7 +33,7 @@ internal sealed class SerialWorker : IThreadPoolWorkItem
         do
         {
             seen = Volatile.Read(ref _signals);
-            _body();
+            body();
         }
         while (Interlocked.Add(ref _signals, -seen) != 0);
         _idle?.TrySetResult();

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Compat.Replication.Metadata;
 
 namespace Compat.Replication.Quorum;
 

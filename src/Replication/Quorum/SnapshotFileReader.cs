@@ -7,9 +7,6 @@ namespace Compat.Replication.Quorum;
 /// <summary>Reads a snapshot file from its header to its footer; every batch is checked.</summary>
 internal sealed class SnapshotFileReader(IStorage storage, string path)
 {
-    private readonly IStorage _storage = storage;
-    private readonly string _path = path;
-
     /// <summary>The header's batch.</summary>
     public RecordBatch Header()
     {
@@ -17,7 +14,7 @@ internal sealed class SnapshotFileReader(IStorage storage, string path)
         {
             return batch;
         }
-        throw new MetadataException($"The snapshot {_path} is empty.");
+        throw new MetadataException($"The snapshot {path} is empty.");
     }
 
     /// <summary>The records between header and footer.</summary>
@@ -29,7 +26,7 @@ internal sealed class SnapshotFileReader(IStorage storage, string path)
         {
             if (isComplete)
             {
-                throw new MetadataException($"The snapshot {_path} goes on after its footer.");
+                throw new MetadataException($"The snapshot {path} goes on after its footer.");
             }
             if (batch.IsControl)
             {
@@ -43,13 +40,13 @@ internal sealed class SnapshotFileReader(IStorage storage, string path)
         }
         if (!isComplete)
         {
-            throw new MetadataException($"The snapshot {_path} does not end with a footer.");
+            throw new MetadataException($"The snapshot {path} does not end with a footer.");
         }
     }
 
     private IEnumerable<RecordBatch> Batches()
     {
-        using IStorageFile file = _storage.Open(_path, StorageOpenMode.Existing);
+        using IStorageFile file = storage.Open(path, StorageOpenMode.Existing);
         long length = file.Length;
         byte[] overhead = new byte[RecordBatch.LogOverhead];
         for (long position = 0; position < length;)
@@ -57,7 +54,7 @@ internal sealed class SnapshotFileReader(IStorage storage, string path)
             if (file.Read(overhead, position) < overhead.Length || !RecordBatch.TryReadSize(overhead, out int size)
                 || size > length - position || size > MetadataBatchCodec.MaxBatchBytes + RecordBatch.HeaderSize)
             {
-                throw new MetadataException($"The snapshot {_path} is cut off or damaged at position {position}.");
+                throw new MetadataException($"The snapshot {path} is cut off or damaged at position {position}.");
             }
             byte[] bytes = new byte[size];
             file.Read(bytes, position);

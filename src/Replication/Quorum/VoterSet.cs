@@ -47,17 +47,7 @@ public sealed record Voter(int NodeId, Uuid DirectoryId, ImmutableArray<BrokerEn
     };
 
     /// <summary>Where the voter is reached by a listener, or null.</summary>
-    internal QuorumNode? NodeAt(string listener)
-    {
-        foreach (BrokerEndpoint endpoint in Endpoints)
-        {
-            if (endpoint.ListenerName == listener)
-            {
-                return new QuorumNode(NodeId, endpoint.Host, endpoint.Port);
-            }
-        }
-        return null;
-    }
+    internal QuorumNode? NodeAt(string listener) => QuorumNode.At(NodeId, Endpoints, listener);
 
     /// <summary>True if both say the same in a record, which has no security protocols.</summary>
     public bool Equals(Voter? other) => other is not null
@@ -79,6 +69,9 @@ public sealed record VoterSet(short KRaftVersion, ImmutableArray<Voter> Voters)
 {
     /// <summary>Nothing known.</summary>
     public static VoterSet Empty { get; } = new(0, []);
+
+    /// <summary>The node ids of the voters.</summary>
+    internal IEnumerable<int> NodeIds => Voters.Select(voter => voter.NodeId);
 
     /// <summary>The voter with an id, or null.</summary>
     public Voter? Find(int nodeId)

@@ -4,28 +4,18 @@ namespace Compat.Replication.Throttling;
 /// A rate that is held over a sliding window, as Kafka holds those of replication: what was copied in the samples of the window, over the
 /// time that they cover so far. Safe for any number of threads.
 /// </summary>
-public sealed class ReplicationQuota
+/// <param name="time">The clock.</param>
+/// <param name="samples">replication.quota.window.num.</param>
+/// <param name="sample">replication.quota.window.size.seconds.</param>
+public sealed class ReplicationQuota(TimeProvider time, int samples, TimeSpan sample)
 {
     /// <summary>The rate that throttles nothing.</summary>
     public const long Unlimited = long.MaxValue;
 
     private readonly Lock _lock = new();
     private readonly List<(TimeSpan Start, long Bytes)> _samples = [];
-    private readonly TimeProvider _time;
-    private readonly TimeSpan _sample;
-    private readonly TimeSpan _window;
+    private readonly TimeSpan _window = sample * samples;
     private long _bytesPerSecond = Unlimited;
-
-    /// <summary>Makes a quota without a limit.</summary>
-    /// <param name="time">The clock.</param>
-    /// <param name="samples">replication.quota.window.num.</param>
-    /// <param name="sample">replication.quota.window.size.seconds.</param>
-    public ReplicationQuota(TimeProvider time, int samples, TimeSpan sample)
-    {
-        _time = time;
-        _sample = sample;
-        _window = sample * samples;
-    }
 
     /// <summary>The most bytes a second.</summary>
     public long BytesPerSecond
@@ -53,7 +43,7 @@ public sealed class ReplicationQuota
                 }
                 // The first moments of a window say nothing of a rate.
                 TimeSpan covered = now - _samples[0].Start;
-                return _samples.Sum(each => each.Bytes) / (covered > _sample ? covered : _sample).TotalSeconds > limit;
+                return _samples.Sum(each => each.Bytes) / (covered > sample ? covered : sample).TotalSeconds > limit;
             }
         }
     }
@@ -64,7 +54,7 @@ public sealed class ReplicationQuota
         lock (_lock)
         {
             TimeSpan now = Forget();
-            if (_samples.Count == 0 || now - _samples[^1].Start >= _sample)
+            if (_samples.Count == 0 || now - _samples[^1].Start >= sample)
             {
                 _samples.Add((now, 0));
             }
@@ -74,7 +64,7 @@ public sealed class ReplicationQuota
 
     private TimeSpan Forget()
     {
-        TimeSpan now = _time.GetElapsedTime(0);
+        TimeSpan now = time.GetElapsedTime(0);
         _samples.RemoveAll(each => now - each.Start >= _window);
         return now;
     }

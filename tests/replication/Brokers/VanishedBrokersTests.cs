@@ -1,6 +1,5 @@
 using Compat.Replication.Brokers;
 using Compat.Replication.Metadata;
-using Compat.Replication.Quorum;
 using Compat.Replication.Tests.Metadata;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,7 +1,6 @@
 using System.Buffers;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
-using Compat.Replication.Quorum;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using static Compat.Replication.Tests.Metadata.Records;

@@ -1,5 +1,4 @@
 using Compat.Replication.Metadata;
-using Compat.Replication.Quorum;
 using Compat.Wire.Messages;
 using static Compat.Replication.Tests.Metadata.Records;
 

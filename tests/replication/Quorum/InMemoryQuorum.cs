@@ -159,9 +159,6 @@ internal sealed class InMemoryQuorum : IMetadataQuorum
         return new(OutcomeOf(proposal));
     }
 
-    public ValueTask<long?> ReadBarrierAsync(CancellationToken cancellation = default) =>
-        new(_cluster.IsLeader(this, Leader.Epoch) && !_isIsolated ? HighWatermark : null);
-
     public string? UpgradeKRaftVersion(int epoch, short level, bool isTrial) => level == KRaftVersion ? null : "The level is fixed.";
 
     public void Resign(int epoch)

@@ -1,3 +1,4 @@
+using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;
 using static Compat.Replication.Tests.Metadata.Records;
 

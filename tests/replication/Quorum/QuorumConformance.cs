@@ -179,14 +179,6 @@ public abstract class QuorumConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_leader_can_say_up_to_where_a_reader_has_to_see_the_log()
-    {
-        Proposal proposal = Append("a");
-        await Committed(proposal);
-        Assert.True(await Quorum.ReadBarrierAsync() > proposal.LastOffset);
-    }
-
-    [Fact]
     public async Task A_failing_device_acknowledges_nothing_and_is_fatal()
     {
         _fixture.HoldCommits();

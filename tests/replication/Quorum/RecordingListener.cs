@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Compat.Replication.Metadata;
-using Compat.Replication.Quorum;
 using Compat.Wire.Messages;
 
 namespace Compat.Replication.Tests.Quorum;

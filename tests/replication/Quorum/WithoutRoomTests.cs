@@ -1,4 +1,5 @@
 using Compat.Log.Storage;
+using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;
 using Compat.Wire;
 using static Compat.Replication.Tests.Metadata.Records;

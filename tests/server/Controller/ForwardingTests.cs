@@ -6,7 +6,7 @@ using Compat.Brokers.Transport;
 using Compat.Client.Peers;
 using Compat.Platform;
 using Compat.Replication.Controller;
-using Compat.Replication.Quorum;
+using Compat.Replication.Metadata;
 using Compat.Server.Tests.Configuration;
 using Compat.Wire;
 using Compat.Wire.Messages;

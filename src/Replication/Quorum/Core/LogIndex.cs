@@ -1,4 +1,5 @@
 using Compat.Log.Epochs;
+using Compat.Replication.Metadata;
 
 namespace Compat.Replication.Quorum.Core;
 
@@ -20,30 +21,21 @@ internal enum FetchFit
 /// A record is identified by offset and epoch, and so is the log before it.
 /// </summary>
 /// <remarks>Invariant: StartOffset &lt;= FlushedOffset &lt;= EndOffset; epochs and their start offsets both grow.</remarks>
-internal sealed class LogIndex
+internal sealed class LogIndex(
+    long startOffset, long endOffset, IEnumerable<EpochEntry> epochs, OffsetAndEpoch? earliestSnapshot, OffsetAndEpoch? latestSnapshot)
 {
-    private readonly List<EpochEntry> _epochs;
+    private readonly List<EpochEntry> _epochs = [.. epochs];
 
-    public LogIndex(long startOffset, long endOffset, IEnumerable<EpochEntry> epochs, OffsetAndEpoch? earliestSnapshot, OffsetAndEpoch? latestSnapshot)
-    {
-        StartOffset = startOffset;
-        EndOffset = endOffset;
-        FlushedOffset = endOffset;
-        EarliestSnapshot = earliestSnapshot;
-        LatestSnapshot = latestSnapshot;
-        _epochs = [.. epochs];
-    }
+    public long StartOffset { get; private set; } = startOffset;
 
-    public long StartOffset { get; private set; }
-
-    public long EndOffset { get; private set; }
+    public long EndOffset { get; private set; } = endOffset;
 
     /// <summary>What is on the disk: everything below.</summary>
-    public long FlushedOffset { get; private set; }
+    public long FlushedOffset { get; private set; } = endOffset;
 
-    public OffsetAndEpoch? EarliestSnapshot { get; private set; }
+    public OffsetAndEpoch? EarliestSnapshot { get; private set; } = earliestSnapshot;
 
-    public OffsetAndEpoch? LatestSnapshot { get; private set; }
+    public OffsetAndEpoch? LatestSnapshot { get; private set; } = latestSnapshot;
 
     /// <summary>The epoch of the last record, that of the snapshot if there is none behind it, or 0.</summary>
     public int LastEpoch => _epochs.Count > 0 ? _epochs[^1].Epoch : LatestSnapshot?.Epoch ?? 0;

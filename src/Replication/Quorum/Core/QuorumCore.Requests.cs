@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using Compat.Client.Peers;
+using Compat.Replication.Metadata;
 using Compat.Wire;
 
 namespace Compat.Replication.Quorum.Core;
@@ -137,15 +139,6 @@ internal sealed partial class QuorumCore
 
     private bool IsForThisNode(ReplicaKey voter) => !voter.IsSome || voter.Covers(Self);
 
-    private QuorumNode? NodeOf(int leaderId, IEnumerable<BrokerEndpoint> endpoints)
-    {
-        foreach (BrokerEndpoint endpoint in endpoints)
-        {
-            if (endpoint.ListenerName == Options.ControllerListener)
-            {
-                return new QuorumNode(leaderId, endpoint.Host, endpoint.Port);
-            }
-        }
-        return NodeOf(leaderId);
-    }
+    /// <summary>A node at the endpoints that it names itself, or else at those of the voters.</summary>
+    internal QuorumNode? NodeOf(int id, ImmutableArray<BrokerEndpoint> endpoints) => QuorumNode.At(id, endpoints, Options.ControllerListener) ?? NodeOf(id);
 }

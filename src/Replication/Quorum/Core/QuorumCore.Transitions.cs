@@ -1,3 +1,5 @@
+using Compat.Replication.Metadata;
+
 namespace Compat.Replication.Quorum.Core;
 
 /// <summary>Going from one state to the next.</summary>
@@ -36,7 +38,7 @@ internal sealed partial class QuorumCore
         Become(new FollowerState(this, epoch, leader, votedFor));
     }
 
-    internal void BecomeProspective() => Become(new ProspectiveState(this, _state));
+    internal void BecomeProspective() => Become(new ProspectiveState(this, Epoch, _state.LeaderId, _state.LeaderNode, _state.VotedFor));
 
     internal void BecomeCandidate() => Become(new CandidateState(this, Epoch + 1));
 

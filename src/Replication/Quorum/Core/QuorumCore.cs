@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using Compat.Replication.Metadata;
 using Compat.Wire.Records;
 
 namespace Compat.Replication.Quorum.Core;
@@ -47,10 +49,11 @@ internal sealed partial class QuorumCore
     /// <param name="voters">The voters of that log.</param>
     /// <param name="random">For election timeouts.</param>
     /// <param name="rules">The rules; null for those that are right.</param>
-    public QuorumCore(QuorumCoreOptions options, LogIndex log, VoterHistory voters, Random random, QuorumRules? rules = null)
+    public QuorumCore(MetadataQuorumOptions options, LogIndex log, VoterHistory voters, Random random, QuorumRules? rules = null)
     {
         Rules = rules ?? new QuorumRules();
         Options = options;
+        Bootstrap = options.BootstrapNodes();
         Log = log;
         VoterHistory = voters;
         _random = random;
@@ -59,9 +62,12 @@ internal sealed partial class QuorumCore
         _state = new UnattachedState(this, 0, -1, ReplicaKey.None, long.MaxValue);
     }
 
-    public QuorumCoreOptions Options { get; }
+    public MetadataQuorumOptions Options { get; }
 
-    public ReplicaKey Self => Options.Self;
+    public ReplicaKey Self => new(Options.NodeId, Options.DirectoryId);
+
+    /// <summary>The nodes to ask for the leader while it is not known.</summary>
+    public ImmutableArray<QuorumNode> Bootstrap { get; }
 
     public LogIndex Log { get; }
 

@@ -1,3 +1,5 @@
+using Compat.Replication.Metadata;
+
 namespace Compat.Replication.Quorum.Core;
 
 /// <summary>

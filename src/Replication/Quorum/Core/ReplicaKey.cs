@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using Compat.Client.Peers;
 using Compat.Wire;
 
 namespace Compat.Replication.Quorum.Core;
@@ -29,6 +31,10 @@ internal readonly record struct ReplicaKey(int Id, Uuid DirectoryId)
 /// <param name="Port">Its port.</param>
 internal readonly record struct QuorumNode(int Id, string Host, int Port)
 {
+    /// <summary>A node at its endpoint for a listener; null if it has none.</summary>
+    public static QuorumNode? At(int id, ImmutableArray<BrokerEndpoint> endpoints, string listener) =>
+        BrokerEndpoint.Find(endpoints, listener) is { } endpoint ? new QuorumNode(id, endpoint.Host, endpoint.Port) : null;
+
     /// <inheritdoc/>
     public override string ToString() => $"{Id}@{Host}:{Port}";
 }

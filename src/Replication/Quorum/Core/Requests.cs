@@ -4,13 +4,10 @@ namespace Compat.Replication.Quorum.Core;
 /// The requests under way: one a node, so that a slow node is not flooded, and a pause after a failure. Requests about voters have a slot of
 /// their own, because no commit waits for them. An answer that belongs to no request came too late.
 /// </summary>
-internal sealed class Requests
+internal sealed class Requests(MetadataQuorumOptions options)
 {
     private readonly Dictionary<(int NodeId, bool IsAside), Target> _targets = [];
-    private readonly QuorumCoreOptions _options;
     private long _lastCorrelationId;
-
-    public Requests(QuorumCoreOptions options) => _options = options;
 
     /// <summary>True if a node can be asked now.</summary>
     public bool IsReady(int nodeId, long nowMs, bool isAside = false) => !_targets.TryGetValue((nodeId, isAside), out Target? target) || nowMs >= target.BusyUntilMs;
@@ -26,7 +23,7 @@ internal sealed class Requests
     public long Begin(int nodeId, long nowMs, int extraWaitMs, bool isAside = false)
     {
         long correlationId = ++_lastCorrelationId;
-        _targets[(nodeId, isAside)] = new Target(correlationId, nowMs + _options.RequestTimeoutMs + extraWaitMs);
+        _targets[(nodeId, isAside)] = new Target(correlationId, nowMs + options.RequestTimeoutMs + extraWaitMs);
         return correlationId;
     }
 
@@ -38,7 +35,7 @@ internal sealed class Requests
     }
 
     /// <summary>Lets a node alone for a while.</summary>
-    public void BackOff(int nodeId, long nowMs, bool isAside) => _targets[(nodeId, isAside)] = new Target(null, nowMs + _options.RetryBackoffMs);
+    public void BackOff(int nodeId, long nowMs, bool isAside) => _targets[(nodeId, isAside)] = new Target(null, nowMs + options.RetryBackoffMs);
 
     /// <summary>Forgets everything: in another epoch other things are asked.</summary>
     public void Reset() => _targets.Clear();

@@ -1,4 +1,5 @@
 using Compat.Client.Peers;
+using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;
 using Compat.Replication.Quorum.Core;
 using Compat.Wire;
@@ -175,13 +176,15 @@ internal sealed class CoreScript
     private SendRequest? LastTo(int node, bool isAside) =>
         _effects.OfType<SendRequest>().LastOrDefault(send => send.To.Id == node && IsAside(send.Request) == isAside);
 
-    private QuorumCoreOptions Options(bool isVoter) => new()
+    private MetadataQuorumOptions Options(bool isVoter) => new()
     {
-        Self = Self,
+        NodeId = Self.Id,
+        DirectoryId = Self.DirectoryId,
+        LogDirectory = "",
         CanBeVoter = isVoter,
         JoinsByItself = _joinsByItself,
         Endpoints = [Endpoint(Self.Id)],
-        Bootstrap = [.. Voters.Voters.Select(voter => voter.NodeAt("CONTROLLER")!.Value)],
+        Voters = Voters.Voters,
     };
 
     private void Take() => _effects.AddRange(Core.TakeEffects());

@@ -119,14 +119,16 @@ internal sealed class QuorumSimulation
 
     public void After(long delayMs, Action action) => _events.Enqueue(action, (NowMs + delayMs, ++_order));
 
-    public QuorumCoreOptions OptionsOf(SimulatedReplica replica) => new()
+    public MetadataQuorumOptions OptionsOf(SimulatedReplica replica) => new()
     {
-        Self = replica.Key,
+        NodeId = replica.Id,
+        DirectoryId = replica.Key.DirectoryId,
+        LogDirectory = "",
         CanBeVoter = replica.IsController,
         JoinsByItself = _joinByThemselves,
         ControllerListener = EndpointOf(1).ListenerName,
         Endpoints = replica.IsController ? [EndpointOf(replica.Id)] : [],
-        Bootstrap = [.. Replicas.Where(each => each.IsController).Select(each => new QuorumNode(each.Id, EndpointOf(each.Id).Host, EndpointOf(each.Id).Port))],
+        Voters = [.. Replicas.Where(each => each.IsController).Select(each => new Voter(each.Id, Uuid.Zero, [EndpointOf(each.Id)]))],
         FetchMaxBytes = 600,
         FetchSnapshotMaxBytes = 1_000,
         RequestTimeoutMs = RequestTimeoutMs,

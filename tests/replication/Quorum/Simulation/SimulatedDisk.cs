@@ -1,4 +1,5 @@
 using Compat.Log.Epochs;
+using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;
 using Compat.Replication.Quorum.Core;
 using Compat.Wire.Records;

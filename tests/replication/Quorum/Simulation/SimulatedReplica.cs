@@ -1,3 +1,4 @@
+using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;
 using Compat.Replication.Quorum.Core;
 using Compat.Wire;

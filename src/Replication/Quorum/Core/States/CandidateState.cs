@@ -1,25 +1,17 @@
 namespace Compat.Replication.Quorum.Core;
 
 /// <summary>A voter that stands for election in an epoch of its own making, and has given itself its vote.</summary>
-internal sealed class CandidateState : NomineeState
+internal sealed class CandidateState(QuorumCore core, int epoch) : NomineeState(core, epoch, core.Self, isPreVote: false)
 {
     private const int LeastBackoffMs = 50;
 
     private long? _backoffUntilMs;
-
-    public CandidateState(QuorumCore core, int epoch)
-        : base(core, epoch, core.Self, isPreVote: false)
-    {
-    }
 
     /// <inheritdoc/>
     public override long? ElectionDeadlineToKeepMs => ElectionDeadlineMs;
 
     /// <inheritdoc/>
     protected override long EndMs => _backoffUntilMs ?? (ElectionDeadlineMs + Core.PatienceMs);
-
-    /// <inheritdoc/>
-    public override bool Grants(VoteRequest request, bool isUpToDate) => request.IsPreVote && GrantsPreVote(hearsLeader: false, isUpToDate);
 
     protected override void OnWon() => Core.BecomeLeader(Election.Granting);
 

@@ -1,20 +1,13 @@
 namespace Compat.Replication.Quorum.Core;
 
 /// <summary>The state of a node in an epoch: what it does, and how it answers.</summary>
-internal abstract class EpochState
+internal abstract class EpochState(QuorumCore core, int epoch, ReplicaKey votedFor)
 {
-    protected EpochState(QuorumCore core, int epoch, ReplicaKey votedFor)
-    {
-        Core = core;
-        Epoch = epoch;
-        VotedFor = votedFor;
-    }
-
     /// <summary>The epoch.</summary>
-    public int Epoch { get; }
+    public int Epoch { get; } = epoch;
 
     /// <summary>Whom this node has voted for in the epoch.</summary>
-    public ReplicaKey VotedFor { get; }
+    public ReplicaKey VotedFor { get; } = votedFor;
 
     /// <summary>The leader of the epoch, alive or not, -1 while it is not known. A node that knows it votes for no other.</summary>
     public virtual int LeaderId => -1;
@@ -40,14 +33,14 @@ internal abstract class EpochState
     /// <summary>When the next election is due, if that holds on in another epoch too; null for a fresh timeout.</summary>
     public virtual long? ElectionDeadlineToKeepMs => null;
 
-    protected QuorumCore Core { get; }
+    protected QuorumCore Core { get; } = core;
 
     protected long NowMs => Core.NowMs;
 
-    /// <summary>Whether a vote in this epoch, or a PreVote, is granted.</summary>
+    /// <summary>Whether a vote or a PreVote is granted. By default only a PreVote is: the epoch has a leader, or this node's own vote.</summary>
     /// <param name="request">The request.</param>
     /// <param name="isUpToDate">Whether the candidate has all of this node's log.</param>
-    public abstract bool Grants(VoteRequest request, bool isUpToDate);
+    public virtual bool Grants(VoteRequest request, bool isUpToDate) => request.IsPreVote && GrantsPreVote(hearsLeader: false, isUpToDate);
 
     /// <summary>The same state with the vote given.</summary>
     public virtual EpochState WithVote(ReplicaKey candidate) => throw new InvalidOperationException($"{GetType().Name} gives no vote.");
@@ -85,6 +78,19 @@ internal abstract class EpochState
         ? GrantsPreVote(hearsLeader: false, isUpToDate)
         : Core.Rules.MayVote(VotedFor, LeaderId, request.Candidate, isUpToDate);
 
+    /// <summary>When the next request can be sent to a node; always later than now.</summary>
+    protected long ReadyAtMs(int nodeId) => Math.Max(Core.Requests.BusyUntilMs(nodeId), NowMs + 1);
+
+    /// <summary>A deadline, or the time before it at which one of some nodes can be asked again.</summary>
+    protected long EarliestOf(long deadlineMs, IEnumerable<int> nodeIds)
+    {
+        foreach (int nodeId in nodeIds)
+        {
+            deadlineMs = Math.Min(deadlineMs, ReadyAtMs(nodeId));
+        }
+        return deadlineMs;
+    }
+
     /// <summary>Asks one of the known addresses for the log, and thereby for the leader.</summary>
     protected void FetchFromAnyNode()
     {
@@ -102,7 +108,7 @@ internal abstract class EpochState
         long readyMs = long.MaxValue;
         foreach (QuorumNode node in Others)
         {
-            long busyUntilMs = Math.Max(Core.Requests.BusyUntilMs(node.Id), NowMs + 1);
+            long busyUntilMs = ReadyAtMs(node.Id);
             if (Core.Requests.IsUnderWay(node.Id, NowMs))
             {
                 return busyUntilMs;
@@ -112,5 +118,5 @@ internal abstract class EpochState
         return readyMs;
     }
 
-    private IEnumerable<QuorumNode> Others => Core.Options.Bootstrap.Where(node => node.Id != Core.Self.Id);
+    private IEnumerable<QuorumNode> Others => Core.Bootstrap.Where(node => node.Id != Core.Self.Id);
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Compat.Replication.Metadata;
 using Compat.Wire;
 
 namespace Compat.Replication.Quorum.Core;
@@ -7,32 +8,23 @@ namespace Compat.Replication.Quorum.Core;
 /// The node follows the leader of the epoch: it fetches, truncates records that the leader lacks, and learns what is committed. A voter that
 /// cannot fetch for a while asks whether it would be elected; another node asks others for a newer leader.
 /// </summary>
-internal sealed class FollowerState : EpochState
+internal sealed class FollowerState(QuorumCore core, int epoch, QuorumNode leader, ReplicaKey votedFor) : EpochState(core, epoch, votedFor)
 {
-    private readonly QuorumNode _leader;
-    private readonly Introduction _introduction;
-    private long _fetchDeadlineMs;
+    private readonly Introduction _introduction = new(core);
+    private long _fetchDeadlineMs = core.NowMs + core.Options.FetchTimeoutMs;
     private long? _heardAtMs;
     private long? _fetchedAtMs;
     private long? _currentAtMs;
     private SnapshotFetch? _snapshot;
 
-    public FollowerState(QuorumCore core, int epoch, QuorumNode leader, ReplicaKey votedFor)
-        : base(core, epoch, votedFor)
-    {
-        _leader = leader;
-        _introduction = new Introduction(core);
-        _fetchDeadlineMs = NowMs + core.Options.FetchTimeoutMs;
-    }
+    /// <inheritdoc/>
+    public override int LeaderId => leader.Id;
 
     /// <inheritdoc/>
-    public override int LeaderId => _leader.Id;
+    public override QuorumNode? LeaderNode => leader;
 
     /// <inheritdoc/>
-    public override QuorumNode? LeaderNode => _leader;
-
-    /// <inheritdoc/>
-    public override int NamedLeaderId => Core.Rules.MayName(HasHeard) ? _leader.Id : -1;
+    public override int NamedLeaderId => Core.Rules.MayName(HasHeard) ? leader.Id : -1;
 
     /// <inheritdoc/>
     public override long? CurrentAtMs => _currentAtMs;
@@ -42,8 +34,8 @@ internal sealed class FollowerState : EpochState
     {
         get
         {
-            long fetchMs = IsUnflushed ? long.MaxValue : Math.Max(Core.Requests.BusyUntilMs(_leader.Id), NowMs + 1);
-            long asksAroundMs = Core.Requests.IsUnderWay(_leader.Id, NowMs) ? long.MaxValue : NextAnyNodeReadyMs();
+            long fetchMs = IsUnflushed ? long.MaxValue : ReadyAtMs(leader.Id);
+            long asksAroundMs = Core.Requests.IsUnderWay(leader.Id, NowMs) ? long.MaxValue : NextAnyNodeReadyMs();
             return Math.Min(Core.StandsForElection && !IsUnflushed ? _fetchDeadlineMs : long.MaxValue, Math.Min(fetchMs, asksAroundMs));
         }
     }
@@ -63,17 +55,17 @@ internal sealed class FollowerState : EpochState
         // After a successful fetch this node knows the leader, and the voters that its log names.
         if (HasHeard && _snapshot is null && _introduction.Next() is { } request)
         {
-            Core.TrySendAside(_leader, request);
+            Core.TrySendAside(leader, request);
         }
         if (Core.StandsForElection && (Core.IsOnlyVoter || (NowMs >= _fetchDeadlineMs && !IsUnflushed)))
         {
             Core.BecomeProspective();
         }
-        else if (Core.Requests.IsReady(_leader.Id, NowMs))
+        else if (Core.Requests.IsReady(leader.Id, NowMs))
         {
             FetchFromLeader();
         }
-        else if (!Core.Requests.IsUnderWay(_leader.Id, NowMs))
+        else if (!Core.Requests.IsUnderWay(leader.Id, NowMs))
         {
             // The leader does not answer: another node may know a newer one.
             FetchFromAnyNode();
@@ -116,7 +108,7 @@ internal sealed class FollowerState : EpochState
     /// <summary>A broken connection tells sooner than any timeout that the leader's process has ended.</summary>
     public override void OnFailure(int nodeId, RequestFailure failure)
     {
-        if (nodeId == _leader.Id && failure == RequestFailure.Broken)
+        if (nodeId == leader.Id && failure == RequestFailure.Broken)
         {
             _heardAtMs = null;
             _fetchDeadlineMs = Math.Min(_fetchDeadlineMs, NowMs + Core.RandomMs(Core.Options.ElectionJitterMs));
@@ -145,7 +137,7 @@ internal sealed class FollowerState : EpochState
 
     private bool OnFetched(int from, FetchLogAnswer answer)
     {
-        if (from != _leader.Id && from >= 0)
+        if (from != leader.Id && from >= 0)
         {
             return false;
         }
@@ -180,7 +172,7 @@ internal sealed class FollowerState : EpochState
 
     private bool OnSnapshotPiece(int from, FetchSnapshotAnswer piece)
     {
-        if (from != _leader.Id || _snapshot is not { } snapshot || piece.SnapshotId != snapshot.Id || piece.Position != snapshot.Position)
+        if (from != leader.Id || _snapshot is not { } snapshot || piece.SnapshotId != snapshot.Id || piece.Position != snapshot.Position)
         {
             return false;
         }
@@ -208,13 +200,13 @@ internal sealed class FollowerState : EpochState
         {
             if (!snapshot.IsComplete)
             {
-                Core.MaybeSend(_leader, () => new FetchSnapshotRequest(
+                Core.MaybeSend(leader, () => new FetchSnapshotRequest(
                     Epoch, Core.Self, snapshot.Id, snapshot.Position, Core.Options.FetchSnapshotMaxBytes));
             }
         }
         else if (!IsUnflushed)
         {
-            Core.MaybeSend(_leader, () => Core.NextFetch(Core.Options.FetchMaxWaitMs), Core.Options.FetchMaxWaitMs);
+            Core.MaybeSend(leader, () => Core.NextFetch(Core.Options.FetchMaxWaitMs), Core.Options.FetchMaxWaitMs);
         }
     }
 

@@ -6,30 +6,23 @@ namespace Compat.Replication.Quorum.Core;
 /// What a follower has to tell its leader beside its fetches (KIP-853): where it listens and which levels of kraft.version it has, if the
 /// leader cannot know; and that it wants to vote, if it is to join by itself.
 /// </summary>
-internal sealed class Introduction
+internal sealed class Introduction(QuorumCore core)
 {
     /// <summary>A leader listens to one at a time, so the voters begin one after the other.</summary>
     private const int BetweenVotersMs = 100;
 
-    private readonly QuorumCore _core;
-    private long _dueMs;
+    private long _dueMs = core.NowMs + (BetweenVotersMs * (1 + core.Voters.Voters.Count(voter => voter.NodeId < core.Self.Id)));
     private bool _isKnown;
-
-    public Introduction(QuorumCore core)
-    {
-        _core = core;
-        _dueMs = core.NowMs + (BetweenVotersMs * (1 + core.Voters.Voters.Count(voter => voter.NodeId < core.Self.Id)));
-    }
 
     /// <summary>The request that is due, or null. The next one is due only after a while: while the leader looks into one, it takes no other.</summary>
     public QuorumRequest? Next()
     {
-        if (_core.NowMs < _dueMs || !_core.Options.CanBeVoter || _core.IsShuttingDown)
+        if (core.NowMs < _dueMs || !core.Options.CanBeVoter || core.IsShuttingDown)
         {
             return null;
         }
-        _dueMs = _core.NowMs + (2 * _core.Options.FetchTimeoutMs) + _core.RandomMs(_core.Options.FetchTimeoutMs);
-        return _core.IsVoter ? Update() : Join();
+        _dueMs = core.NowMs + (2 * core.Options.FetchTimeoutMs) + core.RandomMs(core.Options.FetchTimeoutMs);
+        return core.IsVoter ? Update() : Join();
     }
 
     /// <summary>The leader has answered.</summary>
@@ -39,7 +32,7 @@ internal sealed class Introduction
         if (answer is ChangeVotersAnswer { Error: ErrorCode.None })
         {
             // The voter that this node was with another disk is gone: now it can join itself.
-            _dueMs = _core.NowMs + BetweenVotersMs;
+            _dueMs = core.NowMs + BetweenVotersMs;
         }
     }
 
@@ -48,13 +41,13 @@ internal sealed class Introduction
 
     private UpdateVoterRequest? Update()
     {
-        Voter self = _core.Options.AsVoter;
-        bool isKnown = _core.Voters.KRaftVersion > 0 ? self.Equals(_core.Voters.Find(self.NodeId)) : _isKnown;
-        return isKnown ? null : new UpdateVoterRequest(_core.Epoch, self.Key, self.Endpoints, self.KRaftVersions);
+        Voter self = core.Options.AsVoter;
+        bool isKnown = core.Voters.KRaftVersion > 0 ? self.Equals(core.Voters.Find(self.NodeId)) : _isKnown;
+        return isKnown ? null : new UpdateVoterRequest(core.Epoch, self.Key, self.Endpoints, self.KRaftVersions);
     }
 
     private QuorumRequest? Join() =>
-        !_core.Options.JoinsByItself || _core.Voters.KRaftVersion == 0 ? null
-        : _core.Voters.Find(_core.Self.Id) is { } former ? new RemoveVoterRequest(former.Key)
-        : new AddVoterRequest(_core.Self, _core.Options.Endpoints, AnswersWhenCommitted: false);
+        !core.Options.JoinsByItself || core.Voters.KRaftVersion == 0 ? null
+        : core.Voters.Find(core.Self.Id) is { } former ? new RemoveVoterRequest(former.Key)
+        : new AddVoterRequest(core.Self, core.Options.Endpoints, AnswersWhenCommitted: false);
 }

@@ -18,7 +18,6 @@ internal sealed class LeaderState : EpochState
     private readonly Dictionary<ReplicaKey, ReplicaProgress> _observers = [];
     private readonly HashSet<int> _heardVoters = [];
     private readonly ParkedFetches _parked = new();
-    private readonly VoterChanges _changes;
     private long _checkQuorumDeadlineMs;
     private long _beginEpochAtMs;
     private VoterSet? _countedVoters;
@@ -29,7 +28,7 @@ internal sealed class LeaderState : EpochState
         _grantingVoters = grantingVoters;
         EpochStartOffset = core.Log.EndOffset;
         _beginEpochAtMs = NowMs;
-        _changes = new VoterChanges(core, this);
+        Changes = new VoterChanges(core, this);
         CountVoters();
     }
 
@@ -37,7 +36,7 @@ internal sealed class LeaderState : EpochState
     public override int LeaderId => Core.Self.Id;
 
     /// <inheritdoc/>
-    public override QuorumNode? LeaderNode => OwnNode;
+    public override QuorumNode? LeaderNode => Core.NodeOf(Core.Self.Id, Core.Options.Endpoints);
 
     /// <inheritdoc/>
     public override int NamedLeaderId => Core.Self.Id;
@@ -49,11 +48,11 @@ internal sealed class LeaderState : EpochState
     public long EpochStartOffset { get; }
 
     /// <summary>Changes of the voters.</summary>
-    public VoterChanges Changes => _changes;
+    public VoterChanges Changes { get; }
 
     /// <inheritdoc/>
     public override long DeadlineMs => Math.Min(
-        Math.Min(_parked.DeadlineMs, _changes.DeadlineMs), IsAlone ? long.MaxValue : Math.Min(QuorumDeadlineMs, _beginEpochAtMs));
+        Math.Min(_parked.DeadlineMs, Changes.DeadlineMs), IsAlone ? long.MaxValue : Math.Min(QuorumDeadlineMs, _beginEpochAtMs));
 
     /// <summary>The last time at which a majority followed this node, so that no other leader could commit anything.</summary>
     public override long? CurrentAtMs
@@ -81,21 +80,6 @@ internal sealed class LeaderState : EpochState
     // One that has removed itself waits for the others.
     private bool IsAlone => _voters.Count == 1 && _voters.ContainsKey(Core.Self.Id);
 
-    private QuorumNode? OwnNode
-    {
-        get
-        {
-            foreach (BrokerEndpoint endpoint in Core.Options.Endpoints)
-            {
-                if (endpoint.ListenerName == Core.Options.ControllerListener)
-                {
-                    return new QuorumNode(Core.Self.Id, endpoint.Host, endpoint.Port);
-                }
-            }
-            return Core.NodeOf(Core.Self.Id);
-        }
-    }
-
     /// <summary>Without a record of its own epoch the leader could commit nothing, so it begins with one.</summary>
     public override void Enter()
     {
@@ -109,7 +93,7 @@ internal sealed class LeaderState : EpochState
     public override void Leave()
     {
         AnswerParked(_parked.TakeAll(), _ => Core.RefuseFetch(ErrorCode.NotLeaderOrFollower));
-        _changes.End(ErrorCode.NotLeaderOrFollower);
+        Changes.End(ErrorCode.NotLeaderOrFollower);
     }
 
     /// <inheritdoc/>
@@ -126,7 +110,7 @@ internal sealed class LeaderState : EpochState
     public override void Poll()
     {
         AnswerParked(_parked.TakeExpired(NowMs), parked => Answer(parked.Request));
-        _changes.Expire();
+        Changes.Expire();
         if (IsAlone)
         {
             return;
@@ -147,13 +131,13 @@ internal sealed class LeaderState : EpochState
     {
         if (answer is ProbeVoterAnswer probed)
         {
-            _changes.OnProbed(from, probed);
+            Changes.OnProbed(from, probed);
         }
         return answer is BeginEpochAnswer or ProbeVoterAnswer;
     }
 
     /// <inheritdoc/>
-    public override void OnFailureAside(int nodeId, RequestFailure failure) => _changes.OnProbed(nodeId, new ProbeVoterAnswer(
+    public override void OnFailureAside(int nodeId, RequestFailure failure) => Changes.OnProbed(nodeId, new ProbeVoterAnswer(
         failure == RequestFailure.Unsupported ? ErrorCode.UnsupportedVersion : ErrorCode.BrokerNotAvailable, new VersionRange(0, 0)));
 
     /// <summary>The log has grown.</summary>
@@ -287,7 +271,7 @@ internal sealed class LeaderState : EpochState
         HighWatermark = offset;
         Core.LearnCommitted(offset);
         Core.AdvanceHighWatermark(offset);
-        _changes.OnCommitted(offset);
+        Changes.OnCommitted(offset);
         AnswerParked(_parked.TakeAll(), parked => Answer(parked.Request));
     }
 

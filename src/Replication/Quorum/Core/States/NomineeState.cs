@@ -1,38 +1,14 @@
 namespace Compat.Replication.Quorum.Core;
 
 /// <summary>A voter that asks the others for their votes.</summary>
-internal abstract class NomineeState : EpochState
+internal abstract class NomineeState(QuorumCore core, int epoch, ReplicaKey votedFor, bool isPreVote) : EpochState(core, epoch, votedFor)
 {
-    private readonly bool _isPreVote;
-
-    protected NomineeState(QuorumCore core, int epoch, ReplicaKey votedFor, bool isPreVote)
-        : base(core, epoch, votedFor)
-    {
-        _isPreVote = isPreVote;
-        Election = new Election(core.Voters.Voters.Select(voter => voter.NodeId), core.Self.Id, core.Rules);
-        ElectionDeadlineMs = core.ElectionDeadlineMs();
-    }
-
     /// <inheritdoc/>
-    public override long DeadlineMs
-    {
-        get
-        {
-            long deadlineMs = EndMs;
-            if (!Election.IsLost)
-            {
-                foreach (int voter in Election.Missing)
-                {
-                    deadlineMs = Math.Min(deadlineMs, Math.Max(Core.Requests.BusyUntilMs(voter), NowMs + 1));
-                }
-            }
-            return deadlineMs;
-        }
-    }
+    public override long DeadlineMs => Election.IsLost ? EndMs : EarliestOf(EndMs, Election.Missing);
 
-    protected Election Election { get; }
+    protected Election Election { get; } = new([.. core.Voters.NodeIds], core.Self.Id, core.Rules);
 
-    protected long ElectionDeadlineMs { get; }
+    protected long ElectionDeadlineMs { get; } = core.ElectionDeadlineMs();
 
     /// <summary>When the election is over, won or not.</summary>
     protected virtual long EndMs => ElectionDeadlineMs;
@@ -85,7 +61,7 @@ internal abstract class NomineeState : EpochState
             if (Core.NodeOf(id) is { } node)
             {
                 var voter = new ReplicaKey(id, Core.Voters.Find(id)!.DirectoryId);
-                Core.MaybeSend(node, () => new VoteRequest(Epoch, Core.Self, voter, Core.Log.End, _isPreVote));
+                Core.MaybeSend(node, () => new VoteRequest(Epoch, Core.Self, voter, Core.Log.End, isPreVote));
             }
         }
     }

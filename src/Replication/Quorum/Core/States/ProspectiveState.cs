@@ -4,25 +4,14 @@ namespace Compat.Replication.Quorum.Core;
 /// A voter that asks whether it would be elected (PreVote, KIP-996) before it raises the epoch. So a node that was cut off
 /// or has restarted does not disturb nodes that hear a leader.
 /// </summary>
-internal sealed class ProspectiveState : NomineeState
+internal sealed class ProspectiveState(
+    QuorumCore core, int epoch, int leaderId, QuorumNode? leaderNode, ReplicaKey votedFor) : NomineeState(core, epoch, votedFor, isPreVote: true)
 {
-    public ProspectiveState(QuorumCore core, EpochState before)
-        : this(core, before.Epoch, before.LeaderId, before.LeaderNode, before.VotedFor)
-    {
-    }
-
-    private ProspectiveState(QuorumCore core, int epoch, int leaderId, QuorumNode? leaderNode, ReplicaKey votedFor)
-        : base(core, epoch, votedFor, isPreVote: true)
-    {
-        LeaderId = leaderId;
-        LeaderNode = leaderNode;
-    }
+    /// <inheritdoc/>
+    public override int LeaderId { get; } = leaderId;
 
     /// <inheritdoc/>
-    public override int LeaderId { get; }
-
-    /// <inheritdoc/>
-    public override QuorumNode? LeaderNode { get; }
+    public override QuorumNode? LeaderNode { get; } = leaderNode;
 
     /// <inheritdoc/>
     public override long? ElectionDeadlineToKeepMs => Election.IsLost ? null : ElectionDeadlineMs;

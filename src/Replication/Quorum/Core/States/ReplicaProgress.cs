@@ -1,15 +1,13 @@
 namespace Compat.Replication.Quorum.Core;
 
 /// <summary>How far a replica has got, as the leader knows it.</summary>
-internal sealed class ReplicaProgress
+internal sealed class ReplicaProgress(ReplicaKey key)
 {
     private long _leaderEndAtLastFetch = -1;
     private long _lastFetchUnixMs = -1;
     private long? _lastLogFetchMs;
 
-    public ReplicaProgress(ReplicaKey key) => Key = key;
-
-    public ReplicaKey Key { get; }
+    public ReplicaKey Key { get; } = key;
 
     /// <summary>The end of its log, all of it on its disk if it votes; -1 if unknown.</summary>
     public long EndOffset { get; set; } = -1;

@@ -6,19 +6,10 @@ namespace Compat.Replication.Quorum.Core;
 /// The node led this epoch and has stepped down: it tells the others, names no leader and grants no vote in it. After enough time for an
 /// election it looks for the leader of a later epoch.
 /// </summary>
-internal sealed class ResignedState : EpochState
+internal sealed class ResignedState(QuorumCore core, int epoch, ImmutableArray<ReplicaKey> successors) : EpochState(core, epoch, ReplicaKey.None)
 {
-    private readonly ImmutableArray<ReplicaKey> _successors;
-    private readonly HashSet<int> _untold;
-    private readonly long _electionDeadlineMs;
-
-    public ResignedState(QuorumCore core, int epoch, ImmutableArray<ReplicaKey> successors)
-        : base(core, epoch, ReplicaKey.None)
-    {
-        _successors = successors;
-        _untold = [.. core.Voters.Voters.Select(voter => voter.NodeId).Where(id => id != core.Self.Id)];
-        _electionDeadlineMs = core.ElectionDeadlineMs();
-    }
+    private readonly HashSet<int> _untold = [.. core.Voters.NodeIds.Where(id => id != core.Self.Id)];
+    private readonly long _electionDeadlineMs = core.ElectionDeadlineMs();
 
     /// <summary>True when every other voter knows.</summary>
     public bool IsEverybodyTold => _untold.Count == 0;
@@ -33,21 +24,7 @@ internal sealed class ResignedState : EpochState
     public override long? ElectionDeadlineToKeepMs => _electionDeadlineMs;
 
     /// <inheritdoc/>
-    public override long DeadlineMs
-    {
-        get
-        {
-            long deadlineMs = Core.IsShuttingDown ? long.MaxValue : _electionDeadlineMs;
-            foreach (int voter in _untold)
-            {
-                deadlineMs = Math.Min(deadlineMs, Math.Max(Core.Requests.BusyUntilMs(voter), NowMs + 1));
-            }
-            return deadlineMs;
-        }
-    }
-
-    /// <inheritdoc/>
-    public override bool Grants(VoteRequest request, bool isUpToDate) => request.IsPreVote && GrantsPreVote(hearsLeader: false, isUpToDate);
+    public override long DeadlineMs => EarliestOf(Core.IsShuttingDown ? long.MaxValue : _electionDeadlineMs, _untold);
 
     /// <inheritdoc/>
     public override bool OnAnswer(int from, QuorumAnswer answer) => answer is EndEpochAnswer && _untold.Remove(from);
@@ -76,7 +53,7 @@ internal sealed class ResignedState : EpochState
         {
             if (Core.NodeOf(voter) is { } node)
             {
-                Core.MaybeSend(node, () => new EndEpochRequest(Epoch, Core.Self.Id, _successors, Core.Options.Endpoints));
+                Core.MaybeSend(node, () => new EndEpochRequest(Epoch, Core.Self.Id, successors, Core.Options.Endpoints));
             }
         }
     }

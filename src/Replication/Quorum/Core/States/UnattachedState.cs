@@ -4,28 +4,20 @@ namespace Compat.Replication.Quorum.Core;
 /// The node knows no leader to follow: it asks around, votes, and as a voter stands for election itself when it has
 /// waited in vain.
 /// </summary>
-internal sealed class UnattachedState : EpochState
+internal sealed class UnattachedState(
+    QuorumCore core, int epoch, int leaderId, ReplicaKey votedFor, long electionDeadlineMs) : EpochState(core, epoch, votedFor)
 {
-    private readonly long _electionDeadlineMs;
-
-    public UnattachedState(QuorumCore core, int epoch, int leaderId, ReplicaKey votedFor, long electionDeadlineMs)
-        : base(core, epoch, votedFor)
-    {
-        LeaderId = leaderId;
-        _electionDeadlineMs = electionDeadlineMs;
-    }
+    /// <inheritdoc/>
+    public override int LeaderId { get; } = leaderId;
 
     /// <inheritdoc/>
-    public override int LeaderId { get; }
-
-    /// <inheritdoc/>
-    public override long? ElectionDeadlineToKeepMs => _electionDeadlineMs;
+    public override long? ElectionDeadlineToKeepMs => electionDeadlineMs;
 
     /// <inheritdoc/>
     public override long DeadlineMs => Core.StandsForElection ? Math.Min(CandidacyMs, NextAnyNodeReadyMs()) : NextAnyNodeReadyMs();
 
     /// <summary>When this node stands for election: a candidate of the epoch has to write that it leads before it can say so.</summary>
-    private long CandidacyMs => _electionDeadlineMs + Core.PatienceMs;
+    private long CandidacyMs => electionDeadlineMs + Core.PatienceMs;
 
     /// <inheritdoc/>
     public override bool Grants(VoteRequest request, bool isUpToDate) => GrantsAsFreeVoter(request, isUpToDate);

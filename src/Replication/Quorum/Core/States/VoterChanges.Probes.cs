@@ -22,7 +22,7 @@ internal sealed partial class VoterChanges
 
     private void FinishAdding(AddVoterRequest add, ProbeVoterAnswer answer)
     {
-        short level = _core.Voters.KRaftVersion;
+        short level = core.Voters.KRaftVersion;
         VersionRange levels = answer.KRaftVersions;
         string aborted = $"Aborted add voter operation for {add.Voter} since";
         if (answer.Error != ErrorCode.None)
@@ -33,14 +33,14 @@ internal sealed partial class VoterChanges
         {
             End(ErrorCode.InvalidRequest, $"{aborted} the {FeatureCatalog.KRaftVersion} range (min: {levels.Min}, max: {levels.Max}) doesn't support the finalized version {level}");
         }
-        else if (!_leader.IsCaughtUp(add.Voter))
+        else if (!leader.IsCaughtUp(add.Voter))
         {
             End(ErrorCode.RequestTimedOut, $"{aborted} it is lagging behind");
         }
         else
         {
-            _change!.Offset = _core.Log.EndOffset;
-            Append(_core.Voters.Add(new Voter(add.Voter.Id, add.Voter.DirectoryId, add.Endpoints) { KRaftVersions = levels }));
+            _change!.Offset = core.Log.EndOffset;
+            Append(core.Voters.Add(new Voter(add.Voter.Id, add.Voter.DirectoryId, add.Endpoints) { KRaftVersions = levels }));
             if (!add.AnswersWhenCommitted)
             {
                 Tell(ErrorCode.None);
@@ -50,17 +50,17 @@ internal sealed partial class VoterChanges
 
     private void FinishUpdating(UpdateVoterRequest update, ProbeVoterAnswer answer)
     {
-        VoterSet voters = _core.Voters;
+        VoterSet voters = core.Voters;
         var voter = new Voter(update.Voter.Id, update.Voter.DirectoryId, update.Endpoints) { KRaftVersions = update.KRaftVersions };
         bool isKeptInLog = voters.KRaftVersion > 0;
         ErrorCode error = answer.Error != ErrorCode.None ? ErrorCode.RequestTimedOut
             : answer.KRaftVersions != voter.KRaftVersions || !voter.KRaftVersions.Contains(voters.KRaftVersion) ? ErrorCode.InvalidRequest
-            : isKeptInLog && !_core.Rules.IsChangeCommitted(_core.VoterHistory.LastOffset, _leader.HighWatermark) ? ErrorCode.RequestTimedOut
+            : isKeptInLog && !core.Rules.IsChangeCommitted(core.VoterHistory.LastOffset, leader.HighWatermark) ? ErrorCode.RequestTimedOut
             : ErrorCode.None;
         if (error == ErrorCode.None && isKeptInLog && !voter.Equals(voters.Find(voter.NodeId)))
         {
             // Answered at once, because the voter does not fetch meanwhile and may be needed for the majority.
-            _change!.Offset = _core.Log.EndOffset;
+            _change!.Offset = core.Log.EndOffset;
             Append(voters.With(voter));
             Tell(ErrorCode.None);
             return;

@@ -9,23 +9,14 @@ namespace Compat.Replication.Quorum.Core;
 /// Changes of the voters, as the leader of an epoch makes them (KIP-853): one at a time, each by a record of the log. A node that is to
 /// vote is asked first which levels of kraft.version it has, which also shows that it is reached where others will look for it.
 /// </summary>
-internal sealed partial class VoterChanges
+internal sealed partial class VoterChanges(QuorumCore core, LeaderState leader)
 {
-    private readonly QuorumCore _core;
-    private readonly LeaderState _leader;
     private VoterChange? _change;
-
-    public VoterChanges(QuorumCore core, LeaderState leader)
-    {
-        _core = core;
-        _leader = leader;
-        Introduced = core.Voters.With(core.Options.AsVoter);
-    }
 
     /// <summary>
     /// The voters as they have introduced themselves in this epoch. With kraft.version 0 nothing else says which directories and levels they have.
     /// </summary>
-    public VoterSet Introduced { get; private set; }
+    public VoterSet Introduced { get; private set; } = core.Voters.With(core.Options.AsVoter);
 
     /// <summary>When a change has taken too long.</summary>
     public long DeadlineMs => _change?.DeadlineMs ?? long.MaxValue;
@@ -41,15 +32,15 @@ internal sealed partial class VoterChanges
         {
             string endpoints = string.Join(", ", request.Endpoints.Select(each => $"{each.ListenerName}://{each.Host}:{each.Port}"));
             return new(
-                ErrorCode.InvalidRequest, $"Add voter request didn't include the endpoint ({endpoints}) for the default listener {_core.Options.ControllerListener}");
+                ErrorCode.InvalidRequest, $"Add voter request didn't include the endpoint ({endpoints}) for the default listener {core.Options.ControllerListener}");
         }
         if (ReasonToWait("adding") is { } refusal)
         {
             return refusal;
         }
-        if (_core.Voters.Find(request.Voter.Id) is not null)
+        if (core.Voters.Find(request.Voter.Id) is not null)
         {
-            return new(ErrorCode.DuplicateVoter, $"The voter id for {request.Voter} is already part of the set of voters {_core.Voters.DescribeKeys()}.");
+            return new(ErrorCode.DuplicateVoter, $"The voter id for {request.Voter} is already part of the set of voters {core.Voters.DescribeKeys()}.");
         }
         return TryProbe(token, request, node)
             ? null
@@ -67,12 +58,12 @@ internal sealed partial class VoterChanges
         {
             return refusal;
         }
-        VoterSet voters = _core.Voters;
+        VoterSet voters = core.Voters;
         if (voters.Find(request.Voter.Id)?.Key != request.Voter || voters.Voters.Length == 1)
         {
             return new(ErrorCode.VoterNotFound, $"Cannot remove voter {request.Voter} from the set of voters {voters.DescribeKeys()}");
         }
-        _change = new VoterChange(token, request, DeadlineFromNowMs) { Offset = _core.Log.EndOffset };
+        _change = new VoterChange(token, request, DeadlineFromNowMs) { Offset = core.Log.EndOffset };
         Append(voters.Remove(request.Voter.Id));
         return null;
     }
@@ -82,8 +73,8 @@ internal sealed partial class VoterChanges
     {
         VersionRange levels = request.KRaftVersions;
         ErrorCode error = !request.Voter.IsWhole || levels.Min < 0 || levels.Max < levels.Min ? ErrorCode.InvalidRequest
-            : !_core.Voters.IsVoter(request.Voter) ? ErrorCode.VoterNotFound
-            : IsBusy || !_core.Rules.HasCommittedInEpoch(_leader.HighWatermark) ? ErrorCode.RequestTimedOut
+            : !core.Voters.IsVoter(request.Voter) ? ErrorCode.VoterNotFound
+            : IsBusy || !core.Rules.HasCommittedInEpoch(leader.HighWatermark) ? ErrorCode.RequestTimedOut
             : NodeAt(request.Voter, request.Endpoints) is not { } node ? ErrorCode.InvalidRequest
             : TryProbe(token, request, node) ? ErrorCode.None
             : ErrorCode.RequestTimedOut;
@@ -96,9 +87,9 @@ internal sealed partial class VoterChanges
     /// <returns>Why it cannot be; null if it can.</returns>
     public string? Upgrade(short level, bool isTrial)
     {
-        if (level <= _core.Voters.KRaftVersion)
+        if (level <= core.Voters.KRaftVersion)
         {
-            return level == _core.Voters.KRaftVersion ? null : "Can't downgrade the version of this feature.";
+            return level == core.Voters.KRaftVersion ? null : "Can't downgrade the version of this feature.";
         }
         int[] lacking = [.. Introduced.Voters.Where(voter => !voter.Key.IsWhole || !voter.KRaftVersions.Contains(level)).Select(voter => voter.NodeId)];
         if (lacking.Length > 0)
@@ -125,7 +116,7 @@ internal sealed partial class VoterChanges
     /// <summary>Gives up what has taken too long. Its record may still be committed, and the next change waits for that.</summary>
     public void Expire()
     {
-        if (_core.NowMs >= DeadlineMs)
+        if (core.NowMs >= DeadlineMs)
         {
             End(ErrorCode.RequestTimedOut);
         }
@@ -147,28 +138,28 @@ internal sealed partial class VoterChanges
         }
     }
 
-    private long DeadlineFromNowMs => _core.NowMs + _core.Options.RequestTimeoutMs;
+    private long DeadlineFromNowMs => core.NowMs + core.Options.RequestTimeoutMs;
 
     private ChangeVotersAnswer? ReasonToWait(string what)
     {
-        long highWatermark = _leader.HighWatermark;
-        long lastChange = _core.VoterHistory.LastOffset;
+        long highWatermark = leader.HighWatermark;
+        long lastChange = core.VoterHistory.LastOffset;
         return IsBusy ? new(ErrorCode.RequestTimedOut, "Request timed out waiting for leader to handle previous voter change request")
-            : !_core.Rules.HasCommittedInEpoch(highWatermark)
+            : !core.Rules.HasCommittedInEpoch(highWatermark)
                 ? new(ErrorCode.RequestTimedOut, "Request timed out waiting for leader to establish HWM and fence previous voter changes")
-            : _core.Voters.KRaftVersion == 0
+            : core.Voters.KRaftVersion == 0
                 ? new(ErrorCode.UnsupportedVersion, $"Cluster doesn't support {what} voter because the {FeatureCatalog.KRaftVersion} feature is 0")
-            : !_core.Rules.IsChangeCommitted(lastChange, highWatermark)
+            : !core.Rules.IsChangeCommitted(lastChange, highWatermark)
                 ? new(ErrorCode.RequestTimedOut, $"Request timed out waiting for voters to commit the latest voter change at {lastChange} with HWM {highWatermark}")
             : null;
     }
 
     private QuorumNode? NodeAt(ReplicaKey voter, ImmutableArray<BrokerEndpoint> endpoints) =>
-        new Voter(voter.Id, voter.DirectoryId, endpoints).NodeAt(_core.Options.ControllerListener);
+        QuorumNode.At(voter.Id, endpoints, core.Options.ControllerListener);
 
     private bool TryProbe(long token, QuorumRequest request, QuorumNode node)
     {
-        if (!_core.TrySendAside(node, new ProbeVoterRequest(node.Id)))
+        if (!core.TrySendAside(node, new ProbeVoterRequest(node.Id)))
         {
             return false;
         }
@@ -178,18 +169,18 @@ internal sealed partial class VoterChanges
 
     private void Append(VoterSet voters)
     {
-        bool includeVersion = voters.KRaftVersion != _core.Voters.KRaftVersion;
-        _core.AppendOwn(_leader, ControlRecords.ChangeOfVoters(_core.Log.EndOffset, _core.Epoch, _core.Now.UnixMs, voters, includeVersion));
+        bool includeVersion = voters.KRaftVersion != core.Voters.KRaftVersion;
+        core.AppendOwn(leader, ControlRecords.ChangeOfVoters(core.Log.EndOffset, core.Epoch, core.Now.UnixMs, voters, includeVersion));
     }
 
-    private UpdateVoterAnswer Answer(ErrorCode error) => new(error, _core.NamedLeader, _core.NamedLeaderEndpoint);
+    private UpdateVoterAnswer Answer(ErrorCode error) => new(error, core.NamedLeader, core.NamedLeaderEndpoint);
 
     private void Tell(ErrorCode error, string? message = null)
     {
         if (_change is { IsAnswered: false } change)
         {
             change.IsAnswered = true;
-            _core.Emit(new SendAnswer(change.Token, change.Request is UpdateVoterRequest ? Answer(error) : new ChangeVotersAnswer(error, message)));
+            core.Emit(new SendAnswer(change.Token, change.Request is UpdateVoterRequest ? Answer(error) : new ChangeVotersAnswer(error, message)));
         }
     }
 

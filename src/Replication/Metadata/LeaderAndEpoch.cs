@@ -1,4 +1,4 @@
-namespace Compat.Replication.Quorum;
+namespace Compat.Replication.Metadata;
 
 /// <summary>The leader of the metadata quorum, and its epoch.</summary>
 /// <param name="LeaderId">Node id of the leader, -1 while none is known.</param>

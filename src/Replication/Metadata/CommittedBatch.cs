@@ -1,6 +1,4 @@
-using Compat.Replication.Metadata;
-
-namespace Compat.Replication.Quorum;
+namespace Compat.Replication.Metadata;
 
 /// <summary>A batch of the metadata log that is committed; its records take effect together.</summary>
 /// <param name="BaseOffset">Offset of its first record.</param>

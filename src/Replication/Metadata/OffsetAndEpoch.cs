@@ -1,4 +1,4 @@
-namespace Compat.Replication.Quorum;
+namespace Compat.Replication.Metadata;
 
 /// <summary>
 /// An offset in the metadata log together with the epoch of the record before it: the end of a prefix of the log, and

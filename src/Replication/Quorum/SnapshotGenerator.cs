@@ -1,7 +1,7 @@
-using Compat.Replication.Quorum;
+using Compat.Replication.Metadata;
 using Microsoft.Extensions.Logging;
 
-namespace Compat.Replication.Metadata;
+namespace Compat.Replication.Quorum;
 
 /// <summary>
 /// Takes a snapshot of the image once enough of the log has been replayed since the last one, or enough time has gone

@@ -3,7 +3,7 @@ using static Compat.Log.Configuration.ConfigRule;
 
 #pragma warning disable CS1591 // A setting has its description in its declaration.
 
-namespace Compat.Replication.Metadata;
+namespace Compat.Replication.Quorum;
 
 /// <summary>When metadata snapshots are written.</summary>
 public sealed record SnapshotOptions(SettingReader Read = default) : SettingSet

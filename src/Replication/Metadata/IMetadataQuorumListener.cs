@@ -1,6 +1,4 @@
-using Compat.Replication.Metadata;
-
-namespace Compat.Replication.Quorum;
+namespace Compat.Replication.Metadata;
 
 /// <summary>
 /// Follows the metadata log. Called from one logical thread, one call at a time, in the order of the log. What a
