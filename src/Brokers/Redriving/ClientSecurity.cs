@@ -31,7 +31,7 @@ internal static class ClientSecurity
             TlsSettings? tls = protocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl
                 ? new TlsSettings(Name, TlsConfig.From(SecurityValues.OfClient(settings)), isServed: false, new SettingFiles(), time, NullLogger.Instance)
                 : null;
-            SaslClient? login = protocol is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl ? new SaslClient(LoginOf(settings, dialer, time), clientId) : null;
+            SaslClient? login = protocol is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl ? new SaslClient(LoginOf(settings, time), clientId) : null;
             return protocol == SecurityProtocol.Plaintext ? dialer : new SecuredDialer(dialer, tls, login is null ? null : login.LogInAsync);
         }
         catch (Exception e) when (e is StoreException or FormatException)
@@ -40,14 +40,14 @@ internal static class ClientSecurity
         }
     }
 
-    private static OwnLogin LoginOf(IReadOnlyDictionary<string, string> settings, IChannelDialer dialer, TimeProvider time)
+    private static OwnLogin LoginOf(IReadOnlyDictionary<string, string> settings, TimeProvider time)
     {
         string mechanism = settings.GetValueOrDefault("sasl.mechanism", "PLAIN");
         JaasEntry? module = settings.TryGetValue("sasl.jaas.config", out string? text) ? JaasText.ReadEntries(text).FirstOrDefault() : null;
         if (mechanism == OAuthConfig.Mechanism)
         {
             OAuthConfig config = OAuthConfig.From(SecurityValues.OfClient(settings), isServed: false);
-            return new OwnLogin(new OAuthParts(Name, new SettingFiles(), dialer, time, NullLogger.Instance).TokensOf(config, module));
+            return new OwnLogin(new OAuthParts(Name, new SettingFiles(), time, NullLogger.Instance).TokensOf(config, module));
         }
 
         return !SaslConfig.Mechanisms.Contains(mechanism) ? throw new ConfigException("sasl.mechanism", mechanism, $"only {string.Join(", ", SaslConfig.Mechanisms)} are known")

@@ -44,7 +44,7 @@ internal sealed record ClientSecurity(IChannelDialer Plain, TlsSettings? Tls, Ow
             JaasEntry? module = ModuleOf(settings, files);
             if (mechanism == OAuthConfig.Mechanism)
             {
-                return new OwnLogin(new OAuthParts(Name, files, dialer, time, NullLogger.Instance).TokensOf(OAuthConfig.From(values, isServed: false), module));
+                return new OwnLogin(new OAuthParts(Name, files, time, NullLogger.Instance).TokensOf(OAuthConfig.From(values, isServed: false), module));
             }
 
             return module?.Own is var (user, password)

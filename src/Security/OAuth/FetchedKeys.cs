@@ -7,7 +7,7 @@ namespace Compat.Security.OAuth;
 /// Keys that an identity provider serves. They are read again and again, so that a key it has withdrawn is not taken for long. A failure leaves the former
 /// keys in force and is repeated with growing pauses. A token with an unknown key has them read at once, but not again and again.
 /// </summary>
-internal sealed partial class FetchedKeys(KeysConfig config, HttpCaller http, TimeProvider time, ILogger logger) : IKeySource
+internal sealed partial class FetchedKeys(KeysConfig config, ProviderClient http, TimeProvider time, ILogger logger) : IKeySource
 {
     /// <summary>The shortest time between two readings for the sake of unknown keys.</summary>
     internal static readonly TimeSpan LeastPause = TimeSpan.FromSeconds(10);
@@ -128,7 +128,8 @@ internal sealed partial class FetchedKeys(KeysConfig config, HttpCaller http, Ti
         string? problem;
         try
         {
-            HttpReply reply = await http.SendAsync(new HttpCall(config.Url), _stop.Token);
+            using var request = new HttpRequestMessage(HttpMethod.Get, config.Url);
+            ProviderReply reply = await http.SendAsync(request, _stop.Token);
             problem = reply.Problem;
             if (problem is null)
             {

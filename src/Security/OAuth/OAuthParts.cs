@@ -9,10 +9,9 @@ namespace Compat.Security.OAuth;
 /// <summary>Makes what one listener needs for OAUTHBEARER of its settings. Keys that were fetched outlive a change of other settings.</summary>
 /// <param name="name">The listener.</param>
 /// <param name="files">The files that settings name.</param>
-/// <param name="dialer">The way to identity providers.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">Where it is said that keys cannot be had.</param>
-public sealed class OAuthParts(string name, SettingFiles files, IChannelDialer dialer, TimeProvider time, ILogger logger) : IDisposable
+public sealed class OAuthParts(string name, SettingFiles files, TimeProvider time, ILogger logger) : IDisposable
 {
     private const string ExtensionPrefix = "extension_";
     private const string UnsecuredExtensionPrefix = "unsecuredLoginExtension_";
@@ -36,7 +35,7 @@ public sealed class OAuthParts(string name, SettingFiles files, IChannelDialer d
         if (_keys is null || _keysOf != (keys, tls))
         {
             IKeySource former = _keys!;
-            _keys = keys.Url.IsFile ? new KeyFile(files, keys.Url.LocalPath) : new FetchedKeys(keys, CallerOf(tls), time, logger);
+            _keys = keys.Url.IsFile ? new KeyFile(files, keys.Url.LocalPath) : new FetchedKeys(keys, ClientOf(tls), time, logger);
             _keysOf = (keys, tls);
             former?.Dispose();
         }
@@ -55,7 +54,8 @@ public sealed class OAuthParts(string name, SettingFiles files, IChannelDialer d
         TokenRequestConfig? request = config.Request;
         ITokenGiver giver = request is null ? new OwnTokens(options, time)
             : request.Url.IsFile ? new TokenFile(files, request.Url.LocalPath)
-            : new TokenEndpoint(request, options, CallerOf(TlsOf(request.Url, module)), request.Assertion is { } assertion ? new Assertion(assertion, files, time) : null, time);
+            : new TokenEndpoint(
+                request, options, ClientOf(TlsOf(request.Url, module), request), request.Assertion is { } assertion ? new Assertion(assertion, files, time) : null, time);
         string prefix = request is null ? UnsecuredExtensionPrefix : ExtensionPrefix;
         (string Name, string Value)[] extensions =
             [.. options.Where(option => option.Key.StartsWith(prefix, StringComparison.Ordinal)).Select(option => (option.Key[prefix.Length..], option.Value))];
@@ -67,8 +67,8 @@ public sealed class OAuthParts(string name, SettingFiles files, IChannelDialer d
     /// <summary>Stops looking after keys.</summary>
     public void Dispose() => _keys?.Dispose();
 
-    private HttpCaller CallerOf(TlsConfig? tls) =>
-        new(dialer, tls is null ? null : new TlsSettings($"The identity provider of {name}", tls, isServed: false, files, time, logger), time);
+    private ProviderClient ClientOf(TlsConfig? tls, TokenRequestConfig? request = null) =>
+        new(tls is null ? null : new TlsSettings($"The identity provider of {name}", tls, isServed: false, files, time, logger), time, request?.ConnectTimeout, request?.ReadTimeout);
 
     /// <summary>Whom to trust with https, by the options <c>ssl.*</c> of the login module, as in Kafka; without them whom the operating system trusts.</summary>
     private TlsConfig? TlsOf(Uri url, JaasEntry? module)

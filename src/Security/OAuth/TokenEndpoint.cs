@@ -1,3 +1,4 @@
+using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
 using Compat.Security.Configuration;
@@ -7,49 +8,30 @@ namespace Compat.Security.OAuth;
 /// <summary>
 /// Asks an identity provider for a node's own tokens: by its id and secret, by an assertion in place of the secret, or by an assertion alone (RFC 6749, 7523).
 /// </summary>
-internal sealed class TokenEndpoint : ITokenGiver
+/// <param name="config">The endpoint and the credentials.</param>
+/// <param name="options">The login module's options, which held id, secret and scope before Kafka had settings for them.</param>
+/// <param name="http">Sends the requests.</param>
+/// <param name="assertion">Creates the assertions; null if the secret is used.</param>
+/// <param name="time">The clock.</param>
+/// <exception cref="FormatException">There are no credentials.</exception>
+internal sealed class TokenEndpoint(TokenRequestConfig config, IReadOnlyDictionary<string, string> options, ProviderClient http, Assertion? assertion, TimeProvider time) : ITokenGiver
 {
     private const string AssertionType = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer";
     private const string JwtBearer = "urn:ietf:params:oauth:grant-type:jwt-bearer";
 
-    private readonly TokenRequestConfig _config;
-    private readonly HttpCaller _http;
-    private readonly Assertion? _assertion;
-    private readonly TimeProvider _time;
-    private readonly string? _clientId;
-    private readonly string? _secret;
-    private readonly string? _scope;
-
-    /// <param name="config">Whom it asks, and how.</param>
-    /// <param name="options">Those of the login module, which held id, secret and scope before Kafka had settings for them.</param>
-    /// <param name="http">Asks.</param>
-    /// <param name="assertion">What it signs; null for nothing.</param>
-    /// <param name="time">The clock.</param>
-    /// <exception cref="FormatException">It would have nothing to show.</exception>
-    public TokenEndpoint(TokenRequestConfig config, IReadOnlyDictionary<string, string> options, HttpCaller http, Assertion? assertion, TimeProvider time)
-    {
-        _config = config;
-        _http = http;
-        _assertion = assertion;
-        _time = time;
-        _clientId = config.ClientId ?? options.GetValueOrDefault("clientId");
-        _secret = config.ClientSecret ?? options.GetValueOrDefault("clientSecret");
-        _scope = config.Scope ?? options.GetValueOrDefault("scope");
-        if (assertion is null && (string.IsNullOrWhiteSpace(_clientId) || string.IsNullOrWhiteSpace(_secret)))
-        {
-            throw new FormatException("sasl.oauthbearer.token.endpoint.url needs sasl.oauthbearer.client.credentials.client.id and sasl.oauthbearer.client.credentials.client.secret");
-        }
-    }
+    private readonly AuthenticationHeaderValue? _basic = assertion is not null ? null
+        : BasicOf(config.ClientId ?? options.GetValueOrDefault("clientId"), config.ClientSecret ?? options.GetValueOrDefault("clientSecret"));
 
     public async ValueTask<(string? Token, string? Problem)> AskAsync()
     {
-        long start = _time.GetTimestamp();
+        long start = time.GetTimestamp();
         for (int failures = 1; ; failures++)
         {
-            HttpReply reply;
+            ProviderReply reply;
             try
             {
-                reply = await _http.SendAsync(MakeCall(), CancellationToken.None);
+                using HttpRequestMessage request = CreateRequest();
+                reply = await http.SendAsync(request, CancellationToken.None);
             }
             catch (FormatException e)
             {
@@ -63,33 +45,38 @@ internal sealed class TokenEndpoint : ITokenGiver
                     : (null, "there is no token in its answer");
             }
 
-            TimeSpan pause = _config.Backoff.After(failures);
-            if (!reply.MayBeRepeated || _time.GetElapsedTime(start) + pause > _config.Backoff.Longest)
+            TimeSpan pause = config.Backoff.After(failures);
+            if (!reply.IsRetriable || time.GetElapsedTime(start) + pause > config.Backoff.Longest)
             {
                 return (null, reply.Problem);
             }
 
-            await Task.Delay(pause, _time);
+            await Task.Delay(pause, time);
         }
     }
 
-    private HttpCall MakeCall()
+    private static AuthenticationHeaderValue BasicOf(string? id, string? secret) => string.IsNullOrWhiteSpace(id) || string.IsNullOrWhiteSpace(secret)
+        ? throw new FormatException("sasl.oauthbearer.token.endpoint.url needs sasl.oauthbearer.client.credentials.client.id and sasl.oauthbearer.client.credentials.client.secret")
+        : new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{id.Trim()}:{secret.Trim()}")));
+
+    private HttpRequestMessage CreateRequest()
     {
-        List<(string Name, string? Value)> form = [("grant_type", _config.IsJwtBearer ? JwtBearer : "client_credentials")];
-        if (_config.IsJwtBearer)
+        List<(string Name, string? Value)> form = [("grant_type", config.IsJwtBearer ? JwtBearer : "client_credentials")];
+        if (config.IsJwtBearer)
         {
-            form.Add(("assertion", _assertion!.Make()));
+            form.Add(("assertion", assertion!.Make()));
         }
-        else if (_assertion is not null)
+        else if (assertion is not null)
         {
-            form.AddRange([("client_assertion_type", AssertionType), ("client_assertion", _assertion.Make()), ("client_id", _clientId)]);
+            form.AddRange([("client_assertion_type", AssertionType), ("client_assertion", assertion.Make()), ("client_id", config.ClientId ?? options.GetValueOrDefault("clientId"))]);
         }
 
-        form.Add(("scope", _scope?.Trim()));
-        return new HttpCall(_config.Url)
+        form.Add(("scope", (config.Scope ?? options.GetValueOrDefault("scope"))?.Trim()));
+        string body = string.Join('&', form.Where(field => !string.IsNullOrEmpty(field.Value)).Select(field => $"{field.Name}={Uri.EscapeDataString(field.Value!)}"));
+        return new HttpRequestMessage(HttpMethod.Post, config.Url)
         {
-            Form = string.Join('&', form.Where(field => !string.IsNullOrEmpty(field.Value)).Select(field => $"{field.Name}={Uri.EscapeDataString(field.Value!)}")),
-            Authorization = _assertion is null ? $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{_clientId!.Trim()}:{_secret!.Trim()}"))}" : null,
-        }.Within(_config.ConnectTimeout, _config.ReadTimeout);
+            Content = new StringContent(body, new MediaTypeHeaderValue("application/x-www-form-urlencoded")),
+            Headers = { Authorization = _basic },
+        };
     }
 }

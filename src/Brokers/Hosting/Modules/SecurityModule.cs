@@ -18,9 +18,6 @@ internal sealed partial class SecurityModule
     private readonly ILogger _logger;
     private readonly CredentialStore _credentials;
     private readonly Dictionary<string, SecuredListener> _listeners = new(StringComparer.Ordinal);
-
-    // Identity providers are no nodes: a simulated network does not have them.
-    private readonly SocketChannelDialer _outside;
     private Func<MetadataImage> _image = static () => MetadataImage.Empty;
 
     private SecurityModule(BrokerOptions options, SecurityConfig config)
@@ -28,7 +25,6 @@ internal sealed partial class SecurityModule
         _options = options;
         _logger = options.Loggers.CreateLogger<SecurityModule>();
         _credentials = new CredentialStore(() => _image(), options.Config.Tokens, options.Time);
-        _outside = new SocketChannelDialer(new SocketOptions(options.Config.Network.ReceiveBufferBytes, options.Config.Network.SendBufferBytes, BacklogSize: 0));
         HashSet<string> served = [.. options.Config.Listeners.Listeners.Concat(options.Config.Listeners.ControllerListeners).Select(listener => listener.Name)];
         foreach ((string name, ListenerSecurityConfig listener) in config.ByListener)
         {
@@ -36,7 +32,7 @@ internal sealed partial class SecurityModule
             {
                 TlsSettings? tls = listener.Tls is null ? null
                     : new TlsSettings(name, listener.Tls, served.Contains(name), options.Files, options.Time, _logger, rules => PrincipalRules.Parse(rules).Apply);
-                var oauth = new OAuthParts(name, options.Files, _outside, options.Time, _logger);
+                var oauth = new OAuthParts(name, options.Files, options.Time, _logger);
                 _listeners[name] = new SecuredListener(listener, tls, JaasFile.Read(config, options.Files), _credentials, oauth, options.Time);
                 if (served.Contains(name) && listener.Sasl is { OAuth.Keys: null } sasl && sasl.Enabled.Contains(OAuthConfig.Mechanism))
                 {
@@ -78,8 +74,6 @@ internal sealed partial class SecurityModule
         {
             listener.Stop();
         }
-
-        _outside.Dispose();
     }
 
     /// <summary>The dialer for a listener of other nodes.</summary>
@@ -105,7 +99,7 @@ internal sealed partial class SecurityModule
                 listener.Tls?.Validate(tls, config.IsBetweenNodes);
             }
 
-            using var oauth = new OAuthParts(listenerName, _options.Files, _outside, _options.Time, _logger);
+            using var oauth = new OAuthParts(listenerName, _options.Files, _options.Time, _logger);
             _ = new SecuredListener(config, tls: null, JaasFile.Read(changed.Security, _options.Files), _credentials, oauth, _options.Time);
             return null;
         }

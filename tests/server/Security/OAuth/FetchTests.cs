@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using Compat.Platform;
 using Compat.Security.Configuration;
@@ -15,7 +17,6 @@ public sealed class FetchTests : IDisposable
 {
     private static readonly SigningAlgorithm Algorithm = SigningAlgorithm.Find("RS256")!;
 
-    private readonly SocketChannelDialer _dialer = new(new SocketOptions(0, 0, 0));
     private readonly LevelLoggers _loggers = new();
     private readonly TemporaryDirectory _directory = new();
 
@@ -90,13 +91,14 @@ public sealed class FetchTests : IDisposable
     [Fact]
     public async Task A_client_does_not_wait_for_ever_for_keys()
     {
+        await using IdentityProvider provider = new() { Status = "503 Busy" };
         FakeTimeProvider time = new();
-        using FetchedKeys keys = new(
-            new KeysConfig(new Uri("http://127.0.0.1:9/"), TimeSpan.FromHours(1), new Backoff(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(1))), new HttpCaller(new NobodyDialer(), null, time), time, NullLogger.Instance);
+        using FetchedKeys keys = Fetch(provider, time);
         ValueTask<IReadOnlyList<SigningKey>> waiting = FindAsync(keys, TestSigningKey.Rsa("k").Sign(IdentityProvider.Claims("a", time.GetUtcNow(), TimeSpan.FromHours(1))));
         await Eventually.True(() => waiting.IsCompleted, time, TimeSpan.FromMilliseconds(100));
         Assert.Empty(await waiting);
-        Assert.Contains("nobody listens", keys.Problem, StringComparison.Ordinal);
+        await Eventually.True(() => keys.Problem is not null);
+        Assert.Contains("503", keys.Problem, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -128,29 +130,30 @@ public sealed class FetchTests : IDisposable
         await using IdentityProvider provider = new(TestStores.Stranger);
         Dictionary<string, string> options = store is null ? [] : new() { ["ssl.truststore.location"] = TestStores.PathOf(store), ["ssl.truststore.password"] = TestStores.Password };
         var tls = new TlsSettings("test", TlsConfig.From(SecurityValues.OfClient(options)), isServed: false, new SettingFiles(), TimeProvider.System, NullLogger.Instance);
-        HttpReply reply = await new HttpCaller(_dialer, tls, TimeProvider.System).SendAsync(new HttpCall(new Uri($"{provider.Url}/keys")), CancellationToken.None);
+        ProviderReply reply = await GetAsync(new ProviderClient(tls, TimeProvider.System), $"{provider.Url}/keys");
         Assert.Equal(isTrusted, reply.Problem is null);
         Assert.Equal(isTrusted ? 1 : 0, provider.Requests.Count);
         Assert.True(isTrusted || reply.Problem!.Contains("not trusted", StringComparison.Ordinal), reply.Problem);
     }
 
-    [Theory]
-    [InlineData("http://[::1]:81/keys", "::1", 81)]
-    [InlineData("http://localhost/keys?x=1", "localhost", 80)]
-    public async Task The_host_is_dialled_as_the_URL_says(string url, string host, int port)
+    [Fact]
+    public async Task Endless_interim_answers_and_large_bodies_are_refused()
     {
-        var nobody = new NobodyDialer();
-        await new HttpCaller(nobody, null, TimeProvider.System).SendAsync(new HttpCall(new Uri(url)), CancellationToken.None);
-        Assert.Equal((host, port), nobody.Dialled);
+        Assert.Equal(0, (await ReplyToAsync(string.Concat(Enumerable.Repeat("HTTP/1.1 100 Continue\r\n\r\n", 40_000)) + "HTTP/1.1 200 OK\r\n\r\n")).Status);
+        Assert.Equal(ProviderClient.MostBytes, (await ReplyToAsync("HTTP/1.1 200 OK\r\n\r\n" + new string('a', ProviderClient.MostBytes))).Body.Length);
+        Assert.Contains("too large", (await ReplyToAsync("HTTP/1.1 200 OK\r\n\r\n" + new string('a', ProviderClient.MostBytes + 1))).Problem, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void An_answer_that_is_only_announced_is_not_waited_for()
+    public async Task The_read_timeout_replaces_the_connect_timeout_once_connected()
     {
-        byte[] Announced(int times) => Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat("HTTP/1.1 100 Continue\r\n\r\n", times)) + "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n");
-
-        Assert.Equal(200, HttpReply.TryRead(Announced(2), hasEnded: false)!.Status);
-        Assert.Throws<FormatException>(() => HttpReply.TryRead(Announced(40_000), hasEnded: false));
+        await using IdentityProvider provider = new() { Ready = new TaskCompletionSource().Task };
+        FakeTimeProvider time = new();
+        Task<ProviderReply> reply = GetAsync(new ProviderClient(null, time, TimeSpan.FromDays(1), TimeSpan.FromSeconds(1)), $"{provider.Url}/keys");
+        await Eventually.True(() => provider.CountOf("/keys") == 1);
+        time.Advance(TimeSpan.FromSeconds(1));
+        await Eventually.True(() => reply.IsCompleted);
+        Assert.Equal("no answer in time", (await reply).Problem);
     }
 
     [Theory]
@@ -161,25 +164,13 @@ public sealed class FetchTests : IDisposable
     [InlineData("HTTP/1.1 401 No\r\nContent-Length: 41\r\n\r\n{\"error\":\"invalid_client\\n\",\"x\":\"secret\"} ", null, "it answers with 401 (invalid_client)")]
     [InlineData("HTTP/1.1 500 No\r\n\r\n<html>", null, "it answers with 500")]
     [InlineData("SSH-2.0\r\n\r\n", null, "its answer is not HTTP")]
-    [InlineData("HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n", null, "its answer has no length")]
-    [InlineData("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nx\r\n", null, "a piece of its answer has no length")]
-    public void An_answer_is_read_when_it_is_whole(string text, string? body, string? problem = null)
+    [InlineData("HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nab", null, "it ended the connection without an answer")]
+    [InlineData("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nx\r\n", null, "its answer is not HTTP")]
+    public async Task An_answer_is_read_or_its_problem_named(string text, string? body, string? problem = null)
     {
-        byte[] bytes = Encoding.UTF8.GetBytes(text);
-        try
-        {
-            HttpReply? reply = HttpReply.TryRead(bytes, hasEnded: true);
-            Assert.Equal(problem, reply!.Problem);
-            Assert.True(body is null || Encoding.UTF8.GetString(reply.Body.Span) == body);
-            for (int length = 0; length < bytes.Length - 2; length++)
-            {
-                Assert.Null(HttpReply.TryRead(bytes.AsSpan(0, length), hasEnded: false));
-            }
-        }
-        catch (FormatException e)
-        {
-            Assert.Equal(problem, e.Message);
-        }
+        ProviderReply reply = await ReplyToAsync(text);
+        Assert.Equal(problem, reply.Problem);
+        Assert.True(body is null || Encoding.UTF8.GetString(reply.Body) == body);
     }
 
     [Fact]
@@ -241,35 +232,46 @@ public sealed class FetchTests : IDisposable
                 assertion.SignedText, assertion.Signature, System.Security.Cryptography.HashAlgorithmName.SHA256, System.Security.Cryptography.RSASignaturePadding.Pkcs1));
     }
 
-    public void Dispose()
+    public void Dispose() => _directory.Dispose();
+
+    private static async Task<ProviderReply> GetAsync(ProviderClient client, string url)
     {
-        _dialer.Dispose();
-        _directory.Dispose();
+        using var request = new HttpRequestMessage(HttpMethod.Get, url);
+        return await client.SendAsync(request, CancellationToken.None);
+    }
+
+    /// <summary>What the client makes of a server that sends a text and then ends the connection.</summary>
+    private static async Task<ProviderReply> ReplyToAsync(string text)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        Task<ProviderReply> reply = GetAsync(new ProviderClient(null, new FakeTimeProvider()), $"http://{listener.LocalEndpoint}/");
+        using Socket socket = await listener.AcceptSocketAsync();
+        try
+        {
+            await socket.SendAsync(Encoding.UTF8.GetBytes(text));
+            socket.Shutdown(SocketShutdown.Send);
+        }
+        catch (SocketException)
+        {
+            // The client has refused the rest.
+        }
+
+        return await reply;
     }
 
     private static ValueTask<IReadOnlyList<SigningKey>> FindAsync(IKeySource keys, string token) => keys.FindAsync(WebToken.TryRead(token)!, Algorithm);
 
     private FetchedKeys Fetch(IdentityProvider provider, FakeTimeProvider time) => new(
         new KeysConfig(new Uri($"{provider.Url}/keys"), TimeSpan.FromHours(1), new Backoff(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(1))),
-        new HttpCaller(_dialer, null, TimeProvider.System), time, _loggers.CreateLogger(""));
+        new ProviderClient(null, TimeProvider.System), time, _loggers.CreateLogger(""));
 
-    private TokenSource SourceOf(IdentityProvider provider, TimeProvider time, params string[] settings)
+    private static TokenSource SourceOf(IdentityProvider provider, TimeProvider time, params string[] settings)
     {
         string url = $"{provider.Url}/token";
         OAuthConfig config = TestConfig.Load(
             ["listeners=SASL_PLAINTEXT://:9092", "inter.broker.listener.name=SASL_PLAINTEXT", "sasl.enabled.mechanisms=OAUTHBEARER", $"sasl.oauthbearer.token.endpoint.url={url}",
                 $"{OAuthConfig.AllowedUrls}={url}", .. settings]).Security!.ByListener["SASL_PLAINTEXT"].Sasl!.OAuth!;
-        return new OAuthParts("test", new SettingFiles(), _dialer, time, NullLogger.Instance).TokensOf(config, null);
-    }
-
-    private sealed class NobodyDialer : IChannelDialer
-    {
-        public (string Host, int Port) Dialled { get; private set; }
-
-        public ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation)
-        {
-            Dialled = (host, port);
-            return new(new DialResult(null, "nobody listens"));
-        }
+        return new OAuthParts("test", new SettingFiles(), time, NullLogger.Instance).TokensOf(config, null);
     }
 }

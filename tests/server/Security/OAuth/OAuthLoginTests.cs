@@ -130,7 +130,7 @@ public class OAuthLoginTests
         OAuthConfig config = TestConfig.Load("listeners=SASL_PLAINTEXT://:9092", "inter.broker.listener.name=SASL_PLAINTEXT", "sasl.enabled.mechanisms=OAUTHBEARER")
             .Security!.ByListener["SASL_PLAINTEXT"].Sasl!.OAuth!;
         var module = new JaasEntry("OAuthBearerLoginModule", new Dictionary<string, string> { ["unsecuredLoginStringClaim_sub"] = "node", ["unsecuredLoginLifetimeSeconds"] = "3" });
-        using var parts = new OAuthParts("test", new SettingFiles(), dialer, TimeProvider.System, NullLogger.Instance);
+        using var parts = new OAuthParts("test", new SettingFiles(), TimeProvider.System, NullLogger.Instance);
         var client = new SaslClient(new OwnLogin(parts.TokensOf(config, module)), "1");
         var network = new PeerNetwork(new LoggingInDialer(dialer, client), new PeerOptions { ClientId = "1", SoftwareVersion = "1" }, TimeProvider.System);
         await using IPeerConnection peer = network.Open(new BrokerEndpoint("x", "127.0.0.1", broker.Broker.Listeners[0].Port, 0), null);
