@@ -3,6 +3,7 @@ using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Compat.Wire;
 
 namespace Compat.Security.Tls;
 
@@ -29,7 +30,7 @@ internal sealed class JksStore
     /// <exception cref="StoreException">It is damaged, or the password is wrong.</exception>
     public static JksStore Read(ReadOnlySpan<byte> bytes, string? password)
     {
-        if (bytes.Length < SHA1.HashSizeInBytes)
+        if (bytes.Length < sizeof(uint) + SHA1.HashSizeInBytes)
         {
             throw Damaged();
         }
@@ -40,20 +41,27 @@ internal sealed class JksStore
             throw new StoreException("its password is wrong, or it is damaged");
         }
 
-        var store = new JksStore();
-        var reader = new Reader(body[sizeof(uint)..]);
-        int version = reader.Int32();
-        if (version is not (1 or 2))
+        try
         {
-            throw new StoreException($"it is a JKS store of version {version}, which is not known");
-        }
+            var reader = new WireReader(body[sizeof(uint)..].ToArray());
+            int version = reader.ReadInt32();
+            if (version is not (1 or 2))
+            {
+                throw new StoreException($"it is a JKS store of version {version}, which is not known");
+            }
 
-        for (int left = reader.Int32(); left > 0; left--)
+            var store = new JksStore();
+            for (int left = reader.ReadInt32(); left > 0; left--)
+            {
+                store.ReadEntry(ref reader, version);
+            }
+
+            return store;
+        }
+        catch (WireFormatException)
         {
-            store.ReadEntry(ref reader, version);
+            throw Damaged();
         }
-
-        return store;
     }
 
     /// <summary>The first private key with its certificates.</summary>
@@ -134,9 +142,9 @@ internal sealed class JksStore
             string algorithm = info.ReadSequence().ReadObjectIdentifier();
             return algorithm == KeyAlgorithm ? info.ReadOctetString() : throw new StoreException($"its key is protected by {algorithm}, which is not known");
         }
-        catch (AsnContentException e)
+        catch (AsnContentException)
         {
-            throw new StoreException("it is damaged", e);
+            throw Damaged();
         }
     }
 
@@ -155,14 +163,15 @@ internal sealed class JksStore
 
     private static StoreException Damaged() => new("it is damaged");
 
-    private void ReadEntry(ref Reader reader, int version)
+    private void ReadEntry(ref WireReader reader, int version)
     {
-        int kind = reader.Int32();
-        reader.Bytes(reader.UInt16());
-        reader.Bytes(sizeof(long));
+        int kind = reader.ReadInt32();
+        
+        // The alias and the date.
+        reader.Skip(reader.ReadUInt16() + sizeof(long));
         if (kind == TrustedEntry)
         {
-            Trusted.Add(reader.Certificate(version));
+            Trusted.Add(ReadCertificate(ref reader, version));
             return;
         }
 
@@ -171,11 +180,11 @@ internal sealed class JksStore
             throw Damaged();
         }
 
-        byte[] key = reader.Bytes(reader.Int32()).ToArray();
+        byte[] key = reader.ReadBytes(flexible: false).ToArray();
         X509Certificate2Collection chain = [];
-        for (int left = reader.Int32(); left > 0; left--)
+        for (int left = reader.ReadInt32(); left > 0; left--)
         {
-            chain.Add(reader.Certificate(version));
+            chain.Add(ReadCertificate(ref reader, version));
         }
 
         _keys.Add((key, chain));
@@ -185,35 +194,10 @@ internal sealed class JksStore
         }
     }
 
-    private ref struct Reader(ReadOnlySpan<byte> bytes)
+    private static X509Certificate2 ReadCertificate(ref WireReader reader, int version)
     {
-        private ReadOnlySpan<byte> _left = bytes;
-
-        public int Int32() => BinaryPrimitives.ReadInt32BigEndian(Bytes(sizeof(int)));
-
-        public ushort UInt16() => BinaryPrimitives.ReadUInt16BigEndian(Bytes(sizeof(ushort)));
-
-        public ReadOnlySpan<byte> Bytes(int count)
-        {
-            if (count < 0 || count > _left.Length)
-            {
-                throw Damaged();
-            }
-
-            ReadOnlySpan<byte> bytes = _left[..count];
-            _left = _left[count..];
-            return bytes;
-        }
-
-        public X509Certificate2 Certificate(int version)
-        {
-            if (version > 1)
-            {
-                // Its type, which is always X.509.
-                Bytes(UInt16());
-            }
-
-            return X509CertificateLoader.LoadCertificate(Bytes(Int32()));
-        }
+        // Version 2 names the certificate's type, which is always X.509.
+        reader.Skip(version > 1 ? reader.ReadUInt16() : 0);
+        return X509CertificateLoader.LoadCertificate(reader.ReadBytes(flexible: false).Span);
     }
 }

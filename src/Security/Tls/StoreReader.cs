@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Security.Cryptography.Pkcs;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using Compat.Platform;
@@ -123,7 +124,22 @@ internal static partial class StoreReader
     {
         X509Certificate2Collection all = ReadPkcs12(bytes, password, X509KeyStorageFlags.DefaultKeySet);
         X509Certificate2[] ofKeys = [.. all.Where(certificate => certificate.HasPrivateKey)];
-        return ofKeys.Length == 0 ? all : [.. ofKeys, .. Pkcs12TrustedEntries.Read(bytes, password ?? "")];
+        return ofKeys.Length == 0 ? all : [.. ofKeys, .. ReadMarked(bytes, password)];
+    }
+
+    /// <summary>The certificates that keytool has marked as trusted. The loader drops that mark, but has already checked the password and the iteration counts.</summary>
+    private static IEnumerable<X509Certificate2> ReadMarked(byte[] bytes, string? password)
+    {
+        const string TrustedKeyUsage = "2.16.840.1.113894.746875.1.1";
+        IReadOnlyList<Pkcs12SafeContents> safes = Pkcs12Info.Decode(bytes, out _).AuthenticatedSafe;
+        foreach (Pkcs12SafeContents safe in safes.Where(safe => safe.ConfidentialityMode == Pkcs12ConfidentialityMode.Password))
+        {
+            safe.Decrypt(password ?? "");
+        }
+
+        return safes.SelectMany(safe => safe.GetBags()).OfType<Pkcs12CertBag>()
+            .Where(bag => bag.Attributes.Cast<CryptographicAttributeObject>().Any(attribute => attribute.Oid.Value == TrustedKeyUsage))
+            .Select(bag => bag.GetCertificate());
     }
 
     private static bool IsPkcs12(byte[] bytes) =>
@@ -144,7 +160,7 @@ internal static partial class StoreReader
         {
             return read();
         }
-        catch (Exception e) when (e is StoreException or CryptographicException or IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
+        catch (Exception e) when (e is StoreException or CryptographicException or IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException or InvalidOperationException)
         {
             // A file that cannot be read is named already.
             throw new StoreException(e is IOException ? e.Message : $"{store}: {e.Message.TrimEnd('.')}", e);
