@@ -18,7 +18,7 @@ internal sealed partial class Connection
     /// <summary>Encoded answers beyond this are sent before more are encoded.</summary>
     internal const long FlushBytes = 1024 * 1024;
 
-    private readonly ResponseWriter _writer;
+    private readonly ResponseWriter _writer = new(channel);
     private PendingRequest? _head;
     private PendingRequest? _tail;
     private int _underWay;
@@ -26,26 +26,23 @@ internal sealed partial class Connection
     // The kind of the request that arrived last.
     private RequestKind? _newest;
 
-    // The request that is the next in the buffer, if one is there.
-    private bool _isNextThere;
+    // The kind of the request that waits in the buffer; null if there is none. Only the receive loop changes it.
     private RequestKind? _next;
     private long _bytesUnderWay;
-    private bool _isInBurst;
-    private bool _isDraining;
-    private bool _areAnswersDropped;
     private TaskCompletionSource? _room;
 
     // How many quotas have the client wait.
     private int _mutes;
 
     private bool HasRoomUnderLock =>
-        !_isStopping && !_isAborted && _mutes == 0 && (_underWay == 0 || (_underWay < MaxRequestsUnderWay && _bytesUnderWay < MaxBytesUnderWay && MayNextBegin));
+        !IsAny(ConnectionState.Closing | ConnectionState.Aborted) && _mutes == 0
+        && (_underWay == 0 || (_underWay < MaxRequestsUnderWay && _bytesUnderWay < MaxBytesUnderWay && MayNextBegin));
 
     // Whatever is under way may run beside the newest, so the newest speaks for all. An answer that its client does not read is under way as well.
-    private bool MayNextBegin => !_isNextThere || (_next is not null && _newest is not null && _next.MayRunBeside(_newest));
+    private bool MayNextBegin => _next is null || (_newest is not null && _next.MayRunBeside(_newest));
 
     // A client that has to wait may leave, and only a receive tells. So the length of its next request is received, and the request itself is not.
-    private bool MayAwaitNext => _mutes > 0 && !_isStopping && _reader.IsBetweenFrames;
+    private bool MayAwaitNext => _mutes > 0 && !Is(ConnectionState.Closing) && _reader.IsBetweenFrames;
 
     /// <summary>Gives a request its place in the order of answers. Called in the order of arrival.</summary>
     public void Enqueue(PendingRequest request)
@@ -75,15 +72,15 @@ internal sealed partial class Connection
         lock (_lock)
         {
             request.IsComplete = true;
-            isDropped = _areAnswersDropped;
-            if (!_isClosed)
+            isDropped = Is(ConnectionState.Released);
+            if (!Is(ConnectionState.Closed))
             {
-                if (_isDraining || _isInBurst || _head != request)
+                if (IsAny(ConnectionState.Draining | ConnectionState.InBurst) || _head != request)
                 {
                     return;
                 }
 
-                _isDraining = true;
+                _state |= ConnectionState.Draining;
             }
             else if (!isDropped)
             {
@@ -103,14 +100,14 @@ internal sealed partial class Connection
     }
 
     /// <inheritdoc/>
-    public void Mute(TimeSpan time)
+    public void Mute(TimeSpan duration)
     {
         lock (_lock)
         {
             _mutes++;
         }
 
-        _ = UnmuteAsync(time);
+        _ = UnmuteAsync(duration);
     }
 
     /// <inheritdoc/>
@@ -126,7 +123,7 @@ internal sealed partial class Connection
         {
             if (exception is not OperationCanceledException)
             {
-                TransportLog.RequestFailed(_logger, request, Info.RemoteEndPoint, exception);
+                TransportLog.RequestFailed(logger, request, Info.RemoteEndPoint, exception);
             }
         }
         finally
@@ -140,19 +137,18 @@ internal sealed partial class Connection
     /// <summary>
     /// Whether the next request may begin, or be received if it is not there. What is in its way is told that somebody waits.
     /// </summary>
-    private bool HasRoomFor(bool isNextThere, RequestKind? next)
+    private bool HasRoomFor(RequestKind? next)
     {
         Action? onNext;
         lock (_lock)
         {
-            _isNextThere = isNextThere;
             _next = next;
             if (HasRoomUnderLock)
             {
                 return true;
             }
 
-            onNext = isNextThere ? _tail?.OnNext : null;
+            onNext = next is not null ? _tail?.OnNext : null;
         }
 
         onNext?.Invoke();
@@ -163,7 +159,7 @@ internal sealed partial class Connection
     {
         lock (_lock)
         {
-            _isInBurst = true;
+            _state |= ConnectionState.InBurst;
         }
     }
 
@@ -171,13 +167,13 @@ internal sealed partial class Connection
     {
         lock (_lock)
         {
-            _isInBurst = false;
-            if (_isDraining || _head is not { IsComplete: true })
+            _state &= ~ConnectionState.InBurst;
+            if (Is(ConnectionState.Draining) || _head is not { IsComplete: true })
             {
                 return default;
             }
 
-            _isDraining = true;
+            _state |= ConnectionState.Draining;
         }
 
         return DrainAsync();
@@ -190,7 +186,7 @@ internal sealed partial class Connection
         Task room;
         lock (_lock)
         {
-            if (HasRoomUnderLock || _isAborted || MayAwaitNext)
+            if (HasRoomUnderLock || Is(ConnectionState.Aborted) || MayAwaitNext)
             {
                 return false;
             }
@@ -205,17 +201,16 @@ internal sealed partial class Connection
         return true;
     }
 
-    private async Task UnmuteAsync(TimeSpan time)
+    private TaskCompletionSource? TakeWaiterIfRoom() => _room is not null && HasRoomUnderLock ? Interlocked.Exchange(ref _room, null) : null;
+
+    private async Task UnmuteAsync(TimeSpan delay)
     {
-        await Task.Delay(time, _time, Closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        TaskCompletionSource? room = null;
+        await Task.Delay(delay, _time, Closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        TaskCompletionSource? room;
         lock (_lock)
         {
             _mutes--;
-            if (HasRoomUnderLock)
-            {
-                (room, _room) = (_room, null);
-            }
+            room = TakeWaiterIfRoom();
         }
 
         room?.TrySetResult();
@@ -232,7 +227,7 @@ internal sealed partial class Connection
             // An answer that cannot be encoded or read from disk: the receiving side ends the connection.
             try
             {
-                TransportLog.ConnectionFailed(_logger, Info.RemoteEndPoint, e);
+                TransportLog.ConnectionFailed(logger, Info.RemoteEndPoint, e);
             }
             finally
             {
@@ -322,18 +317,15 @@ internal sealed partial class Connection
     /// <summary>Ends the drain if nothing more is ready, and makes room for the requests that were answered.</summary>
     private bool IsDrained(int answered, long bytes)
     {
-        TaskCompletionSource? room = null;
+        TaskCompletionSource? room;
         bool isDone;
         lock (_lock)
         {
             _underWay -= answered;
             _bytesUnderWay -= bytes;
             isDone = _head is not { IsComplete: true };
-            _isDraining = !isDone;
-            if (HasRoomUnderLock)
-            {
-                (room, _room) = (_room, null);
-            }
+            _state = isDone ? _state & ~ConnectionState.Draining : _state;
+            room = TakeWaiterIfRoom();
         }
 
         room?.TrySetResult();
@@ -350,7 +342,7 @@ internal sealed partial class Connection
         bool isStalled;
         lock (_lock)
         {
-            isStalled = _reader.HoldsMemorySince(since) || (_isDraining && LastActiveAt < since && KeepsLargeRequest());
+            isStalled = _reader.HoldsMemorySince(since) || (Is(ConnectionState.Draining) && LastActiveAt < since && KeepsLargeRequest());
         }
 
         if (isStalled)
@@ -378,7 +370,7 @@ internal sealed partial class Connection
         bool isOver;
         lock (_lock)
         {
-            isOver = _isStopping && !_isAborted && !_isDraining && !_isInBurst && !OwesAnswer();
+            isOver = Is(ConnectionState.Closing) && !IsAny(ConnectionState.Aborted | ConnectionState.Draining | ConnectionState.InBurst) && !OwesAnswer();
         }
 
         if (isOver)
@@ -390,7 +382,7 @@ internal sealed partial class Connection
     private bool OwesAnswer()
     {
         PendingRequest? request = _head;
-        while (_leavesWaiting && request is { IsComplete: false, Kind.WaitsForOthers: true })
+        while (Is(ConnectionState.Stopping) && request is { IsComplete: false, Kind.WaitsForOthers: true })
         {
             request = request.Next;
         }
@@ -412,7 +404,15 @@ internal sealed partial class Connection
             }
 
             _head = _tail = null;
-            _areAnswersDropped = true;
+            _state |= ConnectionState.Released;
         }
+    }
+
+    /// <summary>Stands for a buffered request that has no handler. It runs beside no other request and has no response.</summary>
+    private sealed class UnknownKind : RequestKind
+    {
+        public static readonly UnknownKind Instance = new();
+
+        internal override void Encode(PendingRequest request, ResponseWriter output) => throw new NotSupportedException();
     }
 }

@@ -8,46 +8,21 @@ namespace Compat.Brokers.Transport;
 /// (<see cref="RequestKind.MayRunBeside"/>), and requests are answered in the order in which they arrived. This part receives;
 /// Connection.Answers.cs answers.
 /// </summary>
-internal sealed partial class Connection : IRequestOwner
+internal sealed partial class Connection(
+    IByteChannel channel, ConnectionInfo info, int maxFrameBytes, IRequestDispatcher dispatcher, TimeProvider time, ILogger logger, RequestMemory? memory = null) : IRequestOwner
 {
-    private readonly IByteChannel _channel;
-    private readonly FrameReader _reader;
-    private readonly IRequestDispatcher _dispatcher;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
+    private readonly IByteChannel _channel = channel;
+    private readonly TimeProvider _time = time;
+    private readonly FrameReader _reader = new(channel, memory);
     private readonly Lock _lock = new();
     private CancellationTokenSource? _closed;
-    private bool _isClosed;
-    private bool _isAborted;
-    private bool _isStopping;
-    private bool _leavesWaiting;
 
-    // Whether the next request stayed in the buffer, because of what was under way.
-    private bool _isLeftForRoom;
-    private long _lastActiveAt;
-
-    public Connection(
-        IByteChannel channel,
-        ConnectionInfo info,
-        int maxFrameBytes,
-        IRequestDispatcher dispatcher,
-        TimeProvider time,
-        ILogger logger,
-        RequestMemory? memory = null)
-    {
-        _channel = channel;
-        _reader = new FrameReader(channel, memory);
-        _writer = new ResponseWriter(channel);
-        _dispatcher = dispatcher;
-        _time = time;
-        _logger = logger;
-        Info = info;
-        MaxFrameBytes = maxFrameBytes;
-        _lastActiveAt = time.GetTimestamp();
-    }
+    // Changed only under the lock.
+    private ConnectionState _state;
+    private long _lastActiveAt = time.GetTimestamp();
 
     /// <summary>Who is at the other end.</summary>
-    public ConnectionInfo Info { get; }
+    public ConnectionInfo Info => info;
 
     /// <summary>Which reasons to close a connection are worth a warning; without it all are.</summary>
     public WarningLimiter? Warnings { get; init; }
@@ -59,7 +34,7 @@ internal sealed partial class Connection : IRequestOwner
     public PendingLogins? Logins { get; init; }
 
     /// <summary>The largest request that is taken, in bytes.</summary>
-    public int MaxFrameBytes { get; }
+    public int MaxFrameBytes => maxFrameBytes;
 
     /// <summary>The name that the client gave itself last; null if none. Used by the receiving side alone.</summary>
     public string? ClientId { get; set; }
@@ -74,7 +49,7 @@ internal sealed partial class Connection : IRequestOwner
         {
             lock (_lock)
             {
-                return _isClosed ? new CancellationToken(canceled: true) : (_closed ??= new CancellationTokenSource()).Token;
+                return Is(ConnectionState.Closed) ? new CancellationToken(canceled: true) : (_closed ??= new CancellationTokenSource()).Token;
             }
         }
     }
@@ -92,7 +67,7 @@ internal sealed partial class Connection : IRequestOwner
         catch (Exception e)
         {
             // A request that cannot be carried out must not take the broker with it; the client may connect again.
-            TransportLog.ConnectionFailed(_logger, Info.RemoteEndPoint, e);
+            TransportLog.ConnectionFailed(logger, Info.RemoteEndPoint, e);
         }
         finally
         {
@@ -109,14 +84,14 @@ internal sealed partial class Connection : IRequestOwner
     {
         lock (_lock)
         {
-            if (_isStopping)
+            if (Is(ConnectionState.Closing))
             {
                 return;
             }
         }
 
         LogClosed(reason);
-        Stop(leavesWaiting: false);
+        Stop(ConnectionState.Closing);
     }
 
     /// <summary>Ends the connection without a word.</summary>
@@ -125,7 +100,7 @@ internal sealed partial class Connection : IRequestOwner
         TaskCompletionSource? room;
         lock (_lock)
         {
-            _isAborted = true;
+            _state |= ConnectionState.Aborted;
             (room, _room) = (_room, null);
         }
 
@@ -138,7 +113,7 @@ internal sealed partial class Connection : IRequestOwner
     /// Takes no more requests, and ends the connection when those it has are answered, but for such as wait for others. These get no
     /// answer, as in Kafka: an error would send clients to look for somebody else, and some give up for good when they find nobody.
     /// </summary>
-    public void Stop() => Stop(leavesWaiting: true);
+    public void Stop() => Stop(ConnectionState.Stopping);
 
     /// <summary>Whether the connection has neither said nor been told anything since then, and owes no answer.</summary>
     public bool IsIdleSince(long timestamp)
@@ -148,6 +123,10 @@ internal sealed partial class Connection : IRequestOwner
             return _head is null && _lastActiveAt < timestamp;
         }
     }
+
+    private bool Is(ConnectionState state) => (_state & state) == state;
+
+    private bool IsAny(ConnectionState states) => (_state & states) != 0;
 
     private async ValueTask<bool> IsLetInAsync()
     {
@@ -189,7 +168,7 @@ internal sealed partial class Connection : IRequestOwner
             }
 
             // Requests that are in the buffer already come before what is received next.
-            bool mayReceive = !await WaitForRoomAsync() && (!_isLeftForRoom || _isAborted);
+            bool mayReceive = !await WaitForRoomAsync() && (_next is null || Is(ConnectionState.Aborted));
             if (mayReceive)
             {
                 ReceiveStatus status = await _reader.ReceiveAsync();
@@ -210,14 +189,14 @@ internal sealed partial class Connection : IRequestOwner
     private ValueTask CarryOutReceivedAsync()
     {
         long bytes = 0;
-        _dispatcher.BeginBurst();
+        dispatcher.BeginBurst();
         try
         {
             BeginBurst();
             while (MayBeginNext() && _reader.TryRead(MaxFrameBytes, out Frame frame))
             {
                 bytes += frame.Memory.Length;
-                _dispatcher.Dispatch(this, frame);
+                dispatcher.Dispatch(this, frame);
             }
 
             // An answer may have to wait for its client, and what its request took is for others then.
@@ -226,31 +205,28 @@ internal sealed partial class Connection : IRequestOwner
         }
         finally
         {
-            _dispatcher.EndBurst(bytes);
+            dispatcher.EndBurst(bytes);
         }
     }
 
     /// <summary>Whether the next request is there and may begin. One that may not stays in the buffer until there is room for it.</summary>
     private bool MayBeginNext()
     {
-        bool isThere = _reader.TryPeek(MaxFrameBytes, out ReadOnlySpan<byte> frame);
-        bool hasRoom = HasRoomFor(isThere, isThere ? _dispatcher.FindKind(frame) : null);
-        _isLeftForRoom = isThere && !hasRoom;
-        return isThere && hasRoom;
+        RequestKind? next = _reader.TryPeek(MaxFrameBytes, out ReadOnlySpan<byte> frame) ? dispatcher.FindKind(frame) ?? UnknownKind.Instance : null;
+        return HasRoomFor(next) && next is not null;
     }
 
     private void LogClosed(string reason)
     {
         LogLevel level = Warnings?.LevelOf(Info.RemoteEndPoint.Address, reason) ?? LogLevel.Warning;
-        TransportLog.ConnectionClosed(_logger, level, Info.RemoteEndPoint, Info.ListenerName, reason);
+        TransportLog.ConnectionClosed(logger, level, Info.RemoteEndPoint, Info.ListenerName, reason);
     }
 
-    private void Stop(bool leavesWaiting)
+    private void Stop(ConnectionState how)
     {
         lock (_lock)
         {
-            _isStopping = true;
-            _leavesWaiting |= leavesWaiting;
+            _state |= how;
         }
 
         AbortIfStopped();
@@ -261,7 +237,7 @@ internal sealed partial class Connection : IRequestOwner
         CancellationTokenSource? closed;
         lock (_lock)
         {
-            _isClosed = true;
+            _state |= ConnectionState.Closed;
             closed = _closed;
         }
 

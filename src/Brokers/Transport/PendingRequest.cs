@@ -73,5 +73,5 @@ internal interface IRequestOwner
     void Close(string reason);
 
     /// <summary>Takes no request for a while. What is under way is answered.</summary>
-    void Mute(TimeSpan time);
+    void Mute(TimeSpan duration);
 }
