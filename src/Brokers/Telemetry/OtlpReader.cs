@@ -1,3 +1,4 @@
+using System.Globalization;
 using Compat.Wire;
 
 namespace Compat.Brokers.Telemetry;
@@ -12,14 +13,15 @@ internal static class OtlpReader
     public const int MostPoints = 10_000;
 
     private const int Delta = 1;
+    private const int GaugeField = 5;
+    private const int SumField = 7;
 
     /// <summary>Reads the numbers of a message.</summary>
     /// <exception cref="WireFormatException">The bytes are no such message.</exception>
     public static List<OtlpPoint> Read(ReadOnlySpan<byte> message)
     {
         List<OtlpPoint> points = [];
-        var reader = new ProtobufReader(message);
-        while (reader.Next(1, out ReadOnlySpan<byte> resource))
+        for (var resources = new ProtobufReader(message); resources.Next(1, out ReadOnlySpan<byte> resource);)
         {
             ReadResource(resource, points);
         }
@@ -27,184 +29,78 @@ internal static class OtlpReader
         return points;
     }
 
-    // ResourceMetrics: what the client says of itself may stand behind its metrics.
+    // ResourceMetrics. The client's attributes may follow its metrics.
     private static void ReadResource(ReadOnlySpan<byte> message, List<OtlpPoint> points)
     {
-        List<(string Name, string Value)> attributes = [];
-        var reader = new ProtobufReader(message);
-        while (reader.Next(1, out ReadOnlySpan<byte> client))
+        (string, string)[] client = ReadAttributes(ProtobufReader.Last(message, 1).Bytes(), 1);
+        for (var scopes = new ProtobufReader(message); scopes.Next(2, out ReadOnlySpan<byte> scope);)
         {
-            ReadAttributes(client, attributes);
-        }
-
-        (string, string)[] shared = [.. attributes];
-        reader = new ProtobufReader(message);
-        while (reader.Next(2, out ReadOnlySpan<byte> scope))
-        {
-            ReadScope(scope, shared, points);
-        }
-    }
-
-    private static void ReadScope(ReadOnlySpan<byte> message, (string Name, string Value)[] resource, List<OtlpPoint> points)
-    {
-        var reader = new ProtobufReader(message);
-        while (reader.Next(2, out ReadOnlySpan<byte> metric))
-        {
-            ReadMetric(metric, resource, points);
-        }
-    }
-
-    private static void ReadMetric(ReadOnlySpan<byte> message, (string Name, string Value)[] resource, List<OtlpPoint> points)
-    {
-        string name = "";
-        ReadOnlySpan<byte> gauge = default, sum = default;
-        var reader = new ProtobufReader(message);
-        while (reader.Next(out int field))
-        {
-            switch (field)
+            for (var metrics = new ProtobufReader(scope); metrics.Next(2, out ReadOnlySpan<byte> metric);)
             {
-                case 1:
-                    name = reader.Text();
-                    break;
-                case 5:
-                    gauge = reader.Bytes();
-                    break;
-                case 7:
-                    sum = reader.Bytes();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
+                string name = ProtobufReader.Last(metric, 1).Text();
+                ReadPoints(ProtobufReader.Last(metric, GaugeField).Bytes(), name, client, points);
+                ReadPoints(ProtobufReader.Last(metric, SumField).Bytes(), name, client, points);
             }
         }
-
-        ReadPoints(gauge, name, resource, points);
-        ReadPoints(sum, name, resource, points);
     }
 
-    // Gauge and Sum: the latter says after its numbers what they are.
-    private static void ReadPoints(ReadOnlySpan<byte> message, string name, (string Name, string Value)[] resource, List<OtlpPoint> points)
+    // Gauge and Sum.
+    private static void ReadPoints(ReadOnlySpan<byte> message, string name, (string Name, string Value)[] client, List<OtlpPoint> points)
     {
-        int first = points.Count;
-        bool isDelta = false, isCounter = false;
-        var reader = new ProtobufReader(message);
-        while (reader.Next(out int field))
+        bool isDelta = ProtobufReader.Last(message, 2).Varint() == Delta;
+        bool isCounter = ProtobufReader.Last(message, 3).Varint() != 0;
+        for (var reader = new ProtobufReader(message); points.Count < MostPoints && reader.Next(1, out ReadOnlySpan<byte> point);)
         {
-            switch (field)
+            if (ReadNumber(point) is { } value)
             {
-                case 1 when points.Count < MostPoints:
-                    if (ReadPoint(reader.Bytes()) is { } point)
-                    {
-                        points.Add(point with { Name = name, Resource = resource });
-                    }
-
-                    break;
-                case 2:
-                    isDelta = reader.Varint() == Delta;
-                    break;
-                case 3:
-                    isCounter = reader.Varint() != 0;
-                    break;
-                default:
-                    reader.Skip();
-                    break;
+                points.Add(new OtlpPoint(name, value, client, ReadAttributes(point, 7), isDelta, isCounter));
             }
         }
-
-        for (int i = first; i < points.Count; i++)
-        {
-            points[i] = points[i] with { IsDelta = isDelta, IsCounter = isCounter };
-        }
     }
 
-    private static OtlpPoint? ReadPoint(ReadOnlySpan<byte> message)
+    // The value of a NumberDataPoint.
+    private static double? ReadNumber(ReadOnlySpan<byte> message)
     {
         double? value = null;
+        for (var reader = new ProtobufReader(message); reader.Next(out int field);)
+        {
+            value = field switch
+            {
+                4 => reader.Double(),
+                6 => (long)reader.Fixed64(),
+                _ => value,
+            };
+        }
+
+        return value;
+    }
+
+    // A repeated KeyValue. More than a few labels help no reader of the metrics.
+    private static (string Name, string Value)[] ReadAttributes(ReadOnlySpan<byte> message, int field)
+    {
         List<(string Name, string Value)> attributes = [];
-        var reader = new ProtobufReader(message);
-        while (reader.Next(out int field))
+        for (var reader = new ProtobufReader(message); attributes.Count < OtlpPoint.MostAttributes && reader.Next(field, out ReadOnlySpan<byte> pair);)
         {
-            switch (field)
-            {
-                case 4:
-                    value = BitConverter.UInt64BitsToDouble(reader.Fixed64());
-                    break;
-                case 6:
-                    value = (long)reader.Fixed64();
-                    break;
-                case 7:
-                    ReadAttribute(reader.Bytes(), attributes);
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
+            attributes.Add((ProtobufReader.Last(pair, 1).Text(), ReadValue(ProtobufReader.Last(pair, 2).Bytes())));
         }
 
-        return value is { } number ? new OtlpPoint("", number, [], [.. attributes]) : null;
+        return [.. attributes];
     }
 
-    private static void ReadAttributes(ReadOnlySpan<byte> message, List<(string Name, string Value)> attributes)
-    {
-        var reader = new ProtobufReader(message);
-        while (reader.Next(1, out ReadOnlySpan<byte> attribute))
-        {
-            ReadAttribute(attribute, attributes);
-        }
-    }
-
-    // KeyValue. More than a few are no help to anybody who looks at them.
-    private static void ReadAttribute(ReadOnlySpan<byte> message, List<(string Name, string Value)> attributes)
-    {
-        string name = "", value = "";
-        var reader = new ProtobufReader(message);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    name = reader.Text();
-                    break;
-                case 2:
-                    value = ReadValue(reader.Bytes());
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (attributes.Count < OtlpPoint.MostAttributes)
-        {
-            attributes.Add((name, value));
-        }
-    }
-
-    // AnyValue: lists and maps are left out.
+    // AnyValue, without lists and maps.
     private static string ReadValue(ReadOnlySpan<byte> message)
     {
         string value = "";
-        var reader = new ProtobufReader(message);
-        while (reader.Next(out int field))
+        for (var reader = new ProtobufReader(message); reader.Next(out int field);)
         {
-            switch (field)
+            value = field switch
             {
-                case 1:
-                    value = reader.Text();
-                    break;
-                case 2:
-                    value = reader.Varint() != 0 ? "true" : "false";
-                    break;
-                case 3:
-                    value = ((long)reader.Varint()).ToString(System.Globalization.CultureInfo.InvariantCulture);
-                    break;
-                case 4:
-                    value = BitConverter.UInt64BitsToDouble(reader.Fixed64()).ToString(System.Globalization.CultureInfo.InvariantCulture);
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
+                1 => reader.Text(),
+                2 => reader.Varint() != 0 ? "true" : "false",
+                3 => ((long)reader.Varint()).ToString(CultureInfo.InvariantCulture),
+                4 => reader.Double().ToString(CultureInfo.InvariantCulture),
+                _ => value,
+            };
         }
 
         return value;

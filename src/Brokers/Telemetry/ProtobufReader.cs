@@ -7,15 +7,18 @@ namespace Compat.Brokers.Telemetry;
 /// <summary>The encoding of Protocol Buffers, as far as it is needed. A field is read as what it is expected to be, or the message is refused.</summary>
 internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
 {
+    private const int Absent = -1;
     private const int VarintType = 0;
     private const int Fixed64Type = 1;
     private const int BytesType = 2;
     private const int Fixed32Type = 5;
 
     private ReadOnlySpan<byte> _rest = message;
+    private ReadOnlySpan<byte> _bytes;
+    private ulong _varint;
     private int _type;
 
-    /// <summary>Goes on to the next field, whose value has to be read or skipped; false at the end.</summary>
+    /// <summary>Reads the next field; false at the end. The caller takes its value by the method for the expected type, or ignores it.</summary>
     public bool Next(out int field)
     {
         field = 0;
@@ -27,6 +30,15 @@ internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
         ulong tag = ReadVarint();
         _type = (int)(tag & 7);
         field = tag >> 3 is > 0 and <= int.MaxValue ? (int)(tag >> 3) : throw Wrong();
+        _varint = _type is VarintType or BytesType ? ReadVarint() : 0;
+        _bytes = _type switch
+        {
+            VarintType => default,
+            Fixed64Type => Take(sizeof(ulong)),
+            BytesType => Take(_varint),
+            Fixed32Type => Take(sizeof(uint)),
+            _ => throw Wrong(),
+        };
         return true;
     }
 
@@ -40,46 +52,33 @@ internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
                 message = Bytes();
                 return true;
             }
-
-            Skip();
         }
 
         message = default;
         return false;
     }
 
-    public ulong Varint() => _type == VarintType ? ReadVarint() : throw Wrong();
+    public readonly ulong Varint() => _type is VarintType or Absent ? _varint : throw Wrong();
 
-    public ulong Fixed64() => _type == Fixed64Type ? BinaryPrimitives.ReadUInt64LittleEndian(Take(sizeof(ulong))) : throw Wrong();
+    public readonly ulong Fixed64() => _type == Fixed64Type ? BinaryPrimitives.ReadUInt64LittleEndian(_bytes) : throw Wrong();
 
-    public ReadOnlySpan<byte> Bytes() => _type == BytesType ? Take(ReadVarint()) : throw Wrong();
+    public readonly double Double() => BitConverter.UInt64BitsToDouble(Fixed64());
+
+    public readonly ReadOnlySpan<byte> Bytes() => _type is BytesType or Absent ? _bytes : throw Wrong();
 
     /// <summary>A text, cut where it would be too long to show.</summary>
-    public string Text()
-    {
-        ReadOnlySpan<byte> bytes = Bytes();
-        return Encoding.UTF8.GetString(bytes[..Math.Min(bytes.Length, OtlpPoint.MostTextBytes)]);
-    }
+    public readonly string Text() => Encoding.UTF8.GetString(Bytes()[..Math.Min(_bytes.Length, OtlpPoint.MostTextBytes)]);
 
-    public void Skip()
+    /// <summary>A reader at the last occurrence of a field, which is the one that counts. An absent varint is 0, and absent bytes are empty.</summary>
+    public static ProtobufReader Last(ReadOnlySpan<byte> message, int wanted)
     {
-        switch (_type)
+        var last = new ProtobufReader([]) { _type = Absent };
+        for (var reader = new ProtobufReader(message); reader.Next(out int field);)
         {
-            case VarintType:
-                ReadVarint();
-                break;
-            case Fixed64Type:
-                Take(sizeof(ulong));
-                break;
-            case BytesType:
-                Take(ReadVarint());
-                break;
-            case Fixed32Type:
-                Take(sizeof(uint));
-                break;
-            default:
-                throw Wrong();
+            last = field == wanted ? reader : last;
         }
+
+        return last;
     }
 
     private ulong ReadVarint()
