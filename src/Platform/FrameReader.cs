@@ -23,7 +23,9 @@ public enum ReceiveStatus
 /// arrive: the buffer starts at what this connection has shown itself good for and doubles as it fills. A large frame also
 /// takes its size from the <see cref="RequestMemory"/>; until it has it, it gets no more than a small buffer.
 /// </summary>
-public sealed class FrameReader
+/// <param name="channel">The channel.</param>
+/// <param name="memory">What large frames take their size from; null if they need not.</param>
+public sealed class FrameReader(IByteChannel channel, RequestMemory? memory = null)
 {
     /// <summary>Frames up to this size share a buffer of this size.</summary>
     public const int SharedReadBytes = 8 * 1024;
@@ -37,7 +39,6 @@ public sealed class FrameReader
     private const int LengthBytes = 4;
     private const int NoFrame = -1;
 
-    private readonly IByteChannel _channel;
     private readonly byte[] _length = new byte[LengthBytes];
     private int _lengthFilled;
     private FrameBuffer? _buffer;
@@ -45,21 +46,11 @@ public sealed class FrameReader
     private int _end;
     private int _frameBytes = NoFrame;
     private int _provenBytes = UnprovenBytes;
-    private readonly RequestMemory? _memory;
     private RequestMemory? _takenFrom;
     private int _takenBytes;
     private long _takenAt;
     private RequestMemory.Wait? _wait;
     private volatile bool _isAborted;
-
-    /// <summary>Reads from a channel.</summary>
-    /// <param name="channel">The channel.</param>
-    /// <param name="memory">What large frames take their size from; null if they need not.</param>
-    public FrameReader(IByteChannel channel, RequestMemory? memory = null)
-    {
-        _channel = channel;
-        _memory = memory;
-    }
 
     /// <summary>Whether a frame took memory before a time, and is still on its way.</summary>
     public bool HoldsMemorySince(long timestamp) =>
@@ -99,6 +90,21 @@ public sealed class FrameReader
         return true;
     }
 
+    /// <summary>Waits for the next frame. Null when the stream ends or the declared size is refused (<see cref="RefusedBytes"/>).</summary>
+    public async ValueTask<Frame?> ReadAsync(int maxFrameBytes)
+    {
+        Frame frame;
+        while (!TryRead(maxFrameBytes, out frame))
+        {
+            if (RefusedBytes is not null || await ReceiveAsync() != ReceiveStatus.Received)
+            {
+                return null;
+            }
+        }
+
+        return frame;
+    }
+
     /// <summary>Shows the frame that <see cref="TryRead"/> takes next, and leaves it where it is.</summary>
     public bool TryPeek(int maxFrameBytes, out ReadOnlySpan<byte> frame)
     {
@@ -114,7 +120,7 @@ public sealed class FrameReader
         if (_frameBytes == NoFrame)
         {
             ReleaseBuffer();
-            received = await _channel.ReceiveAsync(_length.AsMemory(_lengthFilled));
+            received = await channel.ReceiveAsync(_length.AsMemory(_lengthFilled));
             _lengthFilled += Math.Max(received, 0);
         }
         else if (!MayGrow() && !await TakeMemoryAsync())
@@ -124,7 +130,7 @@ public sealed class FrameReader
         else
         {
             Memory<byte> room = RoomForFrame();
-            received = await (room.Length <= _frameBytes - (_end - _start) ? _channel.ReceiveAnnouncedAsync(room) : _channel.ReceiveAsync(room));
+            received = await (room.Length <= _frameBytes - (_end - _start) ? channel.ReceiveAnnouncedAsync(room) : channel.ReceiveAsync(room));
             _end += Math.Max(received, 0);
         }
 
@@ -190,15 +196,15 @@ public sealed class FrameReader
     /// <summary>Whether the frame under way has the memory that it needs for what is received next, or gets it without waiting.</summary>
     private bool MayGrow()
     {
-        if (_memory is null || _takenBytes > 0 || _frameBytes <= SharedReadBytes)
+        if (memory is null || _takenBytes > 0 || _frameBytes <= SharedReadBytes)
         {
             return true;
         }
 
         // A frame as large as others before it is believed. Of any other, and when memory is short, the first piece has to be there.
-        if (_frameBytes <= _provenBytes && _memory.TryTake(_frameBytes))
+        if (_frameBytes <= _provenBytes && memory.TryTake(_frameBytes))
         {
-            NoteTaken(_memory);
+            NoteTaken(memory);
             return true;
         }
 
@@ -208,14 +214,14 @@ public sealed class FrameReader
     private async ValueTask<bool> TakeMemoryAsync()
     {
         bool isProduce = BinaryPrimitives.ReadInt16BigEndian(_buffer!.Array.AsSpan(_start)) == (short)ApiKey.Produce;
-        if (!isProduce && _memory!.TryTake(_frameBytes))
+        if (!isProduce && memory!.TryTake(_frameBytes))
         {
-            NoteTaken(_memory);
+            NoteTaken(memory);
             return true;
         }
 
-        RequestMemory memory = isProduce ? _memory! : _memory!.WithoutRecords;
-        RequestMemory.Wait wait = memory.Take(_frameBytes);
+        RequestMemory source = isProduce ? memory! : memory!.WithoutRecords;
+        RequestMemory.Wait wait = source.Take(_frameBytes);
         Volatile.Write(ref _wait, wait);
         if (_isAborted)
         {
@@ -226,16 +232,16 @@ public sealed class FrameReader
         _wait = null;
         if (isTaken)
         {
-            NoteTaken(memory);
+            NoteTaken(source);
         }
 
         return isTaken;
     }
 
-    private void NoteTaken(RequestMemory memory)
+    private void NoteTaken(RequestMemory source)
     {
-        _takenFrom = memory;
-        _takenAt = memory.Timestamp;
+        _takenFrom = source;
+        _takenAt = source.Timestamp;
         Volatile.Write(ref _takenBytes, _frameBytes);
     }
 
@@ -244,7 +250,7 @@ public sealed class FrameReader
     {
         // Without memory of its own a large frame begins in a buffer as small as others share.
         bool isShared = _frameBytes <= SharedReadBytes;
-        bool isSmall = isShared || (_memory is not null && _takenBytes == 0);
+        bool isSmall = isShared || (memory is not null && _takenBytes == 0);
         if (_buffer is null)
         {
             _buffer = FrameBuffer.Rent(isSmall ? SharedReadBytes : Math.Min(_frameBytes, _provenBytes));

@@ -8,7 +8,7 @@ namespace Compat.Platform;
 /// Receives from a socket with the help of a <see cref="SocketPoller"/>. What awaits a receive continues on the thread
 /// that learned of the arrival. Errors are values.
 /// </summary>
-internal sealed class PolledReceiver : ISocketReceiver, IValueTaskSource<int>
+internal sealed class PolledReceiver : IValueTaskSource<int>, IDisposable
 {
     /// <summary>
     /// After so many receives on one thread, waited for or not, others get a turn: a client that sends without a pause
@@ -56,10 +56,7 @@ internal sealed class PolledReceiver : ISocketReceiver, IValueTaskSource<int>
         poller.AddUser();
     }
 
-    /// <inheritdoc/>
-    public bool EndsByShutdown => true;
-
-    /// <inheritdoc/>
+    /// <summary>Receives once; see <see cref="IByteChannel.ReceiveAsync"/> and <see cref="IByteChannel.ReceiveAnnouncedAsync"/>.</summary>
     public ValueTask<int> ReceiveAsync(Memory<byte> buffer, bool isAnnounced)
     {
         if (_inARow < ReceivesInARow && ReceiveSoon(buffer.Span, isAnnounced ? LeastOf(buffer.Length) : 1) is not WouldBlock and var received)
@@ -81,7 +78,7 @@ internal sealed class PolledReceiver : ISocketReceiver, IValueTaskSource<int>
         return new ValueTask<int>(this, version);
     }
 
-    /// <inheritdoc/>
+    /// <summary>Receives without a long wait; see <see cref="IByteChannel.TryReceiveAnnounced"/>.</summary>
     public int TryReceiveAnnounced(Span<byte> buffer)
     {
         int received = _inARow < ReceivesInARow ? ReceiveSoon(buffer, LeastOf(buffer.Length)) : WouldBlock;

@@ -19,26 +19,17 @@ public enum SecurityProtocol : short
 /// <summary>The protocols' names.</summary>
 public static class SecurityProtocols
 {
+    // In the order of the numbers.
+    private static readonly string[] Names = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
+
     /// <summary>Finds a protocol by Kafka's name for it, in any case.</summary>
     public static bool TryParse(string name, out SecurityProtocol protocol)
     {
-        (bool known, protocol) = name.Trim().ToUpperInvariant() switch
-        {
-            "PLAINTEXT" => (true, SecurityProtocol.Plaintext),
-            "SSL" => (true, SecurityProtocol.Ssl),
-            "SASL_PLAINTEXT" => (true, SecurityProtocol.SaslPlaintext),
-            "SASL_SSL" => (true, SecurityProtocol.SaslSsl),
-            _ => (false, default),
-        };
-        return known;
+        int number = Array.IndexOf(Names, name.Trim().ToUpperInvariant());
+        protocol = (SecurityProtocol)Math.Max(number, 0);
+        return number >= 0;
     }
 
     /// <summary>Kafka's name.</summary>
-    public static string NameOf(SecurityProtocol protocol) => protocol switch
-    {
-        SecurityProtocol.Plaintext => "PLAINTEXT",
-        SecurityProtocol.Ssl => "SSL",
-        SecurityProtocol.SaslPlaintext => "SASL_PLAINTEXT",
-        _ => "SASL_SSL",
-    };
+    public static string NameOf(SecurityProtocol protocol) => Names[Math.Min((ushort)protocol, Names.Length - 1)];
 }

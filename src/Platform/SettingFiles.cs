@@ -10,26 +10,35 @@ public class SettingFiles
 
     /// <summary>The content of a file.</summary>
     /// <exception cref="IOException">It cannot be read; the message is one line for the user.</exception>
-    public virtual byte[] Read(string path)
+    public virtual byte[] Read(string path) => Read(path, path, () => File.OpenRead(path), MostBytes);
+
+    /// <summary>The content of a file or pipe.</summary>
+    /// <param name="name">What the error message calls it.</param>
+    /// <param name="path">Its path.</param>
+    /// <param name="open">Opens it.</param>
+    /// <param name="mostBytes">The size limit.</param>
+    /// <exception cref="IOException">It cannot be read; the message is one line for the user.</exception>
+    public static byte[] Read(string name, string path, Func<Stream> open, int mostBytes)
     {
         try
         {
-            using FileStream file = File.OpenRead(path);
-            if (file.Length > MostBytes)
+            using Stream file = open();
+            using MemoryStream content = new();
+            byte[] part = new byte[4096];
+            while (content.Length <= mostBytes && file.Read(part) is > 0 and var length)
             {
-                throw new IOException($"{path} has more than {MostBytes} bytes");
+                content.Write(part, 0, length);
             }
 
-            byte[] content = new byte[file.Length];
-            file.ReadExactly(content);
-            return content;
+            return content.Length <= mostBytes ? content.ToArray() : throw new IOException($"it has more than {mostBytes} bytes so it cannot be a configuration file");
         }
-        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             string reason = Directory.Exists(path) ? "it is a directory and not a file"
+                : e is FileNotFoundException or DirectoryNotFoundException ? "there is no such file"
                 : e is UnauthorizedAccessException ? "this process may not read it"
-                : "there is no such file";
-            throw new IOException($"{path}: {reason}", e);
+                : e.Message;
+            throw new IOException($"{name}: {reason}", e);
         }
     }
 

@@ -7,7 +7,9 @@ namespace Compat.Platform;
 /// <summary>A connected TCP socket.</summary>
 public sealed class SocketChannel(Socket socket, SocketOptions options, SocketTransferPool senders) : IByteChannel
 {
-    private ISocketReceiver? _receiver;
+    // Bytes arrive by the poller's threads or, without a poller, by the runtime's.
+    private PolledReceiver? _polled;
+    private SocketTransfer? _transfer;
     private int _isAborted;
 
     /// <inheritdoc/>
@@ -38,7 +40,8 @@ public sealed class SocketChannel(Socket socket, SocketOptions options, SocketTr
 
             LocalEndPoint = Unmapped((IPEndPoint)socket.LocalEndPoint!);
             RemoteEndPoint = Unmapped((IPEndPoint)socket.RemoteEndPoint!);
-            _receiver = options.Poller is SocketPoller poller ? new PolledReceiver(socket, poller) : new RuntimeReceiver(socket);
+            _polled = options.Poller is SocketPoller poller ? new PolledReceiver(socket, poller) : null;
+            _transfer = _polled is null ? new SocketTransfer() : null;
             return true;
         }
         catch (SocketException)
@@ -93,7 +96,7 @@ public sealed class SocketChannel(Socket socket, SocketOptions options, SocketTr
     {
         try
         {
-            return _receiver!.TryReceiveAnnounced(buffer);
+            return _polled?.TryReceiveAnnounced(buffer) ?? 0;
         }
         catch (ObjectDisposedException)
         {
@@ -119,7 +122,8 @@ public sealed class SocketChannel(Socket socket, SocketOptions options, SocketTr
             // The client went first.
         }
 
-        if (_receiver is not { EndsByShutdown: true })
+        // A polled receive ends by the shutdown, and needs its socket until then.
+        if (_polled is null)
         {
             socket.Dispose();
         }
@@ -129,7 +133,8 @@ public sealed class SocketChannel(Socket socket, SocketOptions options, SocketTr
     public void Dispose()
     {
         Abort();
-        _receiver?.Dispose();
+        _polled?.Dispose();
+        _transfer?.Dispose();
         socket.Dispose();
     }
 
@@ -137,7 +142,7 @@ public sealed class SocketChannel(Socket socket, SocketOptions options, SocketTr
     {
         try
         {
-            return _receiver!.ReceiveAsync(buffer, isAnnounced);
+            return _polled is null ? _transfer!.ReceiveAsync(socket, buffer) : _polled.ReceiveAsync(buffer, isAnnounced);
         }
         catch (ObjectDisposedException)
         {

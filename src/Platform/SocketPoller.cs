@@ -84,14 +84,7 @@ public sealed unsafe partial class SocketPoller : IDisposable
     public static bool WaitInline(int socket) => Epoll.WaitFor(socket, InlineWaitMilliseconds);
 
     /// <summary>Counts a receiver out that will never be armed again.</summary>
-    public void ReleaseUser() => Leave();
-
-    /// <summary>Ends the threads as soon as no receiver is left.</summary>
-    public void Dispose() => Leave();
-
-    private static ulong Token(GCHandle<PolledReceiver> receiver) => (ulong)GCHandle<PolledReceiver>.ToIntPtr(receiver);
-
-    private void Leave()
+    public void ReleaseUser()
     {
         if (Interlocked.Decrement(ref _users) == 0)
         {
@@ -100,6 +93,11 @@ public sealed unsafe partial class SocketPoller : IDisposable
             _ = Epoll.Write(_stopEvent, &one, sizeof(ulong));
         }
     }
+
+    /// <summary>Ends the threads as soon as no receiver is left.</summary>
+    public void Dispose() => ReleaseUser();
+
+    private static ulong Token(GCHandle<PolledReceiver> receiver) => (ulong)GCHandle<PolledReceiver>.ToIntPtr(receiver);
 
     private void Serve()
     {

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Compat.Log.Storage;
+using Compat.Platform;
 
 namespace Compat.Brokers.Platform;
 
@@ -32,11 +33,12 @@ public static class HostMachine
 
     /// <summary>The content of a small file or pipe that an option names.</summary>
     /// <exception cref="IOException">It cannot be read; the message is one line for the user.</exception>
-    public static byte[] ReadFile(string option, string path) => Read(option, path, () => File.OpenRead(Paths.Exists(path) ? path : Paths.Expand(path)));
+    public static byte[] ReadFile(string option, string path) =>
+        SettingFiles.Read($"{option} {path}", path, () => File.OpenRead(Paths.Exists(path) ? path : Paths.Expand(path)), MostConfigBytes);
 
     /// <summary>Standard input up to its end, for an option that names <c>-</c> as its file.</summary>
     /// <exception cref="IOException">It cannot be read; the message is one line for the user.</exception>
-    public static byte[] ReadStandardInput(string option) => Read(option, "-", Console.OpenStandardInput);
+    public static byte[] ReadStandardInput(string option) => SettingFiles.Read($"{option} -", "-", Console.OpenStandardInput, MostConfigBytes);
 
     /// <summary>The home directory and the files of this machine, for paths that users type.</summary>
     public static UserPaths Paths => new(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify), Path.Exists);
@@ -50,34 +52,6 @@ public static class HostMachine
         "user.dir" => Environment.CurrentDirectory,
         _ => null,
     };
-
-    private static byte[] Read(string option, string path, Func<Stream> open)
-    {
-        try
-        {
-            using Stream file = open();
-            using MemoryStream content = new();
-            byte[] part = new byte[4096];
-            while (file.Read(part) is > 0 and var length)
-            {
-                content.Write(part, 0, length);
-                if (content.Length > MostConfigBytes)
-                {
-                    throw new IOException($"it has more than {MostConfigBytes} bytes so it cannot be a configuration file");
-                }
-            }
-
-            return content.ToArray();
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            string reason = Directory.Exists(path) ? "it is a directory and not a file"
-                : e is FileNotFoundException or DirectoryNotFoundException ? "there is no such file"
-                : e is UnauthorizedAccessException ? "this process may not read it"
-                : e.Message;
-            throw new IOException($"{option} {path}: {reason}", e);
-        }
-    }
 
     /// <summary>What defaults depend on.</summary>
     public static HostProfile DetectProfile(IReadOnlyDictionary<string, string> environment) => HostProfile.Detect(

@@ -13,6 +13,9 @@ public sealed class LoggerLevels
     /// <summary>The name of the logger that all others descend from.</summary>
     public const string Root = "root";
 
+    // Kafka's names, in the order of LogLevel.
+    private static readonly string[] LevelNames = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL", "OFF"];
+
     private readonly ConcurrentDictionary<string, LogLevel> _levels = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, byte> _categories = new(StringComparer.Ordinal);
 
@@ -52,7 +55,7 @@ public sealed class LoggerLevels
     public IReadOnlyList<KeyValuePair<string, string>> All() =>
     [
         .. _categories.Keys.Concat(_levels.Keys).Concat(KafkaLoggers.Names).Distinct().Order(StringComparer.Ordinal)
-            .Select(name => KeyValuePair.Create(name, NameOf(LevelOf(name)))),
+            .Select(name => KeyValuePair.Create(name, LevelNames[(int)LevelOf(name)])),
     ];
 
     /// <summary>Sets a logger's level by Kafka's name; false when there is no such level.</summary>
@@ -81,18 +84,9 @@ public sealed class LoggerLevels
     /// <summary>Reads Kafka's name of a level.</summary>
     internal static bool TryParse(string level, out LogLevel parsed)
     {
-        LogLevel? known = level switch
-        {
-            "TRACE" => LogLevel.Trace,
-            "DEBUG" => LogLevel.Debug,
-            "INFO" => LogLevel.Information,
-            "WARN" => LogLevel.Warning,
-            "ERROR" => LogLevel.Error,
-            "FATAL" => LogLevel.Critical,
-            _ => null,
-        };
-        parsed = known ?? LogLevel.None;
-        return known is not null;
+        int index = Array.IndexOf(LevelNames, level, 0, (int)LogLevel.None);
+        parsed = index < 0 ? LogLevel.None : (LogLevel)index;
+        return index >= 0;
     }
 
     /// <summary>A logger's name and those of its ancestors below the root, the nearest first.</summary>
@@ -103,17 +97,6 @@ public sealed class LoggerLevels
             yield return name[..end];
         }
     }
-
-    private static string NameOf(LogLevel level) => level switch
-    {
-        LogLevel.Trace => "TRACE",
-        LogLevel.Debug => "DEBUG",
-        LogLevel.Information => "INFO",
-        LogLevel.Warning => "WARN",
-        LogLevel.Error => "ERROR",
-        LogLevel.Critical => "FATAL",
-        _ => "OFF",
-    };
 
     // Usually only the root has a level, and then a start does not load Kafka's names.
     private LogLevel LevelOf(string name) => (_levels.Count == 1 ? null : FindLevel(name) ?? KafkaLoggers.Of(name).Min(FindLevel)) ?? _levels[Root];

@@ -10,7 +10,7 @@ internal static class ProcessCounters
 #pragma warning disable RS0030 // The counters are files of the operating system.
     /// <summary>Bytes that this process has had the devices read and write.</summary>
     public static (long Read, long Written)? DiskBytes() => TryRead("/proc/self/io") is { } text
-        && Field(text, "read_bytes: ") is { } read && Field(text, "\nwrite_bytes: ") is { } written
+        && Field(text, "read_bytes: ") is { } read && Field(text, "write_bytes: ") is { } written
         ? (read, written)
         : null;
 
@@ -52,16 +52,7 @@ internal static class ProcessCounters
     }
 #pragma warning restore RS0030
 
-    private static long? Field(string text, string name)
-    {
-        int start = text.IndexOf(name, StringComparison.Ordinal);
-        if (start < 0)
-        {
-            return null;
-        }
-
-        ReadOnlySpan<char> rest = text.AsSpan(start + name.Length);
-        int end = rest.IndexOf('\n');
-        return long.TryParse(end < 0 ? rest : rest[..end], NumberStyles.None, CultureInfo.InvariantCulture, out long value) ? value : null;
-    }
+    private static long? Field(string text, string name) =>
+        text.Split('\n').FirstOrDefault(line => line.StartsWith(name, StringComparison.Ordinal)) is { } found
+        && long.TryParse(found.AsSpan(name.Length), NumberStyles.None, CultureInfo.InvariantCulture, out long value) ? value : null;
 }

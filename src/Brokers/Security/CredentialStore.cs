@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
 using Compat.Replication.Metadata;
 using Compat.Security.Sasl;
 using Compat.Wire.Messages;
@@ -12,7 +11,6 @@ namespace Compat.Brokers.Security;
 /// <param name="time">The clock.</param>
 internal sealed class CredentialStore(Func<MetadataImage> image, DelegationTokenRules? tokens, TimeProvider time)
 {
-    private const int SaltBytes = 20;
     private const string UserPrefix = "User:";
 
     // A credential costs milliseconds. It goes with its token's record, and a renewed token has a new one.
@@ -45,12 +43,9 @@ internal sealed class CredentialStore(Func<MetadataImage> image, DelegationToken
 
     private sealed class Credentials(string password)
     {
-        private readonly Lazy<ScramCredential> _sha256 = Later(ScramHash.Sha256, password);
-        private readonly Lazy<ScramCredential> _sha512 = Later(ScramHash.Sha512, password);
+        private readonly Lazy<ScramCredential> _sha256 = ScramCredential.Later(ScramHash.Sha256, password);
+        private readonly Lazy<ScramCredential> _sha512 = ScramCredential.Later(ScramHash.Sha512, password);
 
         public ScramCredential Of(ScramHash hash) => (hash == ScramHash.Sha256 ? _sha256 : _sha512).Value;
-
-        private static Lazy<ScramCredential> Later(ScramHash hash, string password) =>
-            new(() => ScramCredential.Of(hash, password, RandomNumberGenerator.GetBytes(SaltBytes), ScramHash.LeastIterations));
     }
 }

@@ -24,7 +24,7 @@ internal sealed class SaslLogin(Func<SaslServer> server, VersionsAnswer versions
     /// <summary>Talks to the client until it is logged in; false if its connection has to end.</summary>
     public async ValueTask<bool> RunAsync()
     {
-        while (await ReceiveAsync() is { } frame)
+        while (await reader.ReadAsync(_server.MaxReceiveBytes) is { } frame)
         {
             try
             {
@@ -52,36 +52,18 @@ internal sealed class SaslLogin(Func<SaslServer> server, VersionsAnswer versions
             }
         }
 
-        if (_conversation is { Refusal: null, Doubt: { } doubt })
+        if (reader.RefusedBytes is int refused)
+        {
+            connection.Close(ForeignProtocol.Describe(refused, connection.Info.Protocol)
+                ?? $"a message of {refused} bytes was announced before it was logged in, 1 to {_server.MaxReceiveBytes} are allowed by sasl.server.max.receive.size");
+        }
+        else if (_conversation is { Refusal: null, Doubt: { } doubt })
         {
             // Many clients leave without acknowledging that they were refused.
             connection.Close($"its login failed: {doubt}");
         }
 
         return false;
-    }
-
-    private async ValueTask<Frame?> ReceiveAsync()
-    {
-        while (true)
-        {
-            if (reader.TryRead(_server.MaxReceiveBytes, out Frame frame))
-            {
-                return frame;
-            }
-
-            if (reader.RefusedBytes is int refused)
-            {
-                connection.Close(ForeignProtocol.Describe(refused, connection.Info.Protocol)
-                    ?? $"a message of {refused} bytes was announced before it was logged in, 1 to {_server.MaxReceiveBytes} are allowed by sasl.server.max.receive.size");
-                return null;
-            }
-
-            if (await reader.ReceiveAsync() != ReceiveStatus.Received)
-            {
-                return null;
-            }
-        }
     }
 
     private ValueTask<bool> AnswerAsync(ReadOnlyMemory<byte> frame)

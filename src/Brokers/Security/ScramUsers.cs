@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Compat.Security.Jaas;
 using Compat.Security.Sasl;
 
@@ -9,13 +8,10 @@ namespace Compat.Brokers.Security;
 /// </summary>
 internal sealed class ScramUsers
 {
-    private const int SaltBytes = 20;
-
     private readonly ScramHash _hash;
     private readonly CredentialStore _store;
     private readonly string? _nodeUser;
 
-    // A credential costs milliseconds, and most users never come.
     private readonly Dictionary<string, Lazy<ScramCredential>> _configured = new(StringComparer.Ordinal);
 
     /// <param name="hash">The mechanism.</param>
@@ -28,13 +24,13 @@ internal sealed class ScramUsers
         _store = store;
         foreach ((string user, string password) in module?.Users ?? [])
         {
-            _configured[user] = Later(hash, password);
+            _configured[user] = ScramCredential.Later(hash, password);
         }
 
         if (own is { User: { } node } && own.Mechanism == hash.Name)
         {
             _nodeUser = node;
-            _configured[node] = Later(hash, own.Password);
+            _configured[node] = ScramCredential.Later(hash, own.Password);
         }
     }
 
@@ -45,7 +41,4 @@ internal sealed class ScramUsers
     // A credential for the other mechanism must not lock the nodes out.
     private bool IsSuperseded(string user) =>
         user == _nodeUser ? _store.HasHad(_hash, user) : _store.HasHad(ScramHash.Sha256, user) || _store.HasHad(ScramHash.Sha512, user);
-
-    private static Lazy<ScramCredential> Later(ScramHash hash, string password) =>
-        new(() => ScramCredential.Of(hash, password, RandomNumberGenerator.GetBytes(SaltBytes), ScramHash.LeastIterations));
 }

@@ -13,7 +13,6 @@ namespace Compat.Brokers.Security;
 internal sealed class SecuredListener
 {
     private readonly CredentialStore _credentials;
-    private readonly OAuthParts _oauth;
     private readonly TimeProvider _time;
     private volatile State? _state;
 
@@ -27,12 +26,15 @@ internal sealed class SecuredListener
     /// <exception cref="IOException">A file that they name cannot be read.</exception>
     public SecuredListener(ListenerSecurityConfig config, TlsSettings? tls, JaasFile? file, CredentialStore credentials, OAuthParts oauth, TimeProvider time)
     {
-        _oauth = oauth;
+        OAuth = oauth;
         _credentials = credentials;
         _time = time;
         Tls = tls;
         ApplySasl(config, file);
     }
+
+    /// <summary>Its OAuth keys and tokens.</summary>
+    public OAuthParts OAuth { get; }
 
     /// <summary>How it encrypts; null if it does not.</summary>
     public TlsSettings? Tls { get; }
@@ -56,12 +58,6 @@ internal sealed class SecuredListener
         _state = new State(server, own, problem);
     }
 
-    /// <summary>Begins what goes on beside the connections.</summary>
-    public void Begin() => _oauth.Begin();
-
-    /// <summary>Ends it.</summary>
-    public void Stop() => _oauth.Dispose();
-
     /// <summary>Connects to this listener on other nodes.</summary>
     public IChannelDialer Secure(IChannelDialer dialer, string clientId) => new SecuredDialer(dialer, Tls, _state is null ? null
         : channel => _state is var state && state.Own is { } own ? new SaslClient(own, clientId).LogInAsync(channel) : new((state.WhyNoLogin, null)));
@@ -82,7 +78,7 @@ internal sealed class SecuredListener
     }
 
     private OwnLogin LoginOf(string mechanism, SaslConfig sasl, JaasEntry? module) =>
-        mechanism == OAuthConfig.Mechanism ? new OwnLogin(_oauth.TokensOf(sasl.OAuth!, module))
+        mechanism == OAuthConfig.Mechanism ? new OwnLogin(OAuth.TokensOf(sasl.OAuth!, module))
         : module?.Own is var (user, password) ? new OwnLogin(mechanism, user, password)
         : throw new FormatException($"{mechanism}, by which nodes log in at each other, needs a username and a password among its options");
 
@@ -94,7 +90,7 @@ internal sealed class SecuredListener
             // Unsigned tokens let any client claim any name, so a listener must not get them by omission.
             OAuthConfig oauth = sasl.OAuth!;
             return oauth.Keys is not null || oauth.AsksForUnsignedTokens || (sasl.HasKeysElsewhere ? modules.FindAsKafka(name) : module) is not null
-                ? new OAuthMechanism(_oauth.CheckOf(oauth, module))
+                ? new OAuthMechanism(OAuth.CheckOf(oauth, module))
                 : throw modules.Missing(name, "and no sasl.oauthbearer.jwks.endpoint.url");
         }
 
@@ -107,12 +103,5 @@ internal sealed class SecuredListener
         return new ScramMechanism(hash, new ScramUsers(hash, _credentials, module, own).Find, token => _credentials.FindToken(hash, token));
     }
 
-    private sealed class State(SaslServer server, OwnLogin? own, string? whyNoLogin)
-    {
-        public SaslServer Server => server;
-
-        public OwnLogin? Own => own;
-
-        public string? WhyNoLogin => whyNoLogin;
-    }
+    private sealed record State(SaslServer Server, OwnLogin? Own, string? WhyNoLogin);
 }

@@ -7,7 +7,7 @@ namespace Compat.Brokers.Transport;
 /// All open connections of a broker: the place where they are counted against the limits and swept when idle. Like Kafka's brokers,
 /// one that has as many as it may have lets new clients wait until another has left, and refuses only those of an address that has too many.
 /// </summary>
-internal sealed class ConnectionTable
+internal sealed class ConnectionTable(ConnectionLimits limits)
 {
     private readonly ConcurrentDictionary<long, Connection> _connections = new();
     private readonly Dictionary<IPAddress, int> _perAddress = [];
@@ -15,11 +15,9 @@ internal sealed class ConnectionTable
     private readonly Lock _lock = new();
     private TaskCompletionSource? _whenEmpty;
     private TaskCompletionSource? _whenChanged;
-    private ConnectionLimits _limits;
+    private ConnectionLimits _limits = limits;
     private long _lastId;
     private int _count;
-
-    public ConnectionTable(ConnectionLimits limits) => _limits = limits;
 
     /// <summary>The limits. With fewer connections allowed the least recently used are closed.</summary>
     public ConnectionLimits Limits
@@ -165,18 +163,15 @@ internal sealed class ConnectionTable
     /// </summary>
     private void CloseExcess()
     {
-        ConnectionLimits limits = Limits;
-        if (Count > limits.MaxConnections)
+        ConnectionLimits current = Limits;
+        if (Count <= current.MaxConnections)
         {
-            CloseIdlest(Count - limits.MaxConnections, limits.ProtectedListener);
+            return;
         }
-    }
 
-    private void CloseIdlest(int count, string? protectedListener)
-    {
         // Those that are closed and have not left yet are among them.
         foreach (Connection connection in _connections.Values
-            .Where(connection => connection.Info.ListenerName != protectedListener).OrderBy(connection => connection.LastActiveAt).Take(count))
+            .Where(connection => connection.Info.ListenerName != current.ProtectedListener).OrderBy(connection => connection.LastActiveAt).Take(Count - current.MaxConnections))
         {
             connection.Abort();
         }

@@ -5,16 +5,14 @@ using Compat.Platform;
 namespace Compat.Brokers.Transport;
 
 /// <summary>A listener that is connected to by a call.</summary>
-internal sealed class MemoryChannelListener : IChannelListener
+internal sealed class MemoryChannelListener(IPEndPoint endPoint) : IChannelListener
 {
     private const int FirstClientPort = 49152;
 
     private readonly Channel<IByteChannel> _waiting = Channel.CreateBounded<IByteChannel>(capacity: 128);
     private int _clients;
 
-    public MemoryChannelListener(IPEndPoint endPoint) => EndPoint = endPoint;
-
-    public IPEndPoint EndPoint { get; }
+    public IPEndPoint EndPoint => endPoint;
 
     /// <summary>Connects to the listener and returns the client's side.</summary>
     public async ValueTask<MemoryChannel> ConnectAsync(IPAddress? from = null)

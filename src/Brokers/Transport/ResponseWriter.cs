@@ -9,20 +9,17 @@ namespace Compat.Brokers.Transport;
 /// is their turn (<see cref="AnswerQueue"/>). Between sends it holds no memory. Segments never move, so a length that was
 /// written earlier can still be patched until the answers are sent.
 /// </summary>
-internal sealed class ResponseWriter : IBufferWriter<byte>, IRecordsOutput
+internal sealed class ResponseWriter(IByteChannel channel) : IBufferWriter<byte>, IRecordsOutput
 {
     /// <summary>The smallest segment: an ordinary burst of small answers fits in one.</summary>
     internal const int SegmentBytes = 8 * 1024;
 
-    private readonly IByteChannel _channel;
     private readonly AnswerQueue _answers = new();
     private readonly List<byte[]> _rented = [];
     private readonly List<IDisposable> _resources = [];
     private byte[]? _segment;
     private int _segmentStart;
     private int _segmentEnd;
-
-    public ResponseWriter(IByteChannel channel) => _channel = channel;
 
     /// <summary>Bytes that were written and not sent, those of records included.</summary>
     public long UnsentBytes => _answers.Bytes + (_segmentEnd - _segmentStart);
@@ -73,7 +70,7 @@ internal sealed class ResponseWriter : IBufferWriter<byte>, IRecordsOutput
         bool isSent = false;
         try
         {
-            isSent = await _answers.SendAsync(_channel);
+            isSent = await _answers.SendAsync(channel);
         }
         finally
         {

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Compat.Brokers.Platform;
 using Compat.Platform;
 
 namespace Compat.Brokers.Transport;
@@ -16,9 +17,18 @@ internal sealed class SocketChannelListener : IChannelListener
     /// </summary>
     internal const int LeastBacklog = 512;
 
+    /// <summary>
+    /// Connections leave the highest file handles to logs and the runtime; the operating system gives the lowest that is free. A runtime that cannot open an
+    /// assembly ends the process, and a log without its file takes the directory offline.
+    /// </summary>
+    private const int ReservedHandles = 32;
+
     // Linux's SOL_SOCKET and SO_REUSEADDR.
     private const int SocketLevel = 1;
     private const int ReuseAddress = 2;
+
+    // On other systems the runtime fails in another way.
+    private static readonly int HandleLimit = OperatingSystem.IsLinux() && OpenFiles.Limit is > 2 * ReservedHandles and var limit ? limit : int.MaxValue;
 
     private readonly Socket _socket;
     private readonly SocketOptions _options;
@@ -88,10 +98,10 @@ internal sealed class SocketChannelListener : IChannelListener
             {
                 // Nothing more here: the queue of the operating system is short, and who does not fit waits a second.
                 Socket socket = await _socket.AcceptAsync();
-                if (FileHandles.IsReserved(socket.Handle))
+                if ((long)socket.Handle + ReservedHandles >= HandleLimit)
                 {
                     socket.Dispose();
-                    return new AcceptResult(null, $"all but the last {FileHandles.Reserved} file handles are in use");
+                    return new AcceptResult(null, $"all but the last {ReservedHandles} file handles are in use");
                 }
 
                 return new AcceptResult(new SocketChannel(socket, _options, _senders), null);

@@ -3,7 +3,7 @@ using Compat.Platform;
 namespace Compat.Security.Configuration;
 
 /// <summary>How one listener checks tokens (OAUTHBEARER), and where this node has its own from. Holds secrets, so it is no record, which would print them.</summary>
-public sealed class OAuthConfig
+public sealed class OAuthConfig(SecurityValues settings, KeysConfig? keys)
 {
     /// <summary>The mechanism's name.</summary>
     public const string Mechanism = "OAUTHBEARER";
@@ -17,6 +17,9 @@ public sealed class OAuthConfig
     /// <summary>The setting with the URL of the key set.</summary>
     public const string KeysSetting = "sasl.oauthbearer.jwks.endpoint.url";
 
+    private const string HandlerSetting = "sasl.server.callback.handler.class";
+    private const string AudienceSetting = "sasl.oauthbearer.expected.audience";
+    private const string IssuerSetting = "sasl.oauthbearer.expected.issuer";
     private const string Package = "org.apache.kafka.common.security.oauthbearer.";
     private const string UnsecuredPackage = $"{Package}internals.unsecured.";
     private const string SignedTokens = $"{Package}OAuthBearerValidatorCallbackHandler";
@@ -37,64 +40,51 @@ public sealed class OAuthConfig
     public static IReadOnlyList<string> Validators { get; } = [$"{Package}DefaultJwtValidator", SignatureValidator];
 
     /// <summary>Where the keys are with which tokens are signed; null if tokens have no signature.</summary>
-    public required KeysConfig? Keys { get; init; }
+    public KeysConfig? Keys { get; } = keys;
 
     /// <summary>Whether sasl.server.callback.handler.class names the validator of unsigned tokens.</summary>
-    public required bool AsksForUnsignedTokens { get; init; }
+    public bool AsksForUnsignedTokens { get; } = settings.Text(HandlerSetting) is not (null or SignedTokens);
 
     /// <summary>sasl.oauthbearer.expected.audience; empty for any.</summary>
-    public required IReadOnlyList<string> Audiences { get; init; }
+    public IReadOnlyList<string> Audiences { get; } = settings.List(AudienceSetting);
 
     /// <summary>sasl.oauthbearer.expected.issuer; null for any.</summary>
-    public required string? Issuer { get; init; }
+    public string? Issuer { get; } = settings.Text(IssuerSetting);
 
     /// <summary>sasl.oauthbearer.clock.skew.seconds.</summary>
-    public required TimeSpan ClockSkew { get; init; }
+    public TimeSpan ClockSkew { get; } = settings.Seconds("sasl.oauthbearer.clock.skew.seconds");
 
     /// <summary>sasl.oauthbearer.scope.claim.name.</summary>
-    public required string ScopeClaim { get; init; }
+    public string ScopeClaim { get; } = settings.Text("sasl.oauthbearer.scope.claim.name") ?? "scope";
 
     /// <summary>sasl.oauthbearer.sub.claim.name.</summary>
-    public required string SubjectClaim { get; init; }
+    public string SubjectClaim { get; } = settings.Text("sasl.oauthbearer.sub.claim.name") ?? "sub";
 
     /// <summary>How this node asks for its own tokens; null if it makes them, without a signature.</summary>
-    public required TokenRequestConfig? Request { get; init; }
+    public TokenRequestConfig? Request { get; } = TokenRequestConfig.From(settings, RequestedTokens);
 
     /// <summary>When this node replaces its own token.</summary>
-    public required TokenRenewalConfig Renewal { get; init; }
+    public TokenRenewalConfig Renewal { get; } = new TokenRenewalConfig(
+        settings.Fraction("sasl.login.refresh.window.factor"),
+        settings.Fraction("sasl.login.refresh.window.jitter"),
+        settings.Seconds("sasl.login.refresh.min.period.seconds"),
+        settings.Seconds("sasl.login.refresh.buffer.seconds"));
 
     /// <summary>Reads the settings of a client or a listener.</summary>
     /// <param name="settings">The settings.</param>
     /// <param name="isServed">Whether a listener checks clients' tokens with them.</param>
     public static OAuthConfig From(SecurityValues settings, bool isServed)
     {
-        string? handler = settings.Text("sasl.server.callback.handler.class");
+        string? handler = settings.Text(HandlerSetting);
         bool needsKeys = isServed && (handler is not null || settings.Text("sasl.oauthbearer.jwt.validator.class") == SignatureValidator);
-        KeysConfig? keys = isServed && handler is (null or SignedTokens) ? KeysOf(settings, needsKeys) : null;
-        string[] audiences = settings.List("sasl.oauthbearer.expected.audience");
-        string? issuer = settings.Text("sasl.oauthbearer.expected.issuer");
+        KeysConfig? keys = isServed && handler is null or SignedTokens ? KeysOf(settings, needsKeys) : null;
         if (keys is not null)
         {
-            Require(audiences.Length > 0, settings, "sasl.oauthbearer.expected.audience", "sasl.oauthbearer.allow.unverified.audience");
-            Require(issuer is not null, settings, "sasl.oauthbearer.expected.issuer", "sasl.oauthbearer.allow.unverified.issuer");
+            Require(settings.List(AudienceSetting).Length > 0, settings, AudienceSetting, "sasl.oauthbearer.allow.unverified.audience");
+            Require(settings.Text(IssuerSetting) is not null, settings, IssuerSetting, "sasl.oauthbearer.allow.unverified.issuer");
         }
 
-        return new OAuthConfig
-        {
-            Keys = keys,
-            AsksForUnsignedTokens = handler is not (null or SignedTokens),
-            Audiences = audiences,
-            Issuer = issuer,
-            ClockSkew = settings.Seconds("sasl.oauthbearer.clock.skew.seconds"),
-            ScopeClaim = settings.Text("sasl.oauthbearer.scope.claim.name") ?? "scope",
-            SubjectClaim = settings.Text("sasl.oauthbearer.sub.claim.name") ?? "sub",
-            Request = TokenRequestConfig.From(settings, RequestedTokens),
-            Renewal = new TokenRenewalConfig(
-                settings.Fraction("sasl.login.refresh.window.factor"),
-                settings.Fraction("sasl.login.refresh.window.jitter"),
-                settings.Seconds("sasl.login.refresh.min.period.seconds"),
-                settings.Seconds("sasl.login.refresh.buffer.seconds")),
-        };
+        return new OAuthConfig(settings, keys);
     }
 
     private static KeysConfig? KeysOf(SecurityValues settings, bool isRequired)

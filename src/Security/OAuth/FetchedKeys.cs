@@ -7,7 +7,7 @@ namespace Compat.Security.OAuth;
 /// Keys that an identity provider serves. They are read again and again, so that a key it has withdrawn is not taken for long. A failure leaves the former
 /// keys in force and is repeated with growing pauses. A token with an unknown key has them read at once, but not again and again.
 /// </summary>
-internal sealed partial class FetchedKeys(KeysConfig config, ProviderClient http, TimeProvider time, ILogger logger) : IKeySource
+internal sealed partial class FetchedKeys(KeysConfig config, ProviderClient http, TimeProvider time, ILogger logger) : IKeySource, IDisposable
 {
     /// <summary>The shortest time between two readings for the sake of unknown keys.</summary>
     internal static readonly TimeSpan LeastPause = TimeSpan.FromSeconds(10);
@@ -26,23 +26,17 @@ internal sealed partial class FetchedKeys(KeysConfig config, ProviderClient http
     private int _begun;
     private int _ended;
     private int _wantedReading;
-    private bool _isBegun;
+    private int _isBegun;
 
     public string? Problem { get; private set; }
 
+    /// <summary>Starts the background reads, unless they have started.</summary>
     public void Begin()
     {
-        lock (_lock)
+        if (Interlocked.Exchange(ref _isBegun, 1) == 0)
         {
-            if (_isBegun)
-            {
-                return;
-            }
-
-            _isBegun = true;
+            _ = Task.Run(RunAsync);
         }
-
-        _ = Task.Run(RunAsync);
     }
 
     public async ValueTask<IReadOnlyList<SigningKey>> FindAsync(WebToken token, SigningAlgorithm algorithm)

@@ -4,39 +4,25 @@ using Compat.Platform;
 namespace Compat.Security.OAuth;
 
 /// <summary>The keys of an identity provider, as of now.</summary>
-internal interface IKeySource : IDisposable
+internal interface IKeySource
 {
     /// <summary>Why there are no keys, for the log; null if there are.</summary>
     string? Problem { get; }
 
     /// <summary>The keys with which a token may be signed.</summary>
     ValueTask<IReadOnlyList<SigningKey>> FindAsync(WebToken token, SigningAlgorithm algorithm);
-
-    /// <summary>Begins to look after the keys, if it has not yet.</summary>
-    void Begin();
 }
 
-/// <summary>Keys in a file, which is read again when it has changed. One that cannot be read leaves the former keys in force.</summary>
-internal sealed class KeyFile : IKeySource
+/// <summary>Keys in a file, which is read again when it has changed. One that cannot be read leaves the previous keys active.</summary>
+/// <exception cref="IOException">The first read fails.</exception>
+/// <exception cref="FormatException">The file is no key set.</exception>
+internal sealed class KeyFile(SettingFiles files, string path) : IKeySource
 {
-    private readonly SettingFiles _files;
-    private readonly string _path;
-    private volatile Loaded _loaded;
-
-    /// <exception cref="IOException">It cannot be read.</exception>
-    /// <exception cref="FormatException">It is no key set.</exception>
-    public KeyFile(SettingFiles files, string path)
-    {
-        _files = files;
-        _path = path;
-        _loaded = Load(files.AgeOf(path));
-    }
+    private readonly SettingFiles _files = files;
+    private readonly string _path = path;
+    private volatile Loaded _loaded = Load(files, path, files.AgeOf(path));
 
     public string? Problem => null;
-
-    public void Begin()
-    {
-    }
 
     public ValueTask<IReadOnlyList<SigningKey>> FindAsync(WebToken token, SigningAlgorithm algorithm)
     {
@@ -44,7 +30,7 @@ internal sealed class KeyFile : IKeySource
         {
             try
             {
-                _loaded = Load(age);
+                _loaded = Load(_files, _path, age);
             }
             catch (Exception e) when (e is IOException or FormatException)
             {
@@ -56,19 +42,15 @@ internal sealed class KeyFile : IKeySource
         return new([.. _loaded.Keys.Where(key => key.Fits(token, algorithm))]);
     }
 
-    public void Dispose()
-    {
-    }
-
-    private Loaded Load(long age)
+    private static Loaded Load(SettingFiles files, string path, long age)
     {
         try
         {
-            return new Loaded(SigningKey.ReadSet(Encoding.UTF8.GetBytes(_files.ReadText(_path))), age);
+            return new Loaded(SigningKey.ReadSet(Encoding.UTF8.GetBytes(files.ReadText(path))), age);
         }
         catch (FormatException e)
         {
-            throw new FormatException($"{_path}: {e.Message}", e);
+            throw new FormatException($"{path}: {e.Message}", e);
         }
     }
 

@@ -34,7 +34,7 @@ public sealed class OAuthParts(string name, SettingFiles files, TimeProvider tim
         TlsConfig? tls = TlsOf(keys.Url, module);
         if (_keys is null || _keysOf != (keys, tls))
         {
-            IKeySource former = _keys!;
+            var former = _keys as FetchedKeys;
             _keys = keys.Url.IsFile ? new KeyFile(files, keys.Url.LocalPath) : new FetchedKeys(keys, ClientOf(tls), time, logger);
             _keysOf = (keys, tls);
             former?.Dispose();
@@ -44,7 +44,7 @@ public sealed class OAuthParts(string name, SettingFiles files, TimeProvider tim
     }
 
     /// <summary>Begins to fetch keys, so that the first client need not wait for them.</summary>
-    public void Begin() => _keys?.Begin();
+    public void Begin() => (_keys as FetchedKeys)?.Begin();
 
     /// <summary>This node's own tokens, for its logins at others.</summary>
     /// <exception cref="FormatException">The settings do not say who it is.</exception>
@@ -65,7 +65,7 @@ public sealed class OAuthParts(string name, SettingFiles files, TimeProvider tim
     }
 
     /// <summary>Stops looking after keys.</summary>
-    public void Dispose() => _keys?.Dispose();
+    public void Dispose() => (_keys as FetchedKeys)?.Dispose();
 
     private ProviderClient ClientOf(TlsConfig? tls, TokenRequestConfig? request = null) =>
         new(tls is null ? null : new TlsSettings($"The identity provider of {name}", tls, isServed: false, files, time, logger), time, request?.ConnectTimeout, request?.ReadTimeout);

@@ -24,11 +24,11 @@ internal sealed class OwnTokens : ITokenGiver
     {
         _options = options;
         _time = time;
-        UserClaim = options.GetValueOrDefault($"{Prefix}PrincipalClaimName")?.Trim() is { Length: > 0 } claim ? claim : "sub";
-        if (string.IsNullOrWhiteSpace(options.GetValueOrDefault(TextPrefix + UserClaim)))
+        string userClaim = options.GetValueOrDefault($"{Prefix}PrincipalClaimName")?.Trim() is { Length: > 0 } claim ? claim : "sub";
+        if (string.IsNullOrWhiteSpace(options.GetValueOrDefault(TextPrefix + userClaim)))
         {
             throw new FormatException(
-                $"OAUTHBEARER, by which nodes log in at each other, needs sasl.oauthbearer.token.endpoint.url, or {TextPrefix}{UserClaim} among the options of an OAuthBearerLoginModule");
+                $"OAUTHBEARER, by which nodes log in at each other, needs sasl.oauthbearer.token.endpoint.url, or {TextPrefix}{userClaim} among the options of an OAuthBearerLoginModule");
         }
 
         if (!long.TryParse(options.GetValueOrDefault($"{Prefix}LifetimeSeconds", "3600"), NumberStyles.None, CultureInfo.InvariantCulture, out _lifeSeconds)
@@ -43,9 +43,6 @@ internal sealed class OwnTokens : ITokenGiver
             throw new FormatException("the claims exp and iat are made for each token");
         }
     }
-
-    /// <summary>The claim that names the user.</summary>
-    public string UserClaim { get; }
 
     public ValueTask<(string? Token, string? Problem)> AskAsync()
     {

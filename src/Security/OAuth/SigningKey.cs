@@ -5,27 +5,15 @@ using System.Text.Json;
 namespace Compat.Security.OAuth;
 
 /// <summary>A public key of an identity provider, from its key set (RFC 7517).</summary>
-internal sealed class SigningKey
+internal sealed class SigningKey(JsonElement key, string? curve, RSAParameters rsaKey, ECParameters point)
 {
     /// <summary>The most keys of a set that are used. Each costs time for a token that does not name its key.</summary>
     internal const int MostKeys = 100;
 
     private const int LeastRsaBytes = 2048 / 8;
 
-    private readonly string? _id;
-    private readonly string? _algorithm;
-    private readonly string? _curve;
-    private readonly RSAParameters _rsa;
-    private readonly ECParameters _point;
-
-    private SigningKey(JsonElement key, string? curve, RSAParameters rsa, ECParameters point)
-    {
-        _id = key.Text("kid");
-        _algorithm = key.Text("alg");
-        _curve = curve;
-        _rsa = rsa;
-        _point = point;
-    }
+    private readonly string? _id = key.Text("kid");
+    private readonly string? _algorithm = key.Text("alg");
 
     /// <summary>The keys of a set that can check tokens. Others in it are for other purposes.</summary>
     /// <exception cref="FormatException">It is no key set.</exception>
@@ -36,7 +24,7 @@ internal sealed class SigningKey
 
     /// <summary>Whether a token may be signed with it.</summary>
     public bool Fits(WebToken token, SigningAlgorithm algorithm) =>
-        (token.KeyId is null || token.KeyId == _id) && (_algorithm is null || _algorithm == algorithm.Name) && _curve == algorithm.Curve;
+        (token.KeyId is null || token.KeyId == _id) && (_algorithm is null || _algorithm == algorithm.Name) && curve == algorithm.Curve;
 
     /// <summary>Whether a token is signed with it.</summary>
     public bool HasSigned(WebToken token, SigningAlgorithm algorithm)
@@ -44,11 +32,11 @@ internal sealed class SigningKey
         // Made each time, because they are not for several threads.
         if (algorithm.Padding is { } padding)
         {
-            using RSA rsa = RSA.Create(_rsa);
+            using RSA rsa = RSA.Create(rsaKey);
             return rsa.VerifyData(token.SignedText, token.Signature, algorithm.Hash, padding);
         }
 
-        using ECDsa ecdsa = ECDsa.Create(_point);
+        using ECDsa ecdsa = ECDsa.Create(point);
         return ecdsa.VerifyData(token.SignedText, token.Signature, algorithm.Hash);
     }
 

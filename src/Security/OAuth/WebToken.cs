@@ -8,33 +8,27 @@ namespace Compat.Security.OAuth;
 /// A JSON web token in its compact form (RFC 7515): a header, claims and a signature in Base64, with points between them. It is what somebody sent: nothing in
 /// it is true before it is checked.
 /// </summary>
-internal sealed class WebToken
+internal sealed class WebToken(JsonElement header, JsonElement claims, byte[] signedText, byte[] signature)
 {
     private const int Parts = 3;
 
     // What comes after it has no place in a date.
     private const double LastSecond = 253_402_300_799;
 
-    private readonly JsonElement _header;
-    private readonly JsonElement _claims;
-
-    private WebToken(JsonElement header, JsonElement claims, byte[] signedText, byte[] signature) =>
-        (_header, _claims, SignedText, Signature) = (header, claims, signedText, signature);
-
     /// <summary>How it is signed.</summary>
-    public string? Algorithm => TextIn(_header, "alg");
+    public string? Algorithm => header.Text("alg");
 
     /// <summary>With which key it is signed; null if it does not say.</summary>
-    public string? KeyId => TextIn(_header, "kid");
+    public string? KeyId => header.Text("kid");
 
     /// <summary>Whether it may only be taken by those who understand more than this.</summary>
-    public bool HasCriticalHeaders => _header.TryGetProperty("crit", out _);
+    public bool HasCriticalHeaders => header.TryGetProperty("crit", out _);
 
     /// <summary>What the signature is of.</summary>
-    public byte[] SignedText { get; }
+    public byte[] SignedText => signedText;
 
     /// <summary>The signature; empty if there is none.</summary>
-    public byte[] Signature { get; }
+    public byte[] Signature => signature;
 
     /// <summary>Takes a token apart; null if it is none.</summary>
     public static WebToken? TryRead(string text)
@@ -50,27 +44,24 @@ internal sealed class WebToken
     public static string Write(ReadOnlySpan<byte> header, ReadOnlySpan<byte> claims) => $"{Base64Url.EncodeToString(header)}.{Base64Url.EncodeToString(claims)}";
 
     /// <summary>A claim that is a text; null if it is none.</summary>
-    public string? Text(string claim) => TextIn(_claims, claim);
+    public string? Text(string claim) => claims.Text(claim);
 
     /// <summary>A claim that is a text or a list of them; null if there is none, or if it is anything else.</summary>
     public IReadOnlyList<string>? Texts(string claim) =>
-        !_claims.TryGetProperty(claim, out JsonElement value) ? null
+        !claims.TryGetProperty(claim, out JsonElement value) ? null
         : value.ValueKind == JsonValueKind.String ? [value.GetString()!]
         : value.ValueKind == JsonValueKind.Array && value.EnumerateArray().All(element => element.ValueKind == JsonValueKind.String)
             ? [.. value.EnumerateArray().Select(element => element.GetString()!)]
             : null;
 
     /// <summary>Whether there is a claim.</summary>
-    public bool Has(string claim) => _claims.TryGetProperty(claim, out JsonElement value) && value.ValueKind != JsonValueKind.Null;
+    public bool Has(string claim) => claims.TryGetProperty(claim, out JsonElement value) && value.ValueKind != JsonValueKind.Null;
 
     /// <summary>A claim that is a time, in seconds since 1970; null if it is none.</summary>
     public DateTimeOffset? Time(string claim) =>
-        _claims.TryGetProperty(claim, out JsonElement value) && value.ValueKind == JsonValueKind.Number && value.TryGetDouble(out double seconds) && seconds >= 0
+        claims.TryGetProperty(claim, out JsonElement value) && value.ValueKind == JsonValueKind.Number && value.TryGetDouble(out double seconds) && seconds >= 0
             ? DateTimeOffset.UnixEpoch.AddSeconds(Math.Min(seconds, LastSecond))
             : null;
-
-    private static string? TextIn(JsonElement part, string name) =>
-        part.TryGetProperty(name, out JsonElement value) && value.ValueKind == JsonValueKind.String ? value.GetString() : null;
 
     private static byte[]? TryDecode(string part) => Base64Url.IsValid(part) ? Base64Url.DecodeFromChars(part) : null;
 }

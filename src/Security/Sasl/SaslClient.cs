@@ -97,18 +97,9 @@ public sealed class SaslClient(OwnLogin login, string clientId)
         where TResponse : class, IWireMessage<TResponse>
     {
         var header = new RequestHeader(TRequest.Key, version, ++_lastCorrelationId, clientId);
-        if (!await channel.SendAsync([RequestFrame.Encode(header, request)]))
+        if (!await channel.SendAsync([RequestFrame.Encode(header, request)]) || await reader.ReadAsync(MaxAnswerBytes) is not { } frame)
         {
             return null;
-        }
-
-        Frame frame;
-        while (!reader.TryRead(MaxAnswerBytes, out frame))
-        {
-            if (reader.RefusedBytes is not null || await reader.ReceiveAsync() != ReceiveStatus.Received)
-            {
-                return null;
-            }
         }
 
         try

@@ -1,14 +1,22 @@
+using System.Security.Cryptography;
+
 namespace Compat.Security.Sasl;
 
 /// <summary>What is kept of a password for SCRAM (RFC 5802): enough to check it, and not to log in with.</summary>
 public readonly record struct ScramCredential(ReadOnlyMemory<byte> Salt, ReadOnlyMemory<byte> StoredKey, ReadOnlyMemory<byte> ServerKey, int Iterations)
 {
+    internal const int SaltBytes = 20;
+
     /// <summary>Makes it from a password.</summary>
     public static ScramCredential Of(ScramHash hash, string password, ReadOnlyMemory<byte> salt, int iterations)
     {
         byte[] salted = hash.SaltedPassword(password, salt.Span, iterations);
         return new ScramCredential(salt, hash.StoredKey(salted), hash.ServerKey(salted), iterations);
     }
+
+    /// <summary>A credential with a random salt, computed at first use: it costs milliseconds, and most users never log in.</summary>
+    public static Lazy<ScramCredential> Later(ScramHash hash, string password) =>
+        new(() => Of(hash, password, RandomNumberGenerator.GetBytes(SaltBytes), ScramHash.LeastIterations));
 
     /// <summary>Without the keys.</summary>
     public override string ToString() => $"{Iterations} iterations";

@@ -172,7 +172,7 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
 
         // Brokers connect to each other with the same certificate.
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1"), new Oid("1.3.6.1.5.5.7.3.2")], critical: false));
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(TrustAnchors.ServerAuthentication), new Oid(TrustAnchors.ClientAuthentication)], critical: false));
         request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(authority, includeKeyIdentifier: true, includeIssuerAndSerial: false));
         DateTimeOffset now = time.GetUtcNow();
         using X509Certificate2 made = request.Create(authority, now - Tolerance, now + LifeOfServer, RandomNumberGenerator.GetBytes(16));

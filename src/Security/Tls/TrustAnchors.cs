@@ -11,8 +11,8 @@ internal sealed class TrustAnchors(X509Certificate2Collection? anchors)
 {
     // Java refuses a handshake message above 32 KiB.
     private const int MaxNameBytes = 30_000;
-    private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
-    private const string ClientAuthentication = "1.3.6.1.5.5.7.3.2";
+    internal const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
+    internal const string ClientAuthentication = "1.3.6.1.5.5.7.3.2";
     private const X509ChainStatusFlags NoTrustedRoot = X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot;
 
     /// <summary>The anchors whose names clients are sent to choose their certificate; null if there are none, or too many for a handshake.</summary>

@@ -58,21 +58,21 @@ internal sealed partial class SecurityModule
     /// <summary>Begins to look for users in the metadata.</summary>
     public void Follow(Func<MetadataImage> image) => _image = image;
 
-    /// <summary>Begins what goes on beside the connections.</summary>
+    /// <summary>Starts to fetch the keys of identity providers.</summary>
     public void Start()
     {
         foreach (SecuredListener listener in _listeners.Values)
         {
-            listener.Begin();
+            listener.OAuth.Begin();
         }
     }
 
-    /// <summary>Ends it.</summary>
+    /// <summary>Stops fetching them.</summary>
     public void Stop()
     {
         foreach (SecuredListener listener in _listeners.Values)
         {
-            listener.Stop();
+            listener.OAuth.Dispose();
         }
     }
 
