@@ -4,7 +4,7 @@ namespace Compat.Security.OAuth;
 
 /// <summary>The message by which a client shows its token (RFC 7628): <c>n,a=user,^Aauth=Bearer token^Aname=value^A^A</c>.</summary>
 /// <param name="Token">The token.</param>
-/// <param name="AuthorizationId">The name that the client claims, still escaped; null if it leaves that to the token.</param>
+/// <param name="AuthorizationId">The name that the client claims; null if it leaves that to the token.</param>
 internal sealed record OAuthMessage(string Token, string? AuthorizationId)
 {
     private const char Separator = '\u0001';
@@ -35,7 +35,7 @@ internal sealed record OAuthMessage(string Token, string? AuthorizationId)
             }
         }
 
-        return token is null ? null : new OAuthMessage(token, id.Length > 0 ? id[2..] : null);
+        return token is null ? null : new OAuthMessage(token, id.Length > 0 ? SaslName.Decode(id[2..]) ?? "" : null);
     }
 
     /// <summary>Writes a message with extensions.</summary>

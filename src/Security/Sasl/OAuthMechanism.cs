@@ -43,7 +43,7 @@ public sealed class OAuthMechanism(ITokenCheck check) : ISaslMechanism
                 return new SaslReply(Encoding.UTF8.GetBytes(_error), Doubt: verdict.Problem);
             }
 
-            return shown.AuthorizationId is null || ScramText.DecodeName(shown.AuthorizationId) == verdict.User
+            return shown.AuthorizationId is null || shown.AuthorizationId == verdict.User
                 ? new SaslReply(default, verdict.User, Until: verdict.Until)
                 : SaslReply.Refuse("Authentication failed: Client requested an authorization id that is different from the token's principal name");
         }

@@ -62,7 +62,7 @@ public sealed class SaslClient(OwnLogin login, string clientId)
     private async ValueTask<string?> ProveAsync(IByteChannel channel, FrameReader reader, ScramHash hash)
     {
         string nonce = Convert.ToBase64String(RandomNumberGenerator.GetBytes(hash.Bytes));
-        string first = $"n={ScramText.EncodeName(login.User!)},r={nonce}{(login.IsDelegationToken ? ",tokenauth=true" : "")}";
+        string first = $"n={SaslName.Encode(login.User!)},r={nonce}{(login.IsDelegationToken ? ",tokenauth=true" : "")}";
         (string challenge, string? problem) = await SendAsync(channel, reader, $"n,,{first}");
         string[] parts = challenge.Split(',');
         if (problem is not null || parts.Length < 3 || ScramText.Value(parts[0], 'r') is not { } both || !both.StartsWith(nonce, StringComparison.Ordinal)

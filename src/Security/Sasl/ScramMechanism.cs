@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Compat.Security.OAuth;
 
 namespace Compat.Security.Sasl;
 
@@ -56,12 +57,12 @@ public sealed class ScramMechanism(ScramHash hash, Func<string, ScramCredential?
         {
             string[] parts = text.Split(',');
             if (parts.Length < 4 || parts[0] is not ("n" or "y") || ScramText.Value(parts[2], 'n') is not { Length: > 0 } name
-                || ScramText.DecodeName(name) is not { } user || ScramText.Value(parts[3], 'r') is not { Length: > 0 } nonce)
+                || SaslName.Decode(name) is not { } user || ScramText.Value(parts[3], 'r') is not { Length: > 0 } nonce)
             {
                 return Invalid;
             }
 
-            if (parts[1].Length > 0 && (ScramText.Value(parts[1], 'a') is not { } id || ScramText.DecodeName(id) != user))
+            if (parts[1].Length > 0 && (ScramText.Value(parts[1], 'a') is not { } id || SaslName.Decode(id) != user))
             {
                 return SaslReply.Refuse("Authentication failed: Client requested an authorization id that is different from username");
             }

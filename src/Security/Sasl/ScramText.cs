@@ -6,16 +6,6 @@ internal static class ScramText
     /// <summary>The value of an attribute; null if it is another one.</summary>
     public static string? Value(string attribute, char name) => attribute.Length >= 2 && attribute[0] == name && attribute[1] == '=' ? attribute[2..] : null;
 
-    /// <summary>A name without its escapes; null if one of them does not exist.</summary>
-    public static string? DecodeName(string text)
-    {
-        string name = text.Replace("=2C", ",", StringComparison.Ordinal);
-        return name.Replace("=3D", "", StringComparison.Ordinal).Contains('=', StringComparison.Ordinal) ? null : name.Replace("=3D", "=", StringComparison.Ordinal);
-    }
-
-    /// <summary>A name as it stands in a message.</summary>
-    public static string EncodeName(string name) => name.Replace("=", "=3D", StringComparison.Ordinal).Replace(",", "=2C", StringComparison.Ordinal);
-
     /// <summary>Bytes in Base64; null if it is none.</summary>
     public static byte[]? TryDecode(string text)
     {
