@@ -90,20 +90,6 @@ public class RestartTests
     }
 
     [Fact]
-    public async Task A_second_process_on_the_same_directory_is_refused_with_a_line_that_says_so()
-    {
-        await using BrokerProcess broker = await BrokerProcess.StartAsync();
-        (string file, string[] arguments) = BrokerBinary.Command(null);
-
-        (int exitCode, _, string error) = (await ChildProcess.RunAsync(
-            file, [.. arguments, "--override", $"log.dirs={broker.DataDirectory}", "--override", "listeners=PLAINTEXT://127.0.0.1:0"])).GetValueOrDefault();
-
-        Assert.Equal(1, exitCode);
-        Assert.Contains("is in use by another broker", error, StringComparison.Ordinal);
-        Assert.Contains(broker.DataDirectory, error, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_directory_of_another_cluster_is_refused_and_left_as_it_is()
     {
         using TemporaryDirectory directory = new();

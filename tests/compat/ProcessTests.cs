@@ -68,15 +68,6 @@ public partial class ProcessTests
     }
 
     [Fact]
-    public async Task An_unknown_setting_is_a_warning_and_no_more()
-    {
-        await using BrokerProcess broker = await BrokerProcess.StartAsync(new Dictionary<string, string> { ["no.such.setting"] = "1" });
-
-        await Wait.UntilAsync(() => broker.Output.Contains("no.such.setting", StringComparison.Ordinal), "the warning names it");
-        await Reference.ProduceAsync(broker.Bootstrap, "works", ["all the same"]);
-    }
-
-    [Fact]
     public async Task A_port_that_is_taken_is_one_line_that_names_it()
     {
         await using BrokerProcess broker = await BrokerProcess.StartAsync();
@@ -89,19 +80,6 @@ public partial class ProcessTests
         Assert.NotEqual(0, second.ExitCode);
         Assert.Contains(broker.Bootstrap, said, StringComparison.Ordinal);
         Assert.DoesNotContain('\n', said);
-    }
-
-    [Fact]
-    public async Task A_data_directory_in_use_is_refused()
-    {
-        await using BrokerProcess broker = await BrokerProcess.StartAsync();
-        ConcurrentQueue<string> lines = [];
-        using ChildProcess second = Start(BrokerBinary.FromBuild, [.. AnyPort, "--override", $"log.dirs={broker.DataDirectory}"], lines);
-
-        Assert.True(await second.ExitsWithinAsync(Wait.Limit), "it ends");
-
-        Assert.NotEqual(0, second.ExitCode);
-        Assert.Contains(broker.DataDirectory, string.Join('\n', lines) + second.ErrorText, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -132,6 +132,7 @@ public sealed partial class ProcessTests : IDisposable
         using ServerProcess second = ServerProcess.Start(OnDirectory);
         Assert.Equal(1, await second.ExitAsync());
         Assert.Contains($"{_directory.Path}/data", Assert.Single(second.Errors), StringComparison.Ordinal);
+        Assert.Contains("is in use by another broker", second.Errors[0], StringComparison.Ordinal);
         Assert.Empty(second.Output);
         using SocketClient client = await ConnectAsync(first);
         await CreateTopicAsync(client, "t");
