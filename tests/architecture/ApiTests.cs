@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace Compat.Architecture.Tests;
 
-/// <summary>An API is one numbered schema page and, where it is served, one handler in a file of the same number and name.</summary>
+/// <summary>An API is one numbered schema page. Its handler is in a file of the same number and name, or is an entry in a list such as ControllerApis.cs.</summary>
 public partial class ApiTests
 {
     private const string AtController = "Controller";
@@ -47,6 +47,22 @@ public partial class ApiTests
     }
 
     [Fact]
+    public void Every_handler_states_its_versions_in_its_own_file_or_in_one_list()
+    {
+        // The statement is what fails the build when a page gets a version, and what a reader searches for.
+        string[] pages = [.. Repository.FilesUnder("src/Wire/Schemas", ".kapi").Select(Stem).Where(IsKey)];
+        ILookup<string, string> filesByApi = HandlerFiles()
+            .SelectMany(path => Statement().Matches(File.ReadAllText(Repository.PathOf(path))).Select(match => (Api: match.Groups[1].Value, File: Stem(path))))
+            .Distinct()
+            .ToLookup(each => each.Api, each => each.File);
+
+        Assert.NotEmpty(pages);
+        Rule.Holds(
+            pages.Where(page => filesByApi[page[3..]].ToArray() is not [{ } file] || (file != page && !file.EndsWith("Apis", StringComparison.Ordinal))),
+            "A handler names NameRequest.UpToV and its latest version, either in NN.Name.cs or in one of the lists such as CoordinatorApis.cs.");
+    }
+
+    [Fact]
     public void Every_handler_s_file_opens_with_what_it_does()
     {
         foreach (string path in HandlerFiles().Where(path => NumberedName().IsMatch(Stem(path))))
@@ -80,6 +96,9 @@ public partial class ApiTests
             && Enum.TryParse(keys, match.Groups[2].Value, out object? key)
             && Convert.ToInt16(key, CultureInfo.InvariantCulture) == short.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture);
     }
+
+    [GeneratedRegex(@"\b(\w+)Request\.UpToV[0-9]")]
+    private static partial Regex Statement();
 
     [GeneratedRegex("^([0-9]{2})\\.([A-Za-z]+)$")]
     private static partial Regex NumberedName();

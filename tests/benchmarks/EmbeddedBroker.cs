@@ -87,7 +87,7 @@ internal sealed class EmbeddedBroker : IAsyncDisposable
         {
             Topics = [new CreateTopicsRequest.CreatableTopic { Name = name, NumPartitions = 1, ReplicationFactor = 1 }],
         };
-        CreateTopicsResponse response = await Parts.Controller.CreateTopicsAsync(request, default);
+        CreateTopicsResponse response = await Parts.Controller.HandleAsync(request);
         if (response.Topics[0].ErrorCode != ErrorCode.None)
         {
             throw new InvalidOperationException($"{name}: {response.Topics[0].ErrorCode}");

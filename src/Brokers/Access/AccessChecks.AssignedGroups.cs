@@ -3,104 +3,61 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Access;
 
-/// <content>
-/// Groups whose broker assigns. Their members name topics, and their descriptions do, so that both need the right to see these as well.
-/// </content>
+/// <content>Consumer, share and streams groups. Their heartbeats and descriptions name topics, so they also need permission to describe those.</content>
 internal sealed partial class AccessChecks
 {
     private const string HidesTopics = "The group has described topic(s) that the client is not authorized to describe.";
 
-    private static bool MayDescribeAll(Rights rights, IEnumerable<string?> topics) => topics.All(topic => rights.MayToTopic(AclOperation.Describe, topic));
+    private static bool MayDescribeAll(Rights rights, IEnumerable<string> topics) => topics.All(topic => rights.MayToTopic(AclOperation.Describe, topic));
+
+    private static IEnumerable<string> TopicsOf(ConsumerGroupDescribeResponse.DescribedGroup group) => group.Members.SelectMany(member =>
+        member.SubscribedTopicNames.Concat(member.Assignment.TopicPartitions.Concat(member.TargetAssignment.TopicPartitions).Select(topic => topic.TopicName)));
+
+    private static IEnumerable<string> TopicsOf(ShareGroupDescribeResponse.DescribedGroup group) =>
+        group.Members.SelectMany(member => member.SubscribedTopicNames.Concat(member.Assignment.TopicPartitions.Select(topic => topic.TopicName)));
+
+    private static IEnumerable<string> TopicsOf(StreamsGroupDescribeResponse.DescribedGroup group) => (group.Topology?.Subtopologies ?? []).SelectMany(part =>
+        part.SourceTopics.Concat(part.RepartitionSinkTopics).Concat(part.StateChangelogTopics.Concat(part.RepartitionSourceTopics).Select(topic => topic.Name)));
 
     private void AddAssignedGroups()
     {
-        Add<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>((request, rights, handler) =>
+        AddByNames(ApiKey.ShareGroupHeartbeat);
+        AddWhole(ApiKey.ConsumerGroupHeartbeat, (request, rights) =>
         {
-            if (!rights.May(AclOperation.Read, AclResourceType.Group, request.GroupId))
-            {
-                return new(new ConsumerGroupHeartbeatResponse { ErrorCode = OfGroup, ErrorMessage = Text(OfGroup) });
-            }
-
-            if (!MayDescribeAll(rights, request.SubscribedTopicNames ?? []))
-            {
-                return new(new ConsumerGroupHeartbeatResponse { ErrorCode = OfTopic, ErrorMessage = Text(OfTopic) });
-            }
-
-            // The group finds the topics of a regular expression by itself, later as well.
+            // The group resolves a regular expression by itself, also after this request.
             rights.Context.SeesTopic = rights.SeesLater(AclOperation.Describe, AclResourceType.Topic);
-            return handler.HandleAsync(request, rights.Context);
+            return CheckNamed(request, rights);
         });
-        Add<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>((request, rights, handler) =>
-            !rights.May(AclOperation.Read, AclResourceType.Group, request.GroupId) ? new(new ShareGroupHeartbeatResponse { ErrorCode = OfGroup, ErrorMessage = Text(OfGroup) })
-            : !MayDescribeAll(rights, request.SubscribedTopicNames ?? []) ? new(new ShareGroupHeartbeatResponse { ErrorCode = OfTopic, ErrorMessage = Text(OfTopic) })
-            : handler.HandleAsync(request, rights.Context));
-        Add<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>((request, rights, handler) =>
+        AddWhole(ApiKey.StreamsGroupHeartbeat, (request, rights) =>
         {
-            // The group finds out which internal topics are missing, also at heartbeats without a topology.
+            // The group determines the missing internal topics, also in heartbeats without a topology.
             rights.Context.MayCreateTopic = topic => MayCreate(rights, topic);
-            return !rights.May(AclOperation.Read, AclResourceType.Group, request.GroupId) ? new(new StreamsGroupHeartbeatResponse { ErrorCode = OfGroup, ErrorMessage = Text(OfGroup) })
-                : !MayDescribeAll(rights, TopicsOf(request)) ? new(new StreamsGroupHeartbeatResponse { ErrorCode = OfTopic, ErrorMessage = Text(OfTopic) })
-                : handler.HandleAsync(request, rights.Context);
-        });
-        Add<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(async (request, rights, handler) =>
-        {
-            List<string> denied = TakeOut(request.GroupIds, group => rights.May(AclOperation.Describe, AclResourceType.Group, group));
-            ConsumerGroupDescribeResponse response = (await handler.HandleAsync(request, rights.Context))!;
-            for (int i = 0; i < response.Groups.Count; i++)
-            {
-                ConsumerGroupDescribeResponse.DescribedGroup group = response.Groups[i];
-                group.AuthorizedOperations = rights.Limit(group.AuthorizedOperations, AclResourceType.Group, group.GroupId);
-                if (!MayDescribeAll(rights, group.Members.SelectMany(member => member.SubscribedTopicNames
-                    .Concat(member.Assignment.TopicPartitions.Concat(member.TargetAssignment.TopicPartitions).Select(topic => topic.TopicName)))))
-                {
-                    response.Groups[i] = new() { GroupId = group.GroupId, ErrorCode = OfTopic, ErrorMessage = HidesTopics };
-                }
-            }
-
-            denied.ForEach(group => response.Groups.Add(new() { GroupId = group, ErrorCode = OfGroup, ErrorMessage = Text(OfGroup) }));
-            return response;
-        });
-        Add<ShareGroupDescribeRequest, ShareGroupDescribeResponse>(async (request, rights, handler) =>
-        {
-            List<string> denied = TakeOut(request.GroupIds, group => rights.May(AclOperation.Describe, AclResourceType.Group, group));
-            ShareGroupDescribeResponse response = (await handler.HandleAsync(request, rights.Context))!;
-            for (int i = 0; i < response.Groups.Count; i++)
-            {
-                ShareGroupDescribeResponse.DescribedGroup group = response.Groups[i];
-                group.AuthorizedOperations = rights.Limit(group.AuthorizedOperations, AclResourceType.Group, group.GroupId);
-                if (!MayDescribeAll(rights, group.Members.SelectMany(member => member.SubscribedTopicNames.Concat(member.Assignment.TopicPartitions.Select(topic => topic.TopicName)))))
-                {
-                    response.Groups[i] = new() { GroupId = group.GroupId, ErrorCode = OfTopic, ErrorMessage = HidesTopics };
-                }
-            }
-
-            denied.ForEach(group => response.Groups.Add(new() { GroupId = group, ErrorCode = OfGroup, ErrorMessage = Text(OfGroup) }));
-            return response;
+            return CheckNamed(request, rights);
         });
         Add<StreamsGroupTopologyDescriptionUpdateRequest, StreamsGroupTopologyDescriptionUpdateResponse>((request, rights, handler) =>
             rights.May(AclOperation.Read, AclResourceType.Group, request.GroupId)
                 ? handler.HandleAsync(request, rights.Context)
-                : new(new StreamsGroupTopologyDescriptionUpdateResponse { ErrorCode = OfGroup }));
-        Add<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>(async (request, rights, handler) =>
-        {
-            List<string> denied = TakeOut(request.GroupIds, group => rights.May(AclOperation.Describe, AclResourceType.Group, group));
-            StreamsGroupDescribeResponse response = (await handler.HandleAsync(request, rights.Context))!;
-            for (int i = 0; i < response.Groups.Count; i++)
+                : new(request.ErrorResponse(rights.Context.ApiVersion, OfGroup)));
+        Add<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>((request, rights, handler) =>
+            SplitAsync(request, rights, handler, request.GroupIds, group => rights.CheckGroup(AclOperation.Describe, group), response =>
             {
-                StreamsGroupDescribeResponse.DescribedGroup group = response.Groups[i];
-                group.AuthorizedOperations = rights.Limit(group.AuthorizedOperations, AclResourceType.Group, group.GroupId);
-                if (!MayDescribeAll(rights, (group.Topology?.Subtopologies ?? []).SelectMany(part => part.SourceTopics.Concat(part.RepartitionSinkTopics)
-                    .Concat(part.StateChangelogTopics.Select(topic => topic.Name)).Concat(part.RepartitionSourceTopics.Select(topic => topic.Name)))))
-                {
-                    response.Groups[i] = new() { GroupId = group.GroupId, ErrorCode = OfTopic, ErrorMessage = HidesTopics };
-                }
-            }
-
-            denied.ForEach(group => response.Groups.Add(new() { GroupId = group, ErrorCode = OfGroup, ErrorMessage = Text(OfGroup) }));
-            return response;
-        });
+                response.Groups.ForEach(group => group.AuthorizedOperations = rights.Limit(group.AuthorizedOperations, AclResourceType.Group, group.GroupId));
+                response.Groups = response.Groups.ConvertAll(group =>
+                    MayDescribeAll(rights, TopicsOf(group)) ? group : new() { GroupId = group.GroupId, ErrorCode = OfTopic, ErrorMessage = HidesTopics });
+            }));
+        Add<ShareGroupDescribeRequest, ShareGroupDescribeResponse>((request, rights, handler) =>
+            SplitAsync(request, rights, handler, request.GroupIds, group => rights.CheckGroup(AclOperation.Describe, group), response =>
+            {
+                response.Groups.ForEach(group => group.AuthorizedOperations = rights.Limit(group.AuthorizedOperations, AclResourceType.Group, group.GroupId));
+                response.Groups = response.Groups.ConvertAll(group =>
+                    MayDescribeAll(rights, TopicsOf(group)) ? group : new() { GroupId = group.GroupId, ErrorCode = OfTopic, ErrorMessage = HidesTopics });
+            }));
+        Add<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>((request, rights, handler) =>
+            SplitAsync(request, rights, handler, request.GroupIds, group => rights.CheckGroup(AclOperation.Describe, group), response =>
+            {
+                response.Groups.ForEach(group => group.AuthorizedOperations = rights.Limit(group.AuthorizedOperations, AclResourceType.Group, group.GroupId));
+                response.Groups = response.Groups.ConvertAll(group =>
+                    MayDescribeAll(rights, TopicsOf(group)) ? group : new() { GroupId = group.GroupId, ErrorCode = OfTopic, ErrorMessage = HidesTopics });
+            }));
     }
-
-    private static IEnumerable<string> TopicsOf(StreamsGroupHeartbeatRequest request) => (request.Topology?.Subtopologies ?? []).SelectMany(part =>
-        part.SourceTopics.Concat(part.RepartitionSinkTopics).Concat(part.StateChangelogTopics.Select(topic => topic.Name)).Concat(part.RepartitionSourceTopics.Select(topic => topic.Name)));
 }

@@ -1,118 +1,75 @@
+using Compat.Brokers.Transport;
+using Compat.Replication.Controller;
+using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Access;
 
-/// <content>What administrators ask of the cluster, and nodes of each other.</content>
+/// <content>Administration of the cluster: the APIs whose check does not follow from their page, settings and delegation tokens.</content>
 internal sealed partial class AccessChecks
 {
-    private const ErrorCode OfCluster = ErrorCode.ClusterAuthorizationFailed;
-
-    private void AddCluster()
+    /// <summary>Settings of brokers, loggers and client metrics belong to the cluster.</summary>
+    private static ErrorCode CheckConfig(Rights rights, AclOperation operation, sbyte type, string name) => (ConfigResourceType)type switch
     {
-        OnCluster<DescribeAclsRequest, DescribeAclsResponse>(_ => new() { ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) });
-        OnCluster<CreateAclsRequest, CreateAclsResponse>(request => new()
+        ConfigResourceType.Topic => rights.CheckTopic(operation, name),
+        ConfigResourceType.Group => rights.CheckGroup(operation, name),
+        _ => rights.Check(operation, AclResourceType.Cluster, Rights.Cluster),
+    };
+
+    private void AddCluster(bool isController)
+    {
+        // Kafka repeats the error of these two for each partition.
+        Add<ElectLeadersRequest, ElectLeadersResponse>((request, rights, handler) => CheckCluster(rights) == ErrorCode.None
+            ? handler.HandleAsync(request, rights.Context)
+            : new(request.AddErrors(new() { ErrorCode = rights.Context.ApiVersion == 0 ? ErrorCode.None : OfCluster }, OfCluster, OfCluster.Message())));
+        Add<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>((request, rights, handler) => CheckCluster(rights) == ErrorCode.None
+            ? handler.HandleAsync(request, rights.Context)
+            : new(request.AddErrors(new() { ErrorCode = OfCluster, ErrorMessage = OfCluster.Message() }, OfCluster, OfCluster.Message())));
+
+        // Brokers tell their addresses to any client, as Metadata does. Controllers do not.
+        Add<DescribeClusterRequest, DescribeClusterResponse>(async (request, rights, handler) =>
         {
-            Results = request.Creations.ConvertAll(_ => new CreateAclsResponse.AclCreationResult { ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) }),
-        });
-        OnCluster<DeleteAclsRequest, DeleteAclsResponse>(request => new()
-        {
-            FilterResults = request.Filters.ConvertAll(_ => new DeleteAclsResponse.DeleteAclsFilterResult { ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) }),
-        });
-        OnCluster<DescribeLogDirsRequest, DescribeLogDirsResponse>(_ => new() { ErrorCode = OfCluster });
-        OnCluster<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>(request =>
-        {
-            AlterReplicaLogDirsResponse response = new();
-            foreach (AlterReplicaLogDirsRequest.AlterReplicaLogDirTopic topic in request.Dirs.SelectMany(directory => directory.Topics))
+            if (isController && !rights.MayToCluster(AclOperation.Alter))
             {
-                response.Results.Add(new() { TopicName = topic.Name, Partitions = [.. topic.Partitions.Select(index => new AlterReplicaLogDirsResponse.AlterReplicaLogDirPartitionResult { PartitionIndex = index, ErrorCode = OfCluster })] });
+                return await Deny(request, rights, OfCluster);
             }
 
+            DescribeClusterResponse response = (await handler.HandleAsync(request, rights.Context))!;
+            response.ClusterAuthorizedOperations = rights.Limit(response.ClusterAuthorizedOperations, AclResourceType.Cluster, Rights.Cluster);
             return response;
         });
-        OnCluster<ElectLeadersRequest, ElectLeadersResponse>((request, version) =>
-        {
-            ElectLeadersResponse response = new() { ErrorCode = version == 0 ? ErrorCode.None : OfCluster };
-            foreach (ElectLeadersRequest.TopicPartitionsData topic in request.TopicPartitions ?? [])
-            {
-                response.ReplicaElectionResults.Add(new() { Topic = topic.Topic, PartitionResult = [.. topic.Partitions.Select(index => new ElectLeadersResponse.PartitionResult { PartitionId = index, ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) })] });
-            }
-
-            return response;
-        });
-        OnCluster<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(request =>
-        {
-            AlterPartitionReassignmentsResponse response = new() { ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) };
-            foreach (AlterPartitionReassignmentsRequest.ReassignableTopic topic in request.Topics)
-            {
-                response.Responses.Add(new() { Name = topic.Name, Partitions = [.. topic.Partitions.Select(partition => new AlterPartitionReassignmentsResponse.ReassignablePartitionResponse { PartitionIndex = partition.PartitionIndex, ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) })] });
-            }
-
-            return response;
-        });
-        OnCluster<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>(_ => new() { ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) });
-        OnCluster<DescribeClientQuotasRequest, DescribeClientQuotasResponse>(_ => new() { ErrorCode = OfCluster, ErrorMessage = Text(OfCluster), Entries = null });
-        OnCluster<AlterClientQuotasRequest, AlterClientQuotasResponse>(request =>
-        {
-            AlterClientQuotasResponse response = new();
-            foreach (AlterClientQuotasRequest.EntryData entry in request.Entries)
-            {
-                response.Entries.Add(new() { ErrorCode = OfCluster, ErrorMessage = Text(OfCluster), Entity = entry.Entity.ConvertAll(part => new AlterClientQuotasResponse.EntityData { EntityType = part.EntityType, EntityName = part.EntityName }) });
-            }
-
-            return response;
-        });
-
-        // Apache Kafka does not answer at all, and the connection is dead from then on.
-        OnCluster<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>(_ => new() { ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) });
-        OnCluster<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>(request => new()
-        {
-            Results = [.. request.Deletions.Select(deletion => deletion.Name).Concat(request.Upsertions.Select(upsertion => upsertion.Name)).Distinct()
-                .Select(name => new AlterUserScramCredentialsResponse.AlterUserScramCredentialsResult { User = name, ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) })],
-        });
-        OnCluster<DescribeQuorumRequest, DescribeQuorumResponse>(_ => new() { ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) });
-        OnCluster<UpdateFeaturesRequest, UpdateFeaturesResponse>(_ => new() { ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) });
-        OnCluster<UnregisterBrokerRequest, UnregisterBrokerResponse>(_ => new() { ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) });
-        OnCluster<UnregisterControllerRequest, UnregisterControllerResponse>(_ => new() { ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) });
-        OnCluster<AddRaftVoterRequest, AddRaftVoterResponse>(_ => new() { ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) });
-        OnCluster<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(_ => new() { ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) });
-        OnCluster<ListConfigResourcesRequest, ListConfigResourcesResponse>(_ => new() { ErrorCode = OfCluster });
+        Add<DescribeConfigsRequest, DescribeConfigsResponse>((request, rights, handler) => SplitAsync(
+            request, rights, handler, request.Resources, resource => CheckConfig(rights, AclOperation.DescribeConfigs, resource.ResourceType, resource.ResourceName)));
+        Add<AlterConfigsRequest, AlterConfigsResponse>((request, rights, handler) => SplitAsync(
+            request, rights, handler, request.Resources, resource => CheckConfig(rights, AclOperation.AlterConfigs, resource.ResourceType, resource.ResourceName)));
+        Add<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>((request, rights, handler) => SplitAsync(
+            request, rights, handler, request.Resources, resource => CheckConfig(rights, AclOperation.AlterConfigs, resource.ResourceType, resource.ResourceName)));
+        AddTokens();
     }
 
-    private void AddNodes()
+    /// <summary>Any user may create and see their own tokens.</summary>
+    private void AddTokens()
     {
-        OnCluster<VoteRequest, VoteResponse>(_ => new() { ErrorCode = OfCluster });
-        OnCluster<BeginQuorumEpochRequest, BeginQuorumEpochResponse>(_ => new() { ErrorCode = OfCluster });
-        OnCluster<EndQuorumEpochRequest, EndQuorumEpochResponse>(_ => new() { ErrorCode = OfCluster });
-        OnCluster<FetchSnapshotRequest, FetchSnapshotResponse>(_ => new() { ErrorCode = OfCluster });
-        OnCluster<UpdateRaftVoterRequest, UpdateRaftVoterResponse>(_ => new() { ErrorCode = OfCluster });
-        OnCluster<AlterPartitionRequest, AlterPartitionResponse>(_ => new() { ErrorCode = OfCluster });
-        OnCluster<EnvelopeRequest, EnvelopeResponse>(_ => new() { ErrorCode = OfCluster });
-        OnCluster<BrokerRegistrationRequest, BrokerRegistrationResponse>(_ => new() { ErrorCode = OfCluster });
-        OnCluster<BrokerHeartbeatRequest, BrokerHeartbeatResponse>(_ => new() { ErrorCode = OfCluster });
-        OnCluster<AllocateProducerIdsRequest, AllocateProducerIdsResponse>(_ => new() { ErrorCode = OfCluster });
-        OnCluster<ControllerRegistrationRequest, ControllerRegistrationResponse>(_ => new() { ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) });
-        OnCluster<AssignReplicasToDirsRequest, AssignReplicasToDirsResponse>(_ => new() { ErrorCode = OfCluster });
-        OnCluster<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(request =>
+        Add<CreateDelegationTokenRequest, CreateDelegationTokenResponse>((request, rights, handler) =>
         {
-            WriteTxnMarkersResponse response = new();
-            foreach (WriteTxnMarkersRequest.WritableTxnMarker marker in request.Markers)
-            {
-                WriteTxnMarkersResponse.WritableTxnMarkerResult result = new() { ProducerId = marker.ProducerId };
-                foreach (WriteTxnMarkersRequest.WritableTxnMarkerTopic topic in marker.Topics)
-                {
-                    result.Topics.Add(new() { Name = topic.Name, Partitions = [.. topic.PartitionIndexes.Select(index => new WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult { PartitionIndex = index, ErrorCode = OfCluster })] });
-                }
-
-                response.Markers.Add(result);
-            }
-
+            ConnectionInfo client = rights.Context.Connection;
+            string owner = $"{request.OwnerPrincipalType}:{request.OwnerPrincipalName}";
+            return string.IsNullOrEmpty(request.OwnerPrincipalName) || owner == client.Principal.ToString() || rights.May(AclOperation.CreateTokens, AclResourceType.User, owner)
+                ? handler.HandleAsync(request, rights.Context)
+                : new(DelegationTokens.Failure(request, client.Requester, ErrorCode.DelegationTokenAuthorizationFailed));
+        });
+        Add<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse>(async (request, rights, handler) =>
+        {
+            DescribeDelegationTokenResponse response = (await handler.HandleAsync(request, rights.Context))!;
+            string client = rights.Context.Connection.Principal.ToString();
+            response.Tokens.RemoveAll(token => !(rights.Image.Retained.FindToken(token.TokenId) is { } known && IsOf(known, client))
+                && !rights.Sees(AclOperation.Describe, AclResourceType.DelegationToken, token.TokenId)
+                && !rights.Sees(AclOperation.DescribeTokens, AclResourceType.User, $"{token.PrincipalType}:{token.PrincipalName}"));
             return response;
         });
-        OnCluster<InitializeShareGroupStateRequest, InitializeShareGroupStateResponse>(request => new() { Results = request.Topics.ConvertAll(topic => new InitializeShareGroupStateResponse.InitializeStateResult { TopicId = topic.TopicId, Partitions = topic.Partitions.ConvertAll(partition => new InitializeShareGroupStateResponse.PartitionResult { Partition = partition.Partition, ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) }) }) });
-        OnCluster<ReadShareGroupStateRequest, ReadShareGroupStateResponse>(request => new() { Results = request.Topics.ConvertAll(topic => new ReadShareGroupStateResponse.ReadStateResult { TopicId = topic.TopicId, Partitions = topic.Partitions.ConvertAll(partition => new ReadShareGroupStateResponse.PartitionResult { Partition = partition.Partition, ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) }) }) });
-        OnCluster<WriteShareGroupStateRequest, WriteShareGroupStateResponse>(request => new() { Results = request.Topics.ConvertAll(topic => new WriteShareGroupStateResponse.WriteStateResult { TopicId = topic.TopicId, Partitions = topic.Partitions.ConvertAll(partition => new WriteShareGroupStateResponse.PartitionResult { Partition = partition.Partition, ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) }) }) });
-        OnCluster<DeleteShareGroupStateRequest, DeleteShareGroupStateResponse>(request => new() { Results = request.Topics.ConvertAll(topic => new DeleteShareGroupStateResponse.DeleteStateResult { TopicId = topic.TopicId, Partitions = topic.Partitions.ConvertAll(partition => new DeleteShareGroupStateResponse.PartitionResult { Partition = partition.Partition, ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) }) }) });
-        OnCluster<ReadShareGroupStateSummaryRequest, ReadShareGroupStateSummaryResponse>(request => new() { Results = request.Topics.ConvertAll(topic => new ReadShareGroupStateSummaryResponse.ReadStateSummaryResult { TopicId = topic.TopicId, Partitions = topic.Partitions.ConvertAll(partition => new ReadShareGroupStateSummaryResponse.PartitionResult { Partition = partition.Partition, ErrorCode = OfCluster, ErrorMessage = Text(OfCluster) }) }) });
     }
+
+    // A user who requested a token for another user already has its password.
+    private static bool IsOf(DelegationTokenRecord token, string client) => token.Owner == client || token.Requester == client || token.Renewers.Contains(client);
 }

@@ -7,7 +7,6 @@ namespace Compat.Brokers.Access;
 /// <content>Writing and reading records. Where everything is allowed, the request goes on as it is.</content>
 internal sealed partial class AccessChecks
 {
-    private const ErrorCode OfTransaction = ErrorCode.TransactionalIdAuthorizationFailed;
     private const short FirstFetchWithReplicaState = 15;
 
     private void AddRecords(bool isController)
@@ -15,35 +14,26 @@ internal sealed partial class AccessChecks
         Add<ProduceRequest, ProduceResponse>(Produce);
         if (isController)
         {
-            OnCluster<FetchRequest, FetchResponse>(_ => new() { ErrorCode = OfCluster });
+            _byKey.Add(ApiKey.Fetch, GuardByCluster);
         }
         else
         {
             Add<FetchRequest, FetchResponse>(Fetch);
         }
 
-        Add<ListOffsetsRequest, ListOffsetsResponse>(async (request, rights, handler) =>
-        {
-            List<ListOffsetsRequest.ListOffsetsTopic> denied = TakeOut(request.Topics, topic => rights.MayToTopic(AclOperation.Describe, topic.Name));
-            ListOffsetsResponse response = (await handler.HandleAsync(request, rights.Context))!;
-            denied.ForEach(topic => response.Topics.Add(new() { Name = topic.Name, Partitions = topic.Partitions.ConvertAll(partition => new ListOffsetsResponse.ListOffsetsPartitionResponse { PartitionIndex = partition.PartitionIndex, ErrorCode = OfTopic }) }));
-            return response;
-        });
-        Add<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>(async (request, rights, handler) =>
-        {
-            bool isNode = rights.Sees(AclOperation.ClusterAction, AclResourceType.Cluster, Rights.Cluster);
-            List<OffsetForLeaderEpochRequest.OffsetForLeaderTopic> denied = TakeOut(request.Topics, topic => isNode || rights.MayToTopic(AclOperation.Describe, topic.Topic));
-            OffsetForLeaderEpochResponse response = (await handler.HandleAsync(request, rights.Context))!;
-            denied.ForEach(topic => response.Topics.Add(new() { Topic = topic.Topic, Partitions = topic.Partitions.ConvertAll(partition => new OffsetForLeaderEpochResponse.EpochEndOffset { Partition = partition.Partition, ErrorCode = OfTopic }) }));
-            return response;
-        });
+        Add<ListOffsetsRequest, ListOffsetsResponse>((request, rights, handler) =>
+            SplitAsync(request, rights, handler, request.Topics, topic => rights.CheckTopic(AclOperation.Describe, topic.Name)));
+        Add<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>((request, rights, handler) =>
+            rights.Sees(AclOperation.ClusterAction, AclResourceType.Cluster, Rights.Cluster)
+                ? handler.HandleAsync(request, rights.Context)
+                : SplitAsync(request, rights, handler, request.Topics, topic => rights.CheckTopic(AclOperation.Describe, topic.Topic)));
     }
 
     private static ValueTask<ProduceResponse?> Produce(ProduceRequest request, Rights rights, ApiHandler<ProduceRequest, ProduceResponse> handler)
     {
         bool mayTransact = request.TransactionalId is not { } id || rights.May(AclOperation.Write, AclResourceType.TransactionalId, id);
         List<(ProduceRequest.TopicProduceData Topic, ErrorCode Error)> refused =
-            TakeOutRefused(request.TopicData, topic => mayTransact ? rights.FindRefusal(AclOperation.Write, topic.Name, topic.TopicId) : OfTransaction);
+            TakeOut(request.TopicData, topic => mayTransact ? rights.FindRefusal(AclOperation.Write, topic.Name, topic.TopicId) : OfTransaction);
         return refused.Count == 0 ? handler.HandleAsync(request, rights.Context) : RefuseAsync();
 
         async ValueTask<ProduceResponse?> RefuseAsync()
@@ -58,19 +48,14 @@ internal sealed partial class AccessChecks
                 return null;
             }
 
-            refused.ForEach(each => response!.Responses.Add(new()
-            {
-                Name = each.Topic.Name,
-                TopicId = each.Topic.TopicId,
-                PartitionResponses = each.Topic.PartitionData.ConvertAll(partition => new ProduceResponse.PartitionProduceResponse { Index = partition.Index, ErrorCode = each.Error, BaseOffset = -1 }),
-            }));
+            refused.ForEach(each => response!.AddError(each.Topic, each.Error));
             return response;
         }
     }
 
     /// <summary>
-    /// A session of fetches names its partitions once. It is only begun where all are known and allowed, and begins anew when a rule changes; the client
-    /// names them again then. So a refusal comes with every fetch, as in Kafka, and a right that is taken away ends at once.
+    /// A fetch session names its partitions only once. So it starts only if all are known and allowed, and restarts when an ACL changes. As in Kafka,
+    /// every fetch then repeats a denial, and a revoked permission takes effect at once.
     /// </summary>
     private static ValueTask<FetchResponse?> Fetch(FetchRequest request, Rights rights, ApiHandler<FetchRequest, FetchResponse> handler)
     {
@@ -83,7 +68,7 @@ internal sealed partial class AccessChecks
 
         rights.GrantReading();
         List<(FetchRequest.FetchTopic Topic, ErrorCode Error)> refused =
-            TakeOutRefused(request.Topics, topic => isFollower ? OfTopic : rights.FindRefusal(AclOperation.Read, topic.Topic, topic.TopicId));
+            TakeOut(request.Topics, topic => isFollower ? OfTopic : rights.FindRefusal(AclOperation.Read, topic.Topic, topic.TopicId));
         if (refused.Count == 0)
         {
             return handler.HandleAsync(request, rights.Context);
@@ -100,15 +85,10 @@ internal sealed partial class AccessChecks
 
         async ValueTask<FetchResponse?> RefuseAsync()
         {
-            // A fetch that waited for others would hold back a refusal. That a topic is not known yet is no news, and the client would ask again at once.
+            // A denial must not wait for other partitions. An unknown topic may wait, because the client would retry at once.
             request.MaxWaitMs = refused.Exists(each => each.Error == OfTopic) ? 0 : request.MaxWaitMs;
             FetchResponse response = request.Topics.Count == 0 ? new() : (await handler.HandleAsync(request, rights.Context))!;
-            refused.ForEach(each => response.Responses.Add(new()
-            {
-                Topic = each.Topic.Topic,
-                TopicId = each.Topic.TopicId,
-                Partitions = each.Topic.Partitions.ConvertAll(partition => new FetchResponse.PartitionData { PartitionIndex = partition.Partition, ErrorCode = each.Error, HighWatermark = -1, Records = RecordsPayload.Empty }),
-            }));
+            refused.ForEach(each => response.AddError(each.Topic, each.Error));
             return response;
         }
     }

@@ -1,87 +1,73 @@
+using Compat.Brokers.Requests;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Access;
 
-/// <content>What members of share groups ask, and who looks after their offsets.</content>
+/// <content>Fetches, acknowledgements and offsets of share groups.</content>
 internal sealed partial class AccessChecks
 {
-    /// <summary>Logs the denied topics of a request. The handler refuses them, because a session also reads topics that the request does not name.</summary>
-    private static void CheckSharedTopics(Rights rights, IEnumerable<Uuid> topicIds)
+    /// <summary>Checks the group and logs the denied topics. The handler refuses those, because a session also reads topics that the request does not name.</summary>
+    private static bool MayReadShared(Rights rights, string? groupId, IEnumerable<Uuid> topicIds)
     {
+        if (!rights.May(AclOperation.Read, AclResourceType.Group, groupId ?? ""))
+        {
+            return false;
+        }
+
         rights.Context.SeesTopic = rights.SeesLater(AclOperation.Read, AclResourceType.Topic);
         foreach (Uuid topicId in topicIds)
         {
             _ = rights.MayToTopic(AclOperation.Read, null, topicId);
         }
+
+        return true;
     }
 
     private void AddShares()
     {
-        Add<ShareFetchRequest, ShareFetchResponse>(async (request, rights, handler) =>
+        Add<ShareFetchRequest, ShareFetchResponse>((request, rights, handler) =>
         {
-            if (!rights.May(AclOperation.Read, AclResourceType.Group, request.GroupId ?? ""))
-            {
-                return new() { ErrorCode = OfGroup, ErrorMessage = Text(OfGroup) };
-            }
-
-            // A session belongs to its client and survives changes of the rules, because the handler checks each topic at each use.
+            // A session belongs to its client and survives changes of the ACLs, because the handler checks each topic at each use.
             rights.Context.Grant = (rights.Context.Connection.Principal, rights.Context.Connection.RemoteEndPoint.Address);
-            CheckSharedTopics(rights, request.Topics.Select(topic => topic.TopicId));
-            return await handler.HandleAsync(request, rights.Context);
+            return MayReadShared(rights, request.GroupId, request.Topics.Select(topic => topic.TopicId))
+                ? handler.HandleAsync(request, rights.Context)
+                : Deny(request, rights, OfGroup);
         });
-        Add<ShareAcknowledgeRequest, ShareAcknowledgeResponse>(async (request, rights, handler) =>
+        Add<ShareAcknowledgeRequest, ShareAcknowledgeResponse>((request, rights, handler) =>
+            MayReadShared(rights, request.GroupId, request.Topics.Select(topic => topic.TopicId))
+                ? handler.HandleAsync(request, rights.Context)
+                : Deny(request, rights, OfGroup));
+        Add<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(DescribeShareOffsetsAsync);
+        Add<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>((request, rights, handler) =>
+            rights.May(AclOperation.Read, AclResourceType.Group, request.GroupId)
+                ? SplitAsync(request, rights, handler, request.Topics, topic => rights.CheckTopic(AclOperation.Read, topic.TopicName))
+                : Deny(request, rights, OfGroup));
+        Add<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>((request, rights, handler) =>
+            rights.May(AclOperation.Delete, AclResourceType.Group, request.GroupId)
+                ? SplitAsync(request, rights, handler, request.Topics, topic => rights.CheckTopic(AclOperation.Read, topic.TopicName))
+                : Deny(request, rights, OfGroup));
+    }
+
+    private static ValueTask<DescribeShareGroupOffsetsResponse?> DescribeShareOffsetsAsync(
+        DescribeShareGroupOffsetsRequest request, Rights rights, ApiHandler<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse> handler)
+    {
+        Dictionary<string, List<(DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestTopic Entry, ErrorCode Error)>> denied = [];
+        return SplitAsync(request, rights, handler, request.Groups, Check, response => response.Groups.ForEach(group =>
         {
-            if (!rights.May(AclOperation.Read, AclResourceType.Group, request.GroupId ?? ""))
-            {
-                return new() { ErrorCode = OfGroup, ErrorMessage = Text(OfGroup) };
-            }
+            group.Topics.RemoveAll(topic => !rights.Sees(AclOperation.Describe, AclResourceType.Topic, topic.TopicName));
+            denied.GetValueOrDefault(group.GroupId)?.ForEach(each => group.AddError(each.Entry, each.Error, each.Error.Message()));
+        }));
 
-            CheckSharedTopics(rights, request.Topics.Select(topic => topic.TopicId));
-            return await handler.HandleAsync(request, rights.Context);
-        });
-        Add<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(async (request, rights, handler) =>
+        ErrorCode Check(DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup group)
         {
-            List<DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup> hidden = TakeOut(request.Groups, group => rights.May(AclOperation.Describe, AclResourceType.Group, group.GroupId));
-            Dictionary<string, List<DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestTopic>> denied = [];
-            foreach (DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup group in request.Groups.Where(group => group.Topics is not null))
+            ErrorCode error = rights.CheckGroup(AclOperation.Describe, group.GroupId);
+            if (error == ErrorCode.None && group.Topics is not null)
             {
-                denied[group.GroupId] = TakeOut(group.Topics!, topic => rights.MayToTopic(AclOperation.Describe, topic.TopicName));
+                denied[group.GroupId] = TakeOut(group.Topics, topic => rights.CheckTopic(AclOperation.Describe, topic.TopicName));
             }
 
-            DescribeShareGroupOffsetsResponse response = (await handler.HandleAsync(request, rights.Context))!;
-            foreach (DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup group in response.Groups)
-            {
-                group.Topics.RemoveAll(topic => !rights.Sees(AclOperation.Describe, AclResourceType.Topic, topic.TopicName));
-                denied.GetValueOrDefault(group.GroupId)?.ForEach(topic => group.Topics.Add(new() { TopicName = topic.TopicName, Partitions = topic.Partitions.ConvertAll(index => new DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition { PartitionIndex = index, StartOffset = -1, ErrorCode = OfTopic, ErrorMessage = Text(OfTopic) }) }));
-            }
-
-            hidden.ForEach(group => response.Groups.Add(new() { GroupId = group.GroupId, ErrorCode = OfGroup, ErrorMessage = Text(OfGroup) }));
-            return response;
-        });
-        Add<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(async (request, rights, handler) =>
-        {
-            if (!rights.May(AclOperation.Read, AclResourceType.Group, request.GroupId))
-            {
-                return new() { ErrorCode = OfGroup, ErrorMessage = Text(OfGroup) };
-            }
-
-            List<AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic> denied = TakeOut(request.Topics, topic => rights.MayToTopic(AclOperation.Read, topic.TopicName));
-            AlterShareGroupOffsetsResponse response = request.Topics.Count == 0 && denied.Count > 0 ? new() : (await handler.HandleAsync(request, rights.Context))!;
-            denied.ForEach(topic => response.Responses.Add(new() { TopicName = topic.TopicName, Partitions = topic.Partitions.ConvertAll(partition => new AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponsePartition { PartitionIndex = partition.PartitionIndex, ErrorCode = OfTopic, ErrorMessage = Text(OfTopic) }) }));
-            return response;
-        });
-        Add<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>(async (request, rights, handler) =>
-        {
-            if (!rights.May(AclOperation.Delete, AclResourceType.Group, request.GroupId))
-            {
-                return new() { ErrorCode = OfGroup, ErrorMessage = Text(OfGroup) };
-            }
-
-            List<DeleteShareGroupOffsetsRequest.DeleteShareGroupOffsetsRequestTopic> denied = TakeOut(request.Topics, topic => rights.MayToTopic(AclOperation.Read, topic.TopicName));
-            DeleteShareGroupOffsetsResponse response = request.Topics.Count == 0 && denied.Count > 0 ? new() : (await handler.HandleAsync(request, rights.Context))!;
-            denied.ForEach(topic => response.Responses.Add(new() { TopicName = topic.TopicName, ErrorCode = OfTopic, ErrorMessage = Text(OfTopic) }));
-            return response;
-        });
+            return error;
+        }
     }
 }

@@ -1,97 +1,135 @@
+using System.Collections.Immutable;
 using Compat.Brokers.Requests;
 using Compat.Wire;
 
 namespace Compat.Brokers.Access;
 
 /// <summary>
-/// What each API does about rights. The schema page of an API says which rights it needs; here stands what a client is told that lacks them. An API that
-/// needs rights and has no check cannot be served: the start fails.
+/// The authorization check of each API. A schema page lists the permissions that its API needs. If they are all on the cluster, the check follows from the
+/// page. Every other API with permissions needs a check in one of this class's files, or the broker does not start.
 /// </summary>
 internal sealed partial class AccessChecks
 {
+    private const ErrorCode OfCluster = ErrorCode.ClusterAuthorizationFailed;
+    private const ErrorCode OfGroup = ErrorCode.GroupAuthorizationFailed;
+    private const ErrorCode OfTopic = ErrorCode.TopicAuthorizationFailed;
+    private const ErrorCode OfTransaction = ErrorCode.TransactionalIdAuthorizationFailed;
+
     private readonly Dictionary<ApiKey, Func<ApiHandler, ApiHandler>> _byKey = [];
     private readonly AccessControl _control;
 
-    /// <param name="control">Decides.</param>
+    /// <param name="control">Evaluates the ACLs.</param>
     /// <param name="isController">Whether the handlers are those of a controller's listener.</param>
     public AccessChecks(AccessControl control, bool isController)
     {
         _control = control;
-        AddCluster();
-        AddNodes();
+        AddCluster(isController);
         AddTopics();
         AddRecords(isController);
         AddGroups();
         AddAssignedGroups();
         AddShares();
         AddTransactions();
-        AddConfigs();
-        AddTokens();
-        AddDescriptions(isController);
     }
 
-    /// <summary>The handler behind its check, or the handler itself if everybody may ask.</summary>
-    /// <exception cref="InvalidOperationException">It needs rights that nothing checks.</exception>
-    public ApiHandler Guard(ApiHandler handler) =>
-        _byKey.TryGetValue(handler.Key, out Func<ApiHandler, ApiHandler>? guard) ? guard(handler)
-        : ApiCatalog.Get(handler.Key).Permissions.IsEmpty ? handler
-        : throw new InvalidOperationException($"{handler.Key} needs rights, and {nameof(AccessChecks)} has no check for it.");
-
-    /// <summary>Takes what is not allowed out of a list, and returns it. In one pass: a small request can name a million topics.</summary>
-    internal static List<T> TakeOut<T>(List<T> items, Func<T, bool> isAllowed) =>
-        TakeOutRefused(items, item => isAllowed(item) ? ErrorCode.None : OfTopic).ConvertAll(refused => refused.Item);
-
-    /// <summary>The same, where each may be refused for a reason of its own.</summary>
-    private static List<(T Item, ErrorCode Error)> TakeOutRefused<T>(List<T> items, Func<T, ErrorCode> findRefusal)
+    /// <summary>The handler behind its check, or the handler itself if its API needs no permission.</summary>
+    /// <exception cref="InvalidOperationException">The API needs permissions and has no check.</exception>
+    public ApiHandler Guard(ApiHandler handler)
     {
-        List<(T Item, ErrorCode Error)> refused = [];
-        items.RemoveAll(item =>
+        ImmutableArray<Permission> needed = ApiCatalog.Get(handler.Key).Permissions;
+        return _byKey.TryGetValue(handler.Key, out Func<ApiHandler, ApiHandler>? guard) ? guard(handler)
+            : needed.IsEmpty ? handler
+            : needed.All(permission => permission.Resource == AclResourceType.Cluster) ? GuardByCluster(handler)
+            : throw new InvalidOperationException($"{handler.Key} needs rights, and {nameof(AccessChecks)} has no check for it.");
+    }
+
+    /// <summary>Removes the denied entries from a list and returns them. It takes one pass, because a small request can name a million topics.</summary>
+    internal static List<(T Entry, ErrorCode Error)> TakeOut<T>(List<T> entries, Func<T, ErrorCode> findDenial)
+    {
+        List<(T Entry, ErrorCode Error)> denied = [];
+        entries.RemoveAll(entry =>
         {
-            ErrorCode error = findRefusal(item);
+            ErrorCode error = findDenial(entry);
             if (error != ErrorCode.None)
             {
-                refused.Add((item, error));
+                denied.Add((entry, error));
             }
 
             return error != ErrorCode.None;
         });
-        return refused;
+        return denied;
     }
 
-    private static string Text(ErrorCode error) => error.Message();
+    /// <summary>
+    /// Passes the allowed entries of a request to its handler, and adds the denied ones to the response. The filter first removes from the response what
+    /// the client may not see.
+    /// </summary>
+    private static async ValueTask<TResponse?> SplitAsync<TRequest, TResponse, TEntry>(
+        TRequest request, Rights rights, ApiHandler<TRequest, TResponse> handler, List<TEntry> entries, Func<TEntry, ErrorCode> findDenial, Action<TResponse>? filter = null)
+        where TRequest : class, IWireMessage<TRequest>, IRequest
+        where TResponse : class, IWireMessage<TResponse>, IResponse, IEntryResponse<TEntry>, new()
+    {
+        List<(TEntry Entry, ErrorCode Error)> denied = TakeOut(entries, findDenial);
+
+        // An emptied list must not reach the handler, for which it may mean all topics.
+        TResponse? response = entries.Count == 0 && denied.Count > 0 ? new() : await handler.HandleAsync(request, rights.Context);
+        if (response is not null)
+        {
+            filter?.Invoke(response);
+            denied.ForEach(each => response.AddError(each.Entry, each.Error, each.Error.Message()));
+        }
+
+        return response;
+    }
+
+    private static ValueTask<TResponse?> Deny<TResponse>(IRequest<TResponse> request, Rights rights, ErrorCode error)
+        where TResponse : class, IWireMessage<TResponse> =>
+        new(request.ErrorResponse(rights.Context.ApiVersion, error, error.Message()));
+
+    /// <summary>Requires one of the operations on the API's page, on the cluster. Only the denial of the last one is logged.</summary>
+    private static ErrorCode CheckCluster(Rights rights)
+    {
+        ImmutableArray<Permission> enough = ApiCatalog.Get(rights.Context.ApiKey).Permissions;
+        return enough.SkipLast(1).Any(permission => rights.Sees(permission.Operation, AclResourceType.Cluster, Rights.Cluster))
+            ? ErrorCode.None
+            : rights.Check(enough[^1].Operation, AclResourceType.Cluster, Rights.Cluster);
+    }
+
+    /// <summary>Requires each permission on the API's page, for each resource of that type that the request names. Returns the first denial.</summary>
+    private static ErrorCode CheckNamed(IRequest request, Rights rights)
+    {
+        var names = new RequestNames(request, rights.Context.ApiVersion);
+
+        // Create applies only to topics that turn out to be missing, so handlers check it.
+        return (
+            from permission in ApiCatalog.Get(rights.Context.ApiKey).Permissions
+            where permission.Operation != AclOperation.Create
+            from name in permission.Resource switch
+            {
+                AclResourceType.Topic => names.Topics,
+                AclResourceType.Group => names.Groups,
+                AclResourceType.TransactionalId => names.TransactionalIds,
+                _ => [Rights.Cluster],
+            }
+            select rights.Check(permission.Operation, permission.Resource, name)).FirstOrDefault(error => error != ErrorCode.None);
+    }
+
+    private WholeRequestGuard GuardByCluster(ApiHandler handler) => new(handler, _control, (_, rights) => CheckCluster(rights));
+
+    /// <summary>Adds APIs whose requests are allowed or denied as a whole, by <see cref="CheckNamed"/>.</summary>
+    private void AddByNames(params ReadOnlySpan<ApiKey> keys)
+    {
+        foreach (ApiKey key in keys)
+        {
+            AddWhole(key, CheckNamed);
+        }
+    }
+
+    private void AddWhole(ApiKey key, RequestCheck findDenial) =>
+        _byKey.Add(key, handler => new WholeRequestGuard(handler, _control, findDenial));
 
     private void Add<TRequest, TResponse>(AccessCheck<TRequest, TResponse> check)
         where TRequest : class, IWireMessage<TRequest>, IRequest
         where TResponse : class, IWireMessage<TResponse>, IResponse =>
         _byKey.Add(TRequest.Key, handler => new GuardedHandler<TRequest, TResponse>((ApiHandler<TRequest, TResponse>)handler, _control, check));
-
-    /// <summary>A request that is allowed or refused as a whole.</summary>
-    private void Add<TRequest, TResponse>(Func<TRequest, Rights, bool> isAllowed, Func<TRequest, TResponse> refuse)
-        where TRequest : class, IWireMessage<TRequest>, IRequest
-        where TResponse : class, IWireMessage<TResponse>, IResponse =>
-        Add<TRequest, TResponse>((request, rights, handler) => isAllowed(request, rights) ? handler.HandleAsync(request, rights.Context) : new(refuse(request)));
-
-    /// <summary>A request that is about the cluster: one of the rights that its schema page names is enough.</summary>
-    private void OnCluster<TRequest, TResponse>(Func<TRequest, TResponse> refuse)
-        where TRequest : class, IWireMessage<TRequest>, IRequest
-        where TResponse : class, IWireMessage<TResponse>, IResponse =>
-        OnCluster<TRequest, TResponse>((request, _) => refuse(request));
-
-    /// <summary>The same, where the refusal depends on the version.</summary>
-    private void OnCluster<TRequest, TResponse>(Func<TRequest, short, TResponse> refuse)
-        where TRequest : class, IWireMessage<TRequest>, IRequest
-        where TResponse : class, IWireMessage<TResponse>, IResponse
-    {
-        AclOperation[] enough = [.. ApiCatalog.Get(TRequest.Key).Permissions.Select(permission => permission.Operation)];
-        Add<TRequest, TResponse>((request, rights, handler) =>
-            enough[..^1].Any(operation => rights.Sees(operation, AclResourceType.Cluster, Rights.Cluster)) || rights.MayToCluster(enough[^1])
-                ? handler.HandleAsync(request, rights.Context)
-                : new(refuse(request, rights.Context.ApiVersion)));
-    }
-
-    /// <summary>A request of or about one group.</summary>
-    private void OnGroup<TRequest, TResponse>(AclOperation operation, Func<TRequest, string> groupOf, Func<TRequest, TResponse> refuse)
-        where TRequest : class, IWireMessage<TRequest>, IRequest
-        where TResponse : class, IWireMessage<TResponse>, IResponse =>
-        Add((request, rights) => rights.May(operation, AclResourceType.Group, groupOf(request)), refuse);
 }

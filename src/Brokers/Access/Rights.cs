@@ -46,6 +46,21 @@ internal readonly struct Rights(AccessControl control, RequestContext context)
         return isAllowed;
     }
 
+    /// <summary>The authorization error for a resource, or None if the operation is allowed. A denial is logged.</summary>
+    public ErrorCode Check(AclOperation operation, AclResourceType type, string name) => May(operation, type, name) ? ErrorCode.None : type switch
+    {
+        AclResourceType.Topic => ErrorCode.TopicAuthorizationFailed,
+        AclResourceType.Group => ErrorCode.GroupAuthorizationFailed,
+        AclResourceType.TransactionalId => ErrorCode.TransactionalIdAuthorizationFailed,
+        _ => ErrorCode.ClusterAuthorizationFailed,
+    };
+
+    /// <summary>The same for a topic.</summary>
+    public ErrorCode CheckTopic(AclOperation operation, string name) => Check(operation, AclResourceType.Topic, name);
+
+    /// <summary>The same for a group.</summary>
+    public ErrorCode CheckGroup(AclOperation operation, string name) => Check(operation, AclResourceType.Group, name);
+
     /// <summary>Whether it may do something to the cluster.</summary>
     public bool MayToCluster(AclOperation operation) => May(operation, AclResourceType.Cluster, Cluster);
 

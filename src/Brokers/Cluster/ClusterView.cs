@@ -37,9 +37,6 @@ internal sealed class ClusterView(string clusterId, Func<MetadataImage> image, N
 /// </summary>
 internal sealed class PartitionView(MetadataImage image, ClusterView cluster, ConnectionInfo connection)
 {
-    private readonly MetadataImage _image = image;
-    private readonly ClusterView _cluster = cluster;
-    private readonly ConnectionInfo _connection = connection;
     private readonly Dictionary<int, bool> _isReachable = [];
     private readonly List<int> _nobody = [];
     private ImmutableArray<int> _lastShared;
@@ -50,7 +47,7 @@ internal sealed class PartitionView(MetadataImage image, ClusterView cluster, Co
     {
         if (!_isReachable.TryGetValue(brokerId, out bool reachable))
         {
-            reachable = _image.Cluster.Brokers.ContainsKey(brokerId) && _cluster.AddressOf(brokerId, _connection) is not null;
+            reachable = image.Cluster.Brokers.ContainsKey(brokerId) && cluster.AddressOf(brokerId, connection) is not null;
             _isReachable[brokerId] = reachable;
         }
 
@@ -58,14 +55,14 @@ internal sealed class PartitionView(MetadataImage image, ClusterView cluster, Co
     }
 
     /// <summary>Whether the broker is unfenced, and clients of this listener can reach it.</summary>
-    public bool IsAlive(int brokerId) => _image.Cluster.TryGetBroker(brokerId, out BrokerRegistration? broker) && !broker.Fenced && IsReachable(brokerId);
+    public bool IsAlive(int brokerId) => image.Cluster.TryGetBroker(brokerId, out BrokerRegistration? broker) && !broker.Fenced && IsReachable(brokerId);
 
     /// <summary>The error of a partition whose leader cannot be named, or none.</summary>
     /// <param name="partition">The partition.</param>
     /// <param name="saysListenerNotFound">Whether the client knows LISTENER_NOT_FOUND: from Metadata v6 on.</param>
     public ErrorCode LeaderError(PartitionRegistration partition, bool saysListenerNotFound) =>
         IsReachable(partition.Leader) ? ErrorCode.None
-        : saysListenerNotFound && _image.Cluster.Brokers.ContainsKey(partition.Leader) ? ErrorCode.ListenerNotFound
+        : saysListenerNotFound && image.Cluster.Brokers.ContainsKey(partition.Leader) ? ErrorCode.ListenerNotFound
         : ErrorCode.LeaderNotAvailable;
 
     /// <summary>The brokers as a list to be written and never changed.</summary>
@@ -100,5 +97,5 @@ internal sealed class PartitionView(MetadataImage image, ClusterView cluster, Co
     }
 
     private bool IsOffline(PartitionRegistration partition, int replica) =>
-        !IsAlive(replica) || !DirectoryIds.IsOnline(partition.DirectoryOf(replica), _image.Cluster.Brokers[replica].Directories);
+        !IsAlive(replica) || !DirectoryIds.IsOnline(partition.DirectoryOf(replica), image.Cluster.Brokers[replica].Directories);
 }

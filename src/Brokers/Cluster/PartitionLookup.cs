@@ -8,12 +8,8 @@ namespace Compat.Brokers.Cluster;
 /// <summary>Finds the partitions that requests name, or the error that says why one cannot be served here.</summary>
 internal sealed class PartitionLookup(PartitionRegistry partitions, Func<MetadataImage> image, NodeAddress addressOf)
 {
-    private readonly PartitionRegistry _partitions = partitions;
-    private readonly Func<MetadataImage> _image = image;
-    private readonly NodeAddress _addressOf = addressOf;
-
     /// <summary>The metadata as of now.</summary>
-    public MetadataImage Image => _image();
+    public MetadataImage Image => image();
 
     /// <summary>Finds a partition that this broker leads by its topic's name.</summary>
     public ErrorCode Find(string topic, int index, out Partition? partition) => Lead(FindReplica(topic, index, out partition), ref partition);
@@ -35,7 +31,7 @@ internal sealed class PartitionLookup(PartitionRegistry partitions, Func<Metadat
     /// <summary>Finds a partition of which this broker has a replica, leading or not, by its topic's name.</summary>
     public ErrorCode FindReplica(string topic, int index, out Partition? partition)
     {
-        if (_partitions.TryGet(topic, index, out partition))
+        if (partitions.TryGet(topic, index, out partition))
         {
             return ErrorCode.None;
         }
@@ -48,7 +44,7 @@ internal sealed class PartitionLookup(PartitionRegistry partitions, Func<Metadat
     /// <summary>Finds a partition of which this broker has a replica, leading or not, by its topic's id.</summary>
     public ErrorCode FindReplica(Uuid topicId, int index, out Partition? partition)
     {
-        if (_partitions.TryGet(topicId, index, out partition))
+        if (partitions.TryGet(topicId, index, out partition))
         {
             return ErrorCode.None;
         }
@@ -72,12 +68,12 @@ internal sealed class PartitionLookup(PartitionRegistry partitions, Func<Metadat
     /// </summary>
     public (string Host, int Port, string? Rack)? FindNode(int brokerId, ConnectionInfo connection) =>
         Image.Cluster.TryGetBroker(brokerId, out BrokerRegistration? broker) && !broker.Fenced
-        && _addressOf(brokerId, connection) is { } address
+        && addressOf(brokerId, connection) is { } address
             ? (address.Host, address.Port, broker.Rack)
             : null;
 
     private Partition? Replica(string topic, Uuid topicId, int index) =>
-        (topicId == Uuid.Zero ? _partitions.TryGet(topic, index, out Partition? found) : _partitions.TryGet(topicId, index, out found)) ? found : null;
+        (topicId == Uuid.Zero ? partitions.TryGet(topic, index, out Partition? found) : partitions.TryGet(topicId, index, out found)) ? found : null;
 
     private PartitionRegistration? Registration(string topic, Uuid topicId, int index)
     {

@@ -9,9 +9,11 @@ namespace Compat.Brokers.Faults;
 /// <summary>Finds the fault that hits a request of a broker's client.</summary>
 /// <param name="faults">The faults.</param>
 /// <param name="broker">The broker's id.</param>
-/// <param name="topics">The topics that a request is about.</param>
+/// <param name="topicOf">The name of a topic id, or null.</param>
+/// <param name="sessionOf">The partitions that a fetch reads through its session, without naming them.</param>
 /// <param name="time">For delays.</param>
-internal sealed class FaultInterceptor(FaultList faults, int broker, IRequestedTopics topics, TimeProvider time) : IRequestInterceptor
+internal sealed class FaultInterceptor(
+    FaultList faults, int broker, Func<Uuid, string?> topicOf, Func<object, IEnumerable<TopicPartition>> sessionOf, TimeProvider time) : IRequestInterceptor
 {
     private const int FinalFetchEpoch = -1;
 
@@ -34,7 +36,7 @@ internal sealed class FaultInterceptor(FaultList faults, int broker, IRequestedT
             }
 
             request ??= handler.Decode(body, header.Version);
-            if (IsOfBroker(request) || (fault.Topic is not null && !topics.Of(request).Contains(fault.Topic)))
+            if (IsOfBroker(request) || (fault.Topic is not null && !IsAbout(request, header.Version, fault.Topic)))
             {
                 continue;
             }
@@ -58,11 +60,11 @@ internal sealed class FaultInterceptor(FaultList faults, int broker, IRequestedT
     /// <param name="failed">A copy, of which those that fail are kept.</param>
     private FaultyRequest? HitPartitions(Fault fault, ApiHandler handler, object request, object failed)
     {
-        bool isNamed = PartitionErrors.Keep(failed, topics.NameOf, IsMeant);
+        bool isNamed = PartitionErrors.Keep(failed, topicOf, IsMeant);
         if (request is FetchRequest { SessionEpoch: > 0 } within)
         {
             // A fetch within a session does not name all that it reads. A client whose session has ended names everything in its next one, which is hit.
-            return (isNamed || topics.OfSession(within).Any(IsMeant)) && !fault.IsOver ? new FaultyRequest(_newSession, handler, new FetchRequest(), time) : null;
+            return (isNamed || sessionOf(within).Any(IsMeant)) && !fault.IsOver ? new FaultyRequest(_newSession, handler, new FetchRequest(), time) : null;
         }
 
         if (!isNamed || !fault.TryHit())
@@ -70,7 +72,7 @@ internal sealed class FaultInterceptor(FaultList faults, int broker, IRequestedT
             return null;
         }
 
-        if (!PartitionErrors.Keep(request, topics.NameOf, partition => !IsMeant(partition)))
+        if (!PartitionErrors.Keep(request, topicOf, partition => !IsMeant(partition)))
         {
             return new FaultyRequest(fault, handler, failed, time);
         }
@@ -85,6 +87,9 @@ internal sealed class FaultInterceptor(FaultList faults, int broker, IRequestedT
 
         bool IsMeant(TopicPartition partition) => (fault.Topic ?? partition.Topic) == partition.Topic && fault.Partitions!.Contains(partition.Partition);
     }
+
+    private bool IsAbout(object request, short version, string topic) =>
+        new RequestNames((IRequest)request, version, topicOf).Topics.Contains(topic) || sessionOf(request).Any(partition => partition.Topic == topic);
 
     // The first request of a connection, by which its software is known.
     private static bool IsOfBroker(object request) => request is ApiVersionsRequest { ClientSoftwareName: PeerOptions.SoftwareName };

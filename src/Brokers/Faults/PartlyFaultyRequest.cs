@@ -1,5 +1,6 @@
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Wire;
 
 namespace Compat.Brokers.Faults;
 
@@ -12,7 +13,7 @@ namespace Compat.Brokers.Faults;
 internal sealed class PartlyFaultyRequest(Fault fault, ApiHandler handler, object failed, object rest, TimeProvider time)
     : FaultyRequest(fault, handler, rest, time)
 {
-    private readonly object? _errors = ErrorAnswers.To(failed, fault.Error);
+    private readonly ErrorCode _error = fault.Error;
 
     /// <inheritdoc/>
     public override void Start(RequestContext context, Action carryOut) => Handler.StartDecoded(Request, context);
@@ -21,14 +22,14 @@ internal sealed class PartlyFaultyRequest(Fault fault, ApiHandler handler, objec
     internal override void Encode(PendingRequest request, ResponseWriter output)
     {
         var context = (RequestContext)request;
-        if (_errors is null)
+        if (ErrorAnswers.To(failed, context.ApiVersion, _error) is not { } errors)
         {
             // A producer that waits for no answer learns of an error by the end of its connection.
             context.CloseConnection(Reason);
         }
         else if (context.Response is { } answer)
         {
-            PartitionErrors.Add(_errors, answer);
+            PartitionErrors.Add(errors, answer);
         }
 
         Handler.Encode(request, output);

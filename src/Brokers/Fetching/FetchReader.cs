@@ -18,10 +18,6 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
     /// <summary>Before this version clients take a storage error for one that they cannot retry.</summary>
     private const short FirstWithStorageError = 6;
 
-    private readonly PartitionLookup _partitions = partitions;
-    private readonly PreferredReplicas? _preferred = preferred;
-    private readonly ReplicationThrottle? _throttle = throttle;
-
     /// <summary>
     /// Reads until the size of the answer is reached. The first batch of the first partition that has any is returned
     /// whole however large it is, so that a client always gets on.
@@ -48,8 +44,8 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
         FetchKey key = target.Key;
         bool isById = plan.ApiVersion >= FirstWithTopicIds;
         return plan.MayReadFollowers
-            ? isById ? _partitions.FindReplica(key.TopicId, key.Partition, out partition) : _partitions.FindReplica(key.Topic, key.Partition, out partition)
-            : isById ? _partitions.Find(key.TopicId, key.Partition, out partition) : _partitions.Find(key.Topic, key.Partition, out partition);
+            ? isById ? partitions.FindReplica(key.TopicId, key.Partition, out partition) : partitions.FindReplica(key.Topic, key.Partition, out partition)
+            : isById ? partitions.Find(key.TopicId, key.Partition, out partition) : partitions.Find(key.Topic, key.Partition, out partition);
     }
 
     /// <summary>
@@ -94,10 +90,10 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
                 : Failed(plan, target, Known(divergence.ErrorCode, plan, partition), read);
         }
 
-        if (plan.Replica is null && _preferred?.Choose(partition, target.FetchOffset, plan.ClientRack) is { } preferred)
+        if (plan.Replica is null && preferred?.Choose(partition, target.FetchOffset, plan.ClientRack) is { } nearby)
         {
             read.IsUrgent = true;
-            return Elsewhere(partition.Log, target, preferred);
+            return Elsewhere(partition.Log, target, nearby);
         }
 
         return ReadLog(plan, target, left, read, partition, isArrival);
@@ -111,7 +107,7 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
         FetchPlan plan, FetchTarget target, int left, FetchRead read, Partition partition, bool isArrival)
     {
         // A replica that is held back hears of everything but the records.
-        bool isHeld = plan.Replica is { } follower && _throttle?.HoldsFollower(partition, follower.BrokerId) == true;
+        bool isHeld = plan.Replica is { } follower && throttle?.HoldsFollower(partition, follower.BrokerId) == true;
         LogReadResult result = partition.Log.Read(
             target.FetchOffset, isHeld ? 0 : Math.Min(target.MaxBytes, left), plan.Isolation, minOneBatch: read.Bytes == 0 && !isHeld);
         ErrorCode code = Known(result.ErrorCode, plan, partition);
@@ -199,7 +195,7 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
             Records = RecordsPayload.Empty,
         };
         if (plan.ApiVersion >= FirstWithLeader && code is ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch &&
-            _partitions.FindLeader(target.Key.Topic, target.Key.TopicId, target.Key.Partition) is (int leader, int epoch))
+            partitions.FindLeader(target.Key.Topic, target.Key.TopicId, target.Key.Partition) is (int leader, int epoch))
         {
             data.CurrentLeader = new FetchResponse.LeaderIdAndEpoch { LeaderId = leader, LeaderEpoch = epoch };
             read.NameLeader(leader);

@@ -12,9 +12,6 @@ internal sealed class FetchSessionCache(int slots, TimeProvider time, Random ran
 
     private readonly Dictionary<int, FetchSession> _sessions = [];
     private readonly Lock _lock = new();
-    private readonly int _slots = slots;
-    private readonly TimeProvider _time = time;
-    private readonly Random _random = random;
 
     /// <summary>How many sessions there are.</summary>
     public int Count
@@ -48,7 +45,7 @@ internal sealed class FetchSessionCache(int slots, TimeProvider time, Random ran
     {
         lock (_lock)
         {
-            if (size == 0 || (_sessions.Count >= _slots && !TryEvict(size)))
+            if (size == 0 || (_sessions.Count >= slots && !TryEvict(size)))
             {
                 return null;
             }
@@ -56,11 +53,11 @@ internal sealed class FetchSessionCache(int slots, TimeProvider time, Random ran
             int id;
             do
             {
-                id = _random.Next(1, int.MaxValue);
+                id = random.Next(1, int.MaxValue);
             }
             while (_sessions.ContainsKey(id));
 
-            var session = new FetchSession(id, usesTopicIds, _time.GetTimestamp(), grant);
+            var session = new FetchSession(id, usesTopicIds, time.GetTimestamp(), grant);
             _sessions.Add(id, session);
             return session;
         }
@@ -73,7 +70,7 @@ internal sealed class FetchSessionCache(int slots, TimeProvider time, Random ran
         {
             if (_sessions.TryGetValue(id, out FetchSession? session))
             {
-                session.LastUsedAt = _time.GetTimestamp();
+                session.LastUsedAt = time.GetTimestamp();
             }
 
             return session;
@@ -109,5 +106,5 @@ internal sealed class FetchSessionCache(int slots, TimeProvider time, Random ran
         return _sessions.Remove(evicted.Id);
     }
 
-    private bool IsOld(long timestamp) => _time.GetElapsedTime(timestamp) > EvictAfter;
+    private bool IsOld(long timestamp) => time.GetElapsedTime(timestamp) > EvictAfter;
 }

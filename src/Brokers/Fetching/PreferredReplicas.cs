@@ -7,12 +7,8 @@ namespace Compat.Brokers.Fetching;
 /// Sends clients to a replica in their own rack (KIP-392), as Kafka's RackAwareReplicaSelector does: to the leader if it is
 /// there, else to the follower in sync that has most, and of those to the one that had everything last.
 /// </summary>
-internal sealed class PreferredReplicas
+internal sealed class PreferredReplicas(Func<ClusterImage> cluster)
 {
-    private readonly Func<ClusterImage> _cluster;
-
-    public PreferredReplicas(Func<ClusterImage> cluster) => _cluster = cluster;
-
     /// <summary>The broker that the client had better ask; null if that is this one.</summary>
     /// <param name="partition">The partition; only its leader knows better than the client.</param>
     /// <param name="fetchOffset">Where the client reads.</param>
@@ -30,5 +26,5 @@ internal sealed class PreferredReplicas
     }
 
     private bool IsIn(string rack, int brokerId) =>
-        _cluster().TryGetBroker(brokerId, out BrokerRegistration? broker) && broker.IsActive && broker.Rack == rack;
+        cluster().TryGetBroker(brokerId, out BrokerRegistration? broker) && broker.IsActive && broker.Rack == rack;
 }

@@ -13,29 +13,21 @@ using Compat.Wire.Records;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// Produce, v3-13: appends one record batch to each partition. acks 0: no answer, and an error closes the connection;
+/// Produce: appends one record batch to each partition. acks 0: no answer, and an error closes the connection;
 /// 1: answered once written, and flushed where flush.messages promises that; -1: once committed. Advertised from 0,
 /// because librdkafka before 2.11.1 does not compress otherwise (KAFKA-18659). v7 allows zstd, v8 adds the errors of
 /// single records (KIP-467), v10 the new leader (KIP-951), v11 knows TRANSACTION_ABORTABLE, v12 adds a partition to the
 /// transaction by writing to it (KIP-890), v13 names topics by id (KIP-516).
 /// </summary>
-public sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceResponse>
+internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate transactions, TimestampWarnings timestamps)
+    : ApiHandler<ProduceRequest, ProduceResponse>(ProduceRequest.UpToV13)
 {
     /// <summary>Kafka's own admin client may write to internal topics.</summary>
     private const string AdminClientId = "__admin_client";
 
     private const short FirstWithTopicIds = 13;
 
-    private readonly PartitionLookup _partitions;
-    private readonly TransactionalProduce _transactions;
-    private readonly TimestampWarnings _timestamps;
-
-    internal ProduceHandler(PartitionLookup partitions, TransactionGate transactions, TimestampWarnings timestamps)
-    {
-        _timestamps = timestamps;
-        _partitions = partitions;
-        _transactions = new TransactionalProduce(partitions, transactions);
-    }
+    private readonly TransactionalProduce _transactions = new(partitions, transactions);
 
     /// <summary>
     /// Producers have several requests in flight. Records are appended in the order of arrival before anything waits, and an answer
@@ -73,7 +65,7 @@ public sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceResponse>
     private ValueTask<ProduceResponse?> Append(
         ProduceRequest request, RequestContext context, IReadOnlyDictionary<TopicPartition, ErrorCode>? refused)
     {
-        var append = new ProduceAppend(request.Acks, _partitions, context);
+        var append = new ProduceAppend(request.Acks, partitions, context);
         foreach (ProduceRequest.TopicProduceData topic in request.TopicData)
         {
             var results = new ProduceResponse.TopicProduceResponse
@@ -105,8 +97,8 @@ public sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceResponse>
         IReadOnlyDictionary<TopicPartition, ErrorCode>? refused)
     {
         ErrorCode found = context.ApiVersion >= FirstWithTopicIds
-            ? _partitions.Find(topic.TopicId, data.Index, out Partition? partition)
-            : _partitions.Find(topic.Name, data.Index, out partition);
+            ? partitions.Find(topic.TopicId, data.Index, out Partition? partition)
+            : partitions.Find(topic.Name, data.Index, out partition);
         if (found is not (ErrorCode.None or ErrorCode.NotLeaderOrFollower))
         {
             return Failed(data.Index, found, null);
@@ -148,7 +140,7 @@ public sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceResponse>
 
         if (result.ErrorCode == ErrorCode.InvalidTimestamp)
         {
-            _timestamps.Log(context, partition.TopicPartition.Topic, result.ErrorMessage);
+            timestamps.Log(context, partition.TopicPartition.Topic, result.ErrorMessage);
         }
 
         if (result.ErrorCode == ErrorCode.None && request.Acks != 0)
@@ -179,7 +171,7 @@ public sealed class ProduceHandler : ApiHandler<ProduceRequest, ProduceResponse>
 
     private string NameOf(ProduceResponse.TopicProduceResponse topic) =>
         topic.TopicId == Uuid.Zero ? topic.Name
-            : _partitions.Image.Topics.TryGet(topic.TopicId, out TopicImage? known) ? known.Name
+            : partitions.Image.Topics.TryGet(topic.TopicId, out TopicImage? known) ? known.Name
             : topic.TopicId.ToString();
 
     private static ProduceResponse.PartitionProduceResponse Describe(int index, in AppendResult result)

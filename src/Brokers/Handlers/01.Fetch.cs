@@ -12,43 +12,27 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// Fetch, v4-18: reads record batches. Waits up to MaxWaitMs until there are MinBytes. v5 has log start offsets, v7
+/// Fetch: reads record batches. Waits up to MaxWaitMs until there are MinBytes. v5 has log start offsets, v7
 /// sessions (KIP-227), v9 leader epochs (KIP-320), v11 the rack and the preferred replica (KIP-392), v12 divergence
 /// (KIP-595), v13 topic ids (KIP-516), v15 the replica's state (KIP-903), v16 the new leader (KIP-951), v17 and v18
 /// fields between brokers. A broker fetches as a follower in its own name: it reads up to the end of the log, and each offset it
 /// asks for says that it has what is before; only a replica of the partition is answered.
 /// </summary>
-public sealed class FetchHandler : ApiHandler<FetchRequest, FetchResponse>
+internal sealed class FetchHandler(
+    PartitionLookup partitions,
+    PreferredReplicas? preferred,
+    FetchSessionCache sessions,
+    DeadlineQueue deadlines,
+    BurstWork deferredWork,
+    int fetchMaxBytes,
+    ReplicationThrottle? throttle = null)
+    : ApiHandler<FetchRequest, FetchResponse>(FetchRequest.UpToV18)
 {
     private const short FirstWithTopicIds = 13;
     private const short FirstWithReplicaState = 15;
     private const int FutureReplicaId = -3;
 
-    private readonly PartitionLookup _partitions;
-    private readonly FetchReader _reader;
-    private readonly FetchSessionCache _sessions;
-    private readonly DeadlineQueue _deadlines;
-    private readonly BurstWork _deferredWork;
-    private readonly ReplicationThrottle? _throttle;
-    private readonly int _maxBytes;
-
-    internal FetchHandler(
-        PartitionLookup partitions,
-        PreferredReplicas? preferred,
-        FetchSessionCache sessions,
-        DeadlineQueue deadlines,
-        BurstWork deferredWork,
-        int maxBytes,
-        ReplicationThrottle? throttle = null)
-    {
-        _partitions = partitions;
-        _deferredWork = deferredWork;
-        _throttle = throttle;
-        _reader = new FetchReader(partitions, preferred, throttle);
-        _sessions = sessions;
-        _deadlines = deadlines;
-        _maxBytes = maxBytes;
-    }
+    private readonly FetchReader _reader = new(partitions, preferred, throttle);
 
     /// <inheritdoc/>
     internal override bool WaitsForOthers => true;
@@ -59,10 +43,12 @@ public sealed class FetchHandler : ApiHandler<FetchRequest, FetchResponse>
         FetchingReplica? replica = ReplicaOf(request, context.ApiVersion, context.Connection.Id);
         if (replica is { BrokerId: < 0 })
         {
-            return ValueTask.FromResult<FetchResponse?>(Refuse(request, context.ApiVersion));
+            // No replica moves between log directories over the network. Before topic ids, each partition also gets the error (CVE-2018-1288).
+            var refusal = new FetchResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
+            return new(context.ApiVersion >= FirstWithTopicIds ? refusal : request.AddErrors(refusal, refusal.ErrorCode));
         }
 
-        FetchContext session = FetchContext.Create(_sessions, request, context.ApiVersion >= FirstWithTopicIds, context.Grant);
+        FetchContext session = FetchContext.Create(sessions, request, context.ApiVersion >= FirstWithTopicIds, context.Grant);
         FetchPlan plan = Plan(request, session.Targets, replica, context.ApiVersion);
         FetchRead read = _reader.Read(plan, isArrival: true);
         bool isDue = request.MaxWaitMs <= 0 || read.IsUrgent || !read.HasRead || read.Bytes >= plan.MinBytes;
@@ -77,7 +63,7 @@ public sealed class FetchHandler : ApiHandler<FetchRequest, FetchResponse>
 
     private async ValueTask<FetchResponse?> WaitAsync(FetchContext session, FetchPlan plan, TimeSpan maxWait, RequestContext context)
     {
-        var waiting = new WaitingFetch(_reader, plan, _deadlines, _deferredWork);
+        var waiting = new WaitingFetch(_reader, plan, deadlines, deferredWork);
         if (plan.Replica is not null)
         {
             // A follower that says anything more has news, for example another partition to follow, and would otherwise have to
@@ -94,7 +80,7 @@ public sealed class FetchHandler : ApiHandler<FetchRequest, FetchResponse>
         FetchIsolation isolation = replica is not null ? FetchIsolation.LogEnd
             : request.IsolationLevel == 1 ? FetchIsolation.TransactionCommitted
             : FetchIsolation.HighWatermark;
-        int maxBytes = Math.Min(request.MaxBytes, _maxBytes);
+        int maxBytes = Math.Min(request.MaxBytes, fetchMaxBytes);
         return new FetchPlan(targets, isolation, Math.Min(request.MinBytes, maxBytes), maxBytes, version)
         {
             Replica = replica,
@@ -105,11 +91,11 @@ public sealed class FetchHandler : ApiHandler<FetchRequest, FetchResponse>
     private FetchResponse Answer(FetchContext session, FetchPlan plan, FetchRead read, RequestContext context)
     {
         context.Resources = read;
-        read.CountBytesOut(plan.Replica is null ? null : _throttle);
+        read.CountBytesOut(plan.Replica is null ? null : throttle);
         FetchResponse response = session.Answer(read.Results);
         foreach (int leader in read.NewLeaders ?? [])
         {
-            if (_partitions.FindNode(leader, context.Connection) is { } node)
+            if (partitions.FindNode(leader, context.Connection) is { } node)
             {
                 response.NodeEndpoints.Add(new() { NodeId = leader, Host = node.Host, Port = node.Port, Rack = node.Rack });
             }
@@ -126,46 +112,17 @@ public sealed class FetchHandler : ApiHandler<FetchRequest, FetchResponse>
             : new FetchingReplica(request.ReplicaId, -1, connectionId);
         return replica.BrokerId is >= 0 or FutureReplicaId ? replica : null;
     }
-
-    /// <summary>
-    /// No replica moves between log directories over the network. An error for the whole request and, before topic ids, for each partition (CVE-2018-1288).</summary>
-    private static FetchResponse Refuse(FetchRequest request, short version)
-    {
-        var response = new FetchResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
-        foreach (FetchRequest.FetchTopic topic in version >= FirstWithTopicIds ? [] : request.Topics)
-        {
-            response.Responses.Add(new()
-            {
-                Topic = topic.Topic,
-                Partitions = [.. topic.Partitions.Select(partition => new FetchResponse.PartitionData
-                {
-                    PartitionIndex = partition.Partition,
-                    ErrorCode = ErrorCode.ClusterAuthorizationFailed,
-                    HighWatermark = -1,
-                    Records = RecordsPayload.Empty,
-                })],
-            });
-        }
-
-        return response;
-    }
 }
 
 /// <summary>
 /// Fetch of <c>__cluster_metadata</c> on a controllers' listener, v12-18: followers of the metadata log, voters or not. Its
 /// older versions lack the epochs that the quorum goes by; v18 tells the asker's high watermark (KIP-1166).
 /// </summary>
-public sealed class ControllerFetchHandler : ApiHandler<FetchRequest, FetchResponse>
+internal sealed class ControllerFetchHandler(IQuorumServer quorum) : ApiHandler<FetchRequest, FetchResponse>(FetchRequest.UpToV18.From(FirstWithEpochs))
 {
     private const short FirstWithEpochs = 12;
-    private const short Last = 18;
-
-    private readonly IQuorumServer _quorum;
-
-    internal ControllerFetchHandler(IQuorumServer quorum)
-        : base(FirstWithEpochs, Last) => _quorum = quorum;
 
     /// <inheritdoc/>
     public override async ValueTask<FetchResponse?> HandleAsync(FetchRequest request, RequestContext context) =>
-        await _quorum.FetchAsync(request, context.ApiVersion);
+        await quorum.FetchAsync(request, context.ApiVersion);
 }

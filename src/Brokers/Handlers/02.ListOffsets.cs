@@ -8,11 +8,11 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// ListOffsets, v1-11: finds offsets by time. v2 has the isolation level, v4 leader epochs (KIP-320), v7 the record with
+/// ListOffsets: finds offsets by time. v2 has the isolation level, v4 leader epochs (KIP-320), v7 the record with
 /// the greatest timestamp (KIP-734), v8 the earliest local offset (KIP-405), v9 the latest one in remote storage
 /// (KIP-1005), v10 the timeout, v11 the earliest offset that waits to be uploaded (KIP-1023). There is no remote storage here.
 /// </summary>
-public sealed class ListOffsetsHandler : ApiHandler<ListOffsetsRequest, ListOffsetsResponse>
+internal sealed class ListOffsetsHandler(PartitionLookup partitions) : ApiHandler<ListOffsetsRequest, ListOffsetsResponse>(ListOffsetsRequest.UpToV11)
 {
     private const long Latest = -1;
     private const long Earliest = -2;
@@ -26,10 +26,6 @@ public sealed class ListOffsetsHandler : ApiHandler<ListOffsetsRequest, ListOffs
     private const int ConsumerReplicaId = -1;
     private const short FirstWithLeaderEpoch = 4;
     private const short FirstWithOffsetNotAvailable = 5;
-
-    private readonly PartitionLookup _partitions;
-
-    internal ListOffsetsHandler(PartitionLookup partitions) => _partitions = partitions;
 
     /// <inheritdoc/>
     public override ValueTask<ListOffsetsResponse?> HandleAsync(ListOffsetsRequest request, RequestContext context)
@@ -49,7 +45,7 @@ public sealed class ListOffsetsHandler : ApiHandler<ListOffsetsRequest, ListOffs
             }
         }
 
-        return ValueTask.FromResult<ListOffsetsResponse?>(response);
+        return new(response);
     }
 
     private (ErrorCode Code, OffsetByTimestamp? Found) Find(
@@ -61,7 +57,7 @@ public sealed class ListOffsetsHandler : ApiHandler<ListOffsetsRequest, ListOffs
         }
 
         // Tools may ask any replica, everybody else the leader.
-        ErrorCode code = _partitions.FindInEpoch(
+        ErrorCode code = partitions.FindInEpoch(
             topic, wanted.PartitionIndex, wanted.CurrentLeaderEpoch, needsLeader: request.ReplicaId != DebuggingReplicaId, out Partition? partition);
         if (code != ErrorCode.None)
         {

@@ -10,44 +10,31 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// Metadata, v0-13: the brokers, and topics with their partitions and leaders. v0 asks for all topics by an empty list, from
+/// Metadata: the brokers, and topics with their partitions and leaders. v0 asks for all topics by an empty list, from
 /// v1 on by null. From v4 on the client says whether topics may be created; before, they may. A topic that is created is
 /// answered with its leaders, not with an error and a hope. From v10 on topics have ids, from v12 on they can be asked for by
 /// them. v8-10 tell what the client may do to the cluster. v13 has an error of its own for clients that reached the wrong cluster.
 /// While a broker has vanished of whom the metadata does not know that yet, answers wait for it, a second at most.
 /// </summary>
-public sealed class MetadataHandler : ApiHandler<MetadataRequest, MetadataResponse>
+/// <param name="cluster">The cluster.</param>
+/// <param name="creator">Creates topics that are asked for, or null if that is switched off.</param>
+/// <param name="vanished">The brokers that are gone and that the image does not know of; null for none ever.</param>
+/// <param name="quotas">How many topics a client may have created; null for any number.</param>
+internal sealed class MetadataHandler(ClusterView cluster, IAutoTopicCreator? creator, VanishedBrokers? vanished = null, ClientQuotas? quotas = null)
+    : ApiHandler<MetadataRequest, MetadataResponse>(MetadataRequest.UpToV13)
 {
     private const short FirstWithTopicIds = 12;
     private const short FirstWithListenerNotFound = 6;
-
-    private readonly ClusterView _cluster;
-    private readonly IAutoTopicCreator? _creator;
-    private readonly VanishedBrokers? _vanished;
-    private readonly ClientQuotas? _quotas;
-
-    /// <summary>Answers from the image.</summary>
-    /// <param name="cluster">The cluster.</param>
-    /// <param name="creator">Creates topics that are asked for, or null if that is switched off.</param>
-    /// <param name="vanished">The brokers that are gone and that the image does not know of; null for none ever.</param>
-    /// <param name="quotas">How many topics a client may have created; null for any number.</param>
-    internal MetadataHandler(ClusterView cluster, IAutoTopicCreator? creator, VanishedBrokers? vanished = null, ClientQuotas? quotas = null)
-    {
-        _cluster = cluster;
-        _creator = creator;
-        _vanished = vanished;
-        _quotas = quotas;
-    }
 
     /// <inheritdoc/>
     public override ValueTask<MetadataResponse?> HandleAsync(MetadataRequest request, RequestContext context)
     {
         if (IsInvalid(request, context.ApiVersion))
         {
-            return new ValueTask<MetadataResponse?>(Refuse(request));
+            return new ValueTask<MetadataResponse?>(request.AddErrors(new(), ErrorCode.InvalidRequest));
         }
 
-        return _vanished is { IsEmpty: false } ? WaitAndAnswerAsync(_vanished, request, context) : AnswerAsync(request, context);
+        return vanished is { IsEmpty: false } ? WaitAndAnswerAsync(vanished, request, context) : AnswerAsync(request, context);
     }
 
     private async ValueTask<MetadataResponse?> WaitAndAnswerAsync(VanishedBrokers vanished, MetadataRequest request, RequestContext context)
@@ -59,7 +46,7 @@ public sealed class MetadataHandler : ApiHandler<MetadataRequest, MetadataRespon
     private ValueTask<MetadataResponse?> AnswerAsync(MetadataRequest request, RequestContext context)
     {
         string[] missing = MissingTopics(request, context.ApiVersion);
-        if (missing.Length > 0 && _quotas?.TopicChanges(context, firstStrictVersion: 0) is { } mayCreate)
+        if (missing.Length > 0 && quotas?.TopicChanges(context, firstStrictVersion: 0) is { } mayCreate)
         {
             // The controller says how many partitions a topic gets, so here it counts as one. Whoever may not have it yet is told to wait, and asks again.
             missing = [.. missing.Where(_ => mayCreate(1))];
@@ -73,7 +60,7 @@ public sealed class MetadataHandler : ApiHandler<MetadataRequest, MetadataRespon
     private async ValueTask<MetadataResponse?> CreateAndDescribeAsync(
         string[] missing, MetadataRequest request, RequestContext context)
     {
-        IReadOnlyDictionary<string, ErrorCode> failures = await _creator!.CreateAsync(missing, context.ConnectionClosed);
+        IReadOnlyDictionary<string, ErrorCode> failures = await creator!.CreateAsync(missing, context.ConnectionClosed);
         return Describe(request, context, failures);
     }
 
@@ -84,27 +71,14 @@ public sealed class MetadataHandler : ApiHandler<MetadataRequest, MetadataRespon
     private static bool IsInvalid(MetadataRequest request, short version) => request.Topics is { } topics && topics.Any(
         topic => version < FirstWithTopicIds ? topic.Name is null || topic.TopicId != Uuid.Zero : topic.Name is null && topic.TopicId == Uuid.Zero);
 
-    private static MetadataResponse Refuse(MetadataRequest request) => new()
-    {
-        Topics =
-        [
-            .. request.Topics!.Select(topic => new MetadataResponse.MetadataResponseTopic
-            {
-                ErrorCode = ErrorCode.InvalidRequest,
-                Name = topic.Name ?? string.Empty,
-                TopicId = topic.TopicId,
-            }),
-        ],
-    };
-
     private string[] MissingTopics(MetadataRequest request, short version)
     {
-        if (_creator is null || !request.AllowAutoTopicCreation || AsksForAll(request, version) || AsksById(request))
+        if (creator is null || !request.AllowAutoTopicCreation || AsksForAll(request, version) || AsksById(request))
         {
             return [];
         }
 
-        TopicsImage topics = _cluster.Image.Topics;
+        TopicsImage topics = cluster.Image.Topics;
         return [.. request.Topics!.Select(topic => topic.Name!).Where(name => !topics.ByName.ContainsKey(name)).Distinct()];
     }
 
@@ -113,12 +87,12 @@ public sealed class MetadataHandler : ApiHandler<MetadataRequest, MetadataRespon
     private MetadataResponse Describe(
         MetadataRequest request, RequestContext context, IReadOnlyDictionary<string, ErrorCode>? failures)
     {
-        MetadataImage image = _cluster.Image;
-        var description = new Description(this, image, request, context, failures);
+        MetadataImage image = cluster.Image;
+        var description = new Description(cluster, image, request, context, failures);
         var response = new MetadataResponse
         {
-            ClusterId = _cluster.ClusterId,
-            ControllerId = _cluster.ControllerId(image, context.Connection),
+            ClusterId = cluster.ClusterId,
+            ControllerId = cluster.ControllerId(image, context.Connection),
             Topics = description.Topics(),
         };
         if (request.IncludeClusterAuthorizedOperations)
@@ -139,7 +113,7 @@ public sealed class MetadataHandler : ApiHandler<MetadataRequest, MetadataRespon
         bool areAllFenced = image.Cluster.Brokers.Values.All(broker => broker.Fenced);
         foreach (BrokerRegistration broker in image.Cluster.Brokers.Values)
         {
-            if ((areAllFenced || !broker.Fenced) && _cluster.AddressOf(broker.Id, context.Connection) is { } address)
+            if ((areAllFenced || !broker.Fenced) && cluster.AddressOf(broker.Id, context.Connection) is { } address)
             {
                 response.Brokers.Add(new MetadataResponse.MetadataResponseBroker
                 {
@@ -154,13 +128,13 @@ public sealed class MetadataHandler : ApiHandler<MetadataRequest, MetadataRespon
 
     /// <summary>The description of the topics in one answer.</summary>
     private sealed class Description(
-        MetadataHandler handler,
+        ClusterView cluster,
         MetadataImage image,
         MetadataRequest request,
         RequestContext context,
         IReadOnlyDictionary<string, ErrorCode>? failures)
     {
-        private readonly PartitionView _view = new(image, handler._cluster, context.Connection);
+        private readonly PartitionView _view = new(image, cluster, context.Connection);
 
         public List<MetadataResponse.MetadataResponseTopic> Topics()
         {

@@ -7,11 +7,11 @@ using AnsweredPartition = Compat.Wire.Messages.OffsetCommitResponse.OffsetCommit
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// OffsetCommit, v2-10: keeps offsets of a group. Partitions that do not exist are refused one by one. v2-4 carry a retention time, since v5
+/// OffsetCommit: keeps offsets of a group. Partitions that do not exist are refused one by one. v2-4 carry a retention time, since v5
 /// the broker's holds (KIP-211); v7 knows static members; v10 names topics by id, of which the unknown are UNKNOWN_TOPIC_ID.
 /// </summary>
-public sealed class OffsetCommitHandler(GroupCoordinator groups, Func<MetadataImage> image)
-    : ApiHandler<OffsetCommitRequest, OffsetCommitResponse>
+internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<MetadataImage> image)
+    : ApiHandler<OffsetCommitRequest, OffsetCommitResponse>(OffsetCommitRequest.UpToV10)
 {
     private const short TopicIdVersion = 10;
 

@@ -6,13 +6,12 @@ using Compat.Wire.Messages;
 using AskedGroup = Compat.Wire.Messages.OffsetFetchRequest.OffsetFetchRequestGroup;
 using AskedTopic = Compat.Wire.Messages.OffsetFetchRequest.OffsetFetchRequestTopics;
 using FetchedGroup = Compat.Wire.Messages.OffsetFetchResponse.OffsetFetchResponseGroup;
-using FetchedPartition = Compat.Wire.Messages.OffsetFetchResponse.OffsetFetchResponsePartitions;
 using FetchedTopic = Compat.Wire.Messages.OffsetFetchResponse.OffsetFetchResponseTopics;
 
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// OffsetFetch, v1-10: the committed offsets of groups; -1 and no error where there is none, even when the group does not exist. v2
+/// OffsetFetch: the committed offsets of groups; -1 and no error where there is none, even when the group does not exist. v2
 /// can ask for all offsets and has an error for the whole, v7 can insist on stable offsets (KIP-447), v8 asks for several groups
 /// (KIP-709), v10 names topics by id.
 /// </summary>
@@ -20,13 +19,12 @@ namespace Compat.Brokers.Handlers;
 /// After NOT_COORDINATOR a consumer of librdkafka reads nothing until its next rebalance, so it is disconnected instead. Its consumers ask for
 /// stable offsets by default. Its admin client does not, and gets the error.
 /// </remarks>
-public sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataImage> image)
-    : ApiHandler<OffsetFetchRequest, OffsetFetchResponse>
+internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataImage> image)
+    : ApiHandler<OffsetFetchRequest, OffsetFetchResponse>(OffsetFetchRequest.UpToV10)
 {
     private const short TopLevelErrorVersion = 2;
     private const short BatchedVersion = 8;
     private const short TopicIdVersion = 10;
-    private const long NoOffset = -1;
 
     /// <inheritdoc/>
     public override async ValueTask<OffsetFetchResponse?> HandleAsync(OffsetFetchRequest request, RequestContext context)
@@ -49,7 +47,10 @@ public sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataIma
     {
         if (context.ApiVersion < BatchedVersion)
         {
-            return Flatten(await FetchAsync(Single(request), request.RequireStable, context.ApiVersion).ConfigureAwait(false));
+            FetchedGroup fetched = await FetchAsync(Single(request), request.RequireStable, context.ApiVersion).ConfigureAwait(false);
+            return fetched.ErrorCode != ErrorCode.None && context.ApiVersion < TopLevelErrorVersion
+                ? request.ErrorResponse(context.ApiVersion, fetched.ErrorCode)
+                : Flatten(fetched);
         }
 
         var response = new OffsetFetchResponse();
@@ -88,7 +89,7 @@ public sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataIma
     private async ValueTask<FetchedGroup> FetchAsync(AskedGroup asked, bool requireStable, short version)
     {
         TopicsImage topics = image().Topics;
-        var unknown = new List<FetchedTopic>();
+        var unknown = new FetchedGroup();
         if (version >= TopicIdVersion && asked.Topics is { } wanted)
         {
             asked.Topics = wanted.FindAll(topic => TryName(topic, topics, unknown));
@@ -102,7 +103,7 @@ public sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataIma
         FetchedGroup fetched = await groups.FetchOffsetsAsync(asked, requireStable).ConfigureAwait(false);
         if (fetched.ErrorCode != ErrorCode.None)
         {
-            return version < TopLevelErrorVersion ? FailEveryPartition(asked, fetched.ErrorCode) : fetched;
+            return fetched;
         }
 
         if (version >= TopicIdVersion && asked.Topics is null)
@@ -111,11 +112,11 @@ public sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataIma
             fetched.Topics.RemoveAll(topic => !TryIdentify(topic, topics));
         }
 
-        fetched.Topics.AddRange(unknown);
+        fetched.Topics.AddRange(unknown.Topics);
         return fetched;
     }
 
-    private static bool TryName(AskedTopic topic, TopicsImage topics, List<FetchedTopic> unknown)
+    private static bool TryName(AskedTopic topic, TopicsImage topics, FetchedGroup unknown)
     {
         if (topics.TryGet(topic.TopicId, out TopicImage? found))
         {
@@ -123,7 +124,7 @@ public sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataIma
             return true;
         }
 
-        unknown.Add(Fail(topic, ErrorCode.UnknownTopicId));
+        unknown.AddError(topic, ErrorCode.UnknownTopicId);
         return false;
     }
 
@@ -132,20 +133,4 @@ public sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataIma
         topic.TopicId = topics.TryGet(topic.Name, out TopicImage? found) ? found.Id : Uuid.Zero;
         return topic.TopicId != Uuid.Zero;
     }
-
-    private static FetchedGroup FailEveryPartition(AskedGroup asked, ErrorCode error) =>
-        new() { GroupId = asked.GroupId, Topics = asked.Topics?.ConvertAll(topic => Fail(topic, error)) ?? [] };
-
-    private static FetchedTopic Fail(AskedTopic topic, ErrorCode error) => new()
-    {
-        Name = topic.Name,
-        TopicId = topic.TopicId,
-        Partitions = topic.PartitionIndexes.ConvertAll(partition => new FetchedPartition
-        {
-            PartitionIndex = partition,
-            CommittedOffset = NoOffset,
-            Metadata = "",
-            ErrorCode = error,
-        }),
-    };
 }

@@ -11,12 +11,17 @@ using Found = Compat.Wire.Messages.FindCoordinatorResponse.Coordinator;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// FindCoordinator, v0-6: tells which broker coordinates a group. The first who asks has the coordinator's topic created and is answered
+/// FindCoordinator: tells which broker coordinates a group. The first who asks has the coordinator's topic created and is answered
 /// when it is there. v1 asks for a type of coordinator (<see cref="CoordinatorType"/>; share since v6, KIP-932). A type that does not exist
 /// here is INVALID_REQUEST, since clients ask again after COORDINATOR_NOT_AVAILABLE until their time is over. v4 asks for
 /// several keys at once (KIP-699).
 /// </summary>
-public sealed class FindCoordinatorHandler : ApiHandler<FindCoordinatorRequest, FindCoordinatorResponse>
+/// <param name="coordinators">The coordinators that there are.</param>
+/// <param name="topics">Creates their topics.</param>
+/// <param name="image">The metadata as of now.</param>
+/// <param name="addressOf">Where clients reach a broker.</param>
+internal sealed class FindCoordinatorHandler(CoordinatorList coordinators, IAutoTopicCreator topics, Func<MetadataImage> image, NodeAddress addressOf)
+    : ApiHandler<FindCoordinatorRequest, FindCoordinatorResponse>(FindCoordinatorRequest.UpToV6)
 {
     private const short BatchedVersion = 4;
     private const short ShareVersion = 6;
@@ -26,25 +31,6 @@ public sealed class FindCoordinatorHandler : ApiHandler<FindCoordinatorRequest, 
 
     // What Kafka sends, without an error, where others send nothing.
     private const string NoErrorText = "NONE";
-
-    private readonly CoordinatorList _coordinators;
-    private readonly IAutoTopicCreator _topics;
-    private readonly Func<MetadataImage> _image;
-    private readonly NodeAddress _addressOf;
-
-    /// <summary>Makes the handler.</summary>
-    /// <param name="coordinators">The coordinators that there are.</param>
-    /// <param name="topics">Creates their topics.</param>
-    /// <param name="image">The metadata as of now.</param>
-    /// <param name="addressOf">Where clients reach a broker.</param>
-    internal FindCoordinatorHandler(
-        CoordinatorList coordinators, IAutoTopicCreator topics, Func<MetadataImage> image, NodeAddress addressOf)
-    {
-        _coordinators = coordinators;
-        _topics = topics;
-        _image = image;
-        _addressOf = addressOf;
-    }
 
     /// <inheritdoc/>
     public override async ValueTask<FindCoordinatorResponse?> HandleAsync(FindCoordinatorRequest request, RequestContext context)
@@ -73,11 +59,11 @@ public sealed class FindCoordinatorHandler : ApiHandler<FindCoordinatorRequest, 
     /// <summary>What is wrong with the whole request, if anything; has the internal topic created otherwise.</summary>
     private async ValueTask<ErrorCode> PrepareAsync(CoordinatorType type, RequestContext context)
     {
-        if ((type != CoordinatorType.Share || context.ApiVersion >= ShareVersion) && _coordinators.Find(type) is { } coordinator)
+        if ((type != CoordinatorType.Share || context.ApiVersion >= ShareVersion) && coordinators.Find(type) is { } coordinator)
         {
-            if (!_image().Topics.TryGet(coordinator.Topic, out _))
+            if (!image().Topics.TryGet(coordinator.Topic, out _))
             {
-                await _topics.CreateAsync([coordinator.Topic], context.ConnectionClosed).ConfigureAwait(false);
+                await topics.CreateAsync([coordinator.Topic], context.ConnectionClosed).ConfigureAwait(false);
             }
 
             return ErrorCode.None;
@@ -93,9 +79,9 @@ public sealed class FindCoordinatorHandler : ApiHandler<FindCoordinatorRequest, 
             return Fail(key, ErrorCode.InvalidRequest);
         }
 
-        return _coordinators.Find(type) is { } coordinator
-            && _image().Topics.Partition(new TopicPartition(coordinator.Topic, coordinator.PartitionFor(key))) is { } partition
-            && _addressOf(partition.Leader, context.Connection) is var (host, port)
+        return coordinators.Find(type) is { } coordinator
+            && image().Topics.Partition(new TopicPartition(coordinator.Topic, coordinator.PartitionFor(key))) is { } partition
+            && addressOf(partition.Leader, context.Connection) is var (host, port)
             ? new Found { Key = key, NodeId = partition.Leader, Host = host, Port = port }
             : Fail(key, ErrorCode.CoordinatorNotAvailable);
     }

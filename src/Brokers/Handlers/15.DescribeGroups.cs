@@ -7,10 +7,11 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// DescribeGroups, v0-6: state and members of classic groups. v3 can ask what the client may do, v4 shows static members, v6 says
+/// DescribeGroups: state and members of classic groups. v3 can ask what the client may do, v4 shows static members, v6 says
 /// GROUP_ID_NOT_FOUND with a text (KIP-1043) where older versions show a group that is dead.
 /// </summary>
-public sealed class DescribeGroupsHandler(GroupCoordinator groups) : ApiHandler<DescribeGroupsRequest, DescribeGroupsResponse>
+internal sealed class DescribeGroupsHandler(GroupCoordinator groups)
+    : ApiHandler<DescribeGroupsRequest, DescribeGroupsResponse>(DescribeGroupsRequest.UpToV6)
 {
     /// <inheritdoc/>
     public override async ValueTask<DescribeGroupsResponse?> HandleAsync(DescribeGroupsRequest request, RequestContext context)

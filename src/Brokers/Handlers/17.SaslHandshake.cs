@@ -12,12 +12,9 @@ namespace Compat.Brokers.Handlers;
 /// ILLEGAL_SASL_STATE and no mechanisms, from which clients of a PLAINTEXT listener tell their users that the broker does not expect SASL, and the
 /// connection stays usable. The first login is the matter of <see cref="SaslLogin"/>.
 /// </summary>
-public sealed class SaslHandshakeHandler : ApiHandler<SaslHandshakeRequest, SaslHandshakeResponse>
+internal sealed class SaslHandshakeHandler(UnsupportedFeatures unsupported)
+    : ApiHandler<SaslHandshakeRequest, SaslHandshakeResponse>(SaslHandshakeRequest.UpToV1)
 {
-    private readonly UnsupportedFeatures _unsupported;
-
-    internal SaslHandshakeHandler(UnsupportedFeatures unsupported) => _unsupported = unsupported;
-
     /// <inheritdoc/>
     public override async ValueTask<SaslHandshakeResponse?> HandleAsync(SaslHandshakeRequest request, RequestContext context)
     {
@@ -35,7 +32,7 @@ public sealed class SaslHandshakeHandler : ApiHandler<SaslHandshakeRequest, Sasl
 
         if (context.Connection.Protocol is SecurityProtocol.Plaintext or SecurityProtocol.Ssl)
         {
-            _unsupported.Report(UnsupportedFeatures.Sasl, context);
+            unsupported.Report(UnsupportedFeatures.Sasl, context);
         }
 
         return new() { ErrorCode = ErrorCode.IllegalSaslState };

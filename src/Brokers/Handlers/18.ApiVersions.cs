@@ -7,28 +7,20 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// ApiVersions, v0-5: what this broker can do. The list is made from the handlers. v3 names the client's software
+/// ApiVersions: what this broker can do. The list is made from the handlers. v3 names the client's software
 /// (KIP-511) and the features (KIP-584), v5 checks that the client reached the node it meant (KIP-1242). A version
 /// that is unknown is answered in v0 with UNSUPPORTED_VERSION and the list, so that the client can choose again.
 /// </summary>
-public sealed partial class ApiVersionsHandler : ApiHandler<ApiVersionsRequest, ApiVersionsResponse>
+/// <summary>Answers with the handlers that <paramref name="handlers"/> has once all are made.</summary>
+internal sealed partial class ApiVersionsHandler(Func<ApiHandlers> handlers, IBrokerIdentity identity)
+    : ApiHandler<ApiVersionsRequest, ApiVersionsResponse>(ApiVersionsRequest.UpToV5)
 {
     /// <summary>Before this version, clients fail on a feature whose lowest level is 0 (KAFKA-17492).</summary>
     private const short FirstWithLevelZero = 4;
 
-    private readonly Func<ApiHandlers> _handlers;
-    private readonly IBrokerIdentity _identity;
-
-    /// <summary>Answers with the handlers that <paramref name="handlers"/> has once all are made.</summary>
-    internal ApiVersionsHandler(Func<ApiHandlers> handlers, IBrokerIdentity identity)
-    {
-        _handlers = handlers;
-        _identity = identity;
-    }
-
     /// <inheritdoc/>
     public override ValueTask<ApiVersionsResponse?> HandleAsync(ApiVersionsRequest request, RequestContext context) =>
-        ValueTask.FromResult<ApiVersionsResponse?>(Answer(request, context.ApiVersion, context.Connection));
+        new(Answer(request, context.ApiVersion, context.Connection));
 
     /// <inheritdoc/>
     internal override object? AnswerUnknownVersion() =>
@@ -69,16 +61,16 @@ public sealed partial class ApiVersionsHandler : ApiHandler<ApiVersionsRequest, 
 
     private bool IsMeantForAnother(ApiVersionsRequest request, short version) =>
         version >= 5 && request.ClusterId is not null &&
-        (request.ClusterId != _identity.ClusterId || request.NodeId != _identity.NodeId);
+        (request.ClusterId != identity.ClusterId || request.NodeId != identity.NodeId);
 
     private ApiVersionsResponse Describe(short version)
     {
         var response = new ApiVersionsResponse
         {
             ApiKeys = ListApis(),
-            FinalizedFeaturesEpoch = _identity.FinalizedFeaturesEpoch,
+            FinalizedFeaturesEpoch = identity.FinalizedFeaturesEpoch,
         };
-        foreach ((string name, short min, short max) in _identity.SupportedFeatures)
+        foreach ((string name, short min, short max) in identity.SupportedFeatures)
         {
             if (version >= FirstWithLevelZero || min > 0)
             {
@@ -86,7 +78,7 @@ public sealed partial class ApiVersionsHandler : ApiHandler<ApiVersionsRequest, 
             }
         }
 
-        foreach ((string name, short level) in _identity.FinalizedFeatures)
+        foreach ((string name, short level) in identity.FinalizedFeatures)
         {
             if (level > 0)
             {
@@ -99,9 +91,9 @@ public sealed partial class ApiVersionsHandler : ApiHandler<ApiVersionsRequest, 
 
     private List<ApiVersionsResponse.ApiVersion> ListApis()
     {
-        IReadOnlyList<ApiHandler> handlers = _handlers().All;
-        var apis = new List<ApiVersionsResponse.ApiVersion>(handlers.Count);
-        foreach (ApiHandler handler in handlers)
+        IReadOnlyList<ApiHandler> all = handlers().All;
+        var apis = new List<ApiVersionsResponse.ApiVersion>(all.Count);
+        foreach (ApiHandler handler in all)
         {
             if (handler.Advertised is (short min, short max))
             {

@@ -9,16 +9,13 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// DeleteRecords, v0-2: moves the log start offset of partitions forward (KIP-107). -1 means up to the high watermark.
+/// DeleteRecords: moves the log start offset of partitions forward (KIP-107). -1 means up to the high watermark.
 /// The records are gone for readers at once, and from the disk segment by segment. Answered when all replicas that are alive
 /// have deleted them.
 /// </summary>
-public sealed class DeleteRecordsHandler : ApiHandler<DeleteRecordsRequest, DeleteRecordsResponse>
+internal sealed class DeleteRecordsHandler(PartitionLookup partitions)
+    : ApiHandler<DeleteRecordsRequest, DeleteRecordsResponse>(DeleteRecordsRequest.UpToV2)
 {
-    private readonly PartitionLookup _partitions;
-
-    internal DeleteRecordsHandler(PartitionLookup partitions) => _partitions = partitions;
-
     /// <inheritdoc/>
     public override async ValueTask<DeleteRecordsResponse?> HandleAsync(DeleteRecordsRequest request, RequestContext context)
     {
@@ -45,7 +42,7 @@ public sealed class DeleteRecordsHandler : ApiHandler<DeleteRecordsRequest, Dele
         string topic, DeleteRecordsRequest.DeleteRecordsPartition wanted, TimeSpan timeout, CancellationToken cancellation)
     {
         var result = new DeleteRecordsResponse.DeleteRecordsPartitionResult { PartitionIndex = wanted.PartitionIndex, LowWatermark = -1 };
-        result.ErrorCode = _partitions.Find(topic, wanted.PartitionIndex, out Partition? partition);
+        result.ErrorCode = partitions.Find(topic, wanted.PartitionIndex, out Partition? partition);
         if (partition is null)
         {
             return result;

@@ -7,12 +7,12 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// InitProducerId, v0-5: gives an idempotent producer an id that nobody else has, and one with a transactional id also the epoch that fences whoever
+/// InitProducerId: gives an idempotent producer an id that nobody else has, and one with a transactional id also the epoch that fences whoever
 /// had the transactional id before. From v3 on a producer may name the id and epoch it has, to go on after an error; without transactions it gets a new
 /// id all the same (KIP-360). v4 knows PRODUCER_FENCED.
 /// </summary>
-public sealed class InitProducerIdHandler(ProducerIdManager producerIds, TransactionCoordinator transactions)
-    : ApiHandler<InitProducerIdRequest, InitProducerIdResponse>
+internal sealed class InitProducerIdHandler(ProducerIdManager producerIds, TransactionCoordinator transactions)
+    : ApiHandler<InitProducerIdRequest, InitProducerIdResponse>(InitProducerIdRequest.UpToV5)
 {
     private const long NoProducerId = -1;
     private const short NoProducerEpoch = -1;
@@ -24,7 +24,7 @@ public sealed class InitProducerIdHandler(ProducerIdManager producerIds, Transac
         bool namesEpoch = request.ProducerEpoch != NoProducerEpoch;
         if (namesId != namesEpoch)
         {
-            return Failed(ErrorCode.InvalidRequest);
+            return request.ErrorResponse(context.ApiVersion, ErrorCode.InvalidRequest);
         }
 
         if (request.TransactionalId is not null)
@@ -34,9 +34,6 @@ public sealed class InitProducerIdHandler(ProducerIdManager producerIds, Transac
 
         return await producerIds.GenerateAsync(context.ConnectionClosed) is { } id
             ? new InitProducerIdResponse { ProducerId = id, ProducerEpoch = 0 }
-            : Failed(ErrorCode.CoordinatorLoadInProgress);
+            : request.ErrorResponse(context.ApiVersion, ErrorCode.CoordinatorLoadInProgress);
     }
-
-    private static InitProducerIdResponse Failed(ErrorCode code) =>
-        new() { ErrorCode = code, ProducerId = NoProducerId, ProducerEpoch = NoProducerEpoch };
 }

@@ -8,16 +8,13 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// OffsetForLeaderEpoch, v2-4: where the records of a leader epoch end, by which a client finds out whether records it has
+/// OffsetForLeaderEpoch: where the records of a leader epoch end, by which a client finds out whether records it has
 /// read were lost with a leader (KIP-320). v3 names the replica that asks. A client that knows a later epoch than a leader
 /// which may have been replaced is sent to look for the leader, not told that its records are gone.
 /// </summary>
-public sealed class OffsetForLeaderEpochHandler : ApiHandler<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>
+internal sealed class OffsetForLeaderEpochHandler(PartitionLookup partitions)
+    : ApiHandler<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>(OffsetForLeaderEpochRequest.UpToV4)
 {
-    private readonly PartitionLookup _partitions;
-
-    internal OffsetForLeaderEpochHandler(PartitionLookup partitions) => _partitions = partitions;
-
     /// <inheritdoc/>
     public override ValueTask<OffsetForLeaderEpochResponse?> HandleAsync(OffsetForLeaderEpochRequest request, RequestContext context)
     {
@@ -31,13 +28,13 @@ public sealed class OffsetForLeaderEpochHandler : ApiHandler<OffsetForLeaderEpoc
             });
         }
 
-        return ValueTask.FromResult<OffsetForLeaderEpochResponse?>(response);
+        return new(response);
     }
 
     private OffsetForLeaderEpochResponse.EpochEndOffset Find(
         string topic, OffsetForLeaderEpochRequest.OffsetForLeaderPartition wanted, bool isClient)
     {
-        ErrorCode code = _partitions.FindInEpoch(topic, wanted.Partition, wanted.CurrentLeaderEpoch, needsLeader: true, out Partition? partition);
+        ErrorCode code = partitions.FindInEpoch(topic, wanted.Partition, wanted.CurrentLeaderEpoch, needsLeader: true, out Partition? partition);
         var result = new OffsetForLeaderEpochResponse.EpochEndOffset { Partition = wanted.Partition, ErrorCode = code };
         if (code != ErrorCode.None)
         {

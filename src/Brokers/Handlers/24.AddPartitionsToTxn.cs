@@ -9,12 +9,12 @@ using TopicResult = Compat.Wire.Messages.AddPartitionsToTxnResponse.AddPartition
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// AddPartitionsToTxn, v0-5: tells the coordinator where a producer is about to write in its transaction. One partition that does not exist keeps
+/// AddPartitionsToTxn: tells the coordinator where a producer is about to write in its transaction. One partition that does not exist keeps
 /// all others of the request out. v2 knows PRODUCER_FENCED. v4 is for brokers (KIP-890): several transactions, and whether partitions are only to be
 /// verified. v5 adds them for clients that leave it to the partition's leader.
 /// </summary>
-public sealed class AddPartitionsToTxnHandler(TransactionCoordinator transactions, Func<MetadataImage> image)
-    : ApiHandler<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>
+internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator transactions, Func<MetadataImage> image)
+    : ApiHandler<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>(AddPartitionsToTxnRequest.UpToV5)
 {
     private const short FencedVersion = 2;
     private const short BatchedVersion = 4;

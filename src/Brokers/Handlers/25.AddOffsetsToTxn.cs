@@ -9,10 +9,11 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// AddOffsetsToTxn, v0-4: adds the partition that keeps a group's offsets to a transaction, before the first TxnOffsetCommit. v2 knows PRODUCER_FENCED.
+/// AddOffsetsToTxn: adds the partition that keeps a group's offsets to a transaction, before the first TxnOffsetCommit. v2 knows PRODUCER_FENCED.
 /// </summary>
-public sealed class AddOffsetsToTxnHandler(TransactionCoordinator transactions, GroupCoordinator groups, IAutoTopicCreator topics, Func<MetadataImage> image)
-    : ApiHandler<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse>
+internal sealed class AddOffsetsToTxnHandler(
+    TransactionCoordinator transactions, GroupCoordinator groups, IAutoTopicCreator topics, Func<MetadataImage> image)
+    : ApiHandler<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse>(AddOffsetsToTxnRequest.UpToV4)
 {
     private const short FencedVersion = 2;
 

@@ -7,16 +7,13 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// WriteTxnMarkers, v1-2: ends transactions in partitions that this broker leads, for a transaction coordinator, which may be a
+/// WriteTxnMarkers: ends transactions in partitions that this broker leads, for a transaction coordinator, which may be a
 /// Kafka broker of the same cluster, or for an administrator (kafka-transactions.sh abort). Answered when the markers are
 /// committed. v2 names the version of the transaction protocol (KIP-1228).
 /// </summary>
-public sealed class WriteTxnMarkersHandler : ApiHandler<WriteTxnMarkersRequest, WriteTxnMarkersResponse>
+internal sealed class WriteTxnMarkersHandler(TransactionEndings endings)
+    : ApiHandler<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(WriteTxnMarkersRequest.UpToV2)
 {
-    private readonly TransactionEndings _endings;
-
-    internal WriteTxnMarkersHandler(TransactionEndings endings) => _endings = endings;
-
     /// <inheritdoc/>
     public override async ValueTask<WriteTxnMarkersResponse?> HandleAsync(WriteTxnMarkersRequest request, RequestContext context)
     {
@@ -28,7 +25,7 @@ public sealed class WriteTxnMarkersHandler : ApiHandler<WriteTxnMarkersRequest, 
                    marker.ProducerId, marker.ProducerEpoch, marker.CoordinatorEpoch, marker.TransactionResult, marker.TransactionVersion)
                from topic in marker.Topics
                from partition in topic.PartitionIndexes
-               select new Ending(marker.ProducerId, topic.Name, partition, _endings.AppendAsync(new TopicPartition(topic.Name, partition), end, context.ConnectionClosed)),
+               select new Ending(marker.ProducerId, topic.Name, partition, endings.AppendAsync(new TopicPartition(topic.Name, partition), end, context.ConnectionClosed)),
         ];
         var response = new WriteTxnMarkersResponse();
 

@@ -10,39 +10,29 @@ using AnsweredPartition = Compat.Wire.Messages.OffsetCommitResponse.OffsetCommit
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// TxnOffsetCommit, v0-6: offsets of a group that count once the producer's transaction is committed. v3 names the member and its generation
+/// TxnOffsetCommit: offsets of a group that count once the producer's transaction is committed. v3 names the member and its generation
 /// (KIP-447), v4 knows TRANSACTION_ABORTABLE, v5 adds the group's partition to the transaction by itself (KIP-890), v6 names topics by id.
 /// </summary>
-public sealed class TxnOffsetCommitHandler : ApiHandler<TxnOffsetCommitRequest, TxnOffsetCommitResponse>
+internal sealed class TxnOffsetCommitHandler(GroupCoordinator groups, PartitionLookup partitions, TransactionGate transactions)
+    : ApiHandler<TxnOffsetCommitRequest, TxnOffsetCommitResponse>(TxnOffsetCommitRequest.UpToV6)
 {
     private const short LoadingVersion = 2;
     private const short AbortableVersion = 4;
     private const short AddingVersion = 5;
     private const short TopicIdVersion = 6;
 
-    private readonly GroupCoordinator _groups;
-    private readonly PartitionLookup _partitions;
-    private readonly TransactionGate _transactions;
-
-    internal TxnOffsetCommitHandler(GroupCoordinator groups, PartitionLookup partitions, TransactionGate transactions)
-    {
-        _groups = groups;
-        _partitions = partitions;
-        _transactions = transactions;
-    }
-
     /// <inheritdoc/>
     public override async ValueTask<TxnOffsetCommitResponse?> HandleAsync(TxnOffsetCommitRequest request, RequestContext context)
     {
         OffsetCommitRequest offsets = ToOffsetCommit(request);
         var response = new OffsetCommitResponse();
-        List<AnsweredPartition> pending = CommittedTopics.Sort(offsets, response, _partitions.Image.Topics, context.ApiVersion >= TopicIdVersion);
+        List<AnsweredPartition> pending = CommittedTopics.Sort(offsets, response, partitions.Image.Topics, context.ApiVersion >= TopicIdVersion);
         if (pending.Count > 0)
         {
             ErrorCode error = await EnterAsync(request, context);
             if (error == ErrorCode.None)
             {
-                CommittedTopics.Fill(pending, await _groups.CommitOffsetsInTransactionAsync(
+                CommittedTopics.Fill(pending, await groups.CommitOffsetsInTransactionAsync(
                     offsets, request.ProducerId, request.ProducerEpoch, context.ForGroups()));
             }
             else
@@ -51,7 +41,16 @@ public sealed class TxnOffsetCommitHandler : ApiHandler<TxnOffsetCommitRequest, 
             }
         }
 
-        return ToResponse(response, context.ApiVersion);
+        TxnOffsetCommitResponse answer = request.AddErrors(new(), ErrorCode.None);
+        foreach ((var result, AnsweredPartition committed) in answer.Topics.SelectMany(topic => topic.Partitions).Zip(response.Topics.SelectMany(topic => topic.Partitions)))
+        {
+            // Producers before Kafka 2.3 treat a loading coordinator as a fatal error.
+            result.ErrorCode = committed.ErrorCode == ErrorCode.CoordinatorLoadInProgress && context.ApiVersion < LoadingVersion
+                ? ErrorCode.CoordinatorNotAvailable
+                : committed.ErrorCode;
+        }
+
+        return answer;
     }
 
     /// <summary>Makes sure that the partition which keeps the group's offsets is part of the transaction.</summary>
@@ -62,7 +61,7 @@ public sealed class TxnOffsetCommitHandler : ApiHandler<TxnOffsetCommitRequest, 
             return ErrorCode.InvalidGroupId;
         }
 
-        if (_partitions.Find(_groups.Topic, _groups.PartitionFor(request.GroupId), out Partition? partition) != ErrorCode.None)
+        if (partitions.Find(groups.Topic, groups.PartitionFor(request.GroupId), out Partition? partition) != ErrorCode.None)
         {
             return ErrorCode.NotCoordinator;
         }
@@ -70,7 +69,7 @@ public sealed class TxnOffsetCommitHandler : ApiHandler<TxnOffsetCommitRequest, 
         TransactionClient client = context.ApiVersion >= AddingVersion ? TransactionClient.AddsByWriting
             : context.ApiVersion >= AbortableVersion ? TransactionClient.KnowsAbortable
             : TransactionClient.Old;
-        IReadOnlyDictionary<TopicPartition, ErrorCode> errors = await _transactions.EnterAsync(
+        IReadOnlyDictionary<TopicPartition, ErrorCode> errors = await transactions.EnterAsync(
             request.TransactionalId, request.ProducerId, request.ProducerEpoch, [partition!], client);
         return errors.GetValueOrDefault(partition!.TopicPartition) switch
         {
@@ -101,30 +100,6 @@ public sealed class TxnOffsetCommitHandler : ApiHandler<TxnOffsetCommitRequest, 
                         CommittedOffset = partition.CommittedOffset,
                         CommittedLeaderEpoch = partition.CommittedLeaderEpoch,
                         CommittedMetadata = partition.CommittedMetadata,
-                    }),
-                ],
-            }),
-        ],
-    };
-
-    private static TxnOffsetCommitResponse ToResponse(OffsetCommitResponse committed, short version) => new()
-    {
-        Topics =
-        [
-            .. committed.Topics.Select(topic => new TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic
-            {
-                Name = topic.Name,
-                TopicId = topic.TopicId,
-                Partitions =
-                [
-                    .. topic.Partitions.Select(partition => new TxnOffsetCommitResponse.TxnOffsetCommitResponsePartition
-                    {
-                        PartitionIndex = partition.PartitionIndex,
-
-                        // Producers before Kafka 2.3 end when they are told that the coordinator loads.
-                        ErrorCode = partition.ErrorCode == ErrorCode.CoordinatorLoadInProgress && version < LoadingVersion
-                            ? ErrorCode.CoordinatorNotAvailable
-                            : partition.ErrorCode,
                     }),
                 ],
             }),

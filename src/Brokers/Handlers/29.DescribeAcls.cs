@@ -6,22 +6,18 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// DescribeAcls, v1-3: the access rules that a filter means, by the resources they are about. What does not exist finds nothing. Without an authorizer it is
+/// DescribeAcls: the access rules that a filter means, by the resources they are about. What does not exist finds nothing. Without an authorizer it is
 /// SECURITY_DISABLED.
 /// </summary>
-public sealed class DescribeAclsHandler : ApiHandler<DescribeAclsRequest, DescribeAclsResponse>
+internal sealed class DescribeAclsHandler(Func<AccessRulesImage>? rules)
+    : ApiHandler<DescribeAclsRequest, DescribeAclsResponse>(DescribeAclsRequest.UpToV3)
 {
     internal const string NoAuthorizer = "This broker has no authorizer (authorizer.class.name), so there are no access rules.";
-
-    private readonly Func<AccessRulesImage>? _rules;
-
-    /// <summary>Answers from the rules; null if there is no authorizer.</summary>
-    internal DescribeAclsHandler(Func<AccessRulesImage>? rules) => _rules = rules;
 
     /// <inheritdoc/>
     public override ValueTask<DescribeAclsResponse?> HandleAsync(DescribeAclsRequest request, RequestContext context)
     {
-        if (_rules is null)
+        if (rules is null)
         {
             return new(new DescribeAclsResponse { ErrorCode = ErrorCode.SecurityDisabled, ErrorMessage = NoAuthorizer });
         }
@@ -30,7 +26,7 @@ public sealed class DescribeAclsHandler : ApiHandler<DescribeAclsRequest, Descri
             request.ResourceTypeFilter, request.ResourceNameFilter, request.PatternTypeFilter, request.PrincipalFilter, request.HostFilter, request.Operation, request.PermissionType);
         DescribeAclsResponse response = new() { ErrorMessage = "" };
         foreach (IGrouping<(sbyte Type, string Name, sbyte Pattern), AccessControlEntryRecord> resource in
-            _rules().ById.Values.Where(filter.Matches).GroupBy(rule => (rule.ResourceType, rule.ResourceName, rule.PatternType)))
+            rules().ById.Values.Where(filter.Matches).GroupBy(rule => (rule.ResourceType, rule.ResourceName, rule.PatternType)))
         {
             response.Resources.Add(new()
             {

@@ -10,35 +10,24 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// DescribeConfigs, v1-4: every setting of topics, brokers, loggers, client-metrics subscriptions and groups, with the
+/// DescribeConfigs: every setting of topics, brokers, loggers, client-metrics subscriptions and groups, with the
 /// value in force and where it comes from. Synonyms when asked for; types from v3, documentation from v3 when asked for.
 /// One result for each resource, in the order of the request.
 /// </summary>
-public sealed class DescribeConfigsHandler : ApiHandler<DescribeConfigsRequest, DescribeConfigsResponse>
+internal sealed class DescribeConfigsHandler(Func<MetadataImage> currentImage, DynamicBrokerConfig broker, LoggerLevels loggers)
+    : ApiHandler<DescribeConfigsRequest, DescribeConfigsResponse>(DescribeConfigsRequest.UpToV4)
 {
-    private readonly Func<MetadataImage> _image;
-    private readonly DynamicBrokerConfig _broker;
-    private readonly LoggerLevels _loggers;
-
-    /// <summary>Describes the resources of an image, and this broker.</summary>
-    public DescribeConfigsHandler(Func<MetadataImage> image, DynamicBrokerConfig broker, LoggerLevels loggers)
-    {
-        _image = image;
-        _broker = broker;
-        _loggers = loggers;
-    }
-
     /// <inheritdoc/>
     public override ValueTask<DescribeConfigsResponse?> HandleAsync(DescribeConfigsRequest request, RequestContext context)
     {
-        MetadataImage image = _image();
+        MetadataImage image = currentImage();
         DescribeConfigsResponse response = new();
         foreach (DescribeConfigsRequest.DescribeConfigsResource resource in request.Resources)
         {
             response.Results.Add(Describe(resource, image, request));
         }
 
-        return ValueTask.FromResult<DescribeConfigsResponse?>(response);
+        return new(response);
     }
 
     private DescribeConfigsResponse.DescribeConfigsResult Describe(
@@ -85,7 +74,7 @@ public sealed class DescribeConfigsHandler : ApiHandler<DescribeConfigsRequest, 
             return Refuse($"Broker id must be an integer, but it is: {name}");
         }
 
-        int nodeId = _broker.Current.Node.NodeId;
+        int nodeId = broker.Current.Node.NodeId;
         return id == nodeId ? default : Refuse($"Unexpected broker id, expected {nodeId}{alternative}, but received {name}");
     }
 
@@ -95,7 +84,7 @@ public sealed class DescribeConfigsHandler : ApiHandler<DescribeConfigsRequest, 
         DescribeConfigsRequest.DescribeConfigsResource resource, MetadataImage image, DescribeConfigsRequest request)
     {
         ConfigResourceType type = (ConfigResourceType)resource.ResourceType;
-        ConfigDescriber describer = new(_broker.Current);
+        ConfigDescriber describer = new(broker.Current);
         IReadOnlyDictionary<string, string> own = image.Configs.Of(new ConfigResource(type, resource.ResourceName));
         IEnumerable<ConfigEntry> entries = type switch
         {
@@ -107,7 +96,7 @@ public sealed class DescribeConfigsHandler : ApiHandler<DescribeConfigsRequest, 
             _ => [],
         };
         return type == ConfigResourceType.BrokerLogger
-            ? _loggers.All().Select(ToResult)
+            ? loggers.All().Select(ToResult)
             : entries.Select(entry => entry.ToResult(request.IncludeSynonyms, request.IncludeDocumentation));
     }
 

@@ -8,22 +8,13 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// AlterConfigs, v0-2: replaces all settings of each resource; what a request does not name is removed. Superseded by
+/// AlterConfigs: replaces all settings of each resource; what a request does not name is removed. Superseded by
 /// IncrementalAlterConfigs (KIP-339). One result for each resource; a resource changes as a whole or not at all. The settings
 /// of a broker are changed by that broker alone, which knows what is valid for it.
 /// </summary>
-public sealed class AlterConfigsHandler : ApiHandler<AlterConfigsRequest, AlterConfigsResponse>
+internal sealed class AlterConfigsHandler(ApiHandler<AlterConfigsRequest, AlterConfigsResponse> controller, int nodeId)
+    : ApiHandler<AlterConfigsRequest, AlterConfigsResponse>(AlterConfigsRequest.UpToV2)
 {
-    private readonly ApiHandler<AlterConfigsRequest, AlterConfigsResponse> _controller;
-    private readonly int _nodeId;
-
-    /// <summary>Has the controller decide.</summary>
-    internal AlterConfigsHandler(ApiHandler<AlterConfigsRequest, AlterConfigsResponse> controller, int nodeId)
-    {
-        _controller = controller;
-        _nodeId = nodeId;
-    }
-
     /// <summary>The log directories of this broker, which cordoned.log.dirs may name.</summary>
     internal IReadOnlyList<string> LogDirs { get; init; } = [];
 
@@ -36,14 +27,14 @@ public sealed class AlterConfigsHandler : ApiHandler<AlterConfigsRequest, AlterC
         List<AlterConfigsResponse.AlterConfigsResourceResponse>? responses = await SplitRequest.AnswerAsync(
             request.Resources,
             Refuse,
-            async others => (await _controller.HandleAsync(new() { ValidateOnly = request.ValidateOnly, Resources = others }, context))?.Responses);
+            async others => (await controller.HandleAsync(new() { ValidateOnly = request.ValidateOnly, Resources = others }, context))?.Responses);
         return responses is null ? null : new AlterConfigsResponse { Responses = responses };
     }
 
     /// <summary>Refuses the settings of another broker, log directories that this one lacks, and what a listener cannot use; null for everything else.</summary>
     private AlterConfigsResponse.AlterConfigsResourceResponse? Refuse(AlterConfigsRequest.AlterConfigsResource resource) =>
         resource.ResourceType == (sbyte)ConfigResourceType.Broker
-        && (ConfigValidator.CheckBrokerName(resource.ResourceName, _nodeId)
+        && (ConfigValidator.CheckBrokerName(resource.ResourceName, nodeId)
             ?? Listeners?.Check(resource)
             ?? CordonedDirectories.CheckChange(LogDirs, resource.Configs.Select(config => (config.Name, config.Value)))) is { } problem
             ? new()
@@ -54,16 +45,4 @@ public sealed class AlterConfigsHandler : ApiHandler<AlterConfigsRequest, AlterC
                 ResourceName = resource.ResourceName,
             }
             : null;
-}
-
-/// <summary>AlterConfigs as the controller carries it out.</summary>
-internal sealed class ControllerAlterConfigsHandler : ApiHandler<AlterConfigsRequest, AlterConfigsResponse>
-{
-    private readonly QuorumController _controller;
-
-    public ControllerAlterConfigsHandler(QuorumController controller) => _controller = controller;
-
-    /// <inheritdoc/>
-    public override async ValueTask<AlterConfigsResponse?> HandleAsync(AlterConfigsRequest request, RequestContext context) =>
-        await _controller.AlterConfigsAsync(request, context.ConnectionClosed);
 }

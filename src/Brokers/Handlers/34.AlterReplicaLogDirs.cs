@@ -7,22 +7,12 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// AlterReplicaLogDirs, v1-2: moves replicas of this broker to other log directories (KIP-113). Answered once the move has begun; naming the
+/// AlterReplicaLogDirs: moves replicas of this broker to other log directories (KIP-113). Answered once the move has begun; naming the
 /// directory that a replica is in ends its move. DescribeLogDirs shows how far it is.
 /// </summary>
-public sealed class AlterReplicaLogDirsHandler : ApiHandler<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>
+internal sealed class AlterReplicaLogDirsHandler(LogManager logs, Func<MetadataImage> image, int nodeId)
+    : ApiHandler<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>(AlterReplicaLogDirsRequest.UpToV2)
 {
-    private readonly LogManager _logs;
-    private readonly Func<MetadataImage> _image;
-    private readonly int _nodeId;
-
-    internal AlterReplicaLogDirsHandler(LogManager logs, Func<MetadataImage> image, int nodeId)
-    {
-        _logs = logs;
-        _image = image;
-        _nodeId = nodeId;
-    }
-
     /// <inheritdoc/>
     public override ValueTask<AlterReplicaLogDirsResponse?> HandleAsync(AlterReplicaLogDirsRequest request, RequestContext context)
     {
@@ -36,7 +26,7 @@ public sealed class AlterReplicaLogDirsHandler : ApiHandler<AlterReplicaLogDirsR
             }
         }
 
-        return new ValueTask<AlterReplicaLogDirsResponse?>(new AlterReplicaLogDirsResponse
+        return new(new AlterReplicaLogDirsResponse
         {
             Results =
             [
@@ -49,18 +39,18 @@ public sealed class AlterReplicaLogDirsHandler : ApiHandler<AlterReplicaLogDirsR
 
     private AlterReplicaLogDirsResponse.AlterReplicaLogDirPartitionResult Move(TopicPartition partition, string directory)
     {
-        ErrorCode error = _logs.Mover.Move(partition, directory);
+        ErrorCode error = logs.Mover.Move(partition, directory);
         return new()
         {
             PartitionIndex = partition.Partition,
             ErrorCode = error != ErrorCode.ReplicaNotAvailable ? error
-                : _image().Topics.Partition(partition) is null ? ErrorCode.UnknownTopicOrPartition
+                : image().Topics.Partition(partition) is null ? ErrorCode.UnknownTopicOrPartition
                 : IsOffline(partition) ? ErrorCode.KafkaStorageError
                 : error,
         };
     }
 
     private bool IsOffline(TopicPartition partition) =>
-        _image().Topics.Partition(partition)?.DirectoryOf(_nodeId) is { } directory
-        && _logs.Directories.Any(each => !each.IsOnline && each.DirectoryId == directory);
+        image().Topics.Partition(partition)?.DirectoryOf(nodeId) is { } directory
+        && logs.Directories.Any(each => !each.IsOnline && each.DirectoryId == directory);
 }

@@ -8,48 +8,45 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// DescribeLogDirs, v1-5: the log directories with the sizes of the logs in them; all logs for null, and those asked for
+/// DescribeLogDirs: the log directories with the sizes of the logs in them; all logs for null, and those asked for
 /// otherwise. A replica on its way to another directory is named in both. A directory that failed is named with KAFKA_STORAGE_ERROR.
 /// From v4 on with the room on its volume, from v5 on with whether it is cordoned (KIP-1066).
 /// </summary>
-public sealed class DescribeLogDirsHandler : ApiHandler<DescribeLogDirsRequest, DescribeLogDirsResponse>
+internal sealed class DescribeLogDirsHandler(LogManager logs)
+    : ApiHandler<DescribeLogDirsRequest, DescribeLogDirsResponse>(DescribeLogDirsRequest.UpToV5)
 {
-    private readonly LogManager _logs;
-
-    internal DescribeLogDirsHandler(LogManager logs) => _logs = logs;
-
     /// <inheritdoc/>
     public override ValueTask<DescribeLogDirsResponse?> HandleAsync(DescribeLogDirsRequest request, RequestContext context)
     {
-        ILookup<LogDirectory?, PartitionLog> byDirectory = Wanted(request).ToLookup(log => _logs.DirectoryOf(log.TopicPartition));
+        ILookup<LogDirectory?, PartitionLog> byDirectory = Wanted(request).ToLookup(log => logs.DirectoryOf(log.TopicPartition));
         var response = new DescribeLogDirsResponse
         {
-            Results = [.. _logs.Directories.Select(directory => Describe(directory, byDirectory[directory]))],
+            Results = [.. logs.Directories.Select(directory => Describe(directory, byDirectory[directory]))],
         };
         AddMoves(response, request);
-        return new ValueTask<DescribeLogDirsResponse?>(response);
+        return new(response);
     }
 
     private IEnumerable<PartitionLog> Wanted(DescribeLogDirsRequest request)
     {
         if (request.Topics is null)
         {
-            return _logs.Logs;
+            return logs.Logs;
         }
 
         var wanted = request.Topics
             .SelectMany(topic => topic.Partitions.Select(partition => new TopicPartition(topic.Topic, partition)))
             .ToHashSet();
-        return _logs.Logs.Where(log => wanted.Contains(log.TopicPartition));
+        return logs.Logs.Where(log => wanted.Contains(log.TopicPartition));
     }
 
     // Where they are going to, beside where they are.
     private void AddMoves(DescribeLogDirsResponse response, DescribeLogDirsRequest request)
     {
-        foreach (LogMove move in _logs.Mover.Moves)
+        foreach (LogMove move in logs.Mover.Moves)
         {
             TopicPartition partition = move.TopicPartition;
-            DescribeLogDirsResponse.DescribeLogDirsResult target = response.Results[_logs.Directories.ToList().IndexOf(move.Target)];
+            DescribeLogDirsResponse.DescribeLogDirsResult target = response.Results[logs.Directories.ToList().IndexOf(move.Target)];
             if (target.ErrorCode != ErrorCode.None
                 || request.Topics?.Exists(topic => topic.Topic == partition.Topic && topic.Partitions.Contains(partition.Partition)) == false)
             {

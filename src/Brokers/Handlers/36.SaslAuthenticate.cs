@@ -9,7 +9,7 @@ namespace Compat.Brokers.Handlers;
 /// SaslAuthenticate, v0-2, of a client that is let in already: authenticates it again after a SaslHandshake (KIP-368), and is refused with
 /// ILLEGAL_SASL_STATE otherwise.
 /// </summary>
-public sealed class SaslAuthenticateHandler : ApiHandler<SaslAuthenticateRequest, SaslAuthenticateResponse>
+internal sealed class SaslAuthenticateHandler() : ApiHandler<SaslAuthenticateRequest, SaslAuthenticateResponse>(SaslAuthenticateRequest.UpToV2)
 {
     /// <inheritdoc/>
     public override async ValueTask<SaslAuthenticateResponse?> HandleAsync(SaslAuthenticateRequest request, RequestContext context)

@@ -7,17 +7,13 @@ using Described = Compat.Wire.Messages.DescribeDelegationTokenResponse.Described
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// DescribeDelegationToken, v1-3: the tokens that have one of the named users as owner, requester or renewer, with their passwords. No list means all tokens, an empty
+/// DescribeDelegationToken: the tokens that have one of the named users as owner, requester or renewer, with their passwords. No list means all tokens, an empty
 /// one none. v3 names the requester beside the owner (KIP-373).
 /// </summary>
-public sealed class DescribeDelegationTokenHandler : ApiHandler<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse>
+internal sealed class DescribeDelegationTokenHandler(Func<MetadataImage> image, DelegationTokenRules? rules)
+    : ApiHandler<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse>(DescribeDelegationTokenRequest.UpToV3)
 {
     private const short RequesterVersion = 3;
-
-    private readonly Func<MetadataImage> _image;
-    private readonly DelegationTokenRules? _rules;
-
-    internal DescribeDelegationTokenHandler(Func<MetadataImage> image, DelegationTokenRules? rules) => (_image, _rules) = (image, rules);
 
     /// <inheritdoc/>
     public override ValueTask<DescribeDelegationTokenResponse?> HandleAsync(DescribeDelegationTokenRequest request, RequestContext context)
@@ -25,18 +21,18 @@ public sealed class DescribeDelegationTokenHandler : ApiHandler<DescribeDelegati
         DescribeDelegationTokenResponse response = new()
         {
             ErrorCode = !context.Connection.MayHaveTokens ? ErrorCode.DelegationTokenRequestNotAllowed
-                : _rules is null ? ErrorCode.DelegationTokenAuthDisabled
+                : rules is null ? ErrorCode.DelegationTokenAuthDisabled
                 : ErrorCode.None,
         };
         if (response.ErrorCode == ErrorCode.None)
         {
             HashSet<string>? asked = request.Owners?.Select(owner => $"{owner.PrincipalType}:{owner.PrincipalName}").ToHashSet();
-            response.Tokens = [.. _image().Retained.Of<DelegationTokenRecord>()
+            response.Tokens = [.. image().Retained.Of<DelegationTokenRecord>()
                 .Where(token => asked is null || asked.Contains(token.Owner) || asked.Contains(token.Requester) || token.Renewers.Any(asked.Contains))
                 .Select(token => Describe(token, namesRequester: context.ApiVersion >= RequesterVersion))];
         }
 
-        return ValueTask.FromResult<DescribeDelegationTokenResponse?>(response);
+        return new(response);
     }
 
     private Described Describe(DelegationTokenRecord token, bool namesRequester)
@@ -53,7 +49,7 @@ public sealed class DescribeDelegationTokenHandler : ApiHandler<DescribeDelegati
             ExpiryTimestamp = token.ExpirationTimestamp,
             MaxTimestamp = token.MaxTimestamp,
             TokenId = token.TokenId,
-            Hmac = _rules!.Sign(token.TokenId),
+            Hmac = rules!.Sign(token.TokenId),
             Renewers = token.Renewers.ConvertAll(DescribeRenewer),
         };
     }

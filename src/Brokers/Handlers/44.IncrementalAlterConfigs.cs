@@ -10,32 +10,24 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// IncrementalAlterConfigs, v0-1: sets, deletes, appends to and subtracts from single settings (KIP-339). The levels of
+/// IncrementalAlterConfigs: sets, deletes, appends to and subtracts from single settings (KIP-339). The levels of
 /// this node's loggers (KIP-412) change here and are not kept; everything else is the controller's, but a broker passes on the settings
 /// of no other broker. One result for each resource, in the order of the request; a resource changes as a
 /// whole or not at all.
 /// </summary>
-public sealed class IncrementalAlterConfigsHandler : ApiHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>
+/// <param name="controller">Who decides.</param>
+/// <param name="loggers">The loggers of this process.</param>
+/// <param name="nodeId">The id of this node.</param>
+/// <param name="isBroker">False on the listeners of controllers, which take the settings of every broker.</param>
+internal sealed class IncrementalAlterConfigsHandler(
+    ApiHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> controller, LoggerLevels loggers, int nodeId, bool isBroker = true)
+    : ApiHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(IncrementalAlterConfigsRequest.UpToV1)
 {
     private const sbyte Set = 0;
     private const sbyte Append = 2;
 
-    private readonly ApiHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> _controller;
-    private readonly LoggerLevelChange _loggers;
-    private readonly int? _onlyBroker;
-
-    /// <summary>Has the controller decide about everything but loggers.</summary>
-    /// <param name="controller">Who decides.</param>
-    /// <param name="loggers">The loggers of this process.</param>
-    /// <param name="nodeId">The id of this node.</param>
-    /// <param name="isBroker">False on the listeners of controllers, which take the settings of every broker.</param>
-    internal IncrementalAlterConfigsHandler(
-        ApiHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> controller, LoggerLevels loggers, int nodeId, bool isBroker = true)
-    {
-        _controller = controller;
-        _loggers = new LoggerLevelChange(loggers, nodeId);
-        _onlyBroker = isBroker ? nodeId : null;
-    }
+    private readonly LoggerLevelChange _loggers = new(loggers, nodeId);
+    private readonly int? _onlyBroker = isBroker ? nodeId : null;
 
     /// <summary>The log directories of this broker, which cordoned.log.dirs may name.</summary>
     internal IReadOnlyList<string> LogDirs { get; init; } = [];
@@ -49,7 +41,7 @@ public sealed class IncrementalAlterConfigsHandler : ApiHandler<IncrementalAlter
         List<IncrementalAlterConfigsResponse.AlterConfigsResourceResponse>? responses = await SplitRequest.AnswerAsync(
             request.Resources,
             resource => AnswerHere(resource, request),
-            async others => (await _controller.HandleAsync(new() { ValidateOnly = request.ValidateOnly, Resources = others }, context))?.Responses);
+            async others => (await controller.HandleAsync(new() { ValidateOnly = request.ValidateOnly, Resources = others }, context))?.Responses);
         return responses is null ? null : new IncrementalAlterConfigsResponse { Responses = responses };
     }
 
@@ -83,16 +75,4 @@ public sealed class IncrementalAlterConfigsHandler : ApiHandler<IncrementalAlter
 
     private static bool IsLogger(IncrementalAlterConfigsRequest.AlterConfigsResource resource) =>
         resource.ResourceType == (sbyte)ConfigResourceType.BrokerLogger;
-}
-
-/// <summary>IncrementalAlterConfigs as the controller carries it out.</summary>
-internal sealed class ControllerIncrementalAlterConfigsHandler : ApiHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>
-{
-    private readonly QuorumController _controller;
-
-    public ControllerIncrementalAlterConfigsHandler(QuorumController controller) => _controller = controller;
-
-    /// <inheritdoc/>
-    public override async ValueTask<IncrementalAlterConfigsResponse?> HandleAsync(IncrementalAlterConfigsRequest request, RequestContext context) =>
-        await _controller.IncrementalAlterConfigsAsync(request, context.ConnectionClosed);
 }

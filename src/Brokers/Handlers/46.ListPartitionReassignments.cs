@@ -6,22 +6,18 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// ListPartitionReassignments, v0: the partitions that are moving to other brokers, of the topics asked for or of all.
+/// ListPartitionReassignments: the partitions that are moving to other brokers, of the topics asked for or of all.
 /// Topics that do not exist and partitions that do not move are left out. The active controller is asked, because a broker's image may
 /// not have a move yet that the client has just begun.
 /// </summary>
-public sealed class ListPartitionReassignmentsHandler
-    : ApiHandler<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>
+internal sealed class ListPartitionReassignmentsHandler(ClusterView cluster)
+    : ApiHandler<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>(ListPartitionReassignmentsRequest.UpToV0)
 {
-    private readonly ClusterView _cluster;
-
-    internal ListPartitionReassignmentsHandler(ClusterView cluster) => _cluster = cluster;
-
     /// <inheritdoc/>
     public override ValueTask<ListPartitionReassignmentsResponse?> HandleAsync(
         ListPartitionReassignmentsRequest request, RequestContext context)
     {
-        TopicsImage topics = _cluster.Image.Topics;
+        TopicsImage topics = cluster.Image.Topics;
         var response = new ListPartitionReassignmentsResponse { ErrorMessage = null };
         if (request.Topics is null)
         {
@@ -41,7 +37,7 @@ public sealed class ListPartitionReassignmentsHandler
             }
         }
 
-        return new ValueTask<ListPartitionReassignmentsResponse?>(response);
+        return new(response);
     }
 
     private static void Add(ListPartitionReassignmentsResponse response, TopicImage topic, IEnumerable<int> partitions)

@@ -7,9 +7,9 @@ using AnsweredPartition = Compat.Wire.Messages.OffsetDeleteResponse.OffsetDelete
 
 namespace Compat.Brokers.Handlers;
 
-/// <summary>OffsetDelete, v0: deletes offsets of topics that the group does not read now (KIP-496).</summary>
-public sealed class OffsetDeleteHandler(GroupCoordinator groups, Func<MetadataImage> image)
-    : ApiHandler<OffsetDeleteRequest, OffsetDeleteResponse>
+/// <summary>OffsetDelete: deletes offsets of topics that the group does not read now (KIP-496).</summary>
+internal sealed class OffsetDeleteHandler(GroupCoordinator groups, Func<MetadataImage> image)
+    : ApiHandler<OffsetDeleteRequest, OffsetDeleteResponse>(OffsetDeleteRequest.UpToV0)
 {
     /// <inheritdoc/>
     public override async ValueTask<OffsetDeleteResponse?> HandleAsync(OffsetDeleteRequest request, RequestContext context)
@@ -36,6 +36,7 @@ public sealed class OffsetDeleteHandler(GroupCoordinator groups, Func<MetadataIm
         return response;
     }
 
+    /// <summary>Fails the partitions that do not exist and removes them from the request. Returns the results of the others.</summary>
     private List<AnsweredPartition> Sort(OffsetDeleteRequest request, OffsetDeleteResponse response)
     {
         TopicsImage topics = image().Topics;
@@ -43,23 +44,8 @@ public sealed class OffsetDeleteHandler(GroupCoordinator groups, Func<MetadataIm
         foreach (OffsetDeleteRequest.OffsetDeleteRequestTopic topic in request.Topics)
         {
             topics.TryGet(topic.Name, out TopicImage? found);
-            var answer = new OffsetDeleteResponse.OffsetDeleteResponseTopic { Name = topic.Name };
-            response.Topics.Add(answer);
-            foreach (OffsetDeleteRequest.OffsetDeleteRequestPartition partition in topic.Partitions)
-            {
-                bool isKnown = found?.Partition(partition.PartitionIndex) is not null;
-                var answered = new AnsweredPartition
-                {
-                    PartitionIndex = partition.PartitionIndex,
-                    ErrorCode = isKnown ? ErrorCode.None : ErrorCode.UnknownTopicOrPartition,
-                };
-                answer.Partitions.Add(answered);
-                if (isKnown)
-                {
-                    pending.Add(answered);
-                }
-            }
-
+            response.AddError(topic, ErrorCode.UnknownTopicOrPartition);
+            pending.AddRange(response.Topics[^1].Partitions.Where(partition => found?.Partition(partition.PartitionIndex) is not null));
             topic.Partitions.RemoveAll(partition => found?.Partition(partition.PartitionIndex) is null);
         }
 

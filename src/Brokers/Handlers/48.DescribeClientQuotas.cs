@@ -7,9 +7,10 @@ using Component = Compat.Wire.Messages.DescribeClientQuotasRequest.ComponentData
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// DescribeClientQuotas, v0-1: the quotas in the metadata log. v0 and v1 differ in their encoding only.
+/// DescribeClientQuotas: the quotas in the metadata log. v0 and v1 differ in their encoding only.
 /// </summary>
-public sealed class DescribeClientQuotasHandler : ApiHandler<DescribeClientQuotasRequest, DescribeClientQuotasResponse>
+internal sealed class DescribeClientQuotasHandler(Func<MetadataImage> image)
+    : ApiHandler<DescribeClientQuotasRequest, DescribeClientQuotasResponse>(DescribeClientQuotasRequest.UpToV1)
 {
     private const sbyte Exact = 0;
     private const sbyte Default = 1;
@@ -17,10 +18,6 @@ public sealed class DescribeClientQuotasHandler : ApiHandler<DescribeClientQuota
     private const string Address = "ip";
 
     private static readonly string[] EntityTypes = ["user", "client-id", Address];
-
-    private readonly Func<MetadataImage> _image;
-
-    internal DescribeClientQuotasHandler(Func<MetadataImage> image) => _image = image;
 
     /// <inheritdoc/>
     public override ValueTask<DescribeClientQuotasResponse?> HandleAsync(DescribeClientQuotasRequest request, RequestContext context)
@@ -57,7 +54,7 @@ public sealed class DescribeClientQuotasHandler : ApiHandler<DescribeClientQuota
     }
 
     private IEnumerable<DescribeClientQuotasResponse.EntryData> Find(DescribeClientQuotasRequest request) =>
-        from quota in _image().Retained.Of<ClientQuotaRecord>()
+        from quota in image().Retained.Of<ClientQuotaRecord>()
         where (!request.Strict || quota.Entity.Count == request.Components.Count) && request.Components.TrueForAll(component => Matches(quota, component))
         let entity = quota.Entity.OrderBy(part => part.EntityType, StringComparer.Ordinal).ToArray()
         group quota by string.Join('\0', entity.Select(part => $"{part.EntityType}\u0001{part.EntityName ?? "\u0002"}")) into quotas

@@ -7,18 +7,15 @@ using Result = Compat.Wire.Messages.DescribeUserScramCredentialsResponse.Describ
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// DescribeUserScramCredentials, v0: the users with SCRAM credentials in the metadata log. No user, or null, means all.
+/// DescribeUserScramCredentials: the users with SCRAM credentials in the metadata log. No user, or null, means all.
 /// </summary>
-public sealed class DescribeUserScramCredentialsHandler : ApiHandler<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>
+internal sealed class DescribeUserScramCredentialsHandler(Func<MetadataImage> image)
+    : ApiHandler<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>(DescribeUserScramCredentialsRequest.UpToV0)
 {
-    private readonly Func<MetadataImage> _image;
-
-    internal DescribeUserScramCredentialsHandler(Func<MetadataImage> image) => _image = image;
-
     /// <inheritdoc/>
     public override ValueTask<DescribeUserScramCredentialsResponse?> HandleAsync(DescribeUserScramCredentialsRequest request, RequestContext context)
     {
-        ILookup<string, UserScramCredentialRecord> stored = _image().Retained.Of<UserScramCredentialRecord>().ToLookup(credential => credential.Name);
+        ILookup<string, UserScramCredentialRecord> stored = image().Retained.Of<UserScramCredentialRecord>().ToLookup(credential => credential.Name);
         IEnumerable<Result> results = request.Users is { Count: > 0 } users
             ? users.GroupBy(user => user.Name, (name, same) => Describe(name, isNamedTwice: same.Count() > 1, stored))
             : stored.Select(user => Describe(user.Key, isNamedTwice: false, stored));

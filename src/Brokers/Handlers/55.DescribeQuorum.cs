@@ -7,42 +7,28 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// DescribeQuorum, v0-2: leader, epoch, high watermark and voters of the metadata quorum, which is the one partition that can
+/// DescribeQuorum: leader, epoch, high watermark and voters of the metadata quorum, which is the one partition that can
 /// be asked for. From v1 on with when voters were heard, from v2 on with their directories and addresses.
 /// </summary>
-public sealed class DescribeQuorumHandler : ApiHandler<DescribeQuorumRequest, DescribeQuorumResponse>
+internal sealed class DescribeQuorumHandler(IMetadataQuorum quorum)
+    : ApiHandler<DescribeQuorumRequest, DescribeQuorumResponse>(DescribeQuorumRequest.UpToV2)
 {
     private const short FirstWithDirectories = 2;
-
-    private readonly IMetadataQuorum _quorum;
-
-    internal DescribeQuorumHandler(IMetadataQuorum quorum) => _quorum = quorum;
 
     /// <inheritdoc/>
     public override ValueTask<DescribeQuorumResponse?> HandleAsync(DescribeQuorumRequest request, RequestContext context)
     {
         bool isTheOne = request.Topics is [{ TopicName: TopicName.ClusterMetadata, Partitions: [{ PartitionIndex: 0 }] }];
-        return new ValueTask<DescribeQuorumResponse?>(isTheOne ? Describe(DescribeQuorum(), _quorum.NodeId, context.ApiVersion) : Refuse(request));
+        const ErrorCode unknown = ErrorCode.UnknownTopicOrPartition;
+        return new(isTheOne ? Describe(DescribeQuorum(), quorum.NodeId, context.ApiVersion) : request.AddErrors(new(), unknown, unknown.Message()));
     }
 
     /// <summary>A static quorum knows its voters by node id alone. Operators recognise it by the missing directory ids.</summary>
     private QuorumDescription DescribeQuorum()
     {
-        QuorumDescription quorum = _quorum.Describe();
-        return _quorum.KRaftVersion > 0 ? quorum : quorum with { Voters = [.. quorum.Voters.Select(voter => voter with { DirectoryId = Uuid.Zero })] };
+        QuorumDescription described = quorum.Describe();
+        return quorum.KRaftVersion > 0 ? described : described with { Voters = [.. described.Voters.Select(voter => voter with { DirectoryId = Uuid.Zero })] };
     }
-
-    private static DescribeQuorumResponse Refuse(DescribeQuorumRequest request) => new()
-    {
-        Topics =
-        [
-            .. request.Topics.Select(topic => new DescribeQuorumResponse.TopicData
-            {
-                TopicName = topic.TopicName,
-                Partitions = [.. topic.Partitions.Select(partition => Failed(partition.PartitionIndex, ErrorCode.UnknownTopicOrPartition))],
-            }),
-        ],
-    };
 
     private static DescribeQuorumResponse Describe(QuorumDescription quorum, int nodeId, short version) => new()
     {
@@ -74,7 +60,7 @@ public sealed class DescribeQuorumHandler : ApiHandler<DescribeQuorumRequest, De
             CurrentVoters = [.. quorum.Voters.Select(voter => Describe(voter, version))],
             Observers = [.. quorum.Observers.Select(observer => Describe(observer, version))],
         }
-        : Failed(0, ErrorCode.NotLeaderOrFollower);
+        : new() { ErrorCode = ErrorCode.NotLeaderOrFollower, ErrorMessage = ErrorCode.NotLeaderOrFollower.Message(), LeaderId = -1 };
 
     private static DescribeQuorumResponse.ReplicaState Describe(QuorumVoter voter, short version) => new()
     {
@@ -83,13 +69,5 @@ public sealed class DescribeQuorumHandler : ApiHandler<DescribeQuorumRequest, De
         LogEndOffset = voter.LogEndOffset,
         LastFetchTimestamp = voter.LastFetchTimestampMs,
         LastCaughtUpTimestamp = voter.LastCaughtUpTimestampMs,
-    };
-
-    private static DescribeQuorumResponse.PartitionData Failed(int partition, ErrorCode code) => new()
-    {
-        PartitionIndex = partition,
-        ErrorCode = code,
-        LeaderId = -1,
-        ErrorMessage = ErrorCodes.Message(code),
     };
 }

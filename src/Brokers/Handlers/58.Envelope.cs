@@ -10,22 +10,14 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// Envelope, v0: carries out what a client asked another broker for (KIP-590). The request inside is answered as if the client had
+/// Envelope: carries out what a client asked another broker for (KIP-590). The request inside is answered as if the client had
 /// come here; what is wrong with the envelope itself is an error of its own, and NOT_CONTROLLER, also if the office was lost
 /// meanwhile, makes the broker look for the active controller.
 /// </summary>
-public sealed class EnvelopeHandler : ApiHandler<EnvelopeRequest, EnvelopeResponse>
+/// <summary>Carries out requests by the handlers that <paramref name="handlers"/> has once all are made.</summary>
+internal sealed class EnvelopeHandler(QuorumController controller, Func<ApiHandlers> handlers)
+    : ApiHandler<EnvelopeRequest, EnvelopeResponse>(EnvelopeRequest.UpToV0)
 {
-    private readonly QuorumController _controller;
-    private readonly Func<ApiHandlers> _handlers;
-
-    /// <summary>Carries out requests by the handlers that <paramref name="handlers"/> has once all are made.</summary>
-    internal EnvelopeHandler(QuorumController controller, Func<ApiHandlers> handlers)
-    {
-        _controller = controller;
-        _handlers = handlers;
-    }
-
     /// <summary>
     /// A broker sends the requests of all its clients over one connection, and none before the same client's last one is answered. Those of
     /// different clients have no order.
@@ -35,7 +27,7 @@ public sealed class EnvelopeHandler : ApiHandler<EnvelopeRequest, EnvelopeRespon
     /// <inheritdoc/>
     public override async ValueTask<EnvelopeResponse?> HandleAsync(EnvelopeRequest request, RequestContext context)
     {
-        if (!_controller.IsActive)
+        if (!controller.IsActive)
         {
             return Failed(ErrorCode.NotController);
         }
@@ -62,7 +54,7 @@ public sealed class EnvelopeHandler : ApiHandler<EnvelopeRequest, EnvelopeRespon
             return Failed(ErrorCode.InvalidRequest);
         }
 
-        if (_handlers().Find((short)header.Key) is not { } handler || !handler.Serves(header.Version))
+        if (handlers().Find((short)header.Key) is not { } handler || !handler.Serves(header.Version))
         {
             return Failed(ErrorCode.UnsupportedVersion);
         }

@@ -8,38 +8,41 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// DescribeCluster, v0-2: the cluster's id, the node to send what is the controller's, and the brokers where this client can
+/// DescribeCluster: the cluster's id, the node to send what is the controller's, and the brokers where this client can
 /// reach them. From v1 on a client can ask for controllers, which listeners for clients do not answer (KIP-919); from v2 on
 /// also for brokers that are fenced (KIP-1073).
 /// </summary>
-public sealed class DescribeClusterHandler : ApiHandler<DescribeClusterRequest, DescribeClusterResponse>
+internal sealed class DescribeClusterHandler(ClusterView cluster)
+    : ApiHandler<DescribeClusterRequest, DescribeClusterResponse>(DescribeClusterRequest.UpToV2)
 {
     private const sbyte Brokers = 1;
     private const sbyte Controllers = 2;
-
-    private readonly ClusterView _cluster;
-
-    internal DescribeClusterHandler(ClusterView cluster) => _cluster = cluster;
 
     /// <inheritdoc/>
     public override ValueTask<DescribeClusterResponse?> HandleAsync(DescribeClusterRequest request, RequestContext context) =>
         new(request.EndpointType == Brokers ? Describe(request, context) : Refuse(request.EndpointType));
 
-    private static DescribeClusterResponse Refuse(sbyte type) => type == Controllers
-        ? new()
-        {
-            ErrorCode = ErrorCode.MismatchedEndpointType,
-            ErrorMessage = "The request was sent to an endpoint of type BROKER, but we wanted an endpoint of type CONTROLLER",
-        }
-        : new() { ErrorCode = ErrorCode.UnsupportedEndpointType, ErrorMessage = $"Unsupported endpoint type {type}" };
+    /// <summary>The error for a request that asks for another type of endpoint than this listener's.</summary>
+    internal static DescribeClusterResponse Refuse(sbyte type) => type switch
+    {
+        Brokers => Mismatch("CONTROLLER", "BROKER"),
+        Controllers => Mismatch("BROKER", "CONTROLLER"),
+        _ => new() { ErrorCode = ErrorCode.UnsupportedEndpointType, ErrorMessage = $"Unsupported endpoint type {type}" },
+    };
+
+    private static DescribeClusterResponse Mismatch(string actual, string wanted) => new()
+    {
+        ErrorCode = ErrorCode.MismatchedEndpointType,
+        ErrorMessage = $"The request was sent to an endpoint of type {actual}, but we wanted an endpoint of type {wanted}",
+    };
 
     private DescribeClusterResponse Describe(DescribeClusterRequest request, RequestContext context)
     {
-        MetadataImage image = _cluster.Image;
-        var response = new DescribeClusterResponse { ClusterId = _cluster.ClusterId, ControllerId = _cluster.ControllerId(image, context.Connection) };
+        MetadataImage image = cluster.Image;
+        var response = new DescribeClusterResponse { ClusterId = cluster.ClusterId, ControllerId = cluster.ControllerId(image, context.Connection) };
         foreach (BrokerRegistration broker in image.Cluster.Brokers.Values)
         {
-            if ((!broker.Fenced || request.IncludeFencedBrokers) && _cluster.AddressOf(broker.Id, context.Connection) is { } address)
+            if ((!broker.Fenced || request.IncludeFencedBrokers) && cluster.AddressOf(broker.Id, context.Connection) is { } address)
             {
                 response.Brokers.Add(new DescribeClusterResponse.DescribeClusterBroker
                 {
@@ -65,35 +68,21 @@ public sealed class DescribeClusterHandler : ApiHandler<DescribeClusterRequest, 
 /// DescribeCluster, v0-2, at a controller's listener: the controllers that have registered, and which of them is active. Kafka's admin
 /// client begins with it when it is given <c>bootstrap.controllers</c> (KIP-919).
 /// </summary>
-public sealed class ControllerDescribeClusterHandler : ApiHandler<DescribeClusterRequest, DescribeClusterResponse>
+internal sealed class ControllerDescribeClusterHandler(ClusterView cluster, IMetadataQuorum quorum)
+    : ApiHandler<DescribeClusterRequest, DescribeClusterResponse>(DescribeClusterRequest.UpToV2)
 {
-    private const sbyte Brokers = 1;
     private const sbyte Controllers = 2;
-
-    private readonly ClusterView _cluster;
-    private readonly IMetadataQuorum _quorum;
-
-    internal ControllerDescribeClusterHandler(ClusterView cluster, IMetadataQuorum quorum)
-    {
-        _cluster = cluster;
-        _quorum = quorum;
-    }
 
     /// <inheritdoc/>
     public override ValueTask<DescribeClusterResponse?> HandleAsync(DescribeClusterRequest request, RequestContext context) => new(request.EndpointType switch
     {
-        _ when _cluster.Image.Features.MetadataVersion is { HasControllerRegistration: false } version => new()
+        _ when cluster.Image.Features.MetadataVersion is { HasControllerRegistration: false } version => new()
         {
             ErrorCode = ErrorCode.UnsupportedVersion,
             ErrorMessage = version.DescribeTooOld("bootstrap.controllers", MetadataVersion.ControllerRegistrationLevel),
         },
         Controllers => Describe(request, context.Connection.ListenerName),
-        Brokers => new()
-        {
-            ErrorCode = ErrorCode.MismatchedEndpointType,
-            ErrorMessage = "The request was sent to an endpoint of type CONTROLLER, but we wanted an endpoint of type BROKER",
-        },
-        _ => new() { ErrorCode = ErrorCode.UnsupportedEndpointType, ErrorMessage = $"Unsupported endpoint type {request.EndpointType}" },
+        _ => DescribeClusterHandler.Refuse(request.EndpointType),
     });
 
     private DescribeClusterResponse Describe(DescribeClusterRequest request, string listenerName)
@@ -101,10 +90,10 @@ public sealed class ControllerDescribeClusterHandler : ApiHandler<DescribeCluste
         var response = new DescribeClusterResponse
         {
             EndpointType = Controllers,
-            ClusterId = _cluster.ClusterId,
-            ControllerId = _quorum.Leader.LeaderId,
+            ClusterId = cluster.ClusterId,
+            ControllerId = quorum.Leader.LeaderId,
         };
-        foreach (RegisterControllerRecord controller in _cluster.Image.Cluster.Controllers.Values)
+        foreach (RegisterControllerRecord controller in cluster.Image.Cluster.Controllers.Values)
         {
             if (controller.EndPoints.Find(endpoint => endpoint.Name == listenerName) is { } endpoint)
             {

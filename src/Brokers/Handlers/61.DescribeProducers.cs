@@ -8,13 +8,10 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Handlers;
 
-/// <summary>DescribeProducers, v0: which idempotent and transactional producers a partition remembers (KIP-664).</summary>
-public sealed class DescribeProducersHandler : ApiHandler<DescribeProducersRequest, DescribeProducersResponse>
+/// <summary>DescribeProducers: which idempotent and transactional producers a partition remembers (KIP-664).</summary>
+internal sealed class DescribeProducersHandler(PartitionLookup partitions)
+    : ApiHandler<DescribeProducersRequest, DescribeProducersResponse>(DescribeProducersRequest.UpToV0)
 {
-    private readonly PartitionLookup _partitions;
-
-    internal DescribeProducersHandler(PartitionLookup partitions) => _partitions = partitions;
-
     /// <inheritdoc/>
     public override ValueTask<DescribeProducersResponse?> HandleAsync(DescribeProducersRequest request, RequestContext context)
     {
@@ -28,14 +25,14 @@ public sealed class DescribeProducersHandler : ApiHandler<DescribeProducersReque
             });
         }
 
-        return ValueTask.FromResult<DescribeProducersResponse?>(response);
+        return new(response);
     }
 
     private DescribeProducersResponse.PartitionResponse Describe(string topic, int index)
     {
         Partition? partition = null;
         // Any replica answers, so that those of a partition can be compared.
-        ErrorCode code = TopicName.IsValid(topic) ? _partitions.FindReplica(topic, index, out partition) : ErrorCode.InvalidTopicException;
+        ErrorCode code = TopicName.IsValid(topic) ? partitions.FindReplica(topic, index, out partition) : ErrorCode.InvalidTopicException;
         return new()
         {
             PartitionIndex = index,

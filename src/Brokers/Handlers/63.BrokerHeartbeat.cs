@@ -6,22 +6,20 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// BrokerHeartbeat, v0-2: hears that a broker lives and what it wants, and says whether it is fenced and may stop (KIP-631). From
+/// BrokerHeartbeat: hears that a broker lives and what it wants, and says whether it is fenced and may stop (KIP-631). From
 /// v1 on it names the log directories that failed (KIP-858), from v2 on those that take no replicas (KIP-1066). When the
 /// connection breaks the broker's process is taken to be gone.
 /// </summary>
-public sealed class BrokerHeartbeatHandler : ApiHandler<BrokerHeartbeatRequest, BrokerHeartbeatResponse>
+internal sealed class BrokerHeartbeatHandler(QuorumController controller)
+    : ApiHandler<BrokerHeartbeatRequest, BrokerHeartbeatResponse>(BrokerHeartbeatRequest.UpToV2)
 {
-    private readonly QuorumController _controller;
     private readonly ConcurrentDictionary<long, (int BrokerId, long BrokerEpoch, bool IsAnswered)> _brokers = new();
-
-    internal BrokerHeartbeatHandler(QuorumController controller) => _controller = controller;
 
     /// <inheritdoc/>
     public override async ValueTask<BrokerHeartbeatResponse?> HandleAsync(BrokerHeartbeatRequest request, RequestContext context)
     {
         Watch(context, request.BrokerId, request.BrokerEpoch);
-        BrokerHeartbeatResponse response = await _controller.HeartbeatBrokerAsync(request, context.Connection.Id, context.ConnectionClosed);
+        BrokerHeartbeatResponse response = await controller.HandleAsync(request, context.ApiVersion, new(ConnectionId: context.Connection.Id), context.ConnectionClosed);
         _brokers.TryUpdate(context.Connection.Id, (request.BrokerId, request.BrokerEpoch, true), (request.BrokerId, request.BrokerEpoch, false));
         return response;
     }
@@ -42,7 +40,7 @@ public sealed class BrokerHeartbeatHandler : ApiHandler<BrokerHeartbeatRequest, 
         // A broker that has had no answer for long connects anew, and then it is this controller that is late: the session decides.
         if (_brokers.TryRemove(connectionId, out (int BrokerId, long BrokerEpoch, bool IsAnswered) broker) && broker.IsAnswered)
         {
-            _ = _controller.ConnectionLostAsync(broker.BrokerId, broker.BrokerEpoch, connectionId).AsTask();
+            _ = controller.ConnectionLostAsync(broker.BrokerId, broker.BrokerEpoch, connectionId).AsTask();
         }
     }
 }

@@ -7,33 +7,21 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// ConsumerGroupDescribe, v0-1: state, epochs and members of groups whose partitions the broker assigns (KIP-848). Of any other group it says
+/// ConsumerGroupDescribe: state, epochs and members of groups whose partitions the broker assigns (KIP-848). Of any other group it says
 /// GROUP_ID_NOT_FOUND, and tools ask DescribeGroups. v1 tells members of the classic protocol from the others.
 /// </summary>
-public sealed class ConsumerGroupDescribeHandler : ApiHandler<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>
+internal sealed class ConsumerGroupDescribeHandler(GroupCoordinator groups, GroupProtocolSwitch protocol)
+    : ApiHandler<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(ConsumerGroupDescribeRequest.UpToV1)
 {
-    private readonly GroupCoordinator _groups;
-    private readonly GroupProtocolSwitch _protocol;
-
-    internal ConsumerGroupDescribeHandler(GroupCoordinator groups, GroupProtocolSwitch protocol)
-    {
-        _groups = groups;
-        _protocol = protocol;
-    }
-
     /// <inheritdoc/>
     public override async ValueTask<ConsumerGroupDescribeResponse?> HandleAsync(ConsumerGroupDescribeRequest request, RequestContext context)
     {
-        if (_protocol.Obstacle is not null)
+        if (protocol.Obstacle is not null)
         {
-            return new ConsumerGroupDescribeResponse
-            {
-                Groups = request.GroupIds.ConvertAll(groupId =>
-                    new ConsumerGroupDescribeResponse.DescribedGroup { GroupId = groupId, ErrorCode = ErrorCode.UnsupportedVersion }),
-            };
+            return request.ErrorResponse(context.ApiVersion, ErrorCode.UnsupportedVersion);
         }
 
-        List<ConsumerGroupDescribeResponse.DescribedGroup> described = await _groups.DescribeConsumerGroupsAsync(request.GroupIds);
+        List<ConsumerGroupDescribeResponse.DescribedGroup> described = await groups.DescribeConsumerGroupsAsync(request.GroupIds);
         if (request.IncludeAuthorizedOperations)
         {
             foreach (ConsumerGroupDescribeResponse.DescribedGroup group in described.Where(group => group.ErrorCode == ErrorCode.None))

@@ -4,16 +4,13 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Handlers;
 
-/// <summary>PushTelemetry, v0: takes the metrics of a client, which /metrics shows (KIP-714).</summary>
-public sealed class PushTelemetryHandler : ApiHandler<PushTelemetryRequest, PushTelemetryResponse>
+/// <summary>PushTelemetry: takes the metrics of a client, which /metrics shows (KIP-714).</summary>
+internal sealed class PushTelemetryHandler(ClientTelemetry telemetry)
+    : ApiHandler<PushTelemetryRequest, PushTelemetryResponse>(PushTelemetryRequest.UpToV0)
 {
-    private readonly ClientTelemetry _telemetry;
-
-    internal PushTelemetryHandler(ClientTelemetry telemetry) => _telemetry = telemetry;
-
-    internal override (short Min, short Max)? Advertised => _telemetry.IsWanted ? base.Advertised : null;
+    internal override (short Min, short Max)? Advertised => telemetry.IsWanted ? base.Advertised : null;
 
     /// <inheritdoc/>
     public override ValueTask<PushTelemetryResponse?> HandleAsync(PushTelemetryRequest request, RequestContext context) =>
-        ValueTask.FromResult<PushTelemetryResponse?>(new() { ErrorCode = _telemetry.Push(request, context) });
+        ValueTask.FromResult<PushTelemetryResponse?>(new() { ErrorCode = telemetry.Push(request, context) });
 }

@@ -6,21 +6,14 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// ListConfigResources, v0-1: what has, or may have, settings (KIP-1142). v0 lists subscriptions to client metrics; v1 the types asked for, all of
+/// ListConfigResources: what has, or may have, settings (KIP-1142). v0 lists subscriptions to client metrics; v1 the types asked for, all of
 /// them when none is named. A type that is not listed is answered with UNSUPPORTED_VERSION.
 /// </summary>
-public sealed class ListConfigResourcesHandler : ApiHandler<ListConfigResourcesRequest, ListConfigResourcesResponse>
+internal sealed class ListConfigResourcesHandler(Func<MetadataImage> currentImage)
+    : ApiHandler<ListConfigResourcesRequest, ListConfigResourcesResponse>(ListConfigResourcesRequest.UpToV1)
 {
     private static readonly ConfigResourceType[] Types =
         [ConfigResourceType.Group, ConfigResourceType.ClientMetrics, ConfigResourceType.BrokerLogger, ConfigResourceType.Broker, ConfigResourceType.Topic];
-
-    private readonly Func<MetadataImage> _image;
-
-    /// <summary>Lists the resources of an image.</summary>
-    public ListConfigResourcesHandler(Func<MetadataImage> image)
-    {
-        _image = image;
-    }
 
     /// <inheritdoc/>
     public override ValueTask<ListConfigResourcesResponse?> HandleAsync(ListConfigResourcesRequest request, RequestContext context)
@@ -28,7 +21,7 @@ public sealed class ListConfigResourcesHandler : ApiHandler<ListConfigResourcesR
         ConfigResourceType[] asked = context.ApiVersion == 0 ? [ConfigResourceType.ClientMetrics]
             : request.ResourceTypes.Count == 0 ? Types
             : [.. request.ResourceTypes.Select(type => (ConfigResourceType)type)];
-        MetadataImage image = _image();
+        MetadataImage image = currentImage();
         ListConfigResourcesResponse response = asked.Except(Types).Any()
             ? new() { ErrorCode = ErrorCode.UnsupportedVersion }
             : new() { ConfigResources = [.. Types.Where(asked.Contains).SelectMany(type => List(type, image))] };

@@ -7,23 +7,14 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// DescribeTopicPartitions, v0: topics in the order of their names, partition by partition in pages (KIP-966). An answer that
+/// DescribeTopicPartitions: topics in the order of their names, partition by partition in pages (KIP-966). An answer that
 /// is full names where the next one begins. Nothing is created.
 /// </summary>
-public sealed class DescribeTopicPartitionsHandler : ApiHandler<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>
+/// <param name="cluster">The cluster.</param>
+/// <param name="maxPartitions">max.request.partition.size.limit: most partitions of an answer, 1 or more.</param>
+internal sealed class DescribeTopicPartitionsHandler(ClusterView cluster, int maxPartitions)
+    : ApiHandler<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>(DescribeTopicPartitionsRequest.UpToV0)
 {
-    private readonly ClusterView _cluster;
-    private readonly int _maxPartitions;
-
-    /// <summary>Answers from the image.</summary>
-    /// <param name="cluster">The cluster.</param>
-    /// <param name="maxPartitions">max.request.partition.size.limit: most partitions of an answer, 1 or more.</param>
-    internal DescribeTopicPartitionsHandler(ClusterView cluster, int maxPartitions)
-    {
-        _cluster = cluster;
-        _maxPartitions = maxPartitions;
-    }
-
     /// <inheritdoc/>
     public override ValueTask<DescribeTopicPartitionsResponse?> HandleAsync(
         DescribeTopicPartitionsRequest request, RequestContext context)
@@ -31,28 +22,16 @@ public sealed class DescribeTopicPartitionsHandler : ApiHandler<DescribeTopicPar
         DescribeTopicPartitionsRequest.CursorData? cursor = request.Cursor;
         bool isInvalid = cursor is not null && (cursor.PartitionIndex < 0
             || (request.Topics.Count > 0 && request.Topics.All(topic => topic.Name != cursor.TopicName)));
-        return new ValueTask<DescribeTopicPartitionsResponse?>(isInvalid ? Refuse(request) : Describe(request, context));
+        return new(isInvalid ? request.ErrorResponse(context.ApiVersion, ErrorCode.InvalidRequest) : Describe(request, context));
     }
-
-    private static DescribeTopicPartitionsResponse Refuse(DescribeTopicPartitionsRequest request) => new()
-    {
-        Topics =
-        [
-            .. request.Topics.Select(topic => new DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponseTopic
-            {
-                ErrorCode = ErrorCode.InvalidRequest,
-                Name = topic.Name,
-            }),
-        ],
-    };
 
     private DescribeTopicPartitionsResponse Describe(DescribeTopicPartitionsRequest request, RequestContext context)
     {
-        MetadataImage image = _cluster.Image;
+        MetadataImage image = cluster.Image;
         var page = new Page(
             image,
-            new PartitionView(image, _cluster, context.Connection),
-            Math.Max(Math.Min(_maxPartitions, request.ResponsePartitionLimit), 1));
+            new PartitionView(image, cluster, context.Connection),
+            Math.Max(Math.Min(maxPartitions, request.ResponsePartitionLimit), 1));
         string from = request.Cursor?.TopicName ?? string.Empty;
         bool isForAll = request.Topics.Count == 0;
 

@@ -8,15 +8,19 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Handlers;
 
-/// <summary>ShareGroupDescribe, v1: share groups with their members.</summary>
-public sealed class ShareGroupDescribeHandler(GroupCoordinator groups, Func<MetadataImage> image) : ApiHandler<ShareGroupDescribeRequest, ShareGroupDescribeResponse>
+/// <summary>ShareGroupDescribe: share groups with their members.</summary>
+internal sealed class ShareGroupDescribeHandler(GroupCoordinator groups, Func<MetadataImage> image)
+    : ApiHandler<ShareGroupDescribeRequest, ShareGroupDescribeResponse>(ShareGroupDescribeRequest.UpToV1)
 {
     /// <inheritdoc/>
     public override async ValueTask<ShareGroupDescribeResponse?> HandleAsync(ShareGroupDescribeRequest request, RequestContext context)
     {
-        List<ShareGroupDescribeResponse.DescribedGroup> described = ShareSupport.IsEnabled(image())
-            ? await groups.DescribeShareGroupsAsync(request.GroupIds).ConfigureAwait(false)
-            : request.GroupIds.ConvertAll(groupId => new ShareGroupDescribeResponse.DescribedGroup { GroupId = groupId, ErrorCode = ErrorCode.UnsupportedVersion, ErrorMessage = ShareSupport.DisabledMessage });
+        if (!ShareSupport.IsEnabled(image()))
+        {
+            return request.ErrorResponse(context.ApiVersion, ErrorCode.UnsupportedVersion, ShareSupport.DisabledMessage);
+        }
+
+        List<ShareGroupDescribeResponse.DescribedGroup> described = await groups.DescribeShareGroupsAsync(request.GroupIds).ConfigureAwait(false);
         if (request.IncludeAuthorizedOperations)
         {
             foreach (ShareGroupDescribeResponse.DescribedGroup group in described.Where(group => group.ErrorCode == ErrorCode.None))

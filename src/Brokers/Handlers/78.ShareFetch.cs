@@ -11,32 +11,17 @@ using PartitionData = Compat.Wire.Messages.ShareFetchResponse.PartitionData;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// ShareFetch, v1-2: gives a member of a share group records that nobody else has (KIP-932), and takes note of what it says of those that it had. Waits up to
+/// ShareFetch: gives a member of a share group records that nobody else has (KIP-932), and takes note of what it says of those that it had. Waits up to
 /// MaxWaitMs until there is one. The first request of a session names its partitions, later ones what has changed. An answer names the partitions
 /// that its request added, also those without records. v2 renews locks (KIP-1222), for which it reads nothing, and can count records instead of batches (KIP-1206).
 /// </summary>
-public sealed class ShareFetchHandler : ApiHandler<ShareFetchRequest, ShareFetchResponse>
+internal sealed class ShareFetchHandler(
+    PartitionLookup lookup, ShareSupport support, DeadlineQueue deadlines, BurstWork deferred, TimeProvider time, int fetchMaxBytes)
+    : ApiHandler<ShareFetchRequest, ShareFetchResponse>(ShareFetchRequest.UpToV2)
 {
     private const sbyte RecordLimit = 1;
 
-    private readonly PartitionLookup _lookup;
-    private readonly ShareSupport _support;
-    private readonly ShareReader _reader;
-    private readonly DeadlineQueue _deadlines;
-    private readonly BurstWork _deferred;
-    private readonly TimeProvider _time;
-    private readonly int _maxBytes;
-
-    internal ShareFetchHandler(PartitionLookup lookup, ShareSupport support, DeadlineQueue deadlines, BurstWork deferred, TimeProvider time, int maxBytes)
-    {
-        _lookup = lookup;
-        _support = support;
-        _reader = new ShareReader(support);
-        _deadlines = deadlines;
-        _deferred = deferred;
-        _time = time;
-        _maxBytes = maxBytes;
-    }
+    private readonly ShareReader _reader = new(support);
 
     /// <inheritdoc/>
     internal override bool WaitsForOthers => true;
@@ -49,24 +34,24 @@ public sealed class ShareFetchHandler : ApiHandler<ShareFetchRequest, ShareFetch
         if (error == ErrorCode.None)
         {
             error = request.ShareSessionEpoch == ShareSessions.InitialEpoch
-                ? _support.Sessions.TryBegin(request.GroupId!, request.MemberId!, context, out session)
-                : _support.Sessions.TryContinue(request.GroupId!, request.MemberId!, request.ShareSessionEpoch, context, out session);
+                ? support.Sessions.TryBegin(request.GroupId!, request.MemberId!, context, out session)
+                : support.Sessions.TryContinue(request.GroupId!, request.MemberId!, request.ShareSessionEpoch, context, out session);
         }
 
         if (error == ErrorCode.ShareSessionLimitReached)
         {
             // The client asks again at once.
             var pause = TimeSpan.FromMilliseconds(Math.Max(0, request.MaxWaitMs));
-            await Task.Delay(pause, _time, context.ConnectionClosed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(pause, time, context.ConnectionClosed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         if (error != ErrorCode.None)
         {
-            return new ShareFetchResponse { ErrorCode = error, ErrorMessage = error.Message() };
+            return request.ErrorResponse(context.ApiVersion, error, error.Message());
         }
 
         // Every error of the whole request comes before this point: a client takes it to mean that its acknowledgements have failed.
-        Task<List<(ShareTarget Target, ErrorCode Error)>> acknowledged = _support.AcknowledgeAsync(session!, Acknowledgements(request), request.IsRenewAck, context.SeesTopic);
+        Task<List<(ShareTarget Target, ErrorCode Error)>> acknowledged = support.AcknowledgeAsync(session!, Acknowledgements(request), request.IsRenewAck, context.SeesTopic);
         bool isLast = request.ShareSessionEpoch == ShareSessions.FinalEpoch;
         (List<ShareTarget> targets, List<ShareTarget> added) = isLast ? ([], []) : Update(session!, request);
         bool reads = targets.Count > 0 && request.MaxRecords > 0 && request.MaxBytes > 0;
@@ -76,7 +61,7 @@ public sealed class ShareFetchHandler : ApiHandler<ShareFetchRequest, ShareFetch
         Dictionary<ShareTarget, PartitionData> partitions = read.Results.ToDictionary(result => result.Target, result => result.Data);
         foreach (ShareTarget target in added)
         {
-            ErrorCode refusal = _support.Find(target, context.SeesTopic, out _);
+            ErrorCode refusal = support.Find(target, context.SeesTopic, out _);
             if (reads || refusal != ErrorCode.None)
             {
                 partitions.TryAdd(target, ShareReader.WithoutRecords(target, refusal));
@@ -84,10 +69,10 @@ public sealed class ShareFetchHandler : ApiHandler<ShareFetchRequest, ShareFetch
         }
 
         ShareFetchResponse response = Answer(partitions, await acknowledged, context);
-        response.AcquisitionLockTimeoutMs = _support.Partitions.LimitsOf(request.GroupId!).LockMs;
+        response.AcquisitionLockTimeoutMs = support.Partitions.LimitsOf(request.GroupId!).LockMs;
         if (isLast)
         {
-            _support.Sessions.End(session!);
+            support.Sessions.End(session!);
         }
 
         return response;
@@ -95,7 +80,7 @@ public sealed class ShareFetchHandler : ApiHandler<ShareFetchRequest, ShareFetch
 
     private ErrorCode Check(ShareFetchRequest request)
     {
-        ErrorCode error = _support.Check(request.GroupId, request.MemberId);
+        ErrorCode error = support.Check(request.GroupId, request.MemberId);
         bool readsNothing = request is { MaxBytes: 0, MinBytes: 0, MaxRecords: 0, MaxWaitMs: 0 };
         bool says = request.Topics.Any(topic => topic.Partitions.Any(partition => partition.AcknowledgementBatches.Count > 0));
         return error != ErrorCode.None ? error
@@ -118,9 +103,9 @@ public sealed class ShareFetchHandler : ApiHandler<ShareFetchRequest, ShareFetch
 
     private async ValueTask<ShareRead> ReadAsync(ShareSession session, List<ShareTarget> targets, ShareFetchRequest request, RequestContext context)
     {
-        int maxBytes = Math.Min(request.MaxBytes, _maxBytes);
+        int maxBytes = Math.Min(request.MaxBytes, fetchMaxBytes);
         var wanted = new Acquisition(session.MemberId, request.MaxRecords, request.BatchSize, request.ShareAcquireMode == RecordLimit);
-        var plan = new ShareFetchPlan(session, targets, wanted, _support.IsolationOf(session.GroupId), Math.Min(request.MinBytes, maxBytes), maxBytes)
+        var plan = new ShareFetchPlan(session, targets, wanted, support.IsolationOf(session.GroupId), Math.Min(request.MinBytes, maxBytes), maxBytes)
         {
             MayRead = context.SeesTopic,
 
@@ -134,7 +119,7 @@ public sealed class ShareFetchHandler : ApiHandler<ShareFetchRequest, ShareFetch
         }
 
         read.Dispose();
-        return await new WaitingShareFetch(_reader, plan, _deadlines, _deferred).WaitAsync(TimeSpan.FromMilliseconds(request.MaxWaitMs), context.ConnectionClosed);
+        return await new WaitingShareFetch(_reader, plan, deadlines, deferred).WaitAsync(TimeSpan.FromMilliseconds(request.MaxWaitMs), context.ConnectionClosed);
     }
 
     private ShareFetchResponse Answer(Dictionary<ShareTarget, PartitionData> partitions, List<(ShareTarget Target, ErrorCode Error)> acknowledged, RequestContext context)
@@ -152,7 +137,7 @@ public sealed class ShareFetchHandler : ApiHandler<ShareFetchRequest, ShareFetch
 
         foreach ((ShareTarget target, PartitionData data) in partitions)
         {
-            (int leader, int epoch) = _support.LeaderAfter(target, data.ErrorCode != ErrorCode.None ? data.ErrorCode : data.AcknowledgeErrorCode);
+            (int leader, int epoch) = support.LeaderAfter(target, data.ErrorCode != ErrorCode.None ? data.ErrorCode : data.AcknowledgeErrorCode);
             data.CurrentLeader = new() { LeaderId = leader, LeaderEpoch = epoch };
         }
 
@@ -164,7 +149,7 @@ public sealed class ShareFetchHandler : ApiHandler<ShareFetchRequest, ShareFetch
 
         foreach (int leader in partitions.Values.Select(data => (int)data.CurrentLeader.LeaderId).Where(leader => leader >= 0).Distinct())
         {
-            if (_lookup.FindNode(leader, context.Connection) is { } node)
+            if (lookup.FindNode(leader, context.Connection) is { } node)
             {
                 response.NodeEndpoints.Add(new() { NodeId = leader, Host = node.Host, Port = node.Port, Rack = node.Rack });
             }

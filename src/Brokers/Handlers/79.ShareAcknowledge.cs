@@ -7,42 +7,34 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Handlers;
 
-/// <summary>ShareAcknowledge, v1-2: takes note of what a member of a share group says of its records, without reading more. v2 renews locks (KIP-1222).</summary>
-public sealed class ShareAcknowledgeHandler : ApiHandler<ShareAcknowledgeRequest, ShareAcknowledgeResponse>
+/// <summary>ShareAcknowledge: takes note of what a member of a share group says of its records, without reading more. v2 renews locks (KIP-1222).</summary>
+internal sealed class ShareAcknowledgeHandler(PartitionLookup lookup, ShareSupport support)
+    : ApiHandler<ShareAcknowledgeRequest, ShareAcknowledgeResponse>(ShareAcknowledgeRequest.UpToV2)
 {
-    private readonly PartitionLookup _lookup;
-    private readonly ShareSupport _support;
-
-    internal ShareAcknowledgeHandler(PartitionLookup lookup, ShareSupport support)
-    {
-        _lookup = lookup;
-        _support = support;
-    }
-
     /// <inheritdoc/>
     internal override bool WaitsForOthers => true;
 
     /// <inheritdoc/>
     public override async ValueTask<ShareAcknowledgeResponse?> HandleAsync(ShareAcknowledgeRequest request, RequestContext context)
     {
-        ErrorCode error = _support.Check(request.GroupId, request.MemberId);
+        ErrorCode error = support.Check(request.GroupId, request.MemberId);
         ShareSession? session = null;
         if (error == ErrorCode.None)
         {
             error = request.ShareSessionEpoch == ShareSessions.InitialEpoch
                 ? ErrorCode.InvalidShareSessionEpoch
-                : _support.Sessions.TryContinue(request.GroupId!, request.MemberId!, request.ShareSessionEpoch, reader: null, out session);
+                : support.Sessions.TryContinue(request.GroupId!, request.MemberId!, request.ShareSessionEpoch, reader: null, out session);
         }
 
         if (error != ErrorCode.None)
         {
-            return new ShareAcknowledgeResponse { ErrorCode = error, ErrorMessage = error.Message() };
+            return request.ErrorResponse(context.ApiVersion, error, error.Message());
         }
 
-        List<(ShareTarget Target, ErrorCode Error)> results = await _support.AcknowledgeAsync(session!, Acknowledgements(request), request.IsRenewAck, context.SeesTopic);
+        List<(ShareTarget Target, ErrorCode Error)> results = await support.AcknowledgeAsync(session!, Acknowledgements(request), request.IsRenewAck, context.SeesTopic);
         if (request.ShareSessionEpoch == ShareSessions.FinalEpoch)
         {
-            _support.Sessions.End(session!);
+            support.Sessions.End(session!);
         }
 
         return Answer(request, results, context);
@@ -50,14 +42,14 @@ public sealed class ShareAcknowledgeHandler : ApiHandler<ShareAcknowledgeRequest
 
     private ShareAcknowledgeResponse Answer(ShareAcknowledgeRequest request, List<(ShareTarget Target, ErrorCode Error)> results, RequestContext context)
     {
-        var response = new ShareAcknowledgeResponse { AcquisitionLockTimeoutMs = _support.Partitions.LimitsOf(request.GroupId!).LockMs };
+        var response = new ShareAcknowledgeResponse { AcquisitionLockTimeoutMs = support.Partitions.LimitsOf(request.GroupId!).LockMs };
         var leaders = new HashSet<int>();
         foreach (IGrouping<Uuid, (ShareTarget Target, ErrorCode Error)> topic in results.GroupBy(result => result.Target.TopicId))
         {
             var answered = new ShareAcknowledgeResponse.ShareAcknowledgeTopicResponse { TopicId = topic.Key };
             foreach ((ShareTarget target, ErrorCode error) in topic)
             {
-                (int leader, int epoch) = _support.LeaderAfter(target, error);
+                (int leader, int epoch) = support.LeaderAfter(target, error);
                 leaders.Add(leader);
                 answered.Partitions.Add(new()
                 {
@@ -73,7 +65,7 @@ public sealed class ShareAcknowledgeHandler : ApiHandler<ShareAcknowledgeRequest
 
         foreach (int leader in leaders.Where(leader => leader >= 0))
         {
-            if (_lookup.FindNode(leader, context.Connection) is { } node)
+            if (lookup.FindNode(leader, context.Connection) is { } node)
             {
                 response.NodeEndpoints.Add(new() { NodeId = leader, Host = node.Host, Port = node.Port, Rack = node.Rack });
             }

@@ -8,42 +8,27 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// StreamsGroupHeartbeat, v0-1: makes the client a member of an application of Kafka Streams, and keeps it there (KIP-1071). The broker makes the application's
+/// StreamsGroupHeartbeat: makes the client a member of an application of Kafka Streams, and keeps it there (KIP-1071). The broker makes the application's
 /// internal topics before it answers who joins, so that this member has its tasks at once. v1 has the acceptable lag as a long and tells which client tags are
 /// missing. Advertised even when the cluster has the protocol off: the client ends with UNSUPPORTED_VERSION.
 /// </summary>
-public sealed class StreamsGroupHeartbeatHandler : ApiHandler<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>
+internal sealed class StreamsGroupHeartbeatHandler(
+    GroupCoordinator groups, GroupProtocolSwitch protocol, IAutoTopicCreator topics, UnsupportedFeatures unsupported)
+    : ApiHandler<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>(StreamsGroupHeartbeatRequest.UpToV1)
 {
     private const int MostFailuresTold = 3;
-
-    private readonly GroupCoordinator _groups;
-    private readonly GroupProtocolSwitch _protocol;
-    private readonly IAutoTopicCreator _topics;
-    private readonly UnsupportedFeatures _unsupported;
-
-    internal StreamsGroupHeartbeatHandler(GroupCoordinator groups, GroupProtocolSwitch protocol, IAutoTopicCreator topics, UnsupportedFeatures unsupported)
-    {
-        _groups = groups;
-        _protocol = protocol;
-        _topics = topics;
-        _unsupported = unsupported;
-    }
 
     /// <inheritdoc/>
     public override async ValueTask<StreamsGroupHeartbeatResponse?> HandleAsync(StreamsGroupHeartbeatRequest request, RequestContext context)
     {
-        if (_protocol.Obstacle is { } obstacle)
+        if (protocol.Obstacle is { } obstacle)
         {
-            _unsupported.Report(UnsupportedFeatures.StreamsGroups, context);
-            return new StreamsGroupHeartbeatResponse
-            {
-                ErrorCode = ErrorCode.UnsupportedVersion,
-                ErrorMessage = $"This broker does not support streams groups (use group.protocol=classic): {obstacle}.",
-                Status = [],
-            };
+            unsupported.Report(UnsupportedFeatures.StreamsGroups, context);
+            return request.ErrorResponse(
+                context.ApiVersion, ErrorCode.UnsupportedVersion, $"This broker does not support streams groups (use group.protocol=classic): {obstacle}.");
         }
 
-        StreamsHeartbeat heartbeat = await _groups.StreamsHeartbeatAsync(request, context.ForGroups());
+        StreamsHeartbeat heartbeat = await groups.StreamsHeartbeatAsync(request, context.ForGroups());
         if (heartbeat.MissingTopics.Count == 0)
         {
             return heartbeat.Response;
@@ -56,11 +41,11 @@ public sealed class StreamsGroupHeartbeatHandler : ApiHandler<StreamsGroupHeartb
             return WithDetail(heartbeat.Response, $"Unauthorized to CREATE on topics {string.Join(", ", denied)}");
         }
 
-        IReadOnlyDictionary<string, string> failures = await _topics.CreateAsync(heartbeat.MissingTopics);
+        IReadOnlyDictionary<string, string> failures = await topics.CreateAsync(heartbeat.MissingTopics);
         if (failures.Count == 0)
         {
             // Joining twice is joining once. To others the next heartbeat brings their tasks.
-            return request.MemberEpoch == 0 ? (await _groups.StreamsHeartbeatAsync(request, context.ForGroups())).Response : heartbeat.Response;
+            return request.MemberEpoch == 0 ? (await groups.StreamsHeartbeatAsync(request, context.ForGroups())).Response : heartbeat.Response;
         }
 
         IEnumerable<string> told = failures.Take(MostFailuresTold).Select(failure => $"{failure.Key} ({failure.Value})");

@@ -13,21 +13,11 @@ using TopicResponse = Compat.Wire.Messages.DescribeShareGroupOffsetsResponse.Des
 
 namespace Compat.Brokers.Handlers;
 
-/// <summary>DescribeShareGroupOffsets, v0-1: from which offset share groups read. v1 tells how many records they still have before them.</summary>
-public sealed class DescribeShareGroupOffsetsHandler : ApiHandler<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>
+/// <summary>DescribeShareGroupOffsets: from which offset share groups read. v1 tells how many records they still have before them.</summary>
+internal sealed class DescribeShareGroupOffsetsHandler(GroupCoordinator groups, Func<MetadataImage> image, LogEnds logEnds)
+    : ApiHandler<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(DescribeShareGroupOffsetsRequest.UpToV1)
 {
     private const short LagVersion = 1;
-
-    private readonly GroupCoordinator _groups;
-    private readonly Func<MetadataImage> _image;
-    private readonly LogEnds _ends;
-
-    internal DescribeShareGroupOffsetsHandler(GroupCoordinator groups, Func<MetadataImage> image, LogEnds ends)
-    {
-        _groups = groups;
-        _image = image;
-        _ends = ends;
-    }
 
     /// <inheritdoc/>
     public override async ValueTask<DescribeShareGroupOffsetsResponse?> HandleAsync(DescribeShareGroupOffsetsRequest request, RequestContext context) =>
@@ -35,12 +25,12 @@ public sealed class DescribeShareGroupOffsetsHandler : ApiHandler<DescribeShareG
 
     private async Task<GroupResponse> DescribeAsync(GroupRequest group, bool withLag)
     {
-        if (!ShareSupport.IsEnabled(_image()))
+        if (!ShareSupport.IsEnabled(image()))
         {
             return new GroupResponse { GroupId = group.GroupId, ErrorCode = ErrorCode.UnsupportedVersion, ErrorMessage = ShareSupport.DisabledMessage };
         }
 
-        TopicsImage topics = _image().Topics;
+        TopicsImage topics = image().Topics;
         var wanted = new List<(Uuid TopicId, int Partition)>();
         var answer = new GroupResponse { GroupId = group.GroupId };
         foreach (DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestTopic topic in group.Topics ?? [])
@@ -51,19 +41,15 @@ public sealed class DescribeShareGroupOffsetsHandler : ApiHandler<DescribeShareG
             }
             else
             {
-                answer.Topics.Add(new TopicResponse
-                {
-                    TopicName = topic.TopicName,
-                    Partitions = topic.Partitions.ConvertAll(partition => Failed(partition, ErrorCode.UnknownTopicOrPartition)),
-                });
+                answer.AddError(topic, ErrorCode.UnknownTopicOrPartition, ErrorCode.UnknownTopicOrPartition.Message());
             }
         }
 
         (ApiError error, List<(SharePartitionId Id, ShareStateAnswer State)> partitions) =
-            await _groups.DescribeShareOffsetsAsync(group.GroupId, group.Topics is null ? null : wanted);
+            await groups.DescribeShareOffsetsAsync(group.GroupId, group.Topics is null ? null : wanted);
         answer.ErrorCode = error.Code;
         answer.ErrorMessage = error.Message;
-        IReadOnlyDictionary<TopicPartition, long> ends = withLag ? await _ends.FindAsync(partitions.Select(each => (each.Id.TopicId, each.Id.Partition))) : new Dictionary<TopicPartition, long>();
+        IReadOnlyDictionary<TopicPartition, long> ends = withLag ? await logEnds.FindAsync(partitions.Select(each => (each.Id.TopicId, each.Id.Partition))) : new Dictionary<TopicPartition, long>();
         foreach (IGrouping<Uuid, (SharePartitionId Id, ShareStateAnswer State)> topic in partitions.GroupBy(each => each.Id.TopicId))
         {
             if (topics.TryGet(topic.Key, out TopicImage? known))
@@ -80,11 +66,8 @@ public sealed class DescribeShareGroupOffsetsHandler : ApiHandler<DescribeShareG
         return answer;
     }
 
-    private static PartitionResponse Failed(int partition, ErrorCode error) =>
-        new() { PartitionIndex = partition, StartOffset = -1, ErrorCode = error, ErrorMessage = error.Message() };
-
     private static PartitionResponse Describe(int partition, ShareStateAnswer state, long end) => state.ErrorCode != ErrorCode.None
-        ? Failed(partition, state.ErrorCode)
+        ? new PartitionResponse { PartitionIndex = partition, StartOffset = -1, ErrorCode = state.ErrorCode, ErrorMessage = state.ErrorCode.Message() }
         : new PartitionResponse
         {
             PartitionIndex = partition,

@@ -12,36 +12,26 @@ using TopicResponse = Compat.Wire.Messages.AlterShareGroupOffsetsResponse.AlterS
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// AlterShareGroupOffsets, v0: has a share group without members go on at other offsets. One past the end is the end: a group that is further than the log has
+/// AlterShareGroupOffsets: has a share group without members go on at other offsets. One past the end is the end: a group that is further than the log has
 /// lost records.
 /// </summary>
-public sealed class AlterShareGroupOffsetsHandler : ApiHandler<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>
+internal sealed class AlterShareGroupOffsetsHandler(GroupCoordinator groups, Func<MetadataImage> image, LogEnds logEnds)
+    : ApiHandler<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(AlterShareGroupOffsetsRequest.UpToV0)
 {
-    private readonly GroupCoordinator _groups;
-    private readonly Func<MetadataImage> _image;
-    private readonly LogEnds _ends;
-
-    internal AlterShareGroupOffsetsHandler(GroupCoordinator groups, Func<MetadataImage> image, LogEnds ends)
-    {
-        _groups = groups;
-        _image = image;
-        _ends = ends;
-    }
-
     /// <inheritdoc/>
     public override async ValueTask<AlterShareGroupOffsetsResponse?> HandleAsync(AlterShareGroupOffsetsRequest request, RequestContext context)
     {
-        if (!ShareSupport.IsEnabled(_image()))
+        if (!ShareSupport.IsEnabled(image()))
         {
-            return new AlterShareGroupOffsetsResponse { ErrorCode = ErrorCode.UnsupportedVersion, ErrorMessage = ShareSupport.DisabledMessage };
+            return request.ErrorResponse(context.ApiVersion, ErrorCode.UnsupportedVersion, ShareSupport.DisabledMessage);
         }
 
         if (request.GroupId.Length == 0)
         {
-            return new AlterShareGroupOffsetsResponse { ErrorCode = ErrorCode.InvalidGroupId, ErrorMessage = ErrorCode.InvalidGroupId.Message() };
+            return request.ErrorResponse(context.ApiVersion, ErrorCode.InvalidGroupId, ErrorCode.InvalidGroupId.Message());
         }
 
-        TopicsImage topics = _image().Topics;
+        TopicsImage topics = image().Topics;
         var offsets = new List<(Uuid TopicId, int Partition, long StartOffset)>();
         foreach (AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic topic in request.Topics)
         {
@@ -54,14 +44,14 @@ public sealed class AlterShareGroupOffsetsHandler : ApiHandler<AlterShareGroupOf
             }
         }
 
-        IReadOnlyDictionary<TopicPartition, long> ends = await _ends.FindAsync(offsets.Select(each => (each.TopicId, each.Partition)));
+        IReadOnlyDictionary<TopicPartition, long> ends = await logEnds.FindAsync(offsets.Select(each => (each.TopicId, each.Partition)));
         offsets = offsets.ConvertAll(each => each with
         {
             StartOffset = Math.Min(each.StartOffset, topics.TryGet(each.TopicId, out TopicImage? topic) ? ends.GetValueOrDefault(new TopicPartition(topic.Name, each.Partition), long.MaxValue) : long.MaxValue),
         });
-        (ApiError error, List<(SharePartitionId Id, ShareStateAnswer State)> partitions) = await _groups.AlterShareOffsetsAsync(request.GroupId, offsets);
+        (ApiError error, List<(SharePartitionId Id, ShareStateAnswer State)> partitions) = await groups.AlterShareOffsetsAsync(request.GroupId, offsets);
         return error.IsError
-            ? new AlterShareGroupOffsetsResponse { ErrorCode = error.Code, ErrorMessage = error.Message }
+            ? request.ErrorResponse(context.ApiVersion, error.Code, error.Message)
             : Answer(request, topics, partitions.ToDictionary(each => (each.Id.TopicId, each.Id.Partition), each => each.State));
     }
 

@@ -8,21 +8,22 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Handlers;
 
-/// <summary>DeleteShareGroupOffsets, v0: has a share group without members forget how far it is in topics.</summary>
-public sealed class DeleteShareGroupOffsetsHandler(GroupCoordinator groups, Func<MetadataImage> image) : ApiHandler<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>
+/// <summary>DeleteShareGroupOffsets: has a share group without members forget how far it is in topics.</summary>
+internal sealed class DeleteShareGroupOffsetsHandler(GroupCoordinator groups, Func<MetadataImage> image)
+    : ApiHandler<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>(DeleteShareGroupOffsetsRequest.UpToV0)
 {
     /// <inheritdoc/>
     public override async ValueTask<DeleteShareGroupOffsetsResponse?> HandleAsync(DeleteShareGroupOffsetsRequest request, RequestContext context)
     {
         if (!ShareSupport.IsEnabled(image()))
         {
-            return new DeleteShareGroupOffsetsResponse { ErrorCode = ErrorCode.UnsupportedVersion, ErrorMessage = ShareSupport.DisabledMessage };
+            return request.ErrorResponse(context.ApiVersion, ErrorCode.UnsupportedVersion, ShareSupport.DisabledMessage);
         }
 
         TopicsImage topics = image().Topics;
         TopicImage?[] known = [.. request.Topics.Select(topic => topics.TryGet(topic.TopicName, out TopicImage? found) ? found : null)];
         ApiError error = await groups.DeleteShareOffsetsAsync(request.GroupId, [.. known.OfType<TopicImage>().DistinctBy(topic => topic.Id)]);
-        return error.IsError ? new DeleteShareGroupOffsetsResponse { ErrorCode = error.Code, ErrorMessage = error.Message } : new DeleteShareGroupOffsetsResponse
+        return error.IsError ? request.ErrorResponse(context.ApiVersion, error.Code, error.Message) : new DeleteShareGroupOffsetsResponse
         {
             Responses =
             [

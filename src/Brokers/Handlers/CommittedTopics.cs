@@ -8,34 +8,16 @@ namespace Compat.Brokers.Handlers;
 /// <summary>The topics that offsets are committed for: what does not exist is refused before the coordinator is asked.</summary>
 internal static class CommittedTopics
 {
-    /// <summary>Answers what does not exist and leaves in the request what does; returns the answers that are the coordinator's.</summary>
+    /// <summary>Fails the partitions that do not exist and removes them from the request. Returns the results that the caller must fill in.</summary>
     public static List<AnsweredPartition> Sort(OffsetCommitRequest request, OffsetCommitResponse response, TopicsImage topics, bool byId)
     {
         var pending = new List<AnsweredPartition>();
         foreach (OffsetCommitRequest.OffsetCommitRequestTopic topic in request.Topics)
         {
-            TopicImage? found;
-            ErrorCode unknown = byId ? ErrorCode.UnknownTopicId : ErrorCode.UnknownTopicOrPartition;
-            bool exists = byId ? topics.TryGet(topic.TopicId, out found) : topics.TryGet(topic.Name, out found);
-            var answer = new OffsetCommitResponse.OffsetCommitResponseTopic { Name = found?.Name ?? topic.Name, TopicId = found?.Id ?? topic.TopicId };
-            response.Topics.Add(answer);
-            foreach (OffsetCommitRequest.OffsetCommitRequestPartition partition in topic.Partitions)
-            {
-                bool isKnown = found?.Partition(partition.PartitionIndex) is not null;
-                var answered = new AnsweredPartition
-                {
-                    PartitionIndex = partition.PartitionIndex,
-                    ErrorCode = isKnown ? ErrorCode.None : exists ? ErrorCode.UnknownTopicOrPartition : unknown,
-                };
-                answer.Partitions.Add(answered);
-                if (isKnown)
-                {
-                    pending.Add(answered);
-                }
-            }
-
-            topic.Name = answer.Name;
-            topic.TopicId = answer.TopicId;
+            bool exists = byId ? topics.TryGet(topic.TopicId, out TopicImage? found) : topics.TryGet(topic.Name, out found);
+            (topic.Name, topic.TopicId) = (found?.Name ?? topic.Name, found?.Id ?? topic.TopicId);
+            response.AddError(topic, byId && !exists ? ErrorCode.UnknownTopicId : ErrorCode.UnknownTopicOrPartition);
+            pending.AddRange(response.Topics[^1].Partitions.Where(partition => found?.Partition(partition.PartitionIndex) is not null));
             topic.Partitions.RemoveAll(partition => found?.Partition(partition.PartitionIndex) is null);
         }
 

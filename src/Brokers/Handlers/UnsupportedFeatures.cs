@@ -8,21 +8,14 @@ namespace Compat.Brokers.Handlers;
 /// <summary>
 /// Tells the log which client asks for a feature that this broker lacks. The answer alone is not enough: many clients show only a timeout.
 /// </summary>
-internal sealed partial class UnsupportedFeatures
+internal sealed partial class UnsupportedFeatures(TimeProvider time, ILogger<UnsupportedFeatures> logger)
 {
-    public const string Transactions = "transactions";
     public const string ConsumerGroups = "the group protocol of KIP-848 (group.protocol=consumer)";
     public const string StreamsGroups = "streams groups (group.protocol=streams)";
     public const string Sasl = "SASL authentication at a listener without it";
 
-    private readonly WarningLimiter _warnings;
-    private readonly ILogger _logger;
-
-    public UnsupportedFeatures(TimeProvider time, ILogger<UnsupportedFeatures> logger)
-    {
-        _warnings = new WarningLimiter(time);
-        _logger = logger;
-    }
+    private readonly WarningLimiter _warnings = new(time);
+    private readonly ILogger _logger = logger;
 
     /// <summary>Warns once an hour for each client and feature.</summary>
     public void Report(string feature, RequestContext context)

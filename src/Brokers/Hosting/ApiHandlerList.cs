@@ -6,6 +6,7 @@ using Compat.Brokers.Quotas;
 using Compat.Brokers.Requests;
 using Compat.Replication.Metadata;
 using Compat.Wire;
+using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Hosting;
@@ -33,13 +34,13 @@ internal static class ApiHandlerList
                 parts.DeferredWork,
                 config.Network.FetchMaxBytes,
                 parts.Replication.Throttle).Metered(parts.Quotas),
-            new AlterConfigsHandler(new ControllerAlterConfigsHandler(parts.Controller).ForwardedBy(parts.Requests.Forwarder), parts.NodeId)
+            new AlterConfigsHandler(ControllerOf(parts).Decided(AlterConfigsRequest.UpToV2).ForwardedBy(parts.Requests.Forwarder), parts.NodeId)
             {
                 LogDirs = parts.Options.Config.Storage.LogDirs,
                 Listeners = ListenerChanges(parts),
             },
             new IncrementalAlterConfigsHandler(
-                new ControllerIncrementalAlterConfigsHandler(parts.Controller).ForwardedBy(parts.Requests.Forwarder), parts.Options.LoggerLevels, parts.NodeId)
+                ControllerOf(parts).Decided(IncrementalAlterConfigsRequest.UpToV1).ForwardedBy(parts.Requests.Forwarder), parts.Options.LoggerLevels, parts.NodeId)
             {
                 LogDirs = parts.Options.Config.Storage.LogDirs,
                 Listeners = ListenerChanges(parts),
@@ -56,9 +57,9 @@ internal static class ApiHandlerList
         [
             .. Common(parts, ApiListeners.Controller, () => handlers!),
             new ControllerFetchHandler(parts.Quorum),
-            new ControllerAlterConfigsHandler(parts.Controller),
+            ControllerOf(parts).Decided(AlterConfigsRequest.UpToV2),
             new IncrementalAlterConfigsHandler(
-                new ControllerIncrementalAlterConfigsHandler(parts.Controller), parts.Options.LoggerLevels, parts.NodeId, isBroker: false)
+                ControllerOf(parts).Decided(IncrementalAlterConfigsRequest.UpToV1), parts.Options.LoggerLevels, parts.NodeId, isBroker: false)
             {
                 Listeners = ListenerChanges(parts),
             },
@@ -97,91 +98,57 @@ internal static class ApiHandlerList
             new OffsetCommitHandler(parts.Groups, () => parts.Image),
             new OffsetFetchHandler(parts.Groups, () => parts.Image),
             new FindCoordinatorHandler(parts.Coordinators, parts.TopicCreator, () => parts.Image, parts.Requests.AddressOf),
-            new JoinGroupHandler(parts.Groups),
-            new HeartbeatHandler(parts.Groups),
             new LeaveGroupHandler(parts.Groups),
-            new SyncGroupHandler(parts.Groups),
             new DescribeGroupsHandler(parts.Groups),
-            new ListGroupsHandler(parts.Groups),
             new SaslHandshakeHandler(parts.Unsupported),
             new ApiVersionsHandler(handlers, parts.Metadata),
-            new CreateTopicsHandler(parts.Controller, parts.Quotas),
-            new DeleteTopicsHandler(parts.Controller, parts.Quotas),
             new DeleteRecordsHandler(parts.Lookup),
             new InitProducerIdHandler(parts.Coordination.ProducerIds, parts.Transactions),
             new OffsetForLeaderEpochHandler(parts.Lookup),
             new AddPartitionsToTxnHandler(parts.Transactions, () => parts.Image),
             new AddOffsetsToTxnHandler(parts.Transactions, parts.Groups, parts.TopicCreator, () => parts.Image),
-            new EndTxnHandler(parts.Transactions),
             new WriteTxnMarkersHandler(parts.Coordination.Endings),
             new TxnOffsetCommitHandler(parts.Groups, parts.Lookup, parts.Coordination.TransactionGate),
             new DescribeAclsHandler(parts.Authorizer is null ? null : () => parts.Image.AccessRules),
-            new CreateAclsHandler(parts.Authorizer is null ? null : parts.Controller),
-            new DeleteAclsHandler(parts.Authorizer is null ? null : parts.Controller),
             new DescribeConfigsHandler(() => parts.Image, parts.Config, parts.Options.LoggerLevels),
             new AlterReplicaLogDirsHandler(parts.Logs, () => parts.Image, parts.NodeId),
             new DescribeLogDirsHandler(parts.Logs),
             new SaslAuthenticateHandler(),
-            new CreatePartitionsHandler(parts.Controller, parts.Quotas),
             new CreateDelegationTokenHandler(parts.Controller),
-            new RenewDelegationTokenHandler(parts.Controller),
-            new ExpireDelegationTokenHandler(parts.Controller),
             new DescribeDelegationTokenHandler(() => parts.Image, config.Tokens),
-            new DeleteGroupsHandler(parts.Groups),
-            new ElectLeadersHandler(parts.Controller),
-            new AlterPartitionReassignmentsHandler(parts.Controller),
             new ListPartitionReassignmentsHandler(cluster),
             new OffsetDeleteHandler(parts.Groups, () => parts.Image),
             new DescribeClientQuotasHandler(() => parts.Image),
-            new AlterClientQuotasHandler(parts.Controller),
             new DescribeUserScramCredentialsHandler(() => parts.Image),
-            new AlterUserScramCredentialsHandler(parts.Controller),
-            new VoteHandler(parts.Quorum),
-            new BeginQuorumEpochHandler(parts.Quorum),
-            new EndQuorumEpochHandler(parts.Quorum),
             new DescribeQuorumHandler(parts.Quorum),
-            new AlterPartitionHandler(parts.Controller),
-            new UpdateFeaturesHandler(parts.Controller),
             new EnvelopeHandler(parts.Controller, handlers),
-            new FetchSnapshotHandler(parts.Quorum),
             new DescribeProducersHandler(parts.Lookup),
-            new BrokerRegistrationHandler(parts.Controller),
             new BrokerHeartbeatHandler(parts.Controller),
-            new UnregisterBrokerHandler(parts.Controller),
-            new DescribeTransactionsHandler(parts.Transactions),
-            new ListTransactionsHandler(parts.Transactions),
-            new AllocateProducerIdsHandler(parts.Controller),
             new ConsumerGroupHeartbeatHandler(parts.Groups, consumerProtocol, parts.Unsupported),
             new ConsumerGroupDescribeHandler(parts.Groups, consumerProtocol),
-            new ControllerRegistrationHandler(parts.Controller),
             new GetTelemetrySubscriptionsHandler(parts.Telemetry),
             new PushTelemetryHandler(parts.Telemetry),
-            new AssignReplicasToDirsHandler(parts.Controller),
             new ListConfigResourcesHandler(() => parts.Image),
             new DescribeTopicPartitionsHandler(cluster, config.Network.MaxPartitionsPerDescription),
-            new ShareGroupHeartbeatHandler(parts.Groups, () => parts.Image),
             new ShareGroupDescribeHandler(parts.Groups, () => parts.Image),
             new ShareFetchHandler(parts.Lookup, parts.Sharing.Support, parts.Requests.Deadlines, parts.DeferredWork, parts.Options.Time, config.Network.FetchMaxBytes)
                 .Metered(parts.Quotas),
             new ShareAcknowledgeHandler(parts.Lookup, parts.Sharing.Support),
-            new AddRaftVoterHandler(parts.Quorum),
-            new RemoveRaftVoterHandler(parts.Quorum),
-            new UpdateRaftVoterHandler(parts.Quorum),
-            new InitializeShareGroupStateHandler(parts.Coordination.Shares),
-            new ReadShareGroupStateHandler(parts.Coordination.Shares),
-            new WriteShareGroupStateHandler(parts.Coordination.Shares),
-            new DeleteShareGroupStateHandler(parts.Coordination.Shares),
-            new ReadShareGroupStateSummaryHandler(parts.Coordination.Shares),
             new StreamsGroupHeartbeatHandler(parts.Groups, streamsProtocol, parts.TopicCreator, parts.Unsupported),
             new StreamsGroupDescribeHandler(parts.Groups, streamsProtocol),
-            new StreamsGroupTopologyDescriptionUpdateHandler(streamsProtocol),
             new DescribeShareGroupOffsetsHandler(parts.Groups, () => parts.Image, parts.Sharing.LogEnds),
             new AlterShareGroupOffsetsHandler(parts.Groups, () => parts.Image, parts.Sharing.LogEnds),
             new DeleteShareGroupOffsetsHandler(parts.Groups, () => parts.Image),
-            new UnregisterControllerHandler(parts.Controller),
+            .. ControllerOf(parts).Create(hasAuthorizer: parts.Authorizer is not null),
+            .. QuorumApis.Create(parts.Quorum),
+            .. CoordinatorApis.OfGroups(parts.Groups, () => parts.Image, streamsProtocol),
+            .. CoordinatorApis.OfTransactions(parts.Transactions),
+            .. ShareStateApis.Create(parts.Coordination.Shares),
         ];
         return all.Where(handler => ApiCatalog.Get(handler.Key).Listeners.HasFlag(listeners));
     }
+
+    private static ControllerApis ControllerOf(BrokerParts parts) => new(parts.Controller, parts.Quotas);
 
     private static ClusterView ViewOf(BrokerParts parts) => new(parts.ClusterId, () => parts.Image, parts.Requests.AddressOf);
 }

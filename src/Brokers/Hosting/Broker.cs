@@ -251,9 +251,9 @@ public sealed partial class Broker : IAsyncDisposable
             return null;
         }
 
-        var topics = new RequestedTopics(
-            parts.Requests.FetchSessions, parts.Sharing.Support.Sessions, id => parts.Image.Topics.TryGet(id, out TopicImage? topic) ? topic.Name : null);
-        return _options.Intercept(new FaultInterceptor(_faults, Config.Node.NodeId, topics, _options.Time));
+        Func<Uuid, string?> topicOf = id => parts.Image.Topics.TryGet(id, out TopicImage? topic) ? topic.Name : null;
+        var sessions = new SessionPartitions(parts.Requests.FetchSessions, parts.Sharing.Support.Sessions, topicOf);
+        return _options.Intercept(new FaultInterceptor(_faults, Config.Node.NodeId, topicOf, sessions.Of, _options.Time));
     }
 
     private ConnectionServer Serve(

@@ -5,7 +5,7 @@ using Compat.Wire;
 
 namespace Compat.Brokers.Requests;
 
-/// <summary>What carries out one API, in a range of versions.</summary>
+/// <summary>The base class of API handlers. A handler serves a range of versions of one API.</summary>
 public abstract class ApiHandler : RequestKind
 {
     private protected ApiHandler(ApiKey key, short minVersion, short maxVersion)
@@ -56,7 +56,7 @@ public abstract class ApiHandler : RequestKind
     internal abstract long Write(RequestContext context, IBufferWriter<byte> output);
 }
 
-/// <summary>What carries out one API.</summary>
+/// <summary>A handler with a typed request and response.</summary>
 /// <typeparam name="TRequest">The request, whose byte and record fields are slices of the received frame.</typeparam>
 /// <typeparam name="TResponse">The answer.</typeparam>
 public abstract class ApiHandler<TRequest, TResponse> : ApiHandler
@@ -65,13 +65,13 @@ public abstract class ApiHandler<TRequest, TResponse> : ApiHandler
 {
     private const int LengthBytes = 4;
 
-    /// <summary>Carries out every version that the protocol has, but for one that may still change.</summary>
-    protected ApiHandler()
-        : this(ApiCatalog.Get(TRequest.Key).MinVersion, ApiCatalog.Get(TRequest.Key).LatestStableVersion)
+    /// <summary>Serves the versions that the handler implements, for example <c>HeartbeatRequest.UpToV4</c>.</summary>
+    protected ApiHandler(ServedVersions<TRequest, TResponse> versions)
+        : this(versions.Min, versions.Max)
     {
     }
 
-    /// <summary>Carries out the versions from <paramref name="minVersion"/> to <paramref name="maxVersion"/>.</summary>
+    /// <summary>Serves a range of versions that is known only at run time, such as that of a wrapped handler.</summary>
     protected ApiHandler(short minVersion, short maxVersion)
         : base(TRequest.Key, minVersion, maxVersion)
     {

@@ -3,13 +3,11 @@ using Compat.Brokers.Transport;
 namespace Compat.Brokers.Requests;
 
 /// <summary>What a request that came in an envelope has in place of a connection.</summary>
-internal sealed class ForwardedRequest : IRequestOwner
+internal sealed class ForwardedRequest(CancellationToken closed) : IRequestOwner
 {
     private readonly TaskCompletionSource _completed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public ForwardedRequest(CancellationToken closed) => Closed = closed;
-
-    public CancellationToken Closed { get; }
+    public CancellationToken Closed => closed;
 
     /// <summary>Completes when the request has its answer; fails when its handler failed.</summary>
     public Task Completed => _completed.Task;

@@ -7,16 +7,15 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Requests;
 
 /// <summary>
-/// Sends clients' requests to the active controller in envelopes (KIP-590), and looks for it anew for as long as nobody is. Like
-/// Kafka's brokers it sends a request again if the connection broke before the answer. A change is answered once this broker knows of it, so that
-/// the client's next request sees it here, on whichever connection.
+/// Sends clients' requests to the active controller in envelopes (KIP-590), and retries while there is none. Like Kafka, it repeats a request whose
+/// connection broke. It responds to a change once this broker's metadata has it, so that the client's next request sees the change.
 /// </summary>
 /// <param name="local">This node's controller.</param>
 /// <param name="controller">The way to the active one.</param>
 /// <param name="loader">What this broker knows.</param>
-/// <param name="patience">The most that a request may take: request.timeout.ms of an ordinary client.</param>
-/// <param name="time">For pauses and the patience.</param>
-internal sealed class Forwarder(QuorumController local, IControllerChannel controller, MetadataLoader loader, TimeSpan patience, TimeProvider time)
+/// <param name="timeout">The most that a request may take: request.timeout.ms of an ordinary client.</param>
+/// <param name="time">For pauses and the timeout.</param>
+internal sealed class Forwarder(QuorumController local, IControllerChannel controller, MetadataLoader loader, TimeSpan timeout, TimeProvider time)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
@@ -27,34 +26,28 @@ internal sealed class Forwarder(QuorumController local, IControllerChannel contr
     };
 
     // Enough to make some thousand partitions. A broker that is cut off from the metadata log answers all the same.
-    private static readonly TimeSpan CatchUpPatience = TimeSpan.FromSeconds(5);
-
-    private readonly QuorumController _local = local;
-    private readonly IControllerChannel _controller = controller;
-    private readonly MetadataLoader _loader = loader;
-    private readonly TimeSpan _patience = patience;
-    private readonly TimeProvider _time = time;
+    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>The part of a range of versions of an API that the active controller serves, as far as that is known.</summary>
     public Func<ApiKey, short, short, (short Min, short Max)?> ServedByController { get; init; } = static (_, min, max) => (min, max);
 
     /// <summary>
-    /// Has the active controller carry the request out: this node's by <paramref name="local"/>, which also says NOT_CONTROLLER if none was
+    /// Has the active controller carry the request out: this node's by <paramref name="handler"/>, which also says NOT_CONTROLLER if none was
     /// found in time. One that loses its office before it has decided is like none, and the next is asked.
     /// </summary>
     public async ValueTask<TResponse?> CarryOutAsync<TRequest, TResponse>(
-        TRequest request, RequestContext context, ApiHandler<TRequest, TResponse> local)
+        TRequest request, RequestContext context, ApiHandler<TRequest, TResponse> handler)
         where TRequest : class, IWireMessage<TRequest>, IRequest
         where TResponse : class, IWireMessage<TResponse>, IResponse
     {
-        long start = _time.GetTimestamp();
+        long start = time.GetTimestamp();
         EnvelopeRequest? envelope = null;
-        while (_time.GetElapsedTime(start) is var elapsed && elapsed < _patience)
+        while (time.GetElapsedTime(start) is var elapsed && elapsed < timeout)
         {
             TResponse? response;
-            if (_local.IsActive)
+            if (local.IsActive)
             {
-                response = await local.HandleAsync(request, context);
+                response = await handler.HandleAsync(request, context);
                 if (response is null || !response.HasError(ErrorCode.NotController))
                 {
                     return response;
@@ -63,13 +56,13 @@ internal sealed class Forwarder(QuorumController local, IControllerChannel contr
             else
             {
                 envelope ??= Envelope(request, context.ApiVersion, context);
-                using PeerAnswer<EnvelopeResponse> answer = await _controller.SendAsync(
-                    PeerRequest.Of(envelope, _patience - elapsed), context.ConnectionClosed);
+                using PeerAnswer<EnvelopeResponse> answer = await controller.SendAsync(
+                    PeerRequest.Of(envelope, timeout - elapsed), context.ConnectionClosed);
                 if (answer.IsAnswered && answer.Response is { ErrorCode: ErrorCode.None, ResponseData: { } data })
                 {
                     if (!ApiCatalog.Get(TRequest.Key).OnlyDescribes)
                     {
-                        await CatchUpAsync(context).WaitAsync(CatchUpPatience, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                        await CatchUpAsync(context).WaitAsync(CatchUpTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                     }
 
                     TResponse decoded = Decode<TResponse>(data, TRequest.Key, context.ApiVersion);
@@ -86,22 +79,22 @@ internal sealed class Forwarder(QuorumController local, IControllerChannel contr
                 }
             }
 
-            await Task.Delay(Pause, _time, context.ConnectionClosed);
+            await Task.Delay(Pause, time, context.ConnectionClosed);
         }
 
-        return await local.HandleAsync(request, context);
+        return await handler.HandleAsync(request, context);
     }
 
     /// <summary>Waits until this broker has followed all that is committed by now.</summary>
     private async Task CatchUpAsync(RequestContext context)
     {
         const short version = 0;
-        using PeerAnswer<EnvelopeResponse> answer = await _controller.SendAsync(
-            PeerRequest.Of(Envelope(HowFar, version, context), _patience), context.ConnectionClosed);
+        using PeerAnswer<EnvelopeResponse> answer = await controller.SendAsync(
+            PeerRequest.Of(Envelope(HowFar, version, context), timeout), context.ConnectionClosed);
         if (answer.IsAnswered && answer.Response is { ErrorCode: ErrorCode.None, ResponseData: { } data }
             && Decode<DescribeQuorumResponse>(data, ApiKey.DescribeQuorum, version) is { Topics: [{ Partitions: [{ } log] }] })
         {
-            await _loader.WaitUntilAppliedAsync(log.HighWatermark - 1, context.ConnectionClosed);
+            await loader.WaitUntilAppliedAsync(log.HighWatermark - 1, context.ConnectionClosed);
         }
     }
 

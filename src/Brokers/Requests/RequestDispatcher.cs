@@ -18,25 +18,18 @@ internal sealed class RequestDispatcher(
     IRequestInterceptor? interceptor = null,
     IThreadTimeQuota? timeQuota = null) : IRequestDispatcher
 {
-    private readonly ApiHandlers _handlers = handlers;
-    private readonly TimeProvider _time = time;
-    private readonly IRequestObserver? _observer = observer;
-    private readonly IRequestInterceptor? _interceptor = interceptor;
-    private readonly IThreadTimeQuota? _timeQuota = timeQuota;
-    private readonly BurstWork _deferredWork = deferredWork;
-
     /// <summary>Whether those who come by its listeners are nodes, who are held to no quota.</summary>
     public bool IsForNodes { get; init; }
 
     /// <summary>Whether the broker has withdrawn from its cluster. A request then ends its connection, so that the client asks another broker.</summary>
     public Func<bool>? IsWithdrawn { get; init; }
 
-    public void BeginBurst() => _deferredWork.Begin();
+    public void BeginBurst() => deferredWork.Begin();
 
-    public void EndBurst(long bytes) => _deferredWork.End(bytes);
+    public void EndBurst(long bytes) => deferredWork.End(bytes);
 
     public RequestKind? FindKind(ReadOnlySpan<byte> frame) =>
-        BinaryPrimitives.TryReadInt16BigEndian(frame, out short key) ? _handlers.Find(key) : null;
+        BinaryPrimitives.TryReadInt16BigEndian(frame, out short key) ? handlers.Find(key) : null;
 
     public void Dispatch(Connection connection, Frame frame)
     {
@@ -57,11 +50,11 @@ internal sealed class RequestDispatcher(
                 return;
             }
 
-            ApiHandler? handler = _handlers.Find((short)header.Key);
+            ApiHandler? handler = handlers.Find((short)header.Key);
             if (handler is not null && handler.Serves(header.Version))
             {
                 ReadOnlyMemory<byte> body = reader.PeekRemaining();
-                InterceptedRequest? intercepted = _interceptor?.Intercept(connection.Info, header, handler, body);
+                InterceptedRequest? intercepted = interceptor?.Intercept(connection.Info, header, handler, body);
                 RequestContext context = Admit(connection, frame, header, intercepted ?? (RequestKind)handler, intercepted?.Version ?? header.Version);
                 isAdmitted = true;
                 if (intercepted is null)
@@ -69,7 +62,7 @@ internal sealed class RequestDispatcher(
                     Start(connection, context, handler, body);
                     if (context.TimeQuota is not null)
                     {
-                        context.LeftAt = _time.GetTimestamp();
+                        context.LeftAt = time.GetTimestamp();
                     }
                 }
                 else
@@ -107,9 +100,9 @@ internal sealed class RequestDispatcher(
         {
             Frame = frame,
             Kind = kind,
-            ReceivedAt = _time.GetTimestamp(),
-            Observer = _observer,
-            TimeQuota = _timeQuota is { IsSet: true } ? _timeQuota : null,
+            ReceivedAt = time.GetTimestamp(),
+            Observer = observer,
+            TimeQuota = timeQuota is { IsSet: true } ? timeQuota : null,
             IsOfBroker = IsForNodes,
         };
         connection.ClientId = header.ClientId;

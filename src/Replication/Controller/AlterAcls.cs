@@ -74,14 +74,6 @@ internal static class AlterAcls
         return new Decision<DeleteAclsResponse>([.. records.Values], response);
     }
 
-    /// <summary>The answer that fails all of a request.</summary>
-    public static CreateAclsResponse Failure(CreateAclsRequest request, ApiError error) =>
-        new() { Results = request.Creations.ConvertAll(_ => new CreateAclsResponse.AclCreationResult { ErrorCode = error.Code, ErrorMessage = error.Message }) };
-
-    /// <summary>The answer that fails all of a request.</summary>
-    public static DeleteAclsResponse Failure(DeleteAclsRequest request, ApiError error) =>
-        new() { FilterResults = request.Filters.ConvertAll(_ => new DeleteAclsResponse.DeleteAclsFilterResult { ErrorCode = error.Code, ErrorMessage = error.Message }) };
-
     // A rule is all that it says; only its id is nothing to its users.
     private static AclFilter Identity(AccessControlEntryRecord rule) =>
         new(rule.ResourceType, rule.ResourceName, rule.PatternType, rule.Principal, rule.Host, rule.Operation, rule.PermissionType);

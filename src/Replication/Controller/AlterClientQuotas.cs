@@ -34,9 +34,6 @@ internal static class AlterClientQuotas
         return new Decision<AlterClientQuotasResponse>(records, response);
     }
 
-    /// <summary>The answer that fails all of a request.</summary>
-    public static AlterClientQuotasResponse Failure(AlterClientQuotasRequest request, ApiError error) => new() { Entries = request.Entries.ConvertAll(entry => Answer(entry, error)) };
-
     private static ApiError Check(Entry entry)
     {
         if (entry.Entity.Count == 0)

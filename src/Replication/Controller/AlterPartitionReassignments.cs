@@ -17,17 +17,9 @@ internal sealed class AlterPartitionReassignments(ControllerTurn turn, bool allo
         ControllerTurn turn, AlterPartitionReassignmentsRequest request) =>
         new AlterPartitionReassignments(turn, request.AllowReplicationFactorChange).Decide(request);
 
-    /// <summary>The answer that fails the request.</summary>
-    public static AlterPartitionReassignmentsResponse Failure(AlterPartitionReassignmentsRequest request, ApiError error) => new()
-    {
-        AllowReplicationFactorChange = request.AllowReplicationFactorChange,
-        ErrorCode = error.Code,
-        ErrorMessage = error.Message,
-    };
-
     private Decision<AlterPartitionReassignmentsResponse> Decide(AlterPartitionReassignmentsRequest request)
     {
-        AlterPartitionReassignmentsResponse response = Failure(request, ApiError.None);
+        AlterPartitionReassignmentsResponse response = new() { AllowReplicationFactorChange = request.AllowReplicationFactorChange, ErrorMessage = null };
         foreach (AlterPartitionReassignmentsRequest.ReassignableTopic topic in request.Topics)
         {
             response.Responses.Add(new AlterPartitionReassignmentsResponse.ReassignableTopicResponse

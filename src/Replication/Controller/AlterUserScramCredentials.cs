@@ -43,10 +43,6 @@ internal static class AlterUserScramCredentials
         return new Decision<AlterUserScramCredentialsResponse>(records, new AlterUserScramCredentialsResponse { Results = results });
     }
 
-    /// <summary>The answer that fails all of a request.</summary>
-    public static AlterUserScramCredentialsResponse Failure(AlterUserScramCredentialsRequest request, ApiError error) =>
-        new() { Results = [.. NamesIn(request).Distinct().Select(name => Answer(name, error))] };
-
     private static IEnumerable<string> NamesIn(AlterUserScramCredentialsRequest request) =>
         request.Deletions.Select(deletion => deletion.Name).Concat(request.Upsertions.Select(upsertion => upsertion.Name));
 

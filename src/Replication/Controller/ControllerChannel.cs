@@ -25,8 +25,10 @@ public sealed class ControllerChannel(
         PeerRequest<TResponse> request, CancellationToken cancellation = default)
         where TResponse : class, IWireMessage<TResponse>
     {
-        if (local.IsActive && await local.AnswerAsync(request.Build(request.MaxVersion), request.MaxVersion, cancellation).ConfigureAwait(false) is { } answer)
+        // An envelope needs the handlers of a controller's listener. Its sender calls the local handler itself when it retries.
+        if (local.IsActive && request.Key != ApiKey.Envelope)
         {
+            TResponse answer = await local.HandleAsync(request.Build(request.MaxVersion), request.MaxVersion, null, cancellation).ConfigureAwait(false);
             return PeerAnswer<TResponse>.Of(answer, request.MaxVersion);
         }
         return await _remote.SendAsync(request, cancellation).ConfigureAwait(false);

@@ -11,9 +11,11 @@ internal static class ControllerRegistrations
     {
         if (!turn.MetadataVersion.HasControllerRegistration)
         {
-            return Decision<ControllerRegistrationResponse>.Unchanged(Failure(new ApiError(
-                ErrorCode.UnsupportedVersion,
-                turn.MetadataVersion.DescribeTooOld("The registration of controllers", MetadataVersion.ControllerRegistrationLevel))));
+            return Decision<ControllerRegistrationResponse>.Unchanged(new()
+            {
+                ErrorCode = ErrorCode.UnsupportedVersion,
+                ErrorMessage = turn.MetadataVersion.DescribeTooOld("The registration of controllers", MetadataVersion.ControllerRegistrationLevel),
+            });
         }
         var record = new RegisterControllerRecord
         {
@@ -48,15 +50,9 @@ internal static class ControllerRegistrations
                 ? new ApiError(ErrorCode.ControllerIdNotRegistered, $"Controller ID {request.ControllerId} is not currently registered.")
                 : ApiError.None;
         return error.IsError
-            ? Decision<UnregisterControllerResponse>.Unchanged(UnregisterFailure(error))
+            ? Decision<UnregisterControllerResponse>.Unchanged(new() { ErrorCode = error.Code, ErrorMessage = error.Message })
             : new Decision<UnregisterControllerResponse>(
                 [new MetadataRecord(new UnregisterControllerRecord { ControllerId = request.ControllerId }, 0)],
                 new UnregisterControllerResponse { ErrorMessage = null });
     }
-
-    /// <summary>The answer that fails a registration.</summary>
-    public static ControllerRegistrationResponse Failure(ApiError error) => new() { ErrorCode = error.Code, ErrorMessage = error.Message };
-
-    /// <summary>The answer that fails a removal.</summary>
-    public static UnregisterControllerResponse UnregisterFailure(ApiError error) => new() { ErrorCode = error.Code, ErrorMessage = error.Message };
 }

@@ -77,6 +77,10 @@ public readonly record struct Decision<TResponse>(IReadOnlyList<MetadataRecord> 
     /// <summary>A line that the administrator of the cluster should read once the records are in the log; null if there is none.</summary>
     public string? Notice { get; init; }
 
+    /// <summary>The same decision without the type of its response.</summary>
+    public static implicit operator Decision<object>(Decision<TResponse> decision) =>
+        new(decision.Records, decision.Response!) { MayBeSplit = decision.MayBeSplit, Sessions = decision.Sessions, Notice = decision.Notice };
+
     /// <summary>A decision that changes nothing.</summary>
     public static Decision<TResponse> Unchanged(TResponse response) => new([], response);
 }

@@ -12,12 +12,6 @@ internal sealed class CreatePartitions(ControllerTurn turn)
     public static Decision<CreatePartitionsResponse> Decide(ControllerTurn turn, CreatePartitionsRequest request) =>
         new CreatePartitions(turn).Decide(request);
 
-    /// <summary>The answer that fails all topics of a request.</summary>
-    public static CreatePartitionsResponse Failure(CreatePartitionsRequest request, ApiError error) => new()
-    {
-        Results = [.. request.Topics.Select(topic => topic.Name).Distinct().Select(name => Result(name, error))],
-    };
-
     private Decision<CreatePartitionsResponse> Decide(CreatePartitionsRequest request)
     {
         var response = new CreatePartitionsResponse();

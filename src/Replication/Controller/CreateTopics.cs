@@ -20,8 +20,7 @@ internal sealed class CreateTopics(ControllerTurn turn, CreateTopicsRequest requ
         var response = new CreateTopicsResponse();
         if (TotalPartitions() > MaxPartitionsPerRequest)
         {
-            var error = new ApiError(ErrorCode.PolicyViolation, "Excessively large number of partitions per request.");
-            return Decision<CreateTopicsResponse>.Unchanged(Failure(request, error));
+            return Decision<CreateTopicsResponse>.Unchanged(request.AddErrors(response, ErrorCode.PolicyViolation, "Excessively large number of partitions per request."));
         }
         HashSet<string> duplicates = Duplicates.Of(request.Topics.Select(topic => topic.Name));
         foreach (CreateTopicsRequest.CreatableTopic topic in request.Topics)
@@ -37,12 +36,6 @@ internal sealed class CreateTopics(ControllerTurn turn, CreateTopicsRequest requ
         }
         return new Decision<CreateTopicsResponse>(request.ValidateOnly ? [] : _records, response);
     }
-
-    /// <summary>The answer that fails all topics of a request.</summary>
-    public static CreateTopicsResponse Failure(CreateTopicsRequest request, ApiError error) => new()
-    {
-        Topics = [.. request.Topics.Select(topic => topic.Name).Distinct().Select(name => Failed(name, error))],
-    };
 
     private long TotalPartitions() => request.Topics.Sum(topic => topic.Assignments.Count > 0
         ? topic.Assignments.Count

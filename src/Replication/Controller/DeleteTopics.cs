@@ -20,18 +20,9 @@ internal sealed class DeleteTopics(ControllerTurn turn)
             ApiError disabled = version < 3
                 ? new ApiError(ErrorCode.InvalidRequest, "This version does not support topic deletion.")
                 : new ApiError(ErrorCode.TopicDeletionDisabled);
-            return Decision<DeleteTopicsResponse>.Unchanged(Failure(request, disabled));
+            return Decision<DeleteTopicsResponse>.Unchanged(request.ErrorResponse(version, disabled.Code, disabled.Message));
         }
         return new DeleteTopics(turn).Decide(request);
-    }
-
-    /// <summary>The answer that fails all topics of a request.</summary>
-    public static DeleteTopicsResponse Failure(DeleteTopicsRequest request, ApiError error)
-    {
-        var response = new DeleteTopicsResponse();
-        response.Responses.AddRange(request.TopicNames.Select(name => Result(name, Uuid.Zero, error)));
-        response.Responses.AddRange(request.Topics.Select(topic => Result(topic.Name, topic.TopicId, error)));
-        return response;
     }
 
     private Decision<DeleteTopicsResponse> Decide(DeleteTopicsRequest request)

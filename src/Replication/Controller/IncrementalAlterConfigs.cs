@@ -20,12 +20,6 @@ internal sealed class IncrementalAlterConfigs(ControllerTurn turn)
         ControllerTurn turn,
         IncrementalAlterConfigsRequest request) => new IncrementalAlterConfigs(turn).Decide(request);
 
-    /// <summary>The answer that fails all resources of a request.</summary>
-    public static IncrementalAlterConfigsResponse Failure(IncrementalAlterConfigsRequest request, ApiError error) => new()
-    {
-        Responses = [.. request.Resources.Select(resource => Result(ResourceOf(resource), error))],
-    };
-
     private Decision<IncrementalAlterConfigsResponse> Decide(IncrementalAlterConfigsRequest request)
     {
         var response = new IncrementalAlterConfigsResponse();

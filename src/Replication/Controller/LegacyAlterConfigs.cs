@@ -21,12 +21,6 @@ internal static class LegacyAlterConfigs
         });
     }
 
-    /// <summary>The answer that fails all resources of a request.</summary>
-    public static AlterConfigsResponse Failure(AlterConfigsRequest request, ApiError error) => new()
-    {
-        Responses = request.Resources.ConvertAll(resource => Result(resource.ResourceType, resource.ResourceName, error)),
-    };
-
     private static IncrementalAlterConfigsRequest.AlterConfigsResource ToIncremental(ControllerTurn turn, AlterConfigsRequest.AlterConfigsResource resource)
     {
         var key = new ConfigResource((ConfigResourceType)resource.ResourceType, resource.ResourceName);

@@ -14,9 +14,6 @@ internal static class UnregisterBroker
                 MayBeSplit = true,
                 Sessions = _ => turn.Sessions.Without(broker.Id),
             }
-            : Decision<UnregisterBrokerResponse>.Unchanged(Failure(new ApiError(
-                ErrorCode.BrokerIdNotRegistered, $"Broker ID {request.BrokerId} is not currently registered")));
-
-    /// <summary>The answer that fails the request.</summary>
-    public static UnregisterBrokerResponse Failure(ApiError error) => new() { ErrorCode = error.Code, ErrorMessage = error.Message };
+            : Decision<UnregisterBrokerResponse>.Unchanged(
+                new() { ErrorCode = ErrorCode.BrokerIdNotRegistered, ErrorMessage = $"Broker ID {request.BrokerId} is not currently registered" });
 }

@@ -20,10 +20,6 @@ internal sealed class UpdateFeatures(ControllerTurn turn)
     public static Decision<UpdateFeaturesResponse> Decide(ControllerTurn turn, UpdateFeaturesRequest request, short version) =>
         new UpdateFeatures(turn).Decide(request, version);
 
-    /// <summary>The answer that fails the request.</summary>
-    public static UpdateFeaturesResponse Failure(ApiError error) =>
-        new() { ErrorCode = error.Code, ErrorMessage = error.Message };
-
     private Decision<UpdateFeaturesResponse> Decide(UpdateFeaturesRequest request, short version)
     {
         foreach (UpdateFeaturesRequest.FeatureUpdateKey update in request.FeatureUpdates)
@@ -49,9 +45,11 @@ internal sealed class UpdateFeatures(ControllerTurn turn)
         return new Decision<UpdateFeaturesResponse>(request.ValidateOnly ? [] : _records, response);
     }
 
-    private static Decision<UpdateFeaturesResponse> Refuse(string problem) => Decision<UpdateFeaturesResponse>.Unchanged(Failure(new ApiError(
-        ErrorCode.InvalidUpdateVersion,
-        $"The update failed for all features since the following feature had an error: {problem}")));
+    private static Decision<UpdateFeaturesResponse> Refuse(string problem) => Decision<UpdateFeaturesResponse>.Unchanged(new()
+    {
+        ErrorCode = ErrorCode.InvalidUpdateVersion,
+        ErrorMessage = $"The update failed for all features since the following feature had an error: {problem}",
+    });
 
     /// <summary>
     /// An upgrade to all that a release of Kafka has, as by <c>kafka-features upgrade --release-version</c>, names features that are missing here:

@@ -3,7 +3,6 @@ using Compat.Brokers.Requests;
 using Compat.Client.Peers;
 using Compat.Testing.Cluster;
 using Compat.Wire;
-using Compat.Wire.Messages;
 
 namespace Compat.Testing.Traffic;
 
@@ -31,7 +30,7 @@ internal sealed class TrafficRecorder(TrafficLog log, LiveMembers members, int b
         members.OnAnswered(request);
         var reader = new WireReader(request.Frame.Memory);
         RequestHeader.Read(ref reader, request.ClientId);
-        object body = handler.Decode(reader.PeekRemaining(), request.ApiVersion);
+        var names = new RequestNames((IRequest)handler.Decode(reader.PeekRemaining(), request.ApiVersion), request.ApiVersion, topicOf);
         TimeSpan duration = time.GetElapsedTime(request.ReceivedAt);
         var faulty = request.Kind as FaultyRequest;
         log.Add(new KafkaRequest
@@ -40,8 +39,8 @@ internal sealed class TrafficRecorder(TrafficLog log, LiveMembers members, int b
             Version = request.ApiVersion,
             Client = request.ClientId ?? "",
             Broker = broker,
-            Topics = [.. RequestTopics.Of(body, topicOf).Distinct()],
-            Group = GroupOf(body),
+            Topics = [.. names.Topics.Distinct()],
+            Group = names.Groups.FirstOrDefault(),
             Errors = request.Response is IResponse response ? [.. ErrorsOf(response).Select(error => error.KafkaName())] : [],
             IsAnswered = request.Response is not null && faulty is not { TakesAnswer: true },
             Fault = faulty?.Effect.ToString(),
@@ -51,23 +50,4 @@ internal sealed class TrafficRecorder(TrafficLog log, LiveMembers members, int b
     }
 
     private static ApiHandler? HandlerOf(RequestContext request) => request.Kind as ApiHandler ?? (request.Kind as InterceptedRequest)?.Handler;
-
-    private static string? GroupOf(object request) => request switch
-    {
-        JoinGroupRequest join => join.GroupId,
-        SyncGroupRequest sync => sync.GroupId,
-        HeartbeatRequest heartbeat => heartbeat.GroupId,
-        LeaveGroupRequest leave => leave.GroupId,
-        OffsetCommitRequest commit => commit.GroupId,
-        OffsetFetchRequest { Groups: [{ } group, ..] } => group.GroupId,
-        OffsetFetchRequest fetch => fetch.GroupId,
-        TxnOffsetCommitRequest commit => commit.GroupId,
-        AddOffsetsToTxnRequest add => add.GroupId,
-        ConsumerGroupHeartbeatRequest heartbeat => heartbeat.GroupId,
-        ShareGroupHeartbeatRequest heartbeat => heartbeat.GroupId,
-        ShareFetchRequest fetch => fetch.GroupId,
-        ShareAcknowledgeRequest acknowledge => acknowledge.GroupId,
-        StreamsGroupHeartbeatRequest heartbeat => heartbeat.GroupId,
-        _ => null,
-    };
 }

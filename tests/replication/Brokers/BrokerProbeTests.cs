@@ -63,7 +63,7 @@ public sealed class BrokerProbeTests : IDisposable
     {
         var peers = new SomePeers { Failures = { ["host2"] = PeerFailure.Unreachable } };
         MetadataImage image = _loader.Image;
-        await _controller.HeartbeatBrokerAsync(new() { BrokerId = 2, BrokerEpoch = 10, CurrentMetadataOffset = 100 }, 5);
+        await _controller.HandleAsync(new BrokerHeartbeatRequest { BrokerId = 2, BrokerEpoch = 10, CurrentMetadataOffset = 100 }, caller: new(ConnectionId: 5));
         await new BrokerProbe(_controller, peers, "PLAINTEXT").RunAsync(image);
         Assert.True(_loader.Image.Cluster.IsActive(2));
     }

@@ -97,7 +97,7 @@ public class QuorumControllerTests
     {
         Node node = await StartAsync();
         _cluster.HoldCommits();
-        ValueTask<CreateTopicsResponse> creation = node.Controller.CreateTopicsAsync(Request("a", timeoutMs: 1_000));
+        ValueTask<CreateTopicsResponse> creation = node.Controller.HandleAsync(Request("a", timeoutMs: 1_000));
         _time.Advance(TimeSpan.FromMilliseconds(1_001));
         Assert.Equal(ErrorCode.RequestTimedOut, (await creation).Topics[0].ErrorCode);
     }
@@ -110,7 +110,7 @@ public class QuorumControllerTests
         other.Quorum.Start(other.Loader);
         Assert.False(other.Controller.IsActive);
         Assert.Equal(ErrorCode.NotController, await CreateAsync(other, "a"));
-        Assert.Equal(ErrorCode.NotController, (await other.Controller.AllocateProducerIdsAsync(new())).ErrorCode);
+        Assert.Equal(ErrorCode.NotController, (await other.Controller.HandleAsync(new AllocateProducerIdsRequest())).ErrorCode);
         Assert.Equal(ErrorCode.None, await CreateAsync(leader, "a"));
         Assert.True(other.Loader.Image.Topics.TryGet("a", out _));
     }
@@ -163,7 +163,7 @@ public class QuorumControllerTests
             NumPartitions = 10,
             ReplicationFactor = 1,
         }));
-        CreateTopicsResponse response = await node.Controller.CreateTopicsAsync(request);
+        CreateTopicsResponse response = await node.Controller.HandleAsync(request);
         Assert.All(response.Topics, topic => Assert.Equal(ErrorCode.None, topic.ErrorCode));
         Assert.Equal(10_000, node.Loader.Image.Topics.PartitionCount);
     }
@@ -215,8 +215,8 @@ public class QuorumControllerTests
         Node node = await StartAsync();
         for (int id = 2; id <= brokers; id++)
         {
-            long epoch = (await node.Controller.RegisterBrokerAsync(Registrations.Request(id), 4)).BrokerEpoch;
-            await node.Controller.HeartbeatBrokerAsync(new() { BrokerId = id, BrokerEpoch = epoch, CurrentMetadataOffset = epoch }, null);
+            long epoch = (await node.Controller.HandleAsync(Registrations.Request(id), 4)).BrokerEpoch;
+            await node.Controller.HandleAsync(new BrokerHeartbeatRequest { BrokerId = id, BrokerEpoch = epoch, CurrentMetadataOffset = epoch });
         }
 
         var creator = new AutoTopicCreator(
@@ -251,16 +251,16 @@ public class QuorumControllerTests
     {
         Node node = Make(1, minInsyncReplicas);
         node.Quorum.Start(node.Loader);
-        BrokerRegistrationResponse registered = await node.Controller.RegisterBrokerAsync(Registrations.Request(1, incarnation: ++_incarnations), 4);
+        BrokerRegistrationResponse registered = await node.Controller.HandleAsync(Registrations.Request(1, incarnation: ++_incarnations), 4);
         Assert.Equal(ErrorCode.None, registered.ErrorCode);
-        BrokerHeartbeatResponse heartbeat = await node.Controller.HeartbeatBrokerAsync(
-            new() { BrokerId = 1, BrokerEpoch = registered.BrokerEpoch, CurrentMetadataOffset = registered.BrokerEpoch }, null);
+        BrokerHeartbeatResponse heartbeat = await node.Controller.HandleAsync(
+            new BrokerHeartbeatRequest { BrokerId = 1, BrokerEpoch = registered.BrokerEpoch, CurrentMetadataOffset = registered.BrokerEpoch });
         Assert.False(heartbeat.IsFenced);
         return node;
     }
 
     private static async Task<AllocateProducerIdsResponse> AllocateAsync(Node node) =>
-        await node.Controller.AllocateProducerIdsAsync(new() { BrokerId = 1, BrokerEpoch = node.Loader.Image.Cluster.Brokers[1].Epoch });
+        await node.Controller.HandleAsync(new AllocateProducerIdsRequest { BrokerId = 1, BrokerEpoch = node.Loader.Image.Cluster.Brokers[1].Epoch });
 
     private Node Make(int id, int minInsyncReplicas = 1)
     {
@@ -279,7 +279,7 @@ public class QuorumControllerTests
     };
 
     private static async Task<ErrorCode> CreateAsync(Node node, string name) =>
-        (await node.Controller.CreateTopicsAsync(Request(name))).Topics[0].ErrorCode;
+        (await node.Controller.HandleAsync(Request(name))).Topics[0].ErrorCode;
 
     private sealed class NoPeers : IPeers
     {

@@ -85,7 +85,7 @@ public sealed class QuorumControllerTimersTests : IDisposable
     {
         await JoinAsync(2);
         await JoinAsync(3);
-        await _controller.CreateTopicsAsync(new()
+        await _controller.HandleAsync(new CreateTopicsRequest
         {
             Topics = [new() { Name = "t", NumPartitions = -1, ReplicationFactor = -1, Assignments = [new() { BrokerIds = [2, 3] }] }],
         });
@@ -108,18 +108,18 @@ public sealed class QuorumControllerTimersTests : IDisposable
 
     private async Task JoinAsync(int id)
     {
-        Assert.Equal(ErrorCode.None, (await _controller.RegisterBrokerAsync(Registrations.Request(id), 4)).ErrorCode);
+        Assert.Equal(ErrorCode.None, (await _controller.HandleAsync(Registrations.Request(id), 4)).ErrorCode);
         await HearAsync(id);
         Assert.True(_loader.Image.Cluster.IsActive(id));
     }
 
-    private async Task HearAsync(int id) => Assert.Equal(ErrorCode.None, (await _controller.HeartbeatBrokerAsync(Heartbeat(id), id)).ErrorCode);
+    private async Task HearAsync(int id) => Assert.Equal(ErrorCode.None, (await _controller.HandleAsync(Heartbeat(id), caller: new(ConnectionId: id))).ErrorCode);
 
     private async Task FenceAsync(int id)
     {
         BrokerHeartbeatRequest request = Heartbeat(id);
         request.WantFence = true;
-        Assert.True((await _controller.HeartbeatBrokerAsync(request, id)).IsFenced);
+        Assert.True((await _controller.HandleAsync(request, caller: new(ConnectionId: id))).IsFenced);
     }
 
     private BrokerHeartbeatRequest Heartbeat(int id) => new()
@@ -133,7 +133,7 @@ public sealed class QuorumControllerTimersTests : IDisposable
     {
         TopicImage topic = _loader.Image.Topics.ByName.GetValueOrDefault("t")!;
         PartitionRegistration partition = topic.Partitions[0];
-        AlterPartitionResponse response = await _controller.AlterPartitionAsync(new()
+        AlterPartitionResponse response = await _controller.HandleAsync(new AlterPartitionRequest
         {
             BrokerId = leader,
             BrokerEpoch = _loader.Image.Cluster.Brokers[leader].Epoch,

@@ -115,7 +115,7 @@ public class AccessRuleTests
         FetchResponse first = await SessionAsync(0, 0);
         Assert.Equal(ErrorCode.None, (await SessionAsync(first.SessionId, 1)).ErrorCode);
 
-        await broker.Parts.Controller.CreateAclsAsync(new() { Creations = [Of(MemoryBroker.Topic, principal: "User:ANONYMOUS", permission: Deny)] });
+        await broker.Parts.Controller.HandleAsync(new CreateAclsRequest { Creations = [Of(MemoryBroker.Topic, principal: "User:ANONYMOUS", permission: Deny)] });
 
         Assert.Equal(ErrorCode.FetchSessionIdNotFound, (await SessionAsync(first.SessionId, 2)).ErrorCode);
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, (await SessionAsync(0, 0)).Responses[0].Partitions[0].ErrorCode);
@@ -132,7 +132,7 @@ public class AccessRuleTests
         await broker.CreateTopicAsync("public", 1);
         Rule secret = Of(MemoryBroker.Topic, principal: "User:ANONYMOUS");
         secret.Host = "10.0.0.1";
-        await broker.Parts.Controller.CreateAclsAsync(new() { Creations = [secret, Of("public", principal: "User:ANONYMOUS")] });
+        await broker.Parts.Controller.HandleAsync(new CreateAclsRequest { Creations = [secret, Of("public", principal: "User:ANONYMOUS")] });
         using TestClient reader = await broker.ConnectAsync(IPAddress.Parse("10.0.0.1")), other = await broker.ConnectAsync(IPAddress.Parse("10.0.0.2"));
         int session = (await FetchAsync(reader, 0, 0, broker.TopicId)).SessionId;
 
@@ -148,7 +148,7 @@ public class AccessRuleTests
         await broker.CreateTopicAsync("public", 1);
         using TestClient first = await broker.ConnectAsync(), second = await broker.ConnectAsync();
         int session = (await FetchAsync(first, 0, 0, broker.TopicId)).SessionId;
-        await broker.Parts.Controller.CreateAclsAsync(new() { Creations = [Of(MemoryBroker.Topic, principal: "User:ANONYMOUS", permission: Deny)] });
+        await broker.Parts.Controller.HandleAsync(new CreateAclsRequest { Creations = [Of(MemoryBroker.Topic, principal: "User:ANONYMOUS", permission: Deny)] });
 
         Assert.Equal(ErrorCode.None, (await FetchAsync(second, 0, 0, broker.IdOf("public"))).ErrorCode);
         Assert.Equal(ErrorCode.FetchSessionIdNotFound, (await FetchAsync(second, session, 1)).ErrorCode);
@@ -175,7 +175,7 @@ public class AccessRuleTests
         secret.Host = "10.0.0.1";
         Rule group = Of("g", principal: "User:ANONYMOUS");
         group.ResourceType = Group;
-        await broker.Parts.Controller.CreateAclsAsync(new() { Creations = [secret, group] });
+        await broker.Parts.Controller.HandleAsync(new CreateAclsRequest { Creations = [secret, group] });
         using TestClient reader = await broker.ConnectAsync(IPAddress.Parse("10.0.0.1")), other = await broker.ConnectAsync(IPAddress.Parse("10.0.0.2"));
         Assert.Equal(ErrorCode.None, await ShareAsync(reader, "m", 0, broker.TopicId));
 
@@ -194,19 +194,19 @@ public class AccessRuleTests
         await broker.CreateTopicAsync("orders-secret", 1);
         Rule group = Of("g", principal: "User:ANONYMOUS");
         group.ResourceType = Group;
-        await broker.Parts.Controller.CreateAclsAsync(new() { Creations = [group, Of(MemoryBroker.Topic, principal: "User:ANONYMOUS")] });
+        await broker.Parts.Controller.HandleAsync(new CreateAclsRequest { Creations = [group, Of(MemoryBroker.Topic, principal: "User:ANONYMOUS")] });
         using TestClient client = await broker.ConnectAsync();
         await client.FindAsync("g");
         ConsumerGroupHeartbeatResponse joined = await BeatAsync(0);
         Assert.Equal([broker.TopicId], joined.Assignment!.TopicPartitions.Select(topic => topic.TopicId));
 
         // A change of the rules holds with the next heartbeat.
-        await broker.Parts.Controller.CreateAclsAsync(new() { Creations = [Of("orders-", Prefixed, "User:ANONYMOUS")] });
+        await broker.Parts.Controller.HandleAsync(new CreateAclsRequest { Creations = [Of("orders-", Prefixed, "User:ANONYMOUS")] });
         ConsumerGroupHeartbeatResponse more = await BeatAsync(joined.MemberEpoch, joined);
         Assert.Equal(2, more.Assignment!.TopicPartitions.Count);
         Rule hides = Of(MemoryBroker.Topic, principal: "User:ANONYMOUS", permission: Deny);
         hides.Operation = (sbyte)AclOperation.Describe;
-        await broker.Parts.Controller.CreateAclsAsync(new() { Creations = [hides] });
+        await broker.Parts.Controller.HandleAsync(new CreateAclsRequest { Creations = [hides] });
         Assert.Equal([broker.IdOf("orders-secret")], (await BeatAsync(more.MemberEpoch, more)).Assignment!.TopicPartitions.Select(topic => topic.TopicId));
 
         Task<ConsumerGroupHeartbeatResponse> BeatAsync(int epoch, ConsumerGroupHeartbeatResponse? told = null)
@@ -234,7 +234,7 @@ public class AccessRuleTests
         await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer);
         await broker.CreateTopicAsync("hidden", 1);
         await broker.CreateTopicAsync("secret", 1);
-        await broker.Parts.Controller.CreateAclsAsync(new() { Creations = [Of(MemoryBroker.Topic, principal: "User:ANONYMOUS")] });
+        await broker.Parts.Controller.HandleAsync(new CreateAclsRequest { Creations = [Of(MemoryBroker.Topic, principal: "User:ANONYMOUS")] });
         using TestClient client = await broker.ConnectAsync();
 
         DescribeTopicPartitionsResponse first = await PageAsync(null);
@@ -275,7 +275,7 @@ public class AccessRuleTests
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer);
         using TestClient client = await broker.ConnectAsync();
-        await broker.Parts.Controller.CreateAclsAsync(new() { Creations = [Of(MemoryBroker.Topic, principal: "User:ANONYMOUS")] });
+        await broker.Parts.Controller.HandleAsync(new CreateAclsRequest { Creations = [Of(MemoryBroker.Topic, principal: "User:ANONYMOUS")] });
 
         MetadataResponse asked = await client.AskAsync<MetadataRequest, MetadataResponse>(new() { Topics = null, IncludeTopicAuthorizedOperations = true }, 12);
         MetadataResponse notAsked = await client.AskAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12);

@@ -7,6 +7,7 @@ using Compat.Replication.Metadata;
 using Compat.Server.Tests.Configuration;
 using Compat.Server.Tests.Hosting;
 using Compat.Wire;
+using Compat.Wire.Messages;
 using Rule = Compat.Wire.Messages.CreateAclsRequest.AclCreation;
 
 namespace Compat.Server.Tests.Access;
@@ -110,7 +111,7 @@ public class AuthorizerTests
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync();
         await broker.UpgradeAsync();
-        Assert.All((await broker.Parts.Controller.CreateAclsAsync(new() { Creations = [.. rules] })).Results, result => Assert.Equal(ErrorCode.None, result.ErrorCode));
+        Assert.All((await broker.Parts.Controller.HandleAsync(new CreateAclsRequest { Creations = [.. rules] })).Results, result => Assert.Equal(ErrorCode.None, result.ErrorCode));
         MetadataImage image = broker.Parts.Image;
         return new Authorizer(() => image, new AuthorizerConfig { SuperUsers = new HashSet<string> { "User:root" }, AllowsWithoutRule = allowsWithoutRule });
     }

@@ -108,10 +108,10 @@ public class DenialTests
             Operation = (sbyte)operation,
             PermissionType = 3,
         };
-        await broker.Parts.Controller.CreateAclsAsync(new() { Creations = [rule] });
+        await broker.Parts.Controller.HandleAsync(new CreateAclsRequest { Creations = [rule] });
     }
 
-    private sealed class GroupWithTarget : ApiHandler<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>
+    private sealed class GroupWithTarget() : ApiHandler<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(ConsumerGroupDescribeRequest.UpToV1)
     {
         public override ValueTask<ConsumerGroupDescribeResponse?> HandleAsync(ConsumerGroupDescribeRequest request, RequestContext context) => new(new ConsumerGroupDescribeResponse
         {

@@ -64,8 +64,8 @@ internal sealed class EchoBroker : IAsyncDisposable
             Operation = AnyOfAll,
             PermissionType = AnyOfAll,
         };
-        await _broker.Parts.Controller.DeleteAclsAsync(new() { Filters = [all] });
-        CreateAclsResponse response = await _broker.Parts.Controller.CreateAclsAsync(new()
+        await _broker.Parts.Controller.HandleAsync(new DeleteAclsRequest { Filters = [all] });
+        CreateAclsResponse response = await _broker.Parts.Controller.HandleAsync(new CreateAclsRequest
         {
             Creations = [.. rules.Select(rule => new CreateAclsRequest.AclCreation
             {

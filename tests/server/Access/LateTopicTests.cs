@@ -98,7 +98,7 @@ public class LateTopicTests
     /// <summary>The broker's handlers behind checks that do not know the topic yet, for clients that have all rights but those to it.</summary>
     private static async Task<TestServer> StartAsync(MemoryBroker broker, params ApiKey[] apis)
     {
-        await broker.Parts.Controller.CreateAclsAsync(new() { Creations = [Allow(AclResourceType.Group), Allow(AclResourceType.TransactionalId)] });
+        await broker.Parts.Controller.HandleAsync(new CreateAclsRequest { Creations = [Allow(AclResourceType.Group), Allow(AclResourceType.TransactionalId)] });
         MetadataImage shown = broker.Parts.Image;
         await broker.CreateTopicAsync(Late, 1);
         var config = new AuthorizerConfig { SuperUsers = new HashSet<string>(), AllowsWithoutRule = false };

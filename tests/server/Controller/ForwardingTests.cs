@@ -36,7 +36,7 @@ public class ForwardingTests
     public async Task The_controller_says_how_long_a_client_waits_that_is_over_its_quota_and_the_broker_takes_nothing_of_it_meanwhile()
     {
         await using ControllerFixture fixture = await ControllerFixture.StartAsync();
-        await fixture.Node.Broker.Parts.Controller.AlterClientQuotasAsync(new()
+        await fixture.Node.Broker.Parts.Controller.HandleAsync(new AlterClientQuotasRequest
         {
             Entries = [new() { Entity = [new() { EntityType = "user", EntityName = "ANONYMOUS" }], Ops = [new() { Key = "controller_mutation_rate", Value = 1 }] }],
         });
@@ -110,7 +110,7 @@ public class ForwardingTests
     {
         await using ControllerFixture fixture = await ControllerFixture.StartAsync();
         QuorumController controller = fixture.Node.Broker.Parts.Controller;
-        var handlers = new ApiHandlers([new LosesOffice(new CreateTopicsHandler(controller, fixture.Node.Broker.Parts.Quotas), times: 1)]);
+        var handlers = new ApiHandlers([new LosesOffice(new ControllerApis(controller, fixture.Node.Broker.Parts.Quotas).Decided(CreateTopicsRequest.UpToV7, 6), times: 1)]);
         var envelopes = new EnvelopeHandler(controller, () => handlers);
         EnvelopeRequest request = Envelope(ApiKey.CreateTopics, 7, OneTopic());
         Assert.Equal(ErrorCode.NotController, (await envelopes.HandleAsync(request, TestMetadata.Request(ApiKey.Envelope, 0)))!.ErrorCode);
@@ -125,7 +125,7 @@ public class ForwardingTests
         QuorumController controller = fixture.Node.Broker.Parts.Controller;
         var forwarder = new Forwarder(controller, broker.Channel, fixture.Node.Broker.Parts.Loader, TimeSpan.FromSeconds(30), TimeProvider.System);
         CreateTopicsResponse? response = await forwarder.CarryOutAsync(
-            OneTopic(), TestMetadata.Request(ApiKey.CreateTopics, 7), new LosesOffice(new CreateTopicsHandler(controller, fixture.Node.Broker.Parts.Quotas), times: 2));
+            OneTopic(), TestMetadata.Request(ApiKey.CreateTopics, 7), new LosesOffice(new ControllerApis(controller, fixture.Node.Broker.Parts.Quotas).Decided(CreateTopicsRequest.UpToV7, 6), times: 2));
         Assert.Equal(ErrorCode.None, response!.Topics[0].ErrorCode);
         Assert.Equal(1, fixture.Image.Topics.Count);
     }
@@ -187,7 +187,7 @@ public class ForwardingTests
     }
 
     /// <summary>What a controller answers that has lost its office, so many times.</summary>
-    private sealed class LosesOffice(CreateTopicsHandler next, int times) : ApiHandler<CreateTopicsRequest, CreateTopicsResponse>
+    private sealed class LosesOffice(ApiHandler<CreateTopicsRequest, CreateTopicsResponse> next, int times) : ApiHandler<CreateTopicsRequest, CreateTopicsResponse>(CreateTopicsRequest.UpToV7)
     {
         private int _left = times;
 
@@ -215,7 +215,7 @@ public class ForwardingTests
                 peers);
             TimeSpan patience = port is null ? TimeSpan.FromMilliseconds(1) : TimeSpan.FromSeconds(30);
             CreateTopics = new ForwardingHandler<CreateTopicsRequest, CreateTopicsResponse>(
-                new CreateTopicsHandler(_inactive, parts.Quotas), new Forwarder(_inactive, Channel, parts.Loader, patience, TimeProvider.System));
+                new ControllerApis(_inactive, parts.Quotas).Decided(CreateTopicsRequest.UpToV7, 6), new Forwarder(_inactive, Channel, parts.Loader, patience, TimeProvider.System));
         }
 
         public ControllerChannel Channel { get; }

@@ -56,7 +56,7 @@ internal sealed class DataFixture : IAsyncDisposable
                 lookup,
                 new TransactionGate(Participation, Time, () => true, TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(100)),
                 new TimestampWarnings(Time, NullLogger.Instance)),
-            new FetchHandler(lookup, new PreferredReplicas(() => _image.Cluster), Sessions, _deadlines, new BurstWork(), maxBytes: 55 * 1024 * 1024),
+            new FetchHandler(lookup, new PreferredReplicas(() => _image.Cluster), Sessions, _deadlines, new BurstWork(), fetchMaxBytes: 55 * 1024 * 1024),
             new ListOffsetsHandler(lookup),
             new DeleteRecordsHandler(lookup),
             new OffsetForLeaderEpochHandler(lookup),

@@ -125,8 +125,8 @@ public class ApiVersionsTests
             ServedByController = (key, min, _) => key == ApiKey.CreateTopics ? (min, (short)6) : null,
         };
         await using var server = new TestServer(
-            new ForwardingHandler<CreateTopicsRequest, CreateTopicsResponse>(new CreateTopicsHandler(null!, null!), forwarder),
-            new ForwardingHandler<UnregisterControllerRequest, UnregisterControllerResponse>(new UnregisterControllerHandler(null!), forwarder));
+            new ForwardingHandler<CreateTopicsRequest, CreateTopicsResponse>(new ControllerApis(null!, null!).Decided(CreateTopicsRequest.UpToV7, 6), forwarder),
+            new ForwardingHandler<UnregisterControllerRequest, UnregisterControllerResponse>(new ControllerApis(null!, null!).Decided(UnregisterControllerRequest.UpToV0), forwarder));
         using TestClient client = await server.ConnectAsync();
 
         ApiVersionsResponse response = await client.AskAsync<ApiVersionsRequest, ApiVersionsResponse>(Named(), 3);

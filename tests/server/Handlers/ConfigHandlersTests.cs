@@ -187,7 +187,7 @@ public class ConfigHandlersTests
     }
 
     /// <summary>A controller that does not lead the quorum.</summary>
-    private sealed class Refusing : ApiHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>
+    private sealed class Refusing() : ApiHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(IncrementalAlterConfigsRequest.UpToV1)
     {
         public override ValueTask<IncrementalAlterConfigsResponse?> HandleAsync(IncrementalAlterConfigsRequest request, RequestContext context) =>
             ValueTask.FromResult<IncrementalAlterConfigsResponse?>(new IncrementalAlterConfigsResponse

@@ -150,7 +150,7 @@ public class ConfigVersionsTests
     private static async Task<MemoryBroker> WithRetentionAsync()
     {
         MemoryBroker broker = await MemoryBroker.StartAsync();
-        await broker.Parts.Controller.IncrementalAlterConfigsAsync(Change((MemoryBroker.Topic, "retention.ms", "5")));
+        await broker.Parts.Controller.HandleAsync(Change((MemoryBroker.Topic, "retention.ms", "5")));
         return broker;
     }
 

@@ -47,7 +47,7 @@ public class OutOfMemoryTests
         Encoding,
     }
 
-    private sealed class GreedyHandler : ApiHandler<GreedyMessage, GreedyMessage>
+    private sealed class GreedyHandler() : ApiHandler<GreedyMessage, GreedyMessage>(minVersion: 0, maxVersion: 13)
     {
         public override ValueTask<GreedyMessage?> HandleAsync(GreedyMessage request, RequestContext context)
         {

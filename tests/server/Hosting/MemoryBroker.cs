@@ -100,14 +100,14 @@ internal sealed class MemoryBroker : IAsyncDisposable
         {
             Topics = [new CreateTopicsRequest.CreatableTopic { Name = name, NumPartitions = partitions, ReplicationFactor = 1 }],
         };
-        CreateTopicsResponse response = await Parts.Controller.CreateTopicsAsync(request, default);
+        CreateTopicsResponse response = await Parts.Controller.HandleAsync(request);
         Assert.Equal(ErrorCode.None, response.Topics[0].ErrorCode);
     }
 
     public async Task DeleteTopicAsync(string name)
     {
         var request = new DeleteTopicsRequest { Topics = [new DeleteTopicsRequest.DeleteTopicState { Name = name }] };
-        DeleteTopicsResponse response = await Parts.Controller.DeleteTopicsAsync(request, 6, default);
+        DeleteTopicsResponse response = await Parts.Controller.HandleAsync(request);
         Assert.Equal(ErrorCode.None, response.Responses[0].ErrorCode);
     }
 
@@ -115,7 +115,7 @@ internal sealed class MemoryBroker : IAsyncDisposable
     public async Task UpgradeAsync()
     {
         var request = new UpdateFeaturesRequest { FeatureUpdates = [new() { Feature = MetadataVersion.FeatureName, MaxVersionLevel = MetadataVersion.MaxLevel }] };
-        Assert.Equal(ErrorCode.None, (await Parts.Controller.UpdateFeaturesAsync(request, 1)).ErrorCode);
+        Assert.Equal(ErrorCode.None, (await Parts.Controller.HandleAsync(request, 1)).ErrorCode);
     }
 
     /// <summary>Waits until every connection that was made has been accepted and has ended.</summary>

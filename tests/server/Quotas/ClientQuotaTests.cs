@@ -68,7 +68,7 @@ public class ClientQuotaTests
     public async Task A_producer_over_its_quota_is_answered_at_once_and_its_connection_waits()
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync();
-        await broker.Parts.Controller.AlterClientQuotasAsync(new() { Entries = [Anonymous] });
+        await broker.Parts.Controller.HandleAsync(new AlterClientQuotasRequest { Entries = [Anonymous] });
         using TestClient client = await broker.ConnectAsync();
         using TestClient other = await broker.ConnectAsync();
 
@@ -99,7 +99,7 @@ public class ClientQuotaTests
             await ProduceAsync(client, broker, 60_000);
         }
 
-        await broker.Parts.Controller.AlterClientQuotasAsync(new() { Entries = [Of(QuotaNames.Reading, 10_000, ("client-id", null))] });
+        await broker.Parts.Controller.HandleAsync(new AlterClientQuotasRequest { Entries = [Of(QuotaNames.Reading, 10_000, ("client-id", null))] });
         FetchResponse response = await client.AskAsync<FetchRequest, FetchResponse>(
             new() { SessionEpoch = -1, MaxBytes = 1_000_000, Topics = [new() { TopicId = broker.TopicId, Partitions = [new() { PartitionMaxBytes = 1_000_000 }] }] }, 17);
 
@@ -111,7 +111,7 @@ public class ClientQuotaTests
     public async Task A_connection_that_waits_does_not_hold_up_the_end_of_the_broker()
     {
         MemoryBroker broker = await MemoryBroker.StartAsync();
-        await broker.Parts.Controller.AlterClientQuotasAsync(new() { Entries = [Of(QuotaNames.Writing, 1, ("user", null))] });
+        await broker.Parts.Controller.HandleAsync(new AlterClientQuotasRequest { Entries = [Of(QuotaNames.Writing, 1, ("user", null))] });
         using TestClient client = await broker.ConnectAsync();
         Assert.Equal(TimeSpan.FromHours(1).TotalMilliseconds, (await ProduceAsync(client, broker, 20_000)).ThrottleTimeMs);
         await client.SendAsync(new ApiVersionsRequest(), 0);
@@ -132,7 +132,7 @@ public class ClientQuotaTests
         var context = new RequestContext(connection, ApiKey.Fetch, 17, 1, "app");
         for (int i = 0; i < fromLastToFirst.Length; i++)
         {
-            await broker.Parts.Controller.AlterClientQuotasAsync(new() { Entries = [Of(QuotaNames.Reading, i + 1, fromLastToFirst[i])] });
+            await broker.Parts.Controller.HandleAsync(new AlterClientQuotasRequest { Entries = [Of(QuotaNames.Reading, i + 1, fromLastToFirst[i])] });
             Assert.Equal((i + 1) * 10, quotas.MostBytes(QuotaNames.Reading, context));
         }
 
@@ -143,7 +143,7 @@ public class ClientQuotaTests
     public async Task Clients_beyond_the_limit_share_a_rate_until_others_are_idle()
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync();
-        await broker.Parts.Controller.AlterClientQuotasAsync(new() { Entries = [Of(QuotaNames.Reading, 1000, ("client-id", null))] });
+        await broker.Parts.Controller.HandleAsync(new AlterClientQuotasRequest { Entries = [Of(QuotaNames.Reading, 1000, ("client-id", null))] });
         var quotas = new ClientQuotas(() => broker.Parts.Image, broker.Time, Windows);
         var connection = new ConnectionInfo(1, "PLAINTEXT", new IPEndPoint(IPAddress.Loopback, 1), new IPEndPoint(IPAddress.Loopback, 2));
         TimeSpan Count(string client, long bytes)
@@ -173,7 +173,7 @@ public class ClientQuotaTests
     public async Task A_client_that_keeps_threads_busy_waits_a_second_after_each_request_of_any_kind()
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync();
-        await broker.Parts.Controller.AlterClientQuotasAsync(new() { Entries = [Of(QuotaNames.ThreadTime, 1, ("user", "ANONYMOUS"))] });
+        await broker.Parts.Controller.HandleAsync(new AlterClientQuotasRequest { Entries = [Of(QuotaNames.ThreadTime, 1, ("user", "ANONYMOUS"))] });
         using TestClient client = await broker.ConnectAsync(), follower = await broker.ConnectAsync();
 
         // One percent of the ten seconds that a new window counts as: nobody waits before that.
@@ -197,7 +197,7 @@ public class ClientQuotaTests
     public async Task Changes_of_topics_pass_as_long_as_the_bucket_is_not_overdrawn()
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync();
-        await broker.Parts.Controller.AlterClientQuotasAsync(new() { Entries = [Of(QuotaNames.TopicChanges, 1, ("user", "ANONYMOUS"))] });
+        await broker.Parts.Controller.HandleAsync(new AlterClientQuotasRequest { Entries = [Of(QuotaNames.TopicChanges, 1, ("user", "ANONYMOUS"))] });
         using TestClient client = await broker.ConnectAsync();
 
         // Eleven are in it, and whoever finds one may take more.
@@ -224,7 +224,7 @@ public class ClientQuotaTests
     public async Task Topics_that_are_created_on_demand_count_as_well()
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync();
-        await broker.Parts.Controller.AlterClientQuotasAsync(new() { Entries = [Of(QuotaNames.TopicChanges, 1, ("user", "ANONYMOUS"))] });
+        await broker.Parts.Controller.HandleAsync(new AlterClientQuotasRequest { Entries = [Of(QuotaNames.TopicChanges, 1, ("user", "ANONYMOUS"))] });
         using TestClient client = await broker.ConnectAsync();
         MetadataRequest request = new() { Topics = [.. Enumerable.Range(0, 20).Select(i => new MetadataRequest.MetadataRequestTopic { Name = $"t{i}" })] };
 
@@ -239,7 +239,7 @@ public class ClientQuotaTests
     public async Task A_client_that_waits_holds_no_memory_that_others_need()
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync(new ConnectionLimits { MaxBytesOfRequests = 1_000_000 });
-        await broker.Parts.Controller.AlterClientQuotasAsync(new() { Entries = [Of(QuotaNames.Writing, 1, ("client-id", null))] });
+        await broker.Parts.Controller.HandleAsync(new AlterClientQuotasRequest { Entries = [Of(QuotaNames.Writing, 1, ("client-id", null))] });
         List<TestClient> clients = [];
         for (int i = 0; i < 10; i++)
         {
@@ -254,7 +254,7 @@ public class ClientQuotaTests
     public async Task A_client_that_leaves_while_it_has_to_wait_is_gone_at_once()
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync();
-        await broker.Parts.Controller.AlterClientQuotasAsync(new() { Entries = [Of(QuotaNames.Writing, 1, ("client-id", null))] });
+        await broker.Parts.Controller.HandleAsync(new AlterClientQuotasRequest { Entries = [Of(QuotaNames.Writing, 1, ("client-id", null))] });
         TestClient client = await broker.ConnectAsync();
         Assert.NotEqual(0, (await ProduceAsync(client, broker, 1000)).ThrottleTimeMs);
 

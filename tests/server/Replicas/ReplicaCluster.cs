@@ -243,7 +243,7 @@ internal sealed class ReplicaBroker : IIsrChanges, IAsyncDisposable
         all = new ApiHandlers(
         [
             new ApiVersionsHandler(() => all!, new Transport.TestIdentity()),
-            new FetchHandler(lookup, null, Sessions, _deadlines, new BurstWork(), maxBytes: 50_000_000, Throttle),
+            new FetchHandler(lookup, null, Sessions, _deadlines, new BurstWork(), fetchMaxBytes: 50_000_000, Throttle),
             new ListOffsetsHandler(lookup),
             new DescribeProducersHandler(lookup),
         ]);

@@ -157,7 +157,7 @@ public class ShareAnswerTests
 
     private static async Task DenyAsync(MemoryBroker broker, string topic)
     {
-        await broker.Parts.Controller.CreateAclsAsync(new()
+        await broker.Parts.Controller.HandleAsync(new CreateAclsRequest
         {
             Creations = [new() { ResourceType = 2, ResourceName = topic, ResourcePatternType = 3, Principal = "User:*", Host = "*", Operation = 3, PermissionType = Deny }],
         });

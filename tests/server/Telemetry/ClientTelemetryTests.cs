@@ -175,7 +175,7 @@ public class ClientTelemetryTests
 
     private static async Task SetAsync(MemoryBroker broker, string subscription, params (string Name, string? Value)[] values)
     {
-        IncrementalAlterConfigsResponse response = await broker.Parts.Controller.IncrementalAlterConfigsAsync(new()
+        IncrementalAlterConfigsResponse response = await broker.Parts.Controller.HandleAsync(new IncrementalAlterConfigsRequest
         {
             Resources =
             [

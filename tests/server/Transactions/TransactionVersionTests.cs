@@ -73,7 +73,7 @@ public class TransactionVersionTests
         if (current != level)
         {
             UpdateFeaturesRequest.FeatureUpdateKey update = new() { Feature = FeatureCatalog.TransactionVersion, MaxVersionLevel = level, UpgradeType = level < current ? SafeDowngrade : (sbyte)1 };
-            Assert.Equal(ErrorCode.None, (await broker.Parts.Controller.UpdateFeaturesAsync(new() { FeatureUpdates = [update] }, 1)).ErrorCode);
+            Assert.Equal(ErrorCode.None, (await broker.Parts.Controller.HandleAsync(new UpdateFeaturesRequest { FeatureUpdates = [update] }, 1)).ErrorCode);
         }
     }
 

@@ -230,7 +230,7 @@ public class ConnectionTests
     }
 
     /// <summary>Members that join wait until the test says that all others have joined.</summary>
-    private sealed class WaitingHandler : ApiHandler<JoinGroupRequest, JoinGroupResponse>
+    private sealed class WaitingHandler() : ApiHandler<JoinGroupRequest, JoinGroupResponse>(JoinGroupRequest.UpToV9)
     {
         private readonly SemaphoreSlim _arrivals = new(0);
         private readonly TaskCompletionSource<JoinGroupResponse?> _all = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -9,7 +9,7 @@ namespace Compat.Server.Tests.Transport;
 /// Heartbeats that are answered when the test says so, beside requests of the handlers that it names; the throttle time tells the
 /// order in which they began.
 /// </summary>
-internal sealed class HeldHandler(params Type[] mayRunBeside) : ApiHandler<HeartbeatRequest, HeartbeatResponse>
+internal sealed class HeldHandler(params Type[] mayRunBeside) : ApiHandler<HeartbeatRequest, HeartbeatResponse>(HeartbeatRequest.UpToV4)
 {
     private readonly BlockingCollection<Held> _held = [];
     private int _arrived;

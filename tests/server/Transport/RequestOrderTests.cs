@@ -102,7 +102,7 @@ public class RequestOrderTests
     }
 
     /// <summary>Answers each request at once, with more than the channel takes from a server whose client does not read.</summary>
-    private sealed class LargeAnswers : ApiHandler<ListGroupsRequest, ListGroupsResponse>
+    private sealed class LargeAnswers() : ApiHandler<ListGroupsRequest, ListGroupsResponse>(ListGroupsRequest.UpToV5)
     {
         private static readonly ListGroupsResponse Answer = new()
         {

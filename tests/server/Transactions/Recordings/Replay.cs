@@ -44,8 +44,8 @@ internal sealed class Replay : IAsyncDisposable
     {
         MemoryBroker broker = await MemoryBroker.StartAsync(
             "offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1", "transaction.state.log.replication.factor=1");
-        Assert.Equal(ErrorCode.None, (await broker.Parts.Controller.UpdateFeaturesAsync(
-            new() { FeatureUpdates = [new() { Feature = FeatureCatalog.TransactionVersion, MaxVersionLevel = recording.TransactionVersion, UpgradeType = 2 }] }, 1)).ErrorCode);
+        Assert.Equal(ErrorCode.None, (await broker.Parts.Controller.HandleAsync(
+            new UpdateFeaturesRequest { FeatureUpdates = [new() { Feature = FeatureCatalog.TransactionVersion, MaxVersionLevel = recording.TransactionVersion, UpgradeType = 2 }] }, 1)).ErrorCode);
         TestClient administrator = await broker.ConnectAsync();
         foreach (sbyte type in new sbyte[] { 0, 1 })
         {
