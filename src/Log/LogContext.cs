@@ -12,7 +12,7 @@ namespace Compat.Log;
 /// <param name="storage">Where files are.</param>
 /// <param name="time">The clock.</param>
 /// <param name="random">For jitter and unique directory names.</param>
-/// <param name="logger">Where what happens is said.</param>
+/// <param name="logger">The logger.</param>
 public sealed class LogContext(IStorage storage, TimeProvider time, Random random, ILogger logger)
 {
     /// <summary>Between two attempts to delete a directory that is still in use.</summary>
@@ -26,7 +26,7 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     /// <summary>The clock.</summary>
     public TimeProvider Time { get; } = time;
 
-    /// <summary>Where what happens is said.</summary>
+    /// <summary>The logger.</summary>
     public ILogger Logger { get; } = logger;
 
     /// <summary>Work that is done beside the requests.</summary>

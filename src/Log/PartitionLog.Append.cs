@@ -261,7 +261,7 @@ public sealed partial class PartitionLog
         IsDuplicate = true,
     };
 
-    // A full device refuses this append and no other; after any other failure the file's content is anybody's guess.
+    // A full device refuses this append and no other; after any other failure the file's content is unknown.
     private AppendResult WriteFailed(Exception exception)
     {
         if (exception is StorageFullException full)

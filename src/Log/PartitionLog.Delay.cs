@@ -57,7 +57,7 @@ public sealed partial class PartitionLog
         }
         catch (Exception exception) when (exception is IOException or ObjectDisposedException or UnauthorizedAccessException)
         {
-            // Its segments may have been replaced. The next reader looks again; nobody is to be woken for it.
+            // Its segments may have been replaced. The next reader looks again, and no timer is needed.
             return known with { Timestamp = null };
         }
     }

@@ -8,7 +8,7 @@ namespace Compat.Log;
 /// <summary>Deleting segments that are too old, too much, or below the log start.</summary>
 public sealed partial class PartitionLog
 {
-    // What no consumer could have seen stays. Belongs to who holds the maintenance lock.
+    // Records that no consumer could read yet stay. The maintenance lock guards this field.
     private long _mayGoBefore;
 
     /// <summary>

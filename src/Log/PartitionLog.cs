@@ -134,7 +134,7 @@ public sealed partial class PartitionLog
     /// </summary>
     public bool IsFailed => Volatile.Read(ref _isFailed);
 
-    /// <summary>The settings in force; a new value counts from the next append or retention check on, <c>flush.ms</c> also for what is there already.</summary>
+    /// <summary>The current settings; a new value counts from the next append or retention check on, <c>flush.ms</c> also for what is there already.</summary>
     public LogConfig Config
     {
         get => Volatile.Read(ref _config);

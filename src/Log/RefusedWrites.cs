@@ -6,7 +6,7 @@ namespace Compat.Log;
 
 /// <summary>Says that there is no room, in one line a minute for each log directory. Clients try again at once, so that a full device refuses hundreds of writes a second.</summary>
 /// <param name="time">The clock.</param>
-/// <param name="logger">Where it is said.</param>
+/// <param name="logger">Logs the refusals.</param>
 internal sealed class RefusedWrites(TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan SayAgain = TimeSpan.FromMinutes(1);

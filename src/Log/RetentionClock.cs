@@ -7,11 +7,11 @@ namespace Compat.Log;
 /// not passed, and what is deleted does not come back. A jump counts once it has lasted, because then it was a correction and not a mistake.
 /// </summary>
 /// <param name="time">The clock.</param>
-/// <param name="logger">Where a jump is said.</param>
+/// <param name="logger">Logs a jump.</param>
 public sealed class RetentionClock(TimeProvider time, ILogger logger)
 {
     /// <summary>How long the clock has to stay ahead to be believed.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromHours(1);
+    public static readonly TimeSpan JumpDelay = TimeSpan.FromHours(1);
 
     // Clocks are adjusted by small steps all the time.
     private static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(1);
@@ -38,7 +38,7 @@ public sealed class RetentionClock(TimeProvider time, ILogger logger)
         DateTimeOffset wall = time.GetUtcNow();
         long timestamp = time.GetTimestamp();
         DateTimeOffset steady = _wall + time.GetElapsedTime(_timestamp, timestamp);
-        if (wall <= steady + Tolerance || (_aheadSince is { } since && time.GetElapsedTime(since, timestamp) >= Patience))
+        if (wall <= steady + Tolerance || (_aheadSince is { } since && time.GetElapsedTime(since, timestamp) >= JumpDelay))
         {
             (_wall, _timestamp, _aheadSince) = (wall, timestamp, null);
             return wall;
@@ -47,7 +47,7 @@ public sealed class RetentionClock(TimeProvider time, ILogger logger)
         if (_aheadSince is null)
         {
             _aheadSince = timestamp;
-            LogMessages.ClockJumped(logger, (wall - steady).TotalSeconds, Patience.TotalSeconds);
+            LogMessages.ClockJumped(logger, (wall - steady).TotalSeconds, JumpDelay.TotalSeconds);
         }
 
         return steady;

@@ -45,7 +45,7 @@ internal sealed class LogToClean
     /// <summary>All segments of the log.</summary>
     public SegmentList Segments { get; }
 
-    /// <summary>The settings in force.</summary>
+    /// <summary>The current settings.</summary>
     public LogConfig Config { get; }
 
     /// <summary>The first offset whose key compaction has not seen.</summary>

@@ -98,16 +98,10 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
     /// <summary>Removes the epochs that begin at or after an offset.</summary>
     public void TruncateFromEnd(long endOffset)
     {
-        EpochEntry[] entries = _entries;
-        int keep = entries.Length;
-        while (keep > 0 && entries[keep - 1].StartOffset >= endOffset)
+        int keep = Array.FindLastIndex(_entries, entry => entry.StartOffset < endOffset) + 1;
+        if (keep < _entries.Length)
         {
-            keep--;
-        }
-
-        if (keep < entries.Length)
-        {
-            Replace(entries[..keep]);
+            Replace(_entries[..keep]);
         }
     }
 

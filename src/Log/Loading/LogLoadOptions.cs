@@ -18,7 +18,7 @@ public sealed record LogLoadOptions
     /// <summary>Whether the directory is known to be missing.</summary>
     public bool IsNew { get; init; }
 
-    /// <summary>The settings in force.</summary>
+    /// <summary>The current settings.</summary>
     public required LogConfig Config { get; init; }
 
     /// <summary>The log start offset that was remembered, 0 when none was.</summary>

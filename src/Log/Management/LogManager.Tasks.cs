@@ -1,5 +1,4 @@
 using Compat.Log.Checkpoints;
-using Compat.Wire;
 
 namespace Compat.Log;
 

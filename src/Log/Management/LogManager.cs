@@ -376,17 +376,8 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
             return preferred;
         }
 
-        Dictionary<LogDirectory, int> counts = online.ToDictionary(directory => directory, _ => 0);
-        foreach (LogDirectory directory in _directoryOf.Values)
-        {
-            if (counts.TryGetValue(directory, out int count))
-            {
-                counts[directory] = count + 1;
-            }
-        }
-
         // A replica that was assigned before all directories were cordoned still needs its log.
-        return online.MinBy(directory => directory.IsCordoned ? int.MaxValue : counts[directory])!;
+        return online.MinBy(directory => directory.IsCordoned ? int.MaxValue : _directoryOf.Count(entry => entry.Value == directory))!;
     }
 
     private void OnLogFailure(PartitionLog log, Exception exception)

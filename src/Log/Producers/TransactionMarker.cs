@@ -25,7 +25,7 @@ internal readonly record struct TransactionMarker(bool IsCommit, int Coordinator
         }
         catch (WireFormatException)
         {
-            // A checksum says that this was written so; it ends no transaction that anybody could name.
+            // The checksum is valid, so the marker was written like this. It ends no transaction.
         }
 
         return false;

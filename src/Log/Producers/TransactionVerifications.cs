@@ -4,7 +4,7 @@ namespace Compat.Log.Producers;
 
 /// <summary>
 /// The producers whose first batch of a transaction waits for the coordinator to say that the partition is part of it. Without this a batch that
-/// comes late, after the transaction has ended everywhere, would open one here that nobody ends (KIP-890).
+/// comes late, after the transaction has ended everywhere, would open one here that never ends (KIP-890).
 /// </summary>
 /// <remarks>
 /// Not safe for several threads; the log's lock covers it. As many as there are requests under way. A producer has one for each of its epochs: a process

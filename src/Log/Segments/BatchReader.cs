@@ -8,33 +8,20 @@ namespace Compat.Log.Segments;
 /// Walks the whole batches of a segment with large reads. A batch is valid until the next one is asked for: they share
 /// one buffer.
 /// </summary>
-internal sealed class BatchReader : IDisposable
+/// <param name="file">The segment's file.</param>
+/// <param name="position">Where the first batch begins.</param>
+/// <param name="end">Where the last one ends.</param>
+/// <param name="chunkBytes">What is read at once.</param>
+/// <param name="onDispose">Gives the file back, if it was lent for this reader.</param>
+internal sealed class BatchReader(IStorageFile file, int position, int end, int chunkBytes = BatchReader.ChunkBytes, Action? onDispose = null) : IDisposable
 {
     /// <summary>What is read at once; a larger batch is read alone.</summary>
     public const int ChunkBytes = 1 << 20;
 
-    private readonly IStorageFile _file;
-    private readonly int _end;
-    private readonly Action? _onDispose;
-    private byte[] _buffer;
+    private byte[] _buffer = ArrayPool<byte>.Shared.Rent(Math.Clamp(end - position, RecordBatch.HeaderSize, Math.Max(chunkBytes, RecordBatch.HeaderSize)));
     private int _bufferStart;
     private int _bufferLength;
-    private int _next;
-
-    /// <summary>Starts before the batch at a position and goes up to another one.</summary>
-    /// <param name="file">The segment's file.</param>
-    /// <param name="position">Where the first batch begins.</param>
-    /// <param name="end">Where the last one ends.</param>
-    /// <param name="chunkBytes">What is read at once.</param>
-    /// <param name="onDispose">Gives the file back, if it was lent for this reader.</param>
-    public BatchReader(IStorageFile file, int position, int end, int chunkBytes = ChunkBytes, Action? onDispose = null)
-    {
-        _onDispose = onDispose;
-        _file = file;
-        _end = end;
-        _next = position;
-        _buffer = ArrayPool<byte>.Shared.Rent(Math.Clamp(end - position, RecordBatch.HeaderSize, Math.Max(chunkBytes, RecordBatch.HeaderSize)));
-    }
+    private int _next = position;
 
     /// <summary>The batch at hand.</summary>
     public RecordBatch Current { get; private set; }
@@ -46,7 +33,7 @@ internal sealed class BatchReader : IDisposable
     public int NextPosition => _next;
 
     /// <summary>Where the walk is to end.</summary>
-    public int End => _end;
+    public int End => end;
 
     /// <summary>Why the walk stopped before its end, or null when it did not.</summary>
     public string? Problem { get; private set; }
@@ -57,7 +44,7 @@ internal sealed class BatchReader : IDisposable
     /// <summary>Goes to the next batch; false at the end or at bytes that are no whole batch.</summary>
     public bool MoveNext()
     {
-        if (_next >= _end || Problem is not null)
+        if (_next >= end || Problem is not null)
         {
             return false;
         }
@@ -71,14 +58,14 @@ internal sealed class BatchReader : IDisposable
         if (header.Magic != RecordBatch.CurrentMagic)
         {
             // A torn header reads as zeros, which is not a reason to stop a start.
-            IsOldMagic = header.SizeInBytes > 0 && header.SizeInBytes <= _end - _next && TryFill((int)header.SizeInBytes)
+            IsOldMagic = header.SizeInBytes > 0 && header.SizeInBytes <= end - _next && TryFill((int)header.SizeInBytes)
                 && LegacyMessage.IsValid(_buffer.AsSpan(_next - _bufferStart, (int)header.SizeInBytes));
             return Stop($"a batch has magic {header.Magic}");
         }
 
-        if (header.SizeInBytes < RecordBatch.HeaderSize || header.SizeInBytes > _end - _next)
+        if (header.SizeInBytes < RecordBatch.HeaderSize || header.SizeInBytes > end - _next)
         {
-            return Stop($"a batch claims {header.SizeInBytes} bytes of {_end - _next}");
+            return Stop($"a batch claims {header.SizeInBytes} bytes of {end - _next}");
         }
 
         return TryFill((int)header.SizeInBytes) ? Take((int)header.SizeInBytes) : Stop("a batch is cut off");
@@ -88,7 +75,7 @@ internal sealed class BatchReader : IDisposable
     {
         ArrayPool<byte>.Shared.Return(_buffer);
         _buffer = [];
-        _onDispose?.Invoke();
+        onDispose?.Invoke();
     }
 
     private bool Take(int size)
@@ -113,7 +100,7 @@ internal sealed class BatchReader : IDisposable
             return true;
         }
 
-        if (_end - _next < count)
+        if (end - _next < count)
         {
             return false;
         }
@@ -125,7 +112,7 @@ internal sealed class BatchReader : IDisposable
         }
 
         _bufferStart = _next;
-        _bufferLength = _file.Read(_buffer.AsSpan(0, Math.Min(_buffer.Length, _end - _next)), _next);
+        _bufferLength = file.Read(_buffer.AsSpan(0, Math.Min(_buffer.Length, end - _next)), _next);
         return _bufferLength >= count;
     }
 }

@@ -1,5 +1,4 @@
 using Compat.Log.Storage;
-using Compat.Wire.Records;
 
 namespace Compat.Log.Segments;
 

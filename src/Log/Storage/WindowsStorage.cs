@@ -16,13 +16,13 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
     private const int LockViolation = unchecked((int)0x80070021);
 
     /// <summary>What others hold for longer than this counts as a failure of the device.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan InUseTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The same for a directory that is to be deleted, since that can be done later.</summary>
-    private static readonly TimeSpan PatienceForDeletion = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DeletionTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>The same for a lock, which another broker may hold for good.</summary>
-    private static readonly TimeSpan PatienceForLocks = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromMilliseconds(100);
 
     private static readonly Backoff Retries = Backoff.FromMilliseconds(1, 250);
 
@@ -101,7 +101,7 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
     {
         try
         {
-            WhenFree(() => files.DeleteDirectory(WindowsPath.Of(path)), PatienceForDeletion);
+            WhenFree(() => files.DeleteDirectory(WindowsPath.Of(path)), DeletionTimeout);
         }
         catch (Exception exception) when (IsInUse(exception, isDenialPassing: true))
         {
@@ -128,7 +128,7 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
     public IDisposable? TryLock(string path)
     {
         IDisposable? held = files.TryLock(path);
-        for (Pauses pauses = new(PatienceForLocks); held is null && pauses.TryNext(out TimeSpan pause);)
+        for (Pauses pauses = new(LockTimeout); held is null && pauses.TryNext(out TimeSpan pause);)
         {
             wait(pause);
             held = files.TryLock(path);
@@ -140,17 +140,17 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
     private static bool IsInUse(Exception exception, bool isDenialPassing) => exception is IOException or UnauthorizedAccessException
         && (exception.HResult is SharingViolation or LockViolation || (isDenialPassing && exception.HResult == AccessDenied));
 
-    private void WhenFree(Action action, TimeSpan? patience = null) => WhenFree(
+    private void WhenFree(Action action, TimeSpan? timeout = null) => WhenFree(
         () =>
         {
             action();
             return true;
         },
-        patience);
+        timeout);
 
-    private T WhenFree<T>(Func<T> action, TimeSpan? patience = null, bool isDenialPassing = true)
+    private T WhenFree<T>(Func<T> action, TimeSpan? timeout = null, bool isDenialPassing = true)
     {
-        Pauses pauses = new(patience ?? Patience);
+        Pauses pauses = new(timeout ?? InUseTimeout);
         while (true)
         {
             TimeSpan pause;

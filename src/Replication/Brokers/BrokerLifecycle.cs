@@ -19,7 +19,7 @@ namespace Compat.Replication.Brokers;
 /// <param name="controller">The way to the active controller, with a connection of its own.</param>
 /// <param name="offlineDirectories">The ids of the log directories that failed.</param>
 /// <param name="time">For intervals.</param>
-/// <param name="logger">Where the broker's states are said.</param>
+/// <param name="logger">Logs the broker's state changes.</param>
 public sealed partial class BrokerLifecycle(
     BrokerLifecycleOptions options,
     IControllerChannel controller,

@@ -17,7 +17,7 @@ namespace Compat.Replication.Brokers;
 /// <param name="endpoints">The controller's listeners.</param>
 /// <param name="controller">The way to the active controller.</param>
 /// <param name="time">For pauses.</param>
-/// <param name="logger">Where refusals are said.</param>
+/// <param name="logger">Logs refusals.</param>
 public sealed partial class ControllerRegistrar(
     int nodeId,
     Uuid incarnationId,

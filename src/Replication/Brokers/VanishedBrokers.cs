@@ -12,7 +12,7 @@ namespace Compat.Replication.Brokers;
 public sealed class VanishedBrokers(MetadataLoader loader, TimeProvider time)
 {
     /// <summary>The longest wait: a connection may break although the broker is there.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<int, Task> _vanished = [];
@@ -50,7 +50,7 @@ public sealed class VanishedBrokers(MetadataLoader loader, TimeProvider time)
     {
         // It must not end before it is in its place.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        using var over = new CancellationTokenSource(Patience, time);
+        using var over = new CancellationTokenSource(MaxWait, time);
         Task known = loader.WaitUntilAsync(image => !IsThere(image, brokerId), over.Token).AsTask();
         await known.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_lock)

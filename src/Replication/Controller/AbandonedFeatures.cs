@@ -7,20 +7,10 @@ namespace Compat.Replication.Controller;
 /// Features that are on although no broker supports them any more, as after Apache Kafka's last broker has gone: its clusters begin with transactions and
 /// new kinds of groups, and a broker without them could never register. They are turned off with the registration that lacks them.
 /// </summary>
-internal sealed class AbandonedFeatures
+/// <param name="Names">The features to turn off.</param>
+/// <param name="MayBeLater">True if the broker has to ask again, because the brokers with these features are only assumed to be alive.</param>
+internal sealed record AbandonedFeatures(string[] Names, bool MayBeLater)
 {
-    private AbandonedFeatures(string[] names, bool mayBeLater)
-    {
-        Names = names;
-        MayBeLater = mayBeLater;
-    }
-
-    /// <summary>The features to turn off.</summary>
-    public IReadOnlyList<string> Names { get; }
-
-    /// <summary>True if the broker has to ask again, because those that have the features are only supposed to live after an election.</summary>
-    public bool MayBeLater { get; }
-
     /// <summary>What turns them off.</summary>
     public IReadOnlyList<MetadataRecord> Records =>
         [.. Names.Select(name => FeatureCatalog.ToRecord(name, 0))];
@@ -42,7 +32,7 @@ internal sealed class AbandonedFeatures
         ];
         return new AbandonedFeatures(
             holders.Length == 0 ? lacking : [],
-            mayBeLater: holders.Length > 0 && holders.All(session => session.IsSupposed));
+            MayBeLater: holders.Length > 0 && holders.All(session => session.IsSupposed));
     }
 
     /// <summary>What an administrator has to know of it.</summary>

@@ -19,7 +19,7 @@ public interface IAutoTopicCreator
     ValueTask<IReadOnlyDictionary<string, ErrorCode>> CreateAsync(
         IReadOnlyCollection<string> topics, CancellationToken cancellation = default);
 
-    /// <summary>Creates topics that somebody has described, and waits for them in the same way.</summary>
+    /// <summary>Creates topics with given settings, and waits for them in the same way.</summary>
     /// <param name="topics">The topics.</param>
     /// <param name="cancellation">Ends the wait, not the creation.</param>
     /// <returns>Why topics could not be created, by their names.</returns>
@@ -53,13 +53,13 @@ public sealed record AutoTopicOptions
 /// <param name="controller">Creates them.</param>
 /// <param name="loader">Where they are waited for.</param>
 /// <param name="options">What the topics are like.</param>
-/// <param name="time">Limits how long anybody waits for one.</param>
-/// <param name="logger">Where failures are said.</param>
+/// <param name="time">Limits the wait for a topic.</param>
+/// <param name="logger">Logs failures.</param>
 public sealed partial class AutoTopicCreator(
     IControllerChannel controller, MetadataLoader loader, AutoTopicOptions options, TimeProvider time, ILogger<AutoTopicCreator> logger) : IAutoTopicCreator
 {
     // All that a client asks for over the same connection waits behind this. When it is over the client asks again, and finds the topic.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
 
     // Much longer: a request that runs out takes the connection with it, and others have theirs under way on it.
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
@@ -100,8 +100,8 @@ public sealed partial class AutoTopicCreator(
     private async Task CreateAsync(
         CreateTopicsRequest request, Dictionary<string, ErrorCode> results, Dictionary<string, string> reasons, CancellationToken cancellation)
     {
-        using var patience = new CancellationTokenSource(Patience, time);
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellation);
+        using var timeout = new CancellationTokenSource(MaxWait, time);
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         try
         {
             await SendAsync(request, results, reasons, over.Token).ConfigureAwait(false);

@@ -70,7 +70,7 @@ public sealed record BrokerSessions(SortedMap<int, BrokerSession> ByBroker)
     /// <summary>The sessions without a broker's.</summary>
     public BrokerSessions Without(int brokerId) => new(ByBroker.Remove(brokerId));
 
-    /// <summary>The sessions as if all brokers had just been heard of, after a time in which the controller could not hear anybody.</summary>
+    /// <summary>The sessions as if all brokers had just been heard of, after a time in which the controller could receive no heartbeats.</summary>
     public BrokerSessions Renew(TimeSpan now) =>
         ByBroker.Aggregate(None, (renewed, entry) => renewed.With(entry.Key, entry.Value with { LastContact = now }));
 

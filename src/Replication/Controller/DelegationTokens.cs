@@ -4,7 +4,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Replication.Controller;
 
-/// <summary>Who asks the controller for something, as its type and name.</summary>
+/// <summary>The principal of a request, as its type and name.</summary>
 /// <param name="Type">User.</param>
 /// <param name="Name">The name.</param>
 public readonly record struct Requester(string Type, string Name)

@@ -27,7 +27,7 @@ public interface IConfigValidator
     IReadOnlyList<EffectiveConfig> EffectiveTopicConfigs(MetadataImage image, IReadOnlyDictionary<string, string> topicValues);
 }
 
-/// <summary>A configuration with the value in force.</summary>
+/// <summary>A configuration with its effective value.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Value">Its value; null if it has none or must not be shown.</param>
 /// <param name="Source">Where the value comes from, as in DescribeConfigs: 1 topic, 4 static broker, 5 default...</param>

@@ -57,7 +57,7 @@ public sealed class ProducerIdManager(Func<CancellationToken, ValueTask<Producer
         }
     }
 
-    /// <summary>A producer id that nobody else has, if one is at hand. If not, the next block is asked for.</summary>
+    /// <summary>A unique producer id, if one is available. Otherwise the next block is requested.</summary>
     public bool TryGenerate(out long id)
     {
         lock (_gate)

@@ -6,7 +6,7 @@ namespace Compat.Replication.Controller;
 public sealed partial class QuorumController
 {
     /// <summary>
-    /// A check that comes later than this after its time says that the whole process stood still. Brokers that could not be
+    /// A check that comes later than this after its time means that the whole process was paused. Brokers that could not be
     /// heard of in that time are not fenced for it.
     /// </summary>
     private static readonly TimeSpan StandstillAbove = TimeSpan.FromSeconds(1);

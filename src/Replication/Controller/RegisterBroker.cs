@@ -29,7 +29,7 @@ internal sealed class RegisterBroker(ControllerTurn turn, BrokerRegistrationRequ
             return Decision<BrokerRegistrationResponse>.Unchanged(new BrokerRegistrationResponse { ErrorCode = error });
         }
         Decision<BrokerRegistrationResponse> registered = decision.Register(version);
-        return abandoned.Names.Count == 0 ? registered : registered with
+        return abandoned.Names.Length == 0 ? registered : registered with
         {
             Records = [.. abandoned.Records, .. registered.Records],
             Notice = abandoned.Describe(request.BrokerId),
@@ -55,10 +55,9 @@ internal sealed class RegisterBroker(ControllerTurn turn, BrokerRegistrationRequ
         {
             return false;
         }
-        bool isInSession = turn.Sessions.Of(_existing.Id, _existing.Epoch) is { } session
+        return turn.Sessions.Of(_existing.Id, _existing.Epoch) is { } session
             && turn.Now <= session.LastContact + turn.Options.SessionTimeout
             && !(session.IsSupposed && _existing.Directories.Any(request.LogDirs.Contains));
-        return isInSession;
     }
 
     private bool AreDirectoriesValid() =>

@@ -31,7 +31,7 @@ internal sealed class UpdateFeatures(ControllerTurn turn)
                 return Refuse(problem + DescribeMissingFeatures(request));
             }
         }
-        // Last, because it is in force at once.
+        // Last, because it takes effect at once.
         if (!request.ValidateOnly && _kraftVersion is { } level && turn.UpgradeKRaftVersion(level, false) is { } reason)
         {
             return Refuse(reason);
@@ -145,10 +145,10 @@ internal sealed class UpdateFeatures(ControllerTurn turn)
             { } supported => $"{who} only supports versions {supported}",
         };
 
-        string? reason = Check("Local controller " + turn.Options.NodeId, RangeOf(FeatureCatalog.Supported, feature));
+        string? reason = Check("Local controller " + turn.Options.NodeId, FeatureCatalog.Supported.GetValueOrDefault(feature));
         foreach (BrokerRegistration broker in turn.Image.Cluster.Brokers.Values)
         {
-            reason ??= Check("Broker " + broker.Id, RangeOf(broker.Features, feature));
+            reason ??= Check("Broker " + broker.Id, broker.Features.GetValueOrDefault(feature));
         }
         foreach (int controller in turn.MetadataVersion.HasControllerRegistration ? OtherControllers() : [])
         {
@@ -167,9 +167,6 @@ internal sealed class UpdateFeatures(ControllerTurn turn)
         RegisterControllerRecord.ControllerFeature? found = controller.Features.FirstOrDefault(each => each.Name == feature);
         return found is null ? null : new VersionRange(found.MinSupportedVersion, found.MaxSupportedVersion);
     }
-
-    private static VersionRange? RangeOf(SortedMap<string, VersionRange> features, string feature) =>
-        features.GetValueOrDefault(feature);
 
     private string? ProblemWithDependency(UpdateFeaturesRequest.FeatureUpdateKey update, UpdateFeaturesRequest request)
     {

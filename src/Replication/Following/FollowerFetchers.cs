@@ -26,7 +26,7 @@ public sealed class FollowerFetchers : IPartitionListener, IAsyncDisposable
     /// <param name="endpointOf">Where brokers reach a broker; null while that is not known.</param>
     /// <param name="brokerEpoch">The epoch of this broker's registration.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="logger">Where events are said.</param>
+    /// <param name="logger">The logger.</param>
     /// <param name="onLost">Told at once of a leader to whom the connection broke; it must not wait.</param>
     public FollowerFetchers(
         ReplicaFetchOptions options,

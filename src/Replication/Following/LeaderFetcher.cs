@@ -11,7 +11,7 @@ namespace Compat.Replication.Following;
 /// <param name="EndpointOf">Where brokers reach a broker; null while that is not known.</param>
 /// <param name="BrokerEpoch">The epoch of this broker's registration.</param>
 /// <param name="Time">The clock.</param>
-/// <param name="Logger">Where events are said.</param>
+/// <param name="Logger">The logger.</param>
 /// <param name="OnMisplaced">Told of a partition that belongs to a fetcher of the other pace.</param>
 /// <param name="OnLost">Told of a leader to whom the connection broke.</param>
 internal sealed record FetcherEnvironment(

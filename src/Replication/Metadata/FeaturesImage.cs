@@ -18,7 +18,7 @@ public sealed record FeaturesImage(MetadataVersion? MetadataVersion, SortedMap<s
         ? MetadataVersion?.Level ?? 0
         : Finalized.GetValueOrDefault(feature);
 
-    /// <summary>Says which levels in force this broker does not have, and which command lets it in.</summary>
+    /// <summary>Says which finalized levels this broker does not have, and which command lets it in.</summary>
     /// <param name="cluster">Where the command finds the cluster.</param>
     public string DescribeUnsupported(ClusterImage cluster)
     {

@@ -116,7 +116,7 @@ public sealed class MetadataLoader(Action<LeaderAndEpoch> onLeaderChange, Action
 
     private void MoveTo(CommittedBatch batch, long offset, bool isAligned)
     {
-        // The image stands still before a transaction until that has ended.
+        // The image does not advance into a transaction until that has ended.
         if (_transaction is null)
         {
             _position = new MetadataProvenance(offset, batch.Epoch, batch.AppendTimestampMs, isAligned);

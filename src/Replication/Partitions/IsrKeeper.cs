@@ -15,7 +15,7 @@ namespace Compat.Replication.Partitions;
 /// <param name="brokerEpoch">The epoch of its registration.</param>
 /// <param name="controller">The way to the active controller, asked for when it is needed.</param>
 /// <param name="time">The clock.</param>
-/// <param name="logger">Where events are said.</param>
+/// <param name="logger">The logger.</param>
 public sealed partial class IsrKeeper(
     int brokerId, Func<long> brokerEpoch, Func<IControllerChannel> controller, TimeProvider time, ILogger<IsrKeeper> logger) : IIsrChanges, IAsyncDisposable
 {

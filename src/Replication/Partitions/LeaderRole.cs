@@ -12,7 +12,7 @@ namespace Compat.Replication.Partitions;
 /// </summary>
 internal sealed partial class LeaderRole : PartitionRole
 {
-    private const short AllInSync = -1;
+    public const short AllInSync = -1;
 
     private readonly Lock _lock = new();
     private readonly PartitionEnvironment _environment;

@@ -1,9 +1,10 @@
+using Compat.Log;
 using Compat.Log.Epochs;
 using Compat.Wire;
 
 namespace Compat.Replication.Partitions;
 
-/// <summary>What a leader does for its followers.</summary>
+/// <summary>What only a leader does.</summary>
 public sealed partial class Partition
 {
     /// <summary>Milliseconds of the monotonic clock by which fetches are timed.</summary>
@@ -133,4 +134,13 @@ public sealed partial class Partition
     public ValueTask<ErrorCode> WaitUntilDeletedAsync(long offset, TimeSpan timeout, CancellationToken cancellation = default) =>
         new PartitionWait(this, partition => !partition.IsLeader ? ErrorCode.NotLeaderOrFollower : partition.LowWatermark >= offset ? ErrorCode.None : null)
             .WaitAsync(timeout, _environment.Time, cancellation);
+
+    /// <summary>
+    /// Appends the marker that ends a producer's transaction here. INVALID_PRODUCER_EPOCH or TRANSACTION_COORDINATOR_FENCED if
+    /// the producer or the coordinator has a successor; otherwise as <see cref="AppendAsLeader"/> for all replicas in sync.
+    /// </summary>
+    /// <param name="end">The end.</param>
+    /// <param name="leaderEpoch">The only epoch in which to append; -1 for whichever it is.</param>
+    public AppendResult EndTransaction(in TransactionEnd end, int leaderEpoch = NoLeaderEpoch) => AppendAsLeader(
+        end.ToBatch(_environment.Time.GetUtcNow().ToUnixTimeMilliseconds()), LeaderRole.AllInSync, AppendOrigin.Coordinator, leaderEpoch, end.TransactionVersion);
 }

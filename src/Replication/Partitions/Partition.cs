@@ -200,7 +200,7 @@ public sealed partial class Partition
         ChangeRole(Registration, leads: false);
     }
 
-    /// <summary>Has whoever waits for this partition look again, for news that is not in its log.</summary>
+    /// <summary>Notifies the partition's waiters of a change that is not in its log.</summary>
     public void NotifyWaiters() => _waiters.Notify(this);
 
     /// <summary>What became of records of an epoch, once that is known.</summary>

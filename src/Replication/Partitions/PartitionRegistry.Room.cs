@@ -17,7 +17,7 @@ public sealed partial class PartitionRegistry
     private const int PausesAnAttempt = 10;
 
     private readonly HashSet<(Uuid TopicId, int Partition)> _withoutRoom = [];
-    private readonly ITimer _roomTimer;
+    private ITimer? _roomTimer;
     private long _lastAttemptMs;
     private MetadataImage _latest = MetadataImage.Empty;
     private bool _isDisposed;
@@ -28,8 +28,8 @@ public sealed partial class PartitionRegistry
         lock (_gate)
         {
             _isDisposed = true;
+            _roomTimer?.Dispose();
         }
-        _roomTimer.Dispose();
     }
 
     private void OpenLater(TopicPartition name, Uuid topicId, StorageFullException reason)
@@ -43,7 +43,12 @@ public sealed partial class PartitionRegistry
 
     private void AwaitRoom()
     {
+        if (_isDisposed)
+        {
+            return;
+        }
         long pause = Math.Max(RoomRetryMs, _lastAttemptMs * PausesAnAttempt);
+        _roomTimer ??= _environment.Time.CreateTimer(_ => OpenWithoutRoom(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _roomTimer.Change(TimeSpan.FromMilliseconds(pause), Timeout.InfiniteTimeSpan);
     }
 
@@ -61,7 +66,7 @@ public sealed partial class PartitionRegistry
                 }
             }
             _lastAttemptMs = _environment.NowMs - start;
-            if (_withoutRoom.Count > 0 && !_isDisposed)
+            if (_withoutRoom.Count > 0)
             {
                 AwaitRoom();
             }
@@ -72,9 +77,9 @@ public sealed partial class PartitionRegistry
     private void OpenWithoutRoom(TopicImage topic, int index)
     {
         var name = new TopicPartition(topic.Name, index);
-        if (topic.Partition(index) is { } registration && registration.Replicas.Contains(_options.BrokerId))
+        if (topic.Partition(index) is { } registration && registration.Replicas.Contains(options.BrokerId))
         {
-            ApplyRegistration(name, topic.Id, registration, _configOf(_latest, topic.Name));
+            ApplyRegistration(name, topic.Id, registration, configOf(_latest, topic.Name));
         }
         else if (_withoutRoom.Remove((topic.Id, index)))
         {

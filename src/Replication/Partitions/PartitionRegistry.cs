@@ -17,43 +17,28 @@ namespace Compat.Replication.Partitions;
 /// The broker leads nothing before its own registration is in the image, because until then the leader epochs are those
 /// of its former process.
 /// </remarks>
-public sealed partial class PartitionRegistry : IMetadataPublisher, IDisposable
+/// <param name="options">Which broker this is.</param>
+/// <param name="logs">The logs; loaded with the first image.</param>
+/// <param name="configOf">The settings of a topic's logs in an image; called from several threads at the start.</param>
+/// <param name="isrChanges">Where leaders ask for changes of their in-sync sets.</param>
+/// <param name="time">For waits.</param>
+/// <param name="logger">Logs failures.</param>
+public sealed partial class PartitionRegistry(
+    PartitionRegistryOptions options,
+    LogManager logs,
+    Func<MetadataImage, string, LogConfig> configOf,
+    IIsrChanges isrChanges,
+    TimeProvider time,
+    ILogger<PartitionRegistry> logger) : IMetadataPublisher, IDisposable
 {
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<string, TopicPartitions> _byName = new();
     private readonly ConcurrentDictionary<Uuid, TopicPartitions> _byId = new();
     private readonly List<IPartitionListener> _listeners = [];
-    private readonly PartitionRegistryOptions _options;
-    private readonly PartitionEnvironment _environment;
-    private readonly LogManager _logs;
-    private readonly Func<MetadataImage, string, LogConfig> _configOf;
-    private readonly ILogger _logger;
+    private readonly PartitionEnvironment _environment = new(options, isrChanges, time);
     private bool _isLoaded;
     private bool _isRegistered;
     private int _count;
-
-    /// <summary>Makes an empty registry, to be added to the loader.</summary>
-    /// <param name="options">Which broker this is.</param>
-    /// <param name="logs">The logs; loaded with the first image.</param>
-    /// <param name="configOf">The settings of a topic's logs in an image; called from several threads at the start.</param>
-    /// <param name="isrChanges">Where leaders ask for changes of their in-sync sets.</param>
-    /// <param name="time">For waits.</param>
-    /// <param name="logger">Where failures are said.</param>
-    public PartitionRegistry(
-        PartitionRegistryOptions options,
-        LogManager logs,
-        Func<MetadataImage, string, LogConfig> configOf,
-        IIsrChanges isrChanges,
-        TimeProvider time,
-        ILogger<PartitionRegistry> logger)
-    {
-        _options = options;
-        _logs = logs;
-        _configOf = configOf;
-        _environment = new PartitionEnvironment(options, isrChanges, time);
-        _logger = logger;
-        _roomTimer = time.CreateTimer(_ => OpenWithoutRoom(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-    }
 
     /// <summary>Number of partitions.</summary>
     public int Count => Volatile.Read(ref _count);
@@ -122,7 +107,7 @@ public sealed partial class PartitionRegistry : IMetadataPublisher, IDisposable
     }
 
     private bool IsRegistered(ClusterImage cluster) =>
-        cluster.TryGetBroker(_options.BrokerId, out BrokerRegistration? self) && self.IncarnationId == _options.IncarnationId;
+        cluster.TryGetBroker(options.BrokerId, out BrokerRegistration? self) && self.IncarnationId == options.IncarnationId;
 
     /// <summary>What the former process followed is followed on; what it led will be given a leader in a new epoch.</summary>
     private void FollowOtherLeaders(MetadataImage image)
@@ -131,7 +116,7 @@ public sealed partial class PartitionRegistry : IMetadataPublisher, IDisposable
         {
             if (image.Topics.TryGet(partition.TopicId, out TopicImage? topic)
                 && topic.Partition(partition.TopicPartition.Partition) is { } registration
-                && registration.Leader != _options.BrokerId)
+                && registration.Leader != options.BrokerId)
             {
                 ApplyRegistration(partition, registration);
             }
@@ -146,7 +131,7 @@ public sealed partial class PartitionRegistry : IMetadataPublisher, IDisposable
         }
         ThrowIfRemote(image);
         _isLoaded = true;
-        _logs.LoadLogs(found => IsOurs(found, image) ? _configOf(image, found.TopicPartition.Topic) : null, OnlyCopies(image));
+        logs.LoadLogs(found => IsOurs(found, image) ? configOf(image, found.TopicPartition.Topic) : null, OnlyCopies(image));
     }
 
     /// <summary>The log directories with records that no other broker leads, each with one of the partitions.</summary>
@@ -155,8 +140,8 @@ public sealed partial class PartitionRegistry : IMetadataPublisher, IDisposable
         var directories = new Dictionary<Uuid, TopicPartition>();
         foreach ((TopicImage topic, int index, PartitionRegistration partition) in image.Topics.AllPartitions())
         {
-            if (partition.Replicas.Contains(_options.BrokerId) && !IsLedElsewhere(partition)
-                && partition.DirectoryOf(_options.BrokerId) is var directory && !DirectoryIds.IsReserved(directory))
+            if (partition.Replicas.Contains(options.BrokerId) && !IsLedElsewhere(partition)
+                && partition.DirectoryOf(options.BrokerId) is var directory && !DirectoryIds.IsReserved(directory))
             {
                 directories.TryAdd(directory, new TopicPartition(topic.Name, index));
             }
@@ -165,7 +150,7 @@ public sealed partial class PartitionRegistry : IMetadataPublisher, IDisposable
     }
 
     private bool IsLedElsewhere(PartitionRegistration partition) =>
-        partition.Leader != PartitionRegistration.NoLeader && partition.Leader != _options.BrokerId;
+        partition.Leader != PartitionRegistration.NoLeader && partition.Leader != options.BrokerId;
 
     // Opened without the remote part, such a log would forget its leader epochs and delete what was never copied. Kafka refuses as well
     // when its remote storage is off.
@@ -176,7 +161,7 @@ public sealed partial class PartitionRegistry : IMetadataPublisher, IDisposable
             .. image.Configs.ByResource
                 .Where(entry => entry.Key.Type == ConfigResourceType.Topic && TopicConfigs.WantRemoteStorage(entry.Value))
                 .Select(entry => entry.Key.Name)
-                .Where(name => image.Topics.TryGet(name, out TopicImage? topic) && topic.Partitions.Any(partition => partition.Replicas.Contains(_options.BrokerId)))
+                .Where(name => image.Topics.TryGet(name, out TopicImage? topic) && topic.Partitions.Any(partition => partition.Replicas.Contains(options.BrokerId)))
                 .Order(StringComparer.Ordinal),
         ];
         if (remote.Length > 0)
@@ -191,17 +176,17 @@ public sealed partial class PartitionRegistry : IMetadataPublisher, IDisposable
         image.Topics.TryGet(found.TopicPartition.Topic, out TopicImage? topic)
         && (found.TopicId == Uuid.Zero || found.TopicId == topic.Id)
         && topic.Partition(found.TopicPartition.Partition) is { } partition
-        && partition.Replicas.Contains(_options.BrokerId)
-        && (found.DirectoryId == Uuid.Zero || partition.DirectoryOf(_options.BrokerId) is var told && (DirectoryIds.IsReserved(told) || told == found.DirectoryId));
+        && partition.Replicas.Contains(options.BrokerId)
+        && (found.DirectoryId == Uuid.Zero || partition.DirectoryOf(options.BrokerId) is var told && (DirectoryIds.IsReserved(told) || told == found.DirectoryId));
 
     private void ApplyTopic(TopicDelta delta, MetadataImage image)
     {
         LogConfig? config = null;
         foreach ((int index, PartitionRegistration registration) in delta.ChangedPartitions)
         {
-            if (registration.Replicas.Contains(_options.BrokerId))
+            if (registration.Replicas.Contains(options.BrokerId))
             {
-                config ??= _configOf(image, delta.Name);
+                config ??= configOf(image, delta.Name);
                 ApplyRegistration(new TopicPartition(delta.Name, index), delta.Id, registration, config);
             }
             else if (TryGet(delta.Id, index, out Partition? partition))
@@ -244,8 +229,8 @@ public sealed partial class PartitionRegistry : IMetadataPublisher, IDisposable
     {
         try
         {
-            Uuid directory = registration.DirectoryOf(_options.BrokerId);
-            PartitionLog log = _logs.GetOrCreate(name, topicId, config, DirectoryIds.IsReserved(directory) ? Uuid.Zero : directory, IsLedElsewhere(registration));
+            Uuid directory = registration.DirectoryOf(options.BrokerId);
+            PartitionLog log = logs.GetOrCreate(name, topicId, config, DirectoryIds.IsReserved(directory) ? Uuid.Zero : directory, IsLedElsewhere(registration));
             var partition = new Partition(log, topicId, registration, _environment);
             TopicPartitions topic = _byId.GetOrAdd(topicId, static id => new TopicPartitions());
             topic.Set(name.Partition, partition);
@@ -257,7 +242,7 @@ public sealed partial class PartitionRegistry : IMetadataPublisher, IDisposable
         catch (StorageFullException e)
         {
             OpenLater(name, topicId, e);
-            if (_isRegistered && registration.Leader == _options.BrokerId)
+            if (_isRegistered && registration.Leader == options.BrokerId)
             {
                 _environment.HandOver(name, topicId, registration.LeaderEpoch, new IsrState(registration.Isr, registration.PartitionEpoch), logEndOffset: 0);
             }
@@ -313,7 +298,7 @@ public sealed partial class PartitionRegistry : IMetadataPublisher, IDisposable
     {
         try
         {
-            _logs.Delete(partition);
+            logs.Delete(partition);
         }
         catch (IOException e)
         {
@@ -326,13 +311,13 @@ public sealed partial class PartitionRegistry : IMetadataPublisher, IDisposable
         switch (resource.Type)
         {
             case ConfigResourceType.Topic when _byName.TryGetValue(resource.Name, out TopicPartitions? topic):
-                SetConfig(topic, _configOf(image, resource.Name));
+                SetConfig(topic, configOf(image, resource.Name));
                 break;
-            case ConfigResourceType.Broker when resource.Name.Length == 0 || resource == ConfigResource.Broker(_options.BrokerId):
+            case ConfigResourceType.Broker when resource.Name.Length == 0 || resource == ConfigResource.Broker(options.BrokerId):
                 // The defaults of all topics.
                 foreach ((string name, TopicPartitions topic) in _byName)
                 {
-                    SetConfig(topic, _configOf(image, name));
+                    SetConfig(topic, configOf(image, name));
                 }
                 break;
         }

@@ -51,7 +51,7 @@ internal sealed class RefusedBatches
     /// <summary>Notes what became of a batch that follows no refused one.</summary>
     public void Note(ReadOnlySpan<byte> bytes, ErrorCode result, long nowMs)
     {
-        // It may have been refused before anybody has looked at it.
+        // It may have been refused before it was validated.
         if (bytes.Length < RecordBatch.HeaderSize || RecordBatchHeader.Read(bytes) is not { HasProducerId: true } batch)
         {
             return;

@@ -50,7 +50,7 @@ public interface IMetadataQuorum : IAsyncDisposable
     /// </summary>
     ValueTask<ProposalOutcome> WaitAsync(Proposal proposal, CancellationToken cancellation = default);
 
-    /// <summary>Raises kraft.version as the leader of an epoch. In force at once, and committed with what is appended next.</summary>
+    /// <summary>Raises kraft.version as the leader of an epoch. It takes effect at once and is committed with what is appended next.</summary>
     /// <param name="epoch">The epoch that the caller believes to lead.</param>
     /// <param name="level">The new level.</param>
     /// <param name="isTrial">True to only find out whether it could be.</param>

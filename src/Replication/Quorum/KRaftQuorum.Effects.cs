@@ -208,7 +208,7 @@ public sealed partial class KRaftQuorum
         OffsetAndEpoch end;
         lock (_gate)
         {
-            // While the node stands still, the core's log may end behind what the device has taken.
+            // While the node is suspended, the core's log may end behind what the device has taken.
             if (_isStopped || _isSuspended || _core.Log.FlushedOffset == _core.Log.EndOffset)
             {
                 return;

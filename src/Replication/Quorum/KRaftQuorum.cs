@@ -287,8 +287,8 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
                 _shutDown.TrySetResult();
             }
         }
-        TimeSpan patience = StopsWithOthers && !_core.IsOnlyVoter ? TimeSpan.Zero : _options.ShutdownTimeout;
-        await Task.WhenAny(_shutDown.Task, Task.Delay(patience, _context.Time)).ConfigureAwait(false);
+        TimeSpan timeout = StopsWithOthers && !_core.IsOnlyVoter ? TimeSpan.Zero : _options.ShutdownTimeout;
+        await Task.WhenAny(_shutDown.Task, Task.Delay(timeout, _context.Time)).ConfigureAwait(false);
         await _flusher.DrainAsync().ConfigureAwait(false);
         await _feed.DrainAsync().ConfigureAwait(false);
         lock (_gate)

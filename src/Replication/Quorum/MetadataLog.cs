@@ -230,7 +230,7 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
         }
     }
 
-    // One that cannot be read is of no use to anybody; there is a newer one.
+    // One that cannot be read is useless; there is a newer one.
     private bool IsOlder(OffsetAndEpoch snapshot, long timestampMs)
     {
         try

@@ -140,7 +140,7 @@ internal sealed class MetadataSnapshots(IStorage storage, string directory)
     public OffsetAndEpoch? DeleteOldest(Func<OffsetAndEpoch, bool> shouldDelete)
     {
         OffsetAndEpoch? start = null;
-        while (TryGetOldestOfSeveral(out OffsetAndEpoch oldest) && shouldDelete(oldest))
+        while (Earliest is { } oldest && oldest != Latest && shouldDelete(oldest))
         {
             lock (_gate)
             {
@@ -150,14 +150,5 @@ internal sealed class MetadataSnapshots(IStorage storage, string directory)
             storage.DeleteFile(PathOf(oldest));
         }
         return start;
-    }
-
-    private bool TryGetOldestOfSeveral(out OffsetAndEpoch oldest)
-    {
-        lock (_gate)
-        {
-            oldest = _sizes.Count == 0 ? default : _sizes.First().Key;
-            return _sizes.Count > 1;
-        }
     }
 }

@@ -34,7 +34,7 @@ internal enum RequestFailure
 internal sealed partial class QuorumCore
 {
     // A disk that hangs for minutes says nothing about the next election.
-    private const int MostPatienceMs = 30_000;
+    private const int MaxExtraWaitMs = 30_000;
 
     private readonly Random _random;
     private bool _hasLearnedCommitted;
@@ -96,7 +96,7 @@ internal sealed partial class QuorumCore
     /// How much longer than its settings say this node waits in elections: as long as it has recently taken to write its own vote, twice. Another voter's
     /// disk may be as slow, and may be busy with the epoch before when the request comes.
     /// </summary>
-    public long PatienceMs { get; private set; }
+    public long ExtraWaitMs { get; private set; }
 
     /// <summary>True if this node leads.</summary>
     public bool IsLeader => _state is LeaderState;
@@ -162,7 +162,7 @@ internal sealed partial class QuorumCore
     /// A <see cref="PersistElection"/> was carried out and took so long. The time that the core is given does not include it: a node that writes can neither
     /// hear nor answer, and must not hold that against others.
     /// </summary>
-    public void ElectionPersisted(long tookMs) => PatienceMs = Math.Min(MostPatienceMs, Math.Max(2 * tookMs, PatienceMs / 2));
+    public void ElectionPersisted(long tookMs) => ExtraWaitMs = Math.Min(MaxExtraWaitMs, Math.Max(2 * tookMs, ExtraWaitMs / 2));
 
     /// <summary>The log was on the disk up to an offset; the record before that is of the epoch.</summary>
     public void Flushed(OffsetAndEpoch end, Moment now)

@@ -11,7 +11,7 @@ internal sealed class CandidateState(QuorumCore core, int epoch) : NomineeState(
     public override long? ElectionDeadlineToKeepMs => ElectionDeadlineMs;
 
     /// <inheritdoc/>
-    protected override long EndMs => _backoffUntilMs ?? (ElectionDeadlineMs + Core.PatienceMs);
+    protected override long EndMs => _backoffUntilMs ?? (ElectionDeadlineMs + Core.ExtraWaitMs);
 
     protected override void OnWon() => Core.BecomeLeader(Election.Granting);
 
@@ -20,7 +20,7 @@ internal sealed class CandidateState(QuorumCore core, int epoch) : NomineeState(
     /// write that it leads, and for one of several losers to write its next vote before the others begin.
     /// </summary>
     protected override void OnLost() => _backoffUntilMs ??=
-        NowMs + LeastBackoffMs + Core.PatienceMs + Core.RandomMs((Core.Options.ElectionBackoffMaxMs / 2) + (2 * (int)Core.PatienceMs));
+        NowMs + LeastBackoffMs + Core.ExtraWaitMs + Core.RandomMs((Core.Options.ElectionBackoffMaxMs / 2) + (2 * (int)Core.ExtraWaitMs));
 
     protected override void OnOver()
     {

@@ -50,7 +50,7 @@ internal abstract class EpochState(QuorumCore core, int epoch, ReplicaKey votedF
     {
     }
 
-    /// <summary>Ends what is open; the next state is in force already.</summary>
+    /// <summary>Ends what is open; the next state has already begun.</summary>
     public virtual void Leave()
     {
     }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Compat.Client.Peers;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 
@@ -72,7 +71,7 @@ internal sealed class LeaderState : EpochState
     }
 
     // Voters write whom they follow before they fetch.
-    private long QuorumDeadlineMs => _checkQuorumDeadlineMs + Core.PatienceMs;
+    private long QuorumDeadlineMs => _checkQuorumDeadlineMs + Core.ExtraWaitMs;
 
     // Half as long again as followers wait, because their fetches take time.
     private long CheckQuorumMs => Core.Options.FetchTimeoutMs * 3L / 2;
@@ -202,7 +201,7 @@ internal sealed class LeaderState : EpochState
     public bool IsCaughtUp(ReplicaKey replica) =>
         Core.Rules.IsCaughtUp(_observers.GetValueOrDefault(replica)?.LastCaughtUpMs, NowMs, CheckQuorumMs);
 
-    /// <summary>Counts the voters that are in force now. Those that are new have as long to be heard as all had at the start of the epoch.</summary>
+    /// <summary>Counts the current voters. Those that are new have as long to be heard as all had at the start of the epoch.</summary>
     private void CountVoters()
     {
         _countedVoters = Core.Voters;

@@ -17,7 +17,7 @@ internal sealed class UnattachedState(
     public override long DeadlineMs => Core.StandsForElection ? Math.Min(CandidacyMs, NextAnyNodeReadyMs()) : NextAnyNodeReadyMs();
 
     /// <summary>When this node stands for election: a candidate of the epoch has to write that it leads before it can say so.</summary>
-    private long CandidacyMs => electionDeadlineMs + Core.PatienceMs;
+    private long CandidacyMs => electionDeadlineMs + Core.ExtraWaitMs;
 
     /// <inheritdoc/>
     public override bool Grants(VoteRequest request, bool isUpToDate) => GrantsAsFreeVoter(request, isUpToDate);
