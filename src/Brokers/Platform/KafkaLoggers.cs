@@ -1,5 +1,3 @@
-using Compat.Replication.Quorum;
-
 namespace Compat.Brokers.Platform;
 
 /// <summary>

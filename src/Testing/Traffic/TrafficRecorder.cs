@@ -1,7 +1,6 @@
 using Compat.Brokers.Faults;
 using Compat.Brokers.Requests;
 using Compat.Client.Peers;
-using Compat.Testing.Cluster;
 using Compat.Wire;
 
 namespace Compat.Testing.Traffic;

@@ -9,9 +9,6 @@ namespace Compat.Brokers.Configuration;
 /// <summary>How listeners protect their connections. There is none of it in a configuration with nothing but PLAINTEXT.</summary>
 internal sealed class SecurityConfig
 {
-    /// <summary>The setting that keeps Java's options for the JAAS file.</summary>
-    public const string SystemPropertiesSetting = "java.system.properties";
-
     private SecurityConfig(IReadOnlyDictionary<string, ListenerSecurityConfig> byListener) => ByListener = byListener;
 
     /// <summary>
@@ -56,7 +53,7 @@ internal sealed class SecurityConfig
         return found is null ? null : new SecurityConfig(found)
         {
             JaasFile = PathOf(values.Optional<string>("java.security.auth.login.config")),
-            SystemProperties = JavaOptions.PropertiesIn(values.Optional<string>(SystemPropertiesSetting) ?? ""),
+            SystemProperties = JavaOptions.PropertiesIn(values.Optional<string>(JavaOptions.SystemPropertiesSetting) ?? ""),
         };
     }
 

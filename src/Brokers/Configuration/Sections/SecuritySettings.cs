@@ -1,3 +1,4 @@
+using Compat.Brokers.Configuration.Sources;
 using Compat.Log.Configuration;
 using Compat.Security.Configuration;
 using static Compat.Log.Configuration.ConfigRule;
@@ -12,7 +13,7 @@ internal static class SecuritySettings
         read.Int("connection.failed.authentication.delay.ms", 100, AtLeast(0), "Delay in milliseconds before the broker responds to a failed authentication.");
         read.Text("sasl.mechanism.controller.protocol", "GSSAPI", null, "SASL mechanism that a node uses to authenticate to a controller.");
         read.Path.Text("java.security.auth.login.config", null, null, "JAAS file with login modules for SASL mechanisms that have no sasl.jaas.config; empty means no file. KAFKA_OPTS=-Djava.security.auth.login.config=FILE also sets it.");
-        read.Password(SecurityConfig.SystemPropertiesSetting, "Values for ${name} in the JAAS file, as space-separated -Dname=value entries. KAFKA_OPTS also sets it.");
+        read.Password(JavaOptions.SystemPropertiesSetting, "Values for ${name} in the JAAS file, as space-separated -Dname=value entries. KAFKA_OPTS also sets it.");
         read.Text(OAuthConfig.AllowedUrls, null, null, "Comma-separated URLs that OAUTHBEARER settings may use. It is a system property in Java, so KAFKA_OPTS=-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=URL also sets it.");
         read.Text(OAuthConfig.AllowedFiles, null, null, "Comma-separated files that the sasl.oauthbearer.assertion settings may use. KAFKA_OPTS can also set it as a system property.");
         read.Long("connections.max.reauth.ms", 0, null, "Time in milliseconds after which a client must reauthenticate; 0 disables reauthentication.");

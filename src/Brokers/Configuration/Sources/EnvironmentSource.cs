@@ -40,7 +40,7 @@ public static class EnvironmentSource
                 assignments.AddRange(SystemProperties.Where(properties.ContainsKey).Select(name => new ConfigAssignment(name, properties[name], OriginOf(variable))));
                 if (properties.Keys.Except(SystemProperties).Any())
                 {
-                    assignments.Add(new ConfigAssignment(SecurityConfig.SystemPropertiesSetting, value, OriginOf(variable)));
+                    assignments.Add(new ConfigAssignment(JavaOptions.SystemPropertiesSetting, value, OriginOf(variable)));
                 }
             }
             else if (IsSetting(variable))

@@ -3,6 +3,9 @@ namespace Compat.Brokers.Configuration.Sources;
 /// <summary>Reads the options of a Java process, as in <c>KAFKA_OPTS</c>.</summary>
 internal static class JavaOptions
 {
+    /// <summary>The setting that keeps Java's options for the JAAS file.</summary>
+    public const string SystemPropertiesSetting = "java.system.properties";
+
     /// <summary>The system properties that <c>-Dname=value</c> defines; the last definition of a name wins.</summary>
     public static Dictionary<string, string> PropertiesIn(string options)
     {

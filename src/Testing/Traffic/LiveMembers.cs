@@ -1,10 +1,9 @@
 using Compat.Brokers.Platform;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
-using Compat.Testing.Traffic;
 using Compat.Wire;
 
-namespace Compat.Testing.Cluster;
+namespace Compat.Testing.Traffic;
 
 /// <summary>
 /// The group members that send heartbeats to one broker. A jump of the clock would end all their sessions, because their own clocks do not jump. So the

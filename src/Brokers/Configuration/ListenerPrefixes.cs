@@ -1,7 +1,8 @@
+using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Log.Configuration;
 
-namespace Compat.Brokers.Configuration.Listeners;
+namespace Compat.Brokers.Configuration;
 
 /// <summary>Finds settings whose <c>listener.name.</c> prefix has a misspelt listener or mechanism. They have no effect, and may leave a listener unprotected.</summary>
 internal static class ListenerPrefixes
