@@ -25,7 +25,7 @@ public sealed partial class TestKafka : IAsyncDisposable
         Clock = new KafkaClock(options.Time ?? HostMachine.Time);
         IReadOnlyList<BrokerConfig> configs = ClusterConfigs.Create(options);
         Brokers = [.. configs.Select(config => new KafkaBroker(this, config, ClusterConfigs.StorageOf(options, Clock)))];
-        DefaultPartitions = configs[0].Topics.NumPartitions;
+        DefaultPartitions = configs[0].Topics.DefaultPartitions;
         Client = new ClusterClient(this);
         Loggers = options.Log is { } write ? new LineLoggers(write, Clock) : options.Loggers;
     }
