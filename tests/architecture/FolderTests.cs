@@ -52,8 +52,8 @@ public class FolderTests
     [Fact]
     public void Code_names_only_folders_below_its_own()
     {
-        // In these namespaces Transport.Frame is a whole name.
-        Regex names = new($@"(?<![\w.])(?:Compat\.)?(?:Brokers\.)?({string.Join('|', Folders.MayUse.Keys)})(?:\.[A-Z]|;)");
+        // In these namespaces Transport.Frame is a whole name. Compat.Platform is a project, not the folder.
+        Regex names = new($@"(?<![\w.])(?:(?:Compat\.)?Brokers\.)?({string.Join('|', Folders.MayUse.Keys)})(?:\.[A-Z]|;)");
         List<string> offences = [];
         foreach ((string path, string folder) in Files())
         {
