@@ -1,6 +1,6 @@
 using BenchmarkDotNet.Attributes;
-using Compat.Coordination.Groups;
 using Compat.Coordination.Groups.Assignors;
+using Compat.Coordination.Groups.Common;
 using Compat.Wire;
 
 namespace Compat.Benchmarks.Tests;
@@ -16,39 +16,39 @@ public class AssignorBenchmarks
     private static readonly string[] Racks = ["a", "b", "c"];
 
     private readonly Topics _topics = new();
-    private GroupSpec _new = null!;
-    private GroupSpec _joined = null!;
-    private GroupSpec _mixed = null!;
+    private MemberSpec[] _new = null!;
+    private MemberSpec[] _joined = null!;
+    private MemberSpec[] _mixed = null!;
 
     [GlobalSetup]
     public void Start()
     {
         Uuid[] topics = [.. Enumerable.Range(1, TopicCount).Select(topic => new Uuid(1, (ulong)topic))];
-        _new = new GroupSpec([.. Enumerable.Range(0, MemberCount).Select(member => Member(member, topics))]);
+        _new = [.. Enumerable.Range(0, MemberCount).Select(member => Member(member, topics))];
         _joined = WithAssignment(_new);
-        _mixed = WithAssignment(new GroupSpec([.. Enumerable.Range(0, MemberCount).Select(member => Member(member, topics[(member % 10)..]))]));
+        _mixed = WithAssignment([.. Enumerable.Range(0, MemberCount).Select(member => Member(member, topics[(member % 10)..]))]);
     }
 
     [Benchmark, Allocates(3_000_000)]
-    public long AssignToNewMembers() => new UniformAssignor().Assign(_new, _topics).Members.Count;
+    public long AssignToNewMembers() => new UniformAssignor().Assign(_new, _topics).Count;
 
     [Benchmark, Allocates(3_000_000)]
-    public long AssignAfterAJoinAndALeave() => new UniformAssignor().Assign(_joined, _topics).Members.Count;
+    public long AssignAfterAJoinAndALeave() => new UniformAssignor().Assign(_joined, _topics).Count;
 
     [Benchmark, Allocates(12_000_000)]
-    public long AssignMixedSubscriptions() => new UniformAssignor().Assign(_mixed, _topics).Members.Count;
+    public long AssignMixedSubscriptions() => new UniformAssignor().Assign(_mixed, _topics).Count;
 
     [Benchmark, Allocates(4_000_000)]
-    public long AssignRanges() => new RangeAssignor().Assign(_joined, _topics).Members.Count;
+    public long AssignRanges() => new RangeAssignor().Assign(_joined, _topics).Count;
 
     private static MemberSpec Member(int member, Uuid[] topics) =>
         new($"member-{member:0000}", null, Racks[member % Racks.Length], topics, PartitionSet<Uuid>.Empty);
 
     // As it is after one member has left and another has joined.
-    private GroupSpec WithAssignment(GroupSpec group)
+    private MemberSpec[] WithAssignment(MemberSpec[] group)
     {
-        GroupAssignment assignment = new UniformAssignor().Assign(group, _topics);
-        return new GroupSpec([.. group.Members.Select((member, index) => index == 0 ? member : member with { Assigned = assignment.Members[member.MemberId] })]);
+        Dictionary<string, PartitionSet<Uuid>> assignment = new UniformAssignor().Assign(group, _topics);
+        return [.. group.Select((member, index) => index == 0 ? member : member with { Assigned = assignment[member.MemberId] })];
     }
 
     private sealed class Topics : ITopicDescriptions

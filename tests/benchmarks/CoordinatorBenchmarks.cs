@@ -1,5 +1,5 @@
 using BenchmarkDotNet.Attributes;
-using Compat.Coordination.Groups;
+using Compat.Coordination.Groups.Common;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

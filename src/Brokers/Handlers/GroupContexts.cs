@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Compat.Brokers.Requests;
-using Compat.Coordination.Groups;
+using Compat.Coordination.Groups.Common;
 
 namespace Compat.Brokers.Handlers;
 

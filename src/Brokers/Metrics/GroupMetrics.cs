@@ -1,6 +1,7 @@
 using System.Globalization;
 using Compat.Brokers.Views;
 using Compat.Coordination.Groups;
+using Compat.Coordination.Groups.Common;
 
 namespace Compat.Brokers.Metrics;
 

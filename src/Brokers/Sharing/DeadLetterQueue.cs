@@ -19,44 +19,24 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Brokers.Sharing;
 
 /// <summary>Writes records that share groups have given up to their dead-letter topics (KIP-1191), with the headers that Kafka gives them.</summary>
-internal sealed partial class DeadLetterQueue : IDeadLetters
+internal sealed partial class DeadLetterQueue(
+    PartitionLookup lookup,
+    GroupConfigs configs,
+    DynamicBrokerConfig broker,
+    IControllerChannel controller,
+    BrokerChannels brokers,
+    TimeSpan timeout,
+    TimeProvider time,
+    ILogger<DeadLetterQueue> logger) : IDeadLetters
 {
     private const short MinProduceVersion = 9;
     private const short AllInSync = -1;
 
-    private readonly PartitionLookup _lookup;
-    private readonly GroupConfigs _configs;
-    private readonly DynamicBrokerConfig _broker;
-    private readonly IControllerChannel _controller;
-    private readonly BrokerChannels _brokers;
-    private readonly TimeSpan _timeout;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
     private long _failures;
     private long _written;
 
     // Said once in a row: it is tried again and again.
     private volatile string? _lastFailure;
-
-    public DeadLetterQueue(
-        PartitionLookup lookup,
-        GroupConfigs configs,
-        DynamicBrokerConfig broker,
-        IControllerChannel controller,
-        BrokerChannels brokers,
-        TimeSpan timeout,
-        TimeProvider time,
-        ILogger<DeadLetterQueue> logger)
-    {
-        _lookup = lookup;
-        _configs = configs;
-        _broker = broker;
-        _controller = controller;
-        _brokers = brokers;
-        _timeout = timeout;
-        _time = time;
-        _logger = logger;
-    }
 
     /// <summary>Attempts that have failed.</summary>
     public long Failures => Interlocked.Read(ref _failures);
@@ -67,8 +47,8 @@ internal sealed partial class DeadLetterQueue : IDeadLetters
     /// <inheritdoc/>
     public async Task<bool> TryWriteAsync(SharePartitionId partition, long offset, int deliveryCount, bool isRejected, CancellationToken stopped)
     {
-        ShareGroupConfig config = _configs.Of(partition.GroupId).Share;
-        if (config.DeadLetterTopic.Length == 0 || !_lookup.Image.Topics.TryGet(partition.TopicId, out TopicImage? source))
+        ShareGroupConfig config = configs.Of(partition.GroupId).Share;
+        if (config.DeadLetterTopic.Length == 0 || !lookup.Image.Topics.TryGet(partition.TopicId, out TopicImage? source))
         {
             // The group wants none any more, or there is nothing left to keep.
             return true;
@@ -99,14 +79,14 @@ internal sealed partial class DeadLetterQueue : IDeadLetters
         SharePartitionId partition, string topic, long offset, int deliveryCount, bool isRejected, ShareGroupConfig config, CancellationToken stopped)
     {
         // Without its partition there is nothing to copy now, and another attempt or leader may have it.
-        ErrorCode unreadable = _lookup.Find(partition.TopicId, partition.Partition, out Partition? led);
+        ErrorCode unreadable = lookup.Find(partition.TopicId, partition.Partition, out Partition? led);
         if (config.CopiesDeadLetters && unreadable != ErrorCode.None)
         {
             return unreadable.Message();
         }
 
         Partition? source = config.CopiesDeadLetters ? led : null;
-        long nowMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
+        long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         long timestamp = led is null ? nowMs : ChooseTimestamp(led, offset, nowMs);
         byte[] batch;
         try
@@ -170,20 +150,20 @@ internal sealed partial class DeadLetterQueue : IDeadLetters
     private async Task<string?> FindProblemAsync(string topic, CancellationToken stopped)
     {
         // The default prefix is "dlq.", and a single dead-letter topic is commonly named "dlq".
-        ShareGroupConfig broker = _broker.Current.Groups.Share;
-        if (!$"{topic}.".StartsWith(broker.DeadLetterPrefix, StringComparison.Ordinal))
+        ShareGroupConfig shares = broker.Current.Groups.Share;
+        if (!$"{topic}.".StartsWith(shares.DeadLetterPrefix, StringComparison.Ordinal))
         {
-            return $"its name does not begin with '{broker.DeadLetterPrefix}'; choose another topic or change errors.deadletterqueue.topic.name.prefix";
+            return $"its name does not begin with '{shares.DeadLetterPrefix}'; choose another topic or change errors.deadletterqueue.topic.name.prefix";
         }
 
-        if (!_lookup.Image.Topics.TryGet(topic, out _))
+        if (!lookup.Image.Topics.TryGet(topic, out _))
         {
-            if (!broker.CreatesDeadLetterTopics)
+            if (!shares.CreatesDeadLetterTopics)
             {
                 return "there is no such topic, and errors.deadletterqueue.auto.create.topics.enable is off";
             }
 
-            using PeerAnswer<CreateTopicsResponse> created = await _controller.SendAsync(
+            using PeerAnswer<CreateTopicsResponse> created = await controller.SendAsync(
                 PeerRequest.Of(
                     new CreateTopicsRequest
                     {
@@ -198,14 +178,14 @@ internal sealed partial class DeadLetterQueue : IDeadLetters
                             },
                         ],
                     },
-                    _timeout),
+                    timeout),
                 stopped).ConfigureAwait(false);
             return created.IsAnswered && created.Response.Topics[0] is { ErrorCode: not (ErrorCode.None or ErrorCode.TopicAlreadyExists) } refused
                 ? $"the topic cannot be created: {refused.ErrorMessage ?? refused.ErrorCode.Message()}"
                 : "it is being created";
         }
 
-        return _lookup.Image.Configs.Of(ConfigResource.Topic(topic)).TryGetValue(LogConfig.DeadLettersSetting, out string? isEnabled)
+        return lookup.Image.Configs.Of(ConfigResource.Topic(topic)).TryGetValue(LogConfig.DeadLettersSetting, out string? isEnabled)
             && bool.TryParse(isEnabled, out bool enabled) && enabled
             ? null
             : $"the topic does not have {LogConfig.DeadLettersSetting}=true";
@@ -279,25 +259,25 @@ internal sealed partial class DeadLetterQueue : IDeadLetters
 
     private async Task<ErrorCode> WriteAsync(string topic, int sourcePartition, byte[] batch, CancellationToken stopped)
     {
-        if (!_lookup.Image.Topics.TryGet(topic, out TopicImage? target))
+        if (!lookup.Image.Topics.TryGet(topic, out TopicImage? target))
         {
             return ErrorCode.UnknownTopicOrPartition;
         }
 
         int index = sourcePartition % target.Partitions.Length;
-        if (_lookup.Find(topic, index, out Partition? here) == ErrorCode.None)
+        if (lookup.Find(topic, index, out Partition? here) == ErrorCode.None)
         {
             AppendResult result = here!.AppendAsLeader(batch, AllInSync, AppendOrigin.Client);
             return result.ErrorCode != ErrorCode.None ? result.ErrorCode
-                : await here.WaitUntilCommittedAsync(result.LastOffset + 1, result.LeaderEpoch, _timeout, stopped).ConfigureAwait(false);
+                : await here.WaitUntilCommittedAsync(result.LastOffset + 1, result.LeaderEpoch, timeout, stopped).ConfigureAwait(false);
         }
 
-        using PeerAnswer<ProduceResponse> answer = await _brokers.SendAsync(
+        using PeerAnswer<ProduceResponse> answer = await brokers.SendAsync(
             target.Partitions[index].Leader,
-            PeerRequest.From(ApiKey.Produce, MinProduceVersion, _timeout, _ => new ProduceRequest
+            PeerRequest.From(ApiKey.Produce, MinProduceVersion, timeout, _ => new ProduceRequest
             {
                 Acks = AllInSync,
-                TimeoutMs = (int)_timeout.TotalMilliseconds,
+                TimeoutMs = (int)timeout.TotalMilliseconds,
 
                 // From version 13 on a topic goes by its id.
                 TopicData = [new() { Name = topic, TopicId = target.Id, PartitionData = [new() { Index = index, Records = batch }] }],

@@ -1,3 +1,5 @@
+using Compat.Coordination.Groups.Common;
+using Compat.Coordination.Runtime;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -10,7 +12,7 @@ public sealed partial class GroupCoordinator
     public async ValueTask<ListGroupsResponse> ListGroupsAsync(ListGroupsRequest request)
     {
         var response = new ListGroupsResponse();
-        foreach (ListGroupsResponse shard in await _runtime.RunOnAllAsync(GroupShard.ListDecision, request).ConfigureAwait(false))
+        foreach (ListGroupsResponse shard in await Runtime.RunOnAllAsync(GroupShard.ListDecision, request).ConfigureAwait(false))
         {
             if (shard.ErrorCode is ErrorCode.None or ErrorCode.NotCoordinator)
             {
@@ -18,7 +20,7 @@ public sealed partial class GroupCoordinator
             }
             else
             {
-                return new ListGroupsResponse { ErrorCode = shard.ErrorCode };
+                return request.Refuse(shard.ErrorCode);
             }
         }
 
@@ -28,11 +30,11 @@ public sealed partial class GroupCoordinator
     /// <summary>DescribeGroups: one description a group id, in their order.</summary>
     public ValueTask<List<DescribeGroupsResponse.DescribedGroup>> DescribeGroupsAsync(List<string> groupIds, GroupRequestContext context) =>
         AskByPartitionAsync(groupIds, (partition, ids) =>
-            _runtime.RunAsync(partition, GroupShard.DescribeDecision, new GroupCall<List<string>>(ids, context)));
+            Runtime.RunAsync(partition, GroupShard.DescribeDecision, new GroupCall<List<string>>(ids, context)));
 
     /// <summary>DeleteGroups: one result a group id, in their order; a group named twice is deleted and answered once.</summary>
     public ValueTask<List<DeleteGroupsResponse.DeletableGroupResult>> DeleteGroupsAsync(List<string> groupIds) =>
-        AskByPartitionAsync([.. groupIds.Distinct()], (partition, ids) => _runtime.RunAsync(partition, GroupShard.DeleteDecision, ids));
+        AskByPartitionAsync([.. groupIds.Distinct()], (partition, ids) => Runtime.RunAsync(partition, GroupShard.DeleteDecision, ids));
 
     /// <summary>Asks the shards of some groups. An API that refuses the empty group id passes its answer for that id.</summary>
     private async ValueTask<List<T>> AskByPartitionAsync<T>(List<string> groupIds, Func<int, List<string>, ValueTask<List<T>>> ask, Func<T>? refuseEmptyId = null)

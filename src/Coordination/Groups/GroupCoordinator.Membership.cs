@@ -1,4 +1,6 @@
 using Compat.Coordination.Groups.Classic;
+using Compat.Coordination.Groups.Common;
+using Compat.Coordination.Runtime;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -20,11 +22,13 @@ public sealed partial class GroupCoordinator
             request.RebalanceTimeoutMs = request.SessionTimeoutMs;
         }
 
-        ErrorCode error = Validate(request);
+        ErrorCode error = request.GroupId.Length == 0 ? ErrorCode.InvalidGroupId
+            : request.SessionTimeoutMs < config.MinSessionTimeoutMs || request.SessionTimeoutMs > config.MaxSessionTimeoutMs ? ErrorCode.InvalidSessionTimeout
+            : ErrorCode.None;
         JoinGroupResponse response = error == ErrorCode.None
-            ? await _runtime.RunAsync(
+            ? await Runtime.RunAsync(
                 PartitionFor(request.GroupId), GroupShard.JoinDecision, new GroupCall<JoinGroupRequest>(request, context)).ConfigureAwait(false)
-            : ClassicGroup.JoinError(request.MemberId, error);
+            : ClassicErrors.Join(request.MemberId, error);
         if (context.ApiVersion < NullableProtocolNameVersion)
         {
             response.ProtocolName ??= "";
@@ -36,33 +40,26 @@ public sealed partial class GroupCoordinator
     /// <summary>SyncGroup: answered when the leader has assigned.</summary>
     public ValueTask<SyncGroupResponse> SyncGroupAsync(SyncGroupRequest request, GroupRequestContext context)
     {
-        ErrorCode error = ErrorCode.None;
-        if (context.ApiVersion >= MandatoryProtocolVersion && (request.ProtocolType is null || request.ProtocolName is null))
-        {
-            error = ErrorCode.InconsistentGroupProtocol;
-        }
-        else if (request.GroupId.Length == 0)
-        {
-            error = ErrorCode.InvalidGroupId;
-        }
-
+        ErrorCode error = context.ApiVersion >= MandatoryProtocolVersion && (request.ProtocolType is null || request.ProtocolName is null) ? ErrorCode.InconsistentGroupProtocol
+            : request.GroupId.Length == 0 ? ErrorCode.InvalidGroupId
+            : ErrorCode.None;
         return error == ErrorCode.None
-            ? new ValueTask<SyncGroupResponse>(_runtime.RunAsync(PartitionFor(request.GroupId), GroupShard.SyncDecision, request))
-            : new ValueTask<SyncGroupResponse>(ClassicGroup.SyncError(error));
+            ? new ValueTask<SyncGroupResponse>(Runtime.RunAsync(PartitionFor(request.GroupId), GroupShard.SyncDecision, request))
+            : new ValueTask<SyncGroupResponse>(request.Refuse(error));
     }
 
     /// <summary>Heartbeat.</summary>
     public ValueTask<HeartbeatResponse> HeartbeatAsync(HeartbeatRequest request, GroupRequestContext context) =>
         request.GroupId.Length == 0
-            ? new ValueTask<HeartbeatResponse>(new HeartbeatResponse { ErrorCode = ErrorCode.InvalidGroupId })
-            : _runtime.RunAsync(PartitionFor(request.GroupId), GroupShard.HeartbeatDecision, request);
+            ? new ValueTask<HeartbeatResponse>(request.Refuse(ErrorCode.InvalidGroupId))
+            : Runtime.RunAsync(PartitionFor(request.GroupId), GroupShard.HeartbeatDecision, request);
 
     /// <summary>LeaveGroup: of one member before version 3, of any number since.</summary>
     public async ValueTask<LeaveGroupResponse> LeaveGroupAsync(LeaveGroupRequest request, GroupRequestContext context)
     {
         if (request.GroupId.Length == 0)
         {
-            return new LeaveGroupResponse { ErrorCode = ErrorCode.InvalidGroupId };
+            return request.Refuse(ErrorCode.InvalidGroupId);
         }
 
         if (context.ApiVersion < BatchedLeaveVersion)
@@ -70,7 +67,7 @@ public sealed partial class GroupCoordinator
             request.Members = [new LeaveGroupRequest.MemberIdentity { MemberId = request.MemberId }];
         }
 
-        LeaveGroupResponse response = await _runtime.RunAsync(
+        LeaveGroupResponse response = await Runtime.RunAsync(
             PartitionFor(request.GroupId), GroupShard.LeaveDecision, request).ConfigureAwait(false);
         if (context.ApiVersion < BatchedLeaveVersion && response.Members is [var only])
         {
@@ -78,17 +75,5 @@ public sealed partial class GroupCoordinator
         }
 
         return response;
-    }
-
-    private ErrorCode Validate(JoinGroupRequest request)
-    {
-        if (request.GroupId.Length == 0)
-        {
-            return ErrorCode.InvalidGroupId;
-        }
-
-        return request.SessionTimeoutMs < _config.MinSessionTimeoutMs || request.SessionTimeoutMs > _config.MaxSessionTimeoutMs
-            ? ErrorCode.InvalidSessionTimeout
-            : ErrorCode.None;
     }
 }

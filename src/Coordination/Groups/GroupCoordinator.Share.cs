@@ -1,53 +1,28 @@
-using Compat.Coordination.Groups.Share;
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Shares;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Wire;
-using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups;
 
-/// <summary>The APIs of share groups (KIP-932).</summary>
+/// <summary>The offset APIs of share groups (KIP-932).</summary>
 public sealed partial class GroupCoordinator
 {
-    private const int MaxMemberIdLength = 36;
-
-    /// <summary>ShareGroupHeartbeat.</summary>
-    public ValueTask<ShareGroupHeartbeatResponse> ShareHeartbeatAsync(ShareGroupHeartbeatRequest request, GroupRequestContext context)
-    {
-        string? mistake =
-            request.MemberId.Length is 0 or > MaxMemberIdLength ? "MemberId is invalid."
-            : request.GroupId.Length == 0 ? "GroupId can't be empty."
-            : request.RackId is "" ? "RackId can't be empty."
-            : request.MemberEpoch < LeaveEpoch ? "MemberEpoch is invalid."
-            : request is { MemberEpoch: 0, SubscribedTopicNames: null } ? "SubscribedTopicNames must be set in first request."
-            : null;
-        return mistake is not null
-            ? new ValueTask<ShareGroupHeartbeatResponse>(ShareGroup.Refuse(new ApiError(ErrorCode.InvalidRequest, mistake)))
-            : _runtime.RunAsync(PartitionFor(request.GroupId), GroupShard.ShareHeartbeatDecision, new GroupCall<ShareGroupHeartbeatRequest>(request, context));
-    }
-
-    /// <summary>ShareGroupDescribe: one description a group id, in their order.</summary>
-    public ValueTask<List<ShareGroupDescribeResponse.DescribedGroup>> DescribeShareGroupsAsync(List<string> groupIds) =>
-        AskByPartitionAsync(
-            groupIds,
-            (partition, ids) => _runtime.RunAsync(partition, GroupShard.ShareDescribeDecision, ids),
-            static () => new() { GroupId = "", ErrorCode = ErrorCode.InvalidGroupId });
-
     /// <summary>The partitions that a share group has read, and how far it is in them.</summary>
     /// <param name="groupId">The group. One that is unknown has read nothing.</param>
     /// <param name="partitions">The partitions that are asked for; null for all that the group has read.</param>
     public async Task<(ApiError Error, List<(SharePartitionId Id, ShareStateAnswer State)> Partitions)> DescribeShareOffsetsAsync(
         string groupId, IEnumerable<(Uuid TopicId, int Partition)>? partitions)
     {
-        SharePartitionsAnswer known = await _runtime.RunAsync(PartitionFor(groupId), GroupShard.SharePartitionsDecision, groupId).ConfigureAwait(false);
+        SharePartitionsAnswer known = await Runtime.RunAsync(PartitionFor(groupId), GroupShard.SharePartitionsDecision, groupId).ConfigureAwait(false);
         if (known.Error.IsError)
         {
             return (known.Error, []);
         }
 
         SharePartitionId[] ids = partitions is null ? [.. IdsOf(groupId, known.Partitions)] : [.. partitions.Select(each => new SharePartitionId(groupId, each.TopicId, each.Partition))];
-        ShareStateAnswer[] states = await Task.WhenAll(ids.Select(_shareStates.SummarizeAsync)).ConfigureAwait(false);
+        ShareStateAnswer[] states = await Task.WhenAll(ids.Select(_environment.ShareStates.SummarizeAsync)).ConfigureAwait(false);
         return (ApiError.None, [.. ids.Zip(states)]);
     }
 
@@ -56,40 +31,32 @@ public sealed partial class GroupCoordinator
         string groupId, IReadOnlyCollection<(Uuid TopicId, int Partition, long StartOffset)> offsets)
     {
         var call = new ShareOffsetsCall(groupId, PartitionSet<Uuid>.From(offsets.Select(each => (each.TopicId, each.Partition))), IsDeletion: false);
-        SharePartitionsAnswer altered = await _runtime.RunAsync(PartitionFor(groupId), GroupShard.ShareOffsetsDecision, call).ConfigureAwait(false);
+        SharePartitionsAnswer altered = await Runtime.RunAsync(PartitionFor(groupId), GroupShard.ShareOffsetsDecision, call).ConfigureAwait(false);
         if (altered.Error.IsError)
         {
             return (altered.Error, []);
         }
 
         ShareStateStart[] starts = [.. offsets.Select(each => new ShareStateStart(new(groupId, each.TopicId, each.Partition), altered.Epoch, each.StartOffset))];
-        ShareStateAnswer[] states = await Task.WhenAll(starts.Select(_shareStates.StartAsync)).ConfigureAwait(false);
+        ShareStateAnswer[] states = await Task.WhenAll(starts.Select(_environment.ShareStates.StartAsync)).ConfigureAwait(false);
         return (ApiError.None, [.. starts.Select(start => start.Id).Zip(states)]);
     }
 
     /// <summary>Has an empty share group forget how far it is in some topics.</summary>
     public async Task<ApiError> DeleteShareOffsetsAsync(string groupId, IReadOnlyCollection<TopicImage> topics)
     {
-        PartitionSet<Uuid> partitions = PartitionSet<Uuid>.From(topics.Select(topic => (topic.Id, (IEnumerable<int>)Enumerable.Range(0, topic.Partitions.Length))));
-        SharePartitionsAnswer deleted = await _runtime.RunAsync(
+        PartitionSet<Uuid> partitions = PartitionSet<Uuid>.From(topics, topic => (topic.Id, Enumerable.Range(0, topic.Partitions.Length)));
+        SharePartitionsAnswer deleted = await Runtime.RunAsync(
             PartitionFor(groupId), GroupShard.ShareOffsetsDecision, new ShareOffsetsCall(groupId, partitions, IsDeletion: true)).ConfigureAwait(false);
         if (!deleted.Error.IsError)
         {
             // The shard has this done as well; here it is waited for.
-            await Task.WhenAll(IdsOf(groupId, partitions).Select(_shareStates.DeleteAsync)).ConfigureAwait(false);
+            await Task.WhenAll(IdsOf(groupId, partitions).Select(_environment.ShareStates.DeleteAsync)).ConfigureAwait(false);
         }
 
         return deleted.Error;
     }
 
-    private static IEnumerable<SharePartitionId> IdsOf(string groupId, PartitionSet<Uuid> partitions)
-    {
-        foreach (PartitionSet<Uuid>.Entry topic in partitions)
-        {
-            foreach (int partition in topic.Partitions)
-            {
-                yield return new SharePartitionId(groupId, topic.Key, partition);
-            }
-        }
-    }
+    private static IEnumerable<SharePartitionId> IdsOf(string groupId, PartitionSet<Uuid> partitions) =>
+        partitions.Pairs.Select(pair => new SharePartitionId(groupId, pair.Key, pair.Partition));
 }

@@ -1,7 +1,10 @@
-using Compat.Coordination.Groups.Consumer;
+using Compat.Coordination.Groups.Common;
+using Compat.Coordination.Groups.Offsets;
+using Compat.Coordination.Patterns;
 using Compat.Coordination.Runtime;
 using Compat.Coordination.Shares;
 using Compat.Replication.Metadata;
+using Compat.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Coordination.Groups;
@@ -11,51 +14,50 @@ namespace Compat.Coordination.Groups;
 /// committed offsets, and what administrators ask about both. All methods may be called from any thread; a request's
 /// memory must stay as it is until its answer is there.
 /// </summary>
-public sealed partial class GroupCoordinator
+/// <param name="config">The configuration.</param>
+/// <param name="metadata">The cluster's metadata.</param>
+/// <param name="shareStates">The delivery state of share groups.</param>
+/// <param name="time">The clocks.</param>
+/// <param name="random">The source of member ids.</param>
+/// <param name="logger">The log.</param>
+/// <param name="configs">The settings of single groups; null if groups have none.</param>
+public sealed partial class GroupCoordinator(
+    GroupCoordinatorConfig config, MetadataLoader metadata, IShareStates shareStates, TimeProvider time, Random random, ILogger logger,
+    Func<string, GroupCoordinatorConfig>? configs = null)
+    : Coordinator(
+        CoordinatorType.Group,
+        new CoordinatorTopic(TopicName.ConsumerOffsets, config.OffsetsTopicPartitions, metadata),
+        new RuntimeOptions("Group coordinator", config.CommitTimeoutMs, config.OffsetsTopicCompression),
+        time,
+        random,
+        logger)
 {
-    private readonly GroupCoordinatorConfig _config;
-    private readonly IShareStates _shareStates;
-    private readonly MetadataLoader _metadata;
-    private readonly TimeProvider _time;
-    private readonly TopicPatterns _patterns;
-    private readonly CoordinatorTopic _topic;
-    private readonly CoordinatorRuntime<GroupShard> _runtime;
-
-    /// <summary>A coordinator that leads no partition yet.</summary>
-    /// <param name="config">The configuration.</param>
-    /// <param name="metadata">The cluster's metadata.</param>
-    /// <param name="shareStates">How far share groups are.</param>
-    /// <param name="timeProvider">The clocks.</param>
-    /// <param name="random">Where member ids come from.</param>
-    /// <param name="logger">The log.</param>
-    /// <param name="configs">What groups have set for themselves; null when none can.</param>
-    public GroupCoordinator(
-        GroupCoordinatorConfig config, MetadataLoader metadata, IShareStates shareStates, TimeProvider timeProvider, Random random, ILogger logger, Func<string, GroupCoordinatorConfig>? configs = null)
+    private readonly TimeProvider _time = time;
+    private readonly GroupEnvironment _environment = new(new GroupCoordinatorMetrics(), metadata, shareStates, logger)
     {
-        _config = config;
-        _shareStates = shareStates;
-        _metadata = metadata;
-        _time = timeProvider;
-        _topic = new CoordinatorTopic(TopicName.ConsumerOffsets, config.OffsetsTopicPartitions, metadata);
-        Metrics = new GroupCoordinatorMetrics();
-        _patterns = new TopicPatterns(logger, Task.Run);
-        var environment = new GroupEnvironment(config, Metrics, metadata, shareStates, logger) { ConfigOf = configs ?? (_ => config), Patterns = _patterns };
-        var options = new RuntimeOptions("Group coordinator", config.CommitTimeoutMs, config.OffsetsTopicCompression);
-        _runtime = new CoordinatorRuntime<GroupShard>(
-            new ShardHostEnvironment<GroupShard>(options, () => new GroupShard(environment), timeProvider, random, logger));
-    }
+        Patterns = new TopicPatterns(logger, Task.Run),
+    };
 
     /// <summary>What the coordinator counts.</summary>
-    public GroupCoordinatorMetrics Metrics { get; }
+    public GroupCoordinatorMetrics Metrics => _environment.Metrics;
 
     /// <summary>The configuration.</summary>
-    public GroupCoordinatorConfig Config => _config;
+    public GroupCoordinatorConfig Config => config;
 
     /// <summary>The groups and offsets of all partitions that are led here and loaded.</summary>
     public async ValueTask<GroupCoordinatorSnapshot> SnapshotAsync()
     {
-        List<GroupCoordinatorSnapshot> shards = await _runtime.RunOnAllAsync(GroupShard.SnapshotDecision, null).ConfigureAwait(false);
+        List<GroupCoordinatorSnapshot> shards = await Runtime.RunOnAllAsync(GroupShard.SnapshotDecision, null).ConfigureAwait(false);
         return new GroupCoordinatorSnapshot(
             [.. shards.SelectMany(shard => shard.Groups)], [.. shards.SelectMany(shard => shard.Offsets)]);
     }
+
+    // An offset without a topic id is removed with any topic of its name. Until the removal, OffsetFetch tells topics apart by their ids.
+    internal override Task RemoveTopicsAsync(IReadOnlyCollection<TopicImage> topics) =>
+        RemoveOffsetsAsync([.. topics.SelectMany(topic => new[] { new CommittedTopic(topic.Name, topic.Id), new CommittedTopic(topic.Name, Uuid.Zero) })]);
+
+    /// <summary>Removes the offsets of deleted topics.</summary>
+    internal Task RemoveOffsetsAsync(IReadOnlyList<CommittedTopic> topics) => Runtime.RunOnAllAsync(GroupShard.TopicsDeletedDecision, topics).AsTask();
+
+    private protected override ICoordinatorShard NewShard() => new GroupShard(config, _environment, configs);
 }

@@ -1,5 +1,8 @@
+using Compat.Coordination.Groups.Classic;
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Offsets;
 using Compat.Coordination.Runtime;
+using Compat.Replication.Controller;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -14,7 +17,7 @@ internal sealed partial class GroupShard
     public static readonly Query<GroupShard, ListGroupsRequest, ListGroupsResponse> ListDecision = new(
         "list-groups",
         static (shard, request, _) => shard.List(request),
-        static (_, error) => new ListGroupsResponse { ErrorCode = error });
+        static (request, error) => request.Refuse(error));
 
     public static readonly Query<GroupShard, GroupCall<List<string>>, List<DescribeGroupsResponse.DescribedGroup>> DescribeDecision = new(
         "describe-groups",
@@ -40,50 +43,36 @@ internal sealed partial class GroupShard
         static (shard, _, _) => shard.Snapshot(),
         static (_, _) => new GroupCoordinatorSnapshot([], []));
 
-    private ListGroupsResponse List(ListGroupsRequest request)
+    private ListGroupsResponse List(ListGroupsRequest request) => new()
     {
-        var response = new ListGroupsResponse();
-        foreach (Group group in _groups.Values)
-        {
-            if (Passes(request.StatesFilter, group.StateName) && Passes(request.TypesFilter, group.TypeName))
+        Groups = [.. _groups.Values
+            .Where(group => Passes(request.StatesFilter, group.StateName) && Passes(request.TypesFilter, group.TypeName))
+            .Select(group => new ListGroupsResponse.ListedGroup
             {
-                response.Groups.Add(new ListGroupsResponse.ListedGroup
-                {
-                    GroupId = group.GroupId,
-                    ProtocolType = group.ProtocolTypeName,
-                    GroupState = group.StateName,
-                    GroupType = group.TypeName,
-                });
-            }
-        }
-
-        return response;
-    }
+                GroupId = group.GroupId,
+                ProtocolType = group.ProtocolTypeName,
+                GroupState = group.StateName,
+                GroupType = group.TypeName,
+            })],
+    };
 
     private static bool Passes(List<string> filter, string name) =>
         filter.Count == 0 || filter.Exists(wanted => wanted.AsSpan().Trim().Equals(name, StringComparison.OrdinalIgnoreCase));
 
     private DescribeGroupsResponse.DescribedGroup Describe(string groupId, short version)
     {
-        Group? group = _groups.GetValueOrDefault(groupId);
-        if (group?.Describe() is { } described)
+        if (Find(groupId) is ClassicGroup group)
         {
-            return described;
+            return group.Describe();
         }
 
-        var missing = new DescribeGroupsResponse.DescribedGroup { GroupId = groupId, GroupState = "Dead" };
-        if (version >= GroupNotFoundErrorVersion)
-        {
-            missing.ErrorCode = ErrorCode.GroupIdNotFound;
-            missing.ErrorMessage = group is null ? $"Group {groupId} not found." : $"Group {groupId} is not a classic group.";
-        }
-
-        return missing;
+        ApiError error = version >= GroupNotFoundErrorVersion ? NotFound(groupId, ClassicGroup.Type) : ApiError.None;
+        return new DescribeGroupsResponse.DescribedGroup { GroupId = groupId, GroupState = "Dead", ErrorCode = error.Code, ErrorMessage = error.Message };
     }
 
     private DeleteGroupsResponse.DeletableGroupResult Delete(string groupId, Turn turn)
     {
-        ErrorCode error = _groups.TryGetValue(groupId, out Group? group) ? group.ValidateDelete() : ErrorCode.GroupIdNotFound;
+        ErrorCode error = !_groups.TryGetValue(groupId, out Group? group) ? ErrorCode.GroupIdNotFound : group.IsEmpty ? ErrorCode.None : ErrorCode.NonEmptyGroup;
         if (error == ErrorCode.None)
         {
             _offsets.DeleteAll(groupId, turn);
@@ -97,7 +86,7 @@ internal sealed partial class GroupShard
     {
         foreach (Group group in _groups.Values.ToArray())
         {
-            if (_offsets.Expire(group, turn) && group.IsEmpty && group.Expiry.MayExpire)
+            if (group.RetentionStartMs is { } startMs && _offsets.Expire(group, startMs, turn) && group.IsEmpty)
             {
                 DeleteGroup(group, turn);
             }
@@ -107,30 +96,11 @@ internal sealed partial class GroupShard
     private void DeleteGroup(Group group, Turn turn)
     {
         group.Delete(turn);
-        _environment.Metrics.CountGroupDeletion();
+        environment.Metrics.CountGroupDeletion();
     }
 
-    private GroupCoordinatorSnapshot Snapshot()
-    {
-        var groups = new List<GroupSummary>(_groups.Count);
-        foreach (Group group in _groups.Values)
-        {
-            groups.Add(new GroupSummary(group.GroupId, group.TypeName, group.StateName, group.ProtocolTypeName, group.MemberCount));
-        }
-
-        var offsets = new List<CommittedOffsetSummary>(_offsets.Table.Count);
-        foreach ((string groupId, TopicOffsets topics) in _offsets.Table.Groups)
-        {
-            foreach ((string topic, Dictionary<int, CommittedOffset> partitions) in topics.Topics)
-            {
-                foreach ((int partition, CommittedOffset offset) in partitions)
-                {
-                    offsets.Add(new CommittedOffsetSummary(
-                        groupId, new TopicPartition(topic, partition), offset.TopicId, offset.Offset, offset.CommitTimestampMs));
-                }
-            }
-        }
-
-        return new GroupCoordinatorSnapshot(groups, offsets);
-    }
+    private GroupCoordinatorSnapshot Snapshot() => new(
+        [.. _groups.Values.Select(group => new GroupSummary(group.GroupId, group.TypeName, group.StateName, group.ProtocolTypeName, group.MemberCount))],
+        [.. _offsets.All.Select(entry => new CommittedOffsetSummary(
+            entry.Key.Group, new TopicPartition(entry.Key.Topic, entry.Key.Partition), entry.Offset.TopicId, entry.Offset.Offset, entry.Offset.CommitTimestampMs))]);
 }

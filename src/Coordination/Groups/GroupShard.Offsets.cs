@@ -1,4 +1,6 @@
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
+using Compat.Replication.Controller;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -16,12 +18,12 @@ internal sealed partial class GroupShard
     public static readonly Decision<GroupShard, GroupCall<OffsetCommitRequest>, OffsetCommitResponse> CommitDecision = new(
         "commit-offsets",
         static (shard, call, turn) => shard.Commit(call, turn),
-        static (call, error) => CommitError(call.Request, error));
+        static (call, error) => call.Request.Refuse(error));
 
     public static readonly Decision<GroupShard, GroupCall<OffsetCommitRequest>, OffsetCommitResponse> CommitInTransactionDecision = new(
         "commit-offsets-in-transaction",
         static (shard, call, turn) => shard.CommitInTransaction(call, turn),
-        static (call, error) => CommitError(call.Request, error));
+        static (call, error) => call.Request.Refuse(error));
 
     public static readonly Query<GroupShard, OffsetFetchCall, OffsetFetchResponse.OffsetFetchResponseGroup> FetchDecision = new(
         "fetch-offsets",
@@ -37,25 +39,7 @@ internal sealed partial class GroupShard
     public static readonly Decision<GroupShard, OffsetDeleteRequest, OffsetDeleteResponse> DeleteOffsetsDecision = new(
         "delete-offsets",
         static (shard, request, turn) => shard.DeleteOffsets(request, turn),
-        static (_, error) => new OffsetDeleteResponse { ErrorCode = error });
-
-    /// <summary>A commit of which every partition has the same error.</summary>
-    public static OffsetCommitResponse CommitError(OffsetCommitRequest request, ErrorCode error)
-    {
-        var response = new OffsetCommitResponse();
-        foreach (OffsetCommitRequest.OffsetCommitRequestTopic topic in request.Topics)
-        {
-            var answer = new OffsetCommitResponse.OffsetCommitResponseTopic { Name = topic.Name, TopicId = topic.TopicId };
-            foreach (OffsetCommitRequest.OffsetCommitRequestPartition partition in topic.Partitions)
-            {
-                answer.Partitions.Add(new() { PartitionIndex = partition.PartitionIndex, ErrorCode = error });
-            }
-
-            response.Topics.Add(answer);
-        }
-
-        return response;
-    }
+        static (request, error) => request.Refuse(error));
 
     private OffsetCommitResponse Commit(GroupCall<OffsetCommitRequest> call, Turn turn)
     {
@@ -65,14 +49,14 @@ internal sealed partial class GroupShard
             ErrorCode error = group.ValidateCommit(request, call.Context.ApiVersion, isTransactional: false);
             if (error != ErrorCode.None)
             {
-                return CommitError(request, error);
+                return request.Refuse(error);
             }
 
             group.NoteCommit(request.MemberId, turn);
         }
         else if (request.GenerationIdOrMemberEpoch >= 0)
         {
-            return CommitError(request, NoGroup(call.Context.ApiVersion >= GroupIdNotFoundVersion));
+            return request.Refuse(NoGroup(call.Context.ApiVersion >= GroupIdNotFoundVersion));
         }
 
         return _offsets.Commit(request, turn);
@@ -91,7 +75,7 @@ internal sealed partial class GroupShard
             error = ErrorCode.IllegalGeneration;
         }
 
-        return error == ErrorCode.None ? _offsets.Commit(request, turn) : CommitError(request, error);
+        return error == ErrorCode.None ? _offsets.Commit(request, turn) : request.Refuse(error);
     }
 
     private OffsetFetchResponse.OffsetFetchResponseGroup Fetch(OffsetFetchCall call)
@@ -110,7 +94,7 @@ internal sealed partial class GroupShard
         ErrorCode error = _groups.TryGetValue(request.GroupId, out Group? group) ? group.ValidateOffsetDelete() : ErrorCode.GroupIdNotFound;
         return error == ErrorCode.None
             ? _offsets.Delete(request, group!, turn)
-            : new OffsetDeleteResponse { ErrorCode = error };
+            : request.Refuse(error);
     }
 
     /// <summary>What OffsetFetch asks of one group.</summary>

@@ -1,28 +1,16 @@
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Records;
 using Compat.Coordination.Groups.Share;
 using Compat.Coordination.Runtime;
 using Compat.Replication.Controller;
 using Compat.Wire;
 using Compat.Wire.Messages;
-using LoggedProgress = Compat.Coordination.Groups.Records.GroupRecord<Compat.Wire.Messages.ShareGroupStatePartitionMetadataKey, Compat.Wire.Messages.ShareGroupStatePartitionMetadataValue>;
 
 namespace Compat.Coordination.Groups;
 
-/// <summary>Share groups: the shard finds or makes the group, the group decides.</summary>
+/// <summary>The partitions for which share groups have delivery state.</summary>
 internal sealed partial class GroupShard
 {
-    public static readonly Decision<GroupShard, GroupCall<ShareGroupHeartbeatRequest>, ShareGroupHeartbeatResponse> ShareHeartbeatDecision = new(
-        "share-group-heartbeat",
-        static (shard, call, turn) => shard.Heartbeat(call, turn),
-
-        // A member ends for good when it is told UNKNOWN_SERVER_ERROR. Whatever failed here is loaded again, and then it may go on.
-        static (_, error) => ShareGroup.Refuse(new ApiError(error == ErrorCode.UnknownServerError ? ErrorCode.CoordinatorLoadInProgress : error)));
-
-    public static readonly Query<GroupShard, List<string>, List<ShareGroupDescribeResponse.DescribedGroup>> ShareDescribeDecision = new(
-        "share-group-describe",
-        static (shard, groupIds, _) => groupIds.ConvertAll(shard.DescribeShareGroup),
-        static (groupIds, error) => groupIds.ConvertAll(groupId => new ShareGroupDescribeResponse.DescribedGroup { GroupId = groupId, ErrorCode = error }));
-
     public static readonly Query<GroupShard, string, SharePartitionsAnswer> SharePartitionsDecision = new(
         "share-group-partitions", static (shard, groupId, _) => shard.PartitionsOf(groupId), static (_, error) => new SharePartitionsAnswer(new ApiError(error)));
 
@@ -31,50 +19,22 @@ internal sealed partial class GroupShard
 
     private readonly Dictionary<string, ShareProgress> _progress = [];
 
-    private ShareGroupHeartbeatResponse Heartbeat(GroupCall<ShareGroupHeartbeatRequest> call, Turn turn)
+    /// <summary>Makes sure that a share group exists and can take new delivery state.</summary>
+    private ApiError OpenShareGroup(string groupId, bool mayCreate, Turn turn)
     {
-        string groupId = call.Request.GroupId;
-        if (call.Request.MemberEpoch == 0 && _progress.GetValueOrDefault(groupId) is { IsForgetting: true })
+        if (_progress.GetValueOrDefault(groupId) is { IsForgetting: true })
         {
-            // Progress that is begun now would be forgotten with the old one. It takes a moment.
-            return ShareGroup.Refuse(new ApiError(ErrorCode.CoordinatorLoadInProgress));
+            // New state would be deleted with the old one. That deletion takes a moment.
+            return new ApiError(ErrorCode.CoordinatorLoadInProgress);
         }
 
-        if (_groups.GetValueOrDefault(groupId) is not ShareGroup group)
+        return Find(groupId) switch
         {
-            ApiError error = call.Request.MemberEpoch == 0 ? MakeShareGroup(groupId, turn) : Rejoin(call.Request.MemberEpoch, NoShareGroup(groupId));
-            if (error.IsError)
-            {
-                return ShareGroup.Refuse(error);
-            }
-
-            group = (ShareGroup)_groups[groupId];
-        }
-
-        return group.Heartbeat(call, turn);
-    }
-
-    private ApiError NoShareGroup(string groupId) => new(
-        ErrorCode.GroupIdNotFound, _groups.ContainsKey(groupId) ? $"Group {groupId} is not a share group." : $"Group {groupId} not found.");
-
-    private ApiError MakeShareGroup(string groupId, Turn turn)
-    {
-        if (_groups.ContainsKey(groupId))
-        {
-            return NoShareGroup(groupId);
-        }
-
-        turn.Append(ShareGroup.NewGroupRecord(groupId));
-        return ApiError.None;
-    }
-
-    private ShareGroupDescribeResponse.DescribedGroup DescribeShareGroup(string groupId) =>
-        _groups.GetValueOrDefault(groupId) is ShareGroup group ? group.DescribeMembers() : new ShareGroupDescribeResponse.DescribedGroup
-        {
-            GroupId = groupId,
-            ErrorCode = ErrorCode.GroupIdNotFound,
-            ErrorMessage = NoShareGroup(groupId).Message,
+            ShareGroup => ApiError.None,
+            null when mayCreate => Create(ShareGroup.NewGroupRecord(groupId), ShareGroup.Type, turn),
+            _ => NotFound(groupId, ShareGroup.Type),
         };
+    }
 
     private SharePartitionsAnswer PartitionsOf(string groupId) => new(ApiError.None)
     {
@@ -83,20 +43,16 @@ internal sealed partial class GroupShard
 
     private SharePartitionsAnswer Alter(in ShareOffsetsCall call, Turn turn)
     {
-        if (_progress.GetValueOrDefault(call.GroupId) is { IsForgetting: true })
+        bool isNew = Find(call.GroupId) is null;
+        ApiError error = OpenShareGroup(call.GroupId, mayCreate: !call.IsDeletion, turn);
+        if (error.IsError)
         {
-            return new SharePartitionsAnswer(new ApiError(ErrorCode.CoordinatorLoadInProgress));
+            return new SharePartitionsAnswer(error);
         }
 
-        if (_groups.GetValueOrDefault(call.GroupId) is not ShareGroup group)
+        var group = (ShareGroup)_groups[call.GroupId];
+        if (isNew)
         {
-            ApiError error = call.IsDeletion ? NoShareGroup(call.GroupId) : MakeShareGroup(call.GroupId, turn);
-            if (error.IsError)
-            {
-                return new SharePartitionsAnswer(error);
-            }
-
-            group = (ShareGroup)_groups[call.GroupId];
             group.SettleEmpty(turn);
         }
 
@@ -108,13 +64,7 @@ internal sealed partial class GroupShard
         ShareProgress progress = ProgressOf(call.GroupId);
         if (call.IsDeletion)
         {
-            List<Uuid> topicIds = [];
-            foreach (PartitionSet<Uuid>.Entry topic in call.Partitions)
-            {
-                topicIds.Add(topic.Key);
-            }
-
-            progress.Forget(topicIds, turn);
+            progress.Forget([.. call.Partitions.Select(topic => topic.Key)], turn);
         }
         else
         {
@@ -124,57 +74,15 @@ internal sealed partial class GroupShard
         return new SharePartitionsAnswer(ApiError.None) { Partitions = call.Partitions, Epoch = group.Epoch };
     }
 
-    private ShareProgress ProgressOf(string groupId)
-    {
-        if (!_progress.TryGetValue(groupId, out ShareProgress? progress))
-        {
-            _progress.Add(groupId, progress = new ShareProgress(groupId, _environment));
-        }
+    private ShareProgress ProgressOf(string groupId) => _progress.GetValueOrDefault(groupId) ?? (_progress[groupId] = new ShareProgress(groupId, environment));
 
-        return progress;
-    }
-
-    private void Apply(LoggedProgress record)
+    private void ApplyProgress(GroupRecord record)
     {
         ShareProgress progress = ProgressOf(record.GroupId);
-        progress.Apply(record);
+        progress.Apply((ShareGroupStatePartitionMetadataValue?)record.Value);
         if (progress.IsEmpty && !_groups.ContainsKey(record.GroupId))
         {
             _progress.Remove(record.GroupId);
-        }
-    }
-
-    private void ApplyShare(GroupRecord record)
-    {
-        if (record is LoggedProgress progress)
-        {
-            Apply(progress);
-            return;
-        }
-
-        if (_groups.GetValueOrDefault(record.GroupId) is not ShareGroup group)
-        {
-            if (record.IsTombstone)
-            {
-                return;
-            }
-
-            Remove(record.GroupId);
-            _groups.Add(record.GroupId, group = new ShareGroup(record.GroupId, _environment, ProgressOf(record.GroupId)));
-        }
-
-        group.Apply(record);
-        if (record is { Kind: GroupRecordKind.ShareGroupMetadata, IsTombstone: true })
-        {
-            Remove(record.GroupId);
-        }
-    }
-
-    private void ResumeShareProgress(Turn turn)
-    {
-        foreach ((string groupId, ShareProgress progress) in _progress.ToArray())
-        {
-            progress.ResumeAfterLoad((_groups.GetValueOrDefault(groupId) as ShareGroup)?.Epoch ?? 0, turn);
         }
     }
 }

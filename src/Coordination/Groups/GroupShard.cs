@@ -1,10 +1,13 @@
 using Compat.Coordination.Groups.Classic;
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Consumer;
 using Compat.Coordination.Groups.Offsets;
 using Compat.Coordination.Groups.Records;
+using Compat.Coordination.Groups.Share;
 using Compat.Coordination.Groups.Streams;
 using Compat.Coordination.Runtime;
-using Compat.Wire.Messages;
+using Compat.Replication.Controller;
+using Compat.Wire;
 
 namespace Compat.Coordination.Groups;
 
@@ -12,25 +15,17 @@ namespace Compat.Coordination.Groups;
 /// The groups and offsets of one partition of <c>__consumer_offsets</c>. A group exists because the log says so: by a group
 /// record, or by an offset committed for it.
 /// </summary>
-internal sealed partial class GroupShard : ICoordinatorShard
+/// <param name="config">The broker's settings.</param>
+/// <param name="environment">What all groups share.</param>
+/// <param name="configOf">A group's current settings; null if groups have none. Each heartbeat asks, so the result is the same object until a setting changes.</param>
+internal sealed partial class GroupShard(GroupCoordinatorConfig config, GroupEnvironment environment, Func<string, GroupCoordinatorConfig>? configOf = null) : ICoordinatorShard
 {
-    private readonly GroupEnvironment _environment;
     private readonly Dictionary<string, Group> _groups = [];
-    private readonly CommittedOffsets _offsets;
-    private readonly RetentionTimer _retentionTimer;
-
-    public GroupShard(GroupEnvironment environment)
-    {
-        _environment = environment;
-        _offsets = new CommittedOffsets(environment.Config, environment.Metrics);
-        _retentionTimer = new RetentionTimer(this);
-    }
+    private readonly CommittedOffsets _offsets = new(config.OffsetMetadataMaxBytes, config.OffsetsRetentionMs, environment.Metrics);
+    private readonly ClassicGroupLimits _classicLimits = new(config.MaxSize, config.InitialRebalanceDelayMs, GroupCoordinatorConfig.NewMemberJoinTimeoutMs);
 
     /// <summary>The groups by id.</summary>
     public IReadOnlyDictionary<string, Group> Groups => _groups;
-
-    /// <summary>The offsets.</summary>
-    public CommittedOffsets Offsets => _offsets;
 
     /// <inheritdoc/>
     public CoordinatorRecord? Read(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte>? value) => GroupRecords.Read(key, value);
@@ -43,19 +38,19 @@ internal sealed partial class GroupShard : ICoordinatorShard
             case OffsetCommitRecord commit:
                 if (commit.Value is not null && !_groups.ContainsKey(commit.Key.Group))
                 {
-                    _groups.Add(commit.Key.Group, NewClassicGroup(commit.Key.Group, commit.Value.CommitTimestamp));
+                    Replace(new ClassicGroup(commit.Key.Group, commit.Value.CommitTimestamp, _classicLimits, environment));
                 }
 
                 _offsets.Apply(commit, position);
                 break;
-            case GroupMetadataRecord { Value: { } value } metadata:
-                Apply(metadata.Key.Group, value);
+            case GroupMetadataRecord { Key.Group: var groupId, Value: { } value }:
+                (Find(groupId) as ClassicGroup ?? Replace(new ClassicGroup(groupId, value.CurrentStateTimestamp, _classicLimits, environment))).Apply(value);
                 break;
             case GroupMetadataRecord deletion:
                 Remove(deletion.Key.Group);
                 break;
-            case GroupRecord { Kind: >= GroupRecordKind.ShareGroupMemberMetadata and <= GroupRecordKind.ShareGroupStatePartitionMetadata } share:
-                ApplyShare(share);
+            case GroupRecord { Kind: GroupRecordKind.ShareGroupStatePartitionMetadata } progress:
+                ApplyProgress(progress);
                 break;
             case GroupRecord assigned:
                 Apply(assigned);
@@ -76,75 +71,71 @@ internal sealed partial class GroupShard : ICoordinatorShard
             group.ResumeAfterLoad(turn);
         }
 
-        ResumeShareProgress(turn);
-        turn.Set(_retentionTimer, _environment.Config.OffsetsRetentionCheckIntervalMs);
-        if (_offsets.Topics() is { Count: > 0 } topics)
+        foreach ((string groupId, ShareProgress progress) in _progress.ToArray())
         {
-            turn.AfterCommit(new DeletedTopicsCheck(topics, _offsets, turn.Leadership, _environment.Metadata));
+            progress.ResumeAfterLoad((Find(groupId) as ShareGroup)?.Epoch ?? 0, turn);
+        }
+
+        turn.Repeat(config.OffsetsRetentionCheckIntervalMs, RemoveExpired);
+        if (_offsets.Topics() is { Length: > 0 } topics)
+        {
+            turn.AfterCommit(new DeletedTopicsCheck(
+                turn.Leadership, environment.Metadata, (image, later) => _offsets.DeleteTopics(topics.Where(topic => !topic.ExistsIn(image)), later)));
         }
     }
 
     /// <inheritdoc/>
     public IEnumerable<Reply> Waiting() => _groups.Values.SelectMany(group => group.Waiting());
 
-    private void Apply(string groupId, GroupMetadataValue value)
-    {
-        if (_groups.GetValueOrDefault(groupId) is not ClassicGroup group)
-        {
-            Remove(groupId);
-            _groups.Add(groupId, group = NewClassicGroup(groupId, value.CurrentStateTimestamp));
-        }
+    private Group? Find(string groupId) => _groups.GetValueOrDefault(groupId);
 
-        group.Apply(value);
-    }
+    private ApiError NotFound(string groupId, string type) =>
+        new(ErrorCode.GroupIdNotFound, _groups.ContainsKey(groupId) ? $"Group {groupId} is not a {type} group." : $"Group {groupId} not found.");
 
     private void Apply(GroupRecord record)
     {
-        bool isOfStreams = record.Kind >= GroupRecordKind.StreamsGroupMetadata;
-        Group? group = _groups.GetValueOrDefault(record.GroupId);
-        if (isOfStreams ? group is not StreamsGroup : group is not ConsumerGroup)
+        string groupId = record.GroupId;
+        switch (record.Kind)
         {
-            if (record.IsTombstone)
-            {
-                return;
-            }
-
-            // Offsets alone make a classic group, and they may be older than the members.
-            Remove(record.GroupId);
-            group = isOfStreams ? new StreamsGroup(record.GroupId, _environment) : new ConsumerGroup(record.GroupId, _environment, ResumeAsClassic);
-            _groups.Add(record.GroupId, group);
+            case >= GroupRecordKind.StreamsGroupMetadata:
+                GroupOf(record, () => new StreamsGroup(groupId, () => ConfigOf(groupId).Streams, environment))?.Apply(record);
+                break;
+            case >= GroupRecordKind.ShareGroupMemberMetadata and <= GroupRecordKind.ShareGroupCurrentMemberAssignment:
+                GroupOf(record, () => new ShareGroup(groupId, () => ConfigOf(groupId).Share, environment, ProgressOf(groupId)))?.Apply(record);
+                break;
+            default:
+                GroupOf(record, () => new ConsumerGroup(groupId, () => ConfigOf(groupId).Consumer, _classicLimits, environment, ResumeAsClassic))?.Apply(record);
+                break;
         }
 
-        (group as ConsumerGroup)?.Apply(record);
-        (group as StreamsGroup)?.Apply(record);
-        if (record is { IsTombstone: true, Kind: GroupRecordKind.ConsumerGroupMetadata or GroupRecordKind.StreamsGroupMetadata })
+        if (record.IsTombstone && (Find(groupId), record.Kind) is (ConsumerGroup, GroupRecordKind.ConsumerGroupMetadata)
+            or (ShareGroup, GroupRecordKind.ShareGroupMetadata) or (StreamsGroup, GroupRecordKind.StreamsGroupMetadata))
         {
-            Remove(record.GroupId);
+            Remove(groupId);
         }
     }
 
+    private GroupCoordinatorConfig ConfigOf(string groupId) => configOf?.Invoke(groupId) ?? config;
+
     private void ResumeAsClassic(string groupId, Turn turn) => _groups[groupId].ResumeAfterLoad(turn);
+
+    // Older offsets may have made it a classic group. A tombstone creates no group, because Kafka deletes a topology after its group.
+    private TGroup? GroupOf<TGroup>(GroupRecord record, Func<TGroup> create)
+        where TGroup : Group => Find(record.GroupId) as TGroup ?? (record.IsTombstone ? null : Replace(create()));
+
+    private TGroup Replace<TGroup>(TGroup group)
+        where TGroup : Group
+    {
+        Remove(group.GroupId);
+        _groups.Add(group.GroupId, group);
+        return group;
+    }
 
     private void Remove(string groupId)
     {
         if (_groups.Remove(groupId, out Group? removed))
         {
             removed.MarkDead();
-        }
-    }
-
-    private static GroupMetadataValue NewConsumerGroup(Turn turn) =>
-        new() { ProtocolType = ConsumerSubscription.ProtocolType, Protocol = null, Leader = null, CurrentStateTimestamp = turn.NowMs };
-
-    private ClassicGroup NewClassicGroup(string groupId, long stateTimestampMs) => new(groupId, stateTimestampMs, _environment);
-
-    /// <summary>Rings when expired offsets are to be looked for.</summary>
-    private sealed class RetentionTimer(GroupShard shard) : ShardTimer
-    {
-        public override void Ring(Turn turn)
-        {
-            shard.RemoveExpired(turn);
-            turn.Set(this, shard._environment.Config.OffsetsRetentionCheckIntervalMs);
         }
     }
 }

@@ -1,4 +1,5 @@
 using Compat.Replication.Metadata;
+using Compat.Wire;
 
 namespace Compat.Coordination.Runtime;
 
@@ -14,8 +15,15 @@ internal sealed class CoordinatorTopic(string name, int partitionsWhenNew, Metad
     /// <summary>The topic's name.</summary>
     public string Name => name;
 
+    /// <summary>The cluster's metadata.</summary>
+    public MetadataLoader Metadata => metadata;
+
     /// <summary>Whether this broker knows the topic.</summary>
     public bool Exists => metadata.Image.Topics.TryGet(name, out _);
+
+    /// <summary>The broker that coordinates a key; null while its partition has no leader.</summary>
+    public int? LeaderOf(string key) =>
+        metadata.Image.Topics.Partition(new TopicPartition(name, PartitionFor(key))) is { Leader: >= 0 } partition ? partition.Leader : null;
 
     /// <summary>The partition that a key belongs to.</summary>
     public int PartitionFor(string key)

@@ -4,7 +4,7 @@ namespace Compat.Coordination.Runtime;
 
 /// <summary>A kind of turn that is answered by the decision itself.</summary>
 /// <typeparam name="TShard">The shard.</typeparam>
-/// <typeparam name="TRequest">What is asked.</typeparam>
+/// <typeparam name="TRequest">The request.</typeparam>
 /// <typeparam name="TReply">The response.</typeparam>
 /// <param name="name">What log messages call it.</param>
 /// <param name="decide">The decision.</param>
@@ -15,7 +15,7 @@ internal class Decision<TShard, TRequest, TReply>(
 {
     public string Name { get; } = name;
 
-    public TReply Decide(TShard shard, TRequest request, Turn turn) => decide(shard, request, turn);
+    public TReply Decide(ICoordinatorShard shard, TRequest request, Turn turn) => decide((TShard)shard, request, turn);
 
     public TReply Fail(TRequest request, ErrorCode error) => fail(request, error);
 }
@@ -29,7 +29,7 @@ internal sealed class Query<TShard, TRequest, TReply>(
 
 /// <summary>A kind of turn whose answer may be left to a later turn.</summary>
 /// <typeparam name="TShard">The shard.</typeparam>
-/// <typeparam name="TRequest">What is asked.</typeparam>
+/// <typeparam name="TRequest">The request.</typeparam>
 /// <typeparam name="TReply">The response.</typeparam>
 /// <param name="name">What log messages call it.</param>
 /// <param name="decide">The decision; it answers the reply or keeps it.</param>
@@ -40,7 +40,7 @@ internal sealed class WaitingDecision<TShard, TRequest, TReply>(
 {
     public string Name { get; } = name;
 
-    public void Decide(TShard shard, TRequest request, Reply<TReply> reply, Turn turn) => decide(shard, request, reply, turn);
+    public void Decide(ICoordinatorShard shard, TRequest request, Reply<TReply> reply, Turn turn) => decide((TShard)shard, request, reply, turn);
 
     public TReply Fail(TRequest request, ErrorCode error) => fail(request, error);
 }

@@ -17,12 +17,14 @@ internal interface ICoordinatorShard
     /// <summary>Takes over what a record says: synchronous, total and deterministic. Loading is nothing but this.</summary>
     void Apply(CoordinatorRecord record, RecordPosition position);
 
-    /// <summary>Ends a transaction whose records were applied before.</summary>
-    void ApplyTransactionEnd(long producerId, bool committed);
+    /// <summary>Ends a transaction whose records were applied before. Only offsets are written in transactions.</summary>
+    void ApplyTransactionEnd(long producerId, bool committed)
+    {
+    }
 
     /// <summary>Resumes what the state calls for once it is loaded: timers, and work outside the shard that may not have been done.</summary>
     void ResumeAfterLoad(Turn turn);
 
     /// <summary>Answers that earlier turns left waiting; they fail when the shard is dropped.</summary>
-    IEnumerable<Reply> Waiting();
+    IEnumerable<Reply> Waiting() => [];
 }

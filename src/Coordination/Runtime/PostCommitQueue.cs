@@ -13,11 +13,14 @@ internal sealed class PostCommitQueue(Action<PostCommitWork> finish, Action<Post
     private readonly CancellationTokenSource _stopping = new();
 
     /// <summary>Adds work that starts when the high watermark is at or above an offset.</summary>
-    public void Add(PostCommitWork work, long offset)
+    public void Add(IReadOnlyList<PostCommitWork> works, long offset)
     {
         lock (_lock)
         {
-            _waiting.Enqueue((work, offset));
+            foreach (PostCommitWork work in works)
+            {
+                _waiting.Enqueue((work, offset));
+            }
         }
     }
 

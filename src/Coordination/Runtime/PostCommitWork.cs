@@ -15,5 +15,7 @@ internal abstract class PostCommitWork
     public abstract Task RunAsync(CancellationToken stopped);
 
     /// <summary>Takes over the result in a turn of the same shard, as a rule by a record that says the work is done.</summary>
-    public abstract void Finish(Turn turn);
+    public virtual void Finish(Turn turn)
+    {
+    }
 }

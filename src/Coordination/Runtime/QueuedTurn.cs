@@ -3,7 +3,7 @@ using Compat.Wire;
 namespace Compat.Coordination.Runtime;
 
 /// <summary>A turn that waits for the shard to be free, or whose answer waits for a later turn.</summary>
-internal interface IQueuedTurn<TShard>
+internal interface IQueuedTurn
 {
     /// <summary>What log messages call it.</summary>
     string Name { get; }
@@ -12,45 +12,43 @@ internal interface IQueuedTurn<TShard>
     TransactionalProducer? Producer => null;
 
     /// <summary>Decides; the answer, if there is one yet, goes through the turn.</summary>
-    void Decide(TShard shard, Turn turn);
+    void Decide(ICoordinatorShard shard, Turn turn);
 
-    /// <summary>Answers with an error, without a shard.</summary>
-    void Fail(ErrorCode error);
+    /// <summary>Responds with an error because there is no shard. Only requests have a response.</summary>
+    void Fail(ErrorCode error)
+    {
+    }
 }
 
 /// <summary>A decision that found the shard busy.</summary>
 internal sealed class QueuedDecision<TShard, TRequest, TReply>(
     Decision<TShard, TRequest, TReply> decision, TRequest request, TransactionalProducer? producer = null)
-    : Reply<TReply>, IQueuedTurn<TShard>
+    : Reply<TReply>, IQueuedTurn
     where TReply : class
 {
     public string Name => decision.Name;
 
     public TransactionalProducer? Producer => producer;
 
-    public void Decide(TShard shard, Turn turn) => turn.Answer(this, decision.Decide(shard, request, turn));
+    public void Decide(ICoordinatorShard shard, Turn turn) => turn.Answer(this, decision.Decide(shard, request, turn));
 
-    void IQueuedTurn<TShard>.Fail(ErrorCode error) => Fail(error);
-
-    protected override TReply Failed(ErrorCode error) => decision.Fail(request, error);
+    public override TReply Failed(ErrorCode error) => decision.Fail(request, error);
 }
 
 /// <summary>A waiting decision, and the reply that it may leave in the shard.</summary>
 internal sealed class QueuedWaitingDecision<TShard, TRequest, TReply>(WaitingDecision<TShard, TRequest, TReply> decision, TRequest request)
-    : Reply<TReply>, IQueuedTurn<TShard>
+    : Reply<TReply>, IQueuedTurn
     where TReply : class
 {
     public string Name => decision.Name;
 
-    public void Decide(TShard shard, Turn turn) => decision.Decide(shard, request, this, turn);
+    public void Decide(ICoordinatorShard shard, Turn turn) => decision.Decide(shard, request, this, turn);
 
-    void IQueuedTurn<TShard>.Fail(ErrorCode error) => Fail(error);
-
-    protected override TReply Failed(ErrorCode error) => decision.Fail(request, error);
+    public override TReply Failed(ErrorCode error) => decision.Fail(request, error);
 }
 
 /// <summary>The turn of the timers that are due.</summary>
-internal sealed class TimerTurn<TShard> : IQueuedTurn<TShard>
+internal sealed class TimerTurn : IQueuedTurn
 {
     /// <summary>Timers rung in one turn; the rest ring in the next, so that requests get their turns in between.</summary>
     public const int MaxTimers = 1000;
@@ -63,7 +61,7 @@ internal sealed class TimerTurn<TShard> : IQueuedTurn<TShard>
     /// </summary>
     public long AskedForMs { get; set; } = long.MaxValue;
 
-    public void Decide(TShard shard, Turn turn)
+    public void Decide(ICoordinatorShard shard, Turn turn)
     {
         long until = Math.Min(turn.UptimeMs, AskedForMs);
         for (int rung = 0; rung < MaxTimers && turn.Timers.TryTakeDue(until, out ShardTimer? timer); rung++)
@@ -71,20 +69,14 @@ internal sealed class TimerTurn<TShard> : IQueuedTurn<TShard>
             timer.Ring(turn);
         }
     }
-
-    public void Fail(ErrorCode error)
-    {
-        // The timers went with their shard.
-    }
 }
 
 /// <summary>The turn that takes over the result of post-commit work.</summary>
-internal sealed class FinishedWork<TShard>(PostCommitWork work, TShard owner) : IQueuedTurn<TShard>
-    where TShard : class
+internal sealed class FinishedWork(PostCommitWork work, ICoordinatorShard owner) : IQueuedTurn
 {
     public string Name => work.Name;
 
-    public void Decide(TShard shard, Turn turn)
+    public void Decide(ICoordinatorShard shard, Turn turn)
     {
         // A shard that was loaded again has left the same work again.
         if (ReferenceEquals(shard, owner))
@@ -92,24 +84,14 @@ internal sealed class FinishedWork<TShard>(PostCommitWork work, TShard owner) : 
             work.Finish(turn);
         }
     }
-
-    public void Fail(ErrorCode error)
-    {
-        // The work went with its shard.
-    }
 }
 
-/// <summary>A change of what the host is, in turn with the decisions: an election, a resignation, the end of loading.</summary>
-internal sealed class HostTurn<TShard>(string name, Action change) : IQueuedTurn<TShard>
+/// <summary>A change of the host itself, queued with the decisions: a new leadership, its end, or a finished load.</summary>
+internal sealed class HostTurn(Action change) : IQueuedTurn
 {
-    public string Name { get; } = name;
+    public string Name => "host change";
 
     public void Change() => change();
 
-    public void Decide(TShard shard, Turn turn) => throw new InvalidOperationException($"{Name} is no turn of a shard.");
-
-    public void Fail(ErrorCode error)
-    {
-        // It has no answer.
-    }
+    public void Decide(ICoordinatorShard shard, Turn turn) => throw new InvalidOperationException("A host change does not run in a shard.");
 }

@@ -6,10 +6,10 @@ namespace Compat.Coordination.Runtime;
 internal abstract class Reply
 {
     /// <summary>Sends the decided answer.</summary>
-    internal abstract void Release();
+    public abstract void Release();
 
     /// <summary>Sends <paramref name="error"/> instead of the answer.</summary>
-    internal abstract void Fail(ErrorCode error);
+    public abstract void Fail(ErrorCode error);
 }
 
 /// <summary>
@@ -32,12 +32,12 @@ internal abstract class Reply<T> : Reply
     /// <summary>The decided answer, whether or not it has been released.</summary>
     public T? Response => _response;
 
-    internal void Decide(T response) => _response ??= response;
+    public void Decide(T response) => _response ??= response;
 
-    internal override void Release() => _source.TrySetResult(_response ?? throw new InvalidOperationException("A reply is released before it is decided."));
+    public override void Release() => _source.TrySetResult(_response ?? throw new InvalidOperationException("A reply is released before it is decided."));
 
-    internal override void Fail(ErrorCode error) => _source.TrySetResult(Failed(error));
+    public override void Fail(ErrorCode error) => _source.TrySetResult(Failed(error));
 
     /// <summary>The response that says <paramref name="error"/>.</summary>
-    protected abstract T Failed(ErrorCode error);
+    public abstract T Failed(ErrorCode error);
 }

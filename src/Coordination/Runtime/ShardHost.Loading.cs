@@ -2,16 +2,18 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Runtime;
 
-internal sealed partial class ShardHost<TShard>
+internal sealed partial class ShardHost
 {
     private int _failures;
     private volatile PostCommitQueue? _postCommit;
-    private Load? _load;
+
+    // The shard that is being loaded. A load whose shard is no longer this one is abandoned.
+    private volatile ICoordinatorShard? _loading;
     private ITimer? _reloadTimer;
     private volatile bool _awaitsReplicas;
 
     /// <summary>Loads the shard: this broker became the partition's leader.</summary>
-    public void StartServing(ICoordinatorLog log) => Post(new HostTurn<TShard>("start-serving", () =>
+    public void StartServing(ICoordinatorLog log) => Post(new HostTurn(() =>
     {
         Leave();
         _log = log;
@@ -29,11 +31,11 @@ internal sealed partial class ShardHost<TShard>
     }));
 
     /// <summary>Lets the shard go: this broker no longer leads the partition, or is closing.</summary>
-    public void StopServing() => Post(new HostTurn<TShard>("stop-serving", Leave));
+    public void StopServing() => Post(new HostTurn(Leave));
 
     private void Leave()
     {
-        _load = null;
+        _loading = null;
         _awaitsReplicas = false;
         _reloadTimer?.Dispose();
         _reloadTimer = null;
@@ -63,10 +65,10 @@ internal sealed partial class ShardHost<TShard>
 
     private void ReloadLater()
     {
-        _load = null;
+        _loading = null;
         _reloadTimer?.Dispose();
         _reloadTimer = _environment.TimeProvider.CreateTimer(
-            _ => Post(new HostTurn<TShard>("reload", Reload)), null, RuntimeOptions.Retries.After(_failures - 1), Timeout.InfiniteTimeSpan);
+            _ => Post(new HostTurn(Reload)), null, RuntimeOptions.Retries.After(_failures - 1), Timeout.InfiniteTimeSpan);
 
         // They may have come since the log refused.
         ReloadIfEnoughInSync(_log!);
@@ -78,13 +80,13 @@ internal sealed partial class ShardHost<TShard>
         if (_awaitsReplicas && log.HasEnoughInSync)
         {
             _awaitsReplicas = false;
-            Post(new HostTurn<TShard>("reload", Reload));
+            Post(new HostTurn(Reload));
         }
     }
 
     private void Reload()
     {
-        if (_log is not null && _shard is null && _load is null)
+        if (_log is not null && _shard is null && _loading is null)
         {
             StartLoading();
         }
@@ -116,7 +118,7 @@ internal sealed partial class ShardHost<TShard>
     private void StartLoading()
     {
         ICoordinatorLog log = _log!;
-        TShard shard = _environment.NewShard();
+        ICoordinatorShard shard = _environment.NewShard();
         if (log.StartOffset == log.EndOffset)
         {
             Install(shard);
@@ -124,22 +126,22 @@ internal sealed partial class ShardHost<TShard>
         }
 
         _unavailable = ErrorCode.CoordinatorLoadInProgress;
-        _load = new Load(this, log, shard);
-        ThreadPool.UnsafeQueueUserWorkItem(_load, preferLocal: false);
+        _loading = shard;
+        ThreadPool.UnsafeQueueUserWorkItem(_ => Load(log, shard), null);
     }
 
-    private void Install(TShard shard)
+    private void Install(ICoordinatorShard shard)
     {
-        _load = null;
+        _loading = null;
         _shard = shard;
-        _turn = new Turn(shard, _environment.NewRandom(), _log!.Leadership, () => _environment.RetentionNowMs);
+        _turn = _environment.NewTurn(shard, _log!.Leadership);
         _postCommit = new PostCommitQueue(
-            work => Post(new FinishedWork<TShard>(work, shard)),
+            work => Post(new FinishedWork(work, shard)),
             (work, failure) => RuntimeLog.WorkFailed(Logger, failure, _environment.Options.Name, _partition, work.Name),
             _environment.TimeProvider);
         _unavailable = ErrorCode.None;
         _isDropped = false;
-        TryBeginTurns(out _, out _);
+        BeginTurns();
         try
         {
             _turn.Begin(_environment.NowMs, _environment.UptimeMs);
@@ -156,50 +158,33 @@ internal sealed partial class ShardHost<TShard>
         FinishTurns(_turn);
     }
 
-    /// <summary>Applies a log to a new shard before it is installed.</summary>
-    private sealed class Load(ShardHost<TShard> host, ICoordinatorLog log, TShard shard) : IThreadPoolWorkItem
+    /// <summary>Replays the log into a new shard, outside the turns.</summary>
+    private void Load(ICoordinatorLog log, ICoordinatorShard shard)
     {
-        public void Execute()
+        long start = _environment.UptimeMs;
+        var loader = new ShardLoader(log, shard, _environment.Options, _partition, Logger);
+        bool isLoaded = loader.TryLoad(() => _loading == shard);
+        if (isLoaded)
         {
-            bool isLoaded = false;
-            try
-            {
-                ShardHostEnvironment<TShard> environment = host._environment;
-                long start = environment.UptimeMs;
-                var loader = new ShardLoader(log, shard, environment.Options, host._partition, environment.Logger);
-                isLoaded = loader.TryLoad(() => ReferenceEquals(Volatile.Read(ref host._load), this));
-                if (isLoaded)
-                {
-                    long elapsedMs = environment.UptimeMs - start;
-                    environment.Loads.Add(elapsedMs);
-                    RuntimeLog.Loaded(environment.Logger, environment.Options.Name, host._partition, loader.Records, elapsedMs);
-                }
-            }
-            catch (Exception failure)
-            {
-                RuntimeLog.LoadFailed(host.Logger, failure, host._environment.Options.Name, host._partition);
-            }
-
-            host.Post(new HostTurn<TShard>("loaded", () => Finish(isLoaded)));
+            long elapsedMs = _environment.UptimeMs - start;
+            _environment.Loads.Add(elapsedMs);
+            RuntimeLog.Loaded(Logger, _environment.Options.Name, _partition, loader.Records, elapsedMs);
         }
 
-        private void Finish(bool isLoaded)
-        {
-            if (!ReferenceEquals(host._load, this))
-            {
-                return;
-            }
+        Post(new HostTurn(() => FinishLoad(shard, isLoaded)));
+    }
 
-            if (isLoaded)
-            {
-                host.Install(shard);
-            }
-            else
-            {
-                // This broker still leads, so no other broker can coordinate: retry, because the read error may be temporary.
-                host._failures++;
-                host.ReloadLater();
-            }
+    private void FinishLoad(ICoordinatorShard shard, bool isLoaded)
+    {
+        if (_loading == shard && isLoaded)
+        {
+            Install(shard);
+        }
+        else if (_loading == shard)
+        {
+            // This broker still leads, so no other broker can coordinate: retry, because the read error may be temporary.
+            _failures++;
+            ReloadLater();
         }
     }
 }

@@ -1,12 +1,12 @@
 namespace Compat.Coordination.Runtime;
 
-internal sealed partial class ShardHost<TShard>
+internal sealed partial class ShardHost
 {
-    private volatile ShardSnapshot<TShard>? _snapshot;
+    private volatile ShardSnapshot? _snapshot;
     private volatile bool _isDropped;
 
     /// <summary>The snapshot that answers queries in place of the live shard; null if the live shard can answer them.</summary>
-    private ShardSnapshot<TShard>? FindSnapshot()
+    private ShardSnapshot? FindSnapshot()
     {
         if (Volatile.Read(ref _log) is not { HighWatermark: >= 0 and long highWatermark } log
             || (highWatermark >= log.EndOffset ? !_isDropped : log.HasEnoughInSync))
@@ -20,7 +20,7 @@ internal sealed partial class ShardHost<TShard>
         {
             return _snapshot is { HasFailed: false } known && known.Log == log && known.EndOffset == endOffset
                 ? known
-                : _snapshot = new ShardSnapshot<TShard>(_environment, log, _partition, endOffset);
+                : _snapshot = new ShardSnapshot(_environment, log, _partition, endOffset);
         }
     }
 

@@ -3,7 +3,7 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Runtime;
 
-internal sealed partial class ShardHost<TShard>
+internal sealed partial class ShardHost
 {
     /// <summary>
     /// Ends a transaction in the partition: the marker goes into the log between two turns, as the log is the shard's to write
@@ -12,7 +12,7 @@ internal sealed partial class ShardHost<TShard>
     public Task<object> EndTransactionAsync(TransactionEnd end)
     {
         var reply = new ErrorReply();
-        Post(new HostTurn<TShard>("end-transaction", () => EndTransaction(end, reply)));
+        Post(new HostTurn(() => EndTransaction(end, reply)));
         return reply.Task;
     }
 
@@ -39,6 +39,6 @@ internal sealed partial class ShardHost<TShard>
     /// <summary>An answer that is nothing but an error code.</summary>
     private sealed class ErrorReply : Reply<object>
     {
-        protected override object Failed(ErrorCode error) => error;
+        public override object Failed(ErrorCode error) => error;
     }
 }

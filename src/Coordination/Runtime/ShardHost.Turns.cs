@@ -2,10 +2,10 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Runtime;
 
-internal sealed partial class ShardHost<TShard>
+internal sealed partial class ShardHost
 {
     /// <summary>Runs a decision and releases its answer when everything that it saw is committed.</summary>
-    public ValueTask<TReply> RunAsync<TRequest, TReply>(Decision<TShard, TRequest, TReply> decision, TRequest request)
+    public ValueTask<TReply> RunAsync<TShard, TRequest, TReply>(Decision<TShard, TRequest, TReply> decision, TRequest request)
         where TReply : class
     {
         if (decision is Query<TShard, TRequest, TReply> query && FindSnapshot() is { } snapshot)
@@ -15,9 +15,7 @@ internal sealed partial class ShardHost<TShard>
 
         if (!TryBegin())
         {
-            var queued = new QueuedDecision<TShard, TRequest, TReply>(decision, request);
-            Post(queued);
-            return new ValueTask<TReply>(queued.Task);
+            return new ValueTask<TReply>(Post(new QueuedDecision<TShard, TRequest, TReply>(decision, request)).Task);
         }
 
         try
@@ -31,31 +29,21 @@ internal sealed partial class ShardHost<TShard>
     }
 
     /// <summary>Runs a decision that may be answered in a later turn.</summary>
-    public Task<TReply> RunAsync<TRequest, TReply>(WaitingDecision<TShard, TRequest, TReply> decision, TRequest request)
-        where TReply : class
-    {
-        var queued = new QueuedWaitingDecision<TShard, TRequest, TReply>(decision, request);
-        Post(queued);
-        return queued.Task;
-    }
+    public Task<TReply> RunAsync<TShard, TRequest, TReply>(WaitingDecision<TShard, TRequest, TReply> decision, TRequest request)
+        where TReply : class => Post(new QueuedWaitingDecision<TShard, TRequest, TReply>(decision, request)).Task;
 
     /// <summary>
     /// Has a decision made whose records are part of a producer's transaction. They count once its end is logged, and are refused if the producer is
     /// fenced or this partition is not part of the transaction.
     /// </summary>
-    public Task<TReply> RunInTransactionAsync<TRequest, TReply>(
+    public Task<TReply> RunInTransactionAsync<TShard, TRequest, TReply>(
         Decision<TShard, TRequest, TReply> decision, TRequest request, TransactionalProducer producer)
-        where TReply : class
-    {
-        var queued = new QueuedDecision<TShard, TRequest, TReply>(decision, request, producer);
-        Post(queued);
-        return queued.Task;
-    }
+        where TReply : class => Post(new QueuedDecision<TShard, TRequest, TReply>(decision, request, producer)).Task;
 
-    private ValueTask<TReply> DecideNow<TRequest, TReply>(Decision<TShard, TRequest, TReply> decision, TRequest request)
+    private ValueTask<TReply> DecideNow<TShard, TRequest, TReply>(Decision<TShard, TRequest, TReply> decision, TRequest request)
         where TReply : class
     {
-        if (!TryBeginTurns(out TShard? shard, out Turn? turn))
+        if (BeginTurns() is not { } turn)
         {
             return new ValueTask<TReply>(decision.Fail(request, _unavailable));
         }
@@ -64,7 +52,7 @@ internal sealed partial class ShardHost<TShard>
         try
         {
             turn.Begin(_environment.NowMs, _environment.UptimeMs);
-            reply = decision.Decide(shard, request, turn);
+            reply = decision.Decide(_shard!, request, turn);
         }
         catch (Exception failure)
         {
@@ -91,7 +79,7 @@ internal sealed partial class ShardHost<TShard>
         return new ValueTask<TReply>(held.Task);
     }
 
-    private void RunOwned(IQueuedTurn<TShard> turn)
+    private void RunOwned(IQueuedTurn turn)
     {
         try
         {
@@ -109,7 +97,7 @@ internal sealed partial class ShardHost<TShard>
     {
         for (int index = 0; index < _taken.Count; index++)
         {
-            if (_taken[index] is HostTurn<TShard> change)
+            if (_taken[index] is HostTurn change)
             {
                 FinishOpenTurns();
                 change.Change();
@@ -131,20 +119,18 @@ internal sealed partial class ShardHost<TShard>
         _taken.Clear();
     }
 
-    private void RunOne(IQueuedTurn<TShard> queued)
+    private void RunOne(IQueuedTurn queued)
     {
         if (ReferenceEquals(queued, _timerTurn))
         {
             BeginTimers();
         }
 
-        if (_turn is not { } turn || (turn.Records.Count == 0 && turn.Answered.Count == 0))
+        Turn? turn = _turn is { Records.Count: > 0 } or { Answered.Count: > 0 } ? _turn : BeginTurns();
+        if (turn is null)
         {
-            if (!TryBeginTurns(out _, out turn))
-            {
-                queued.Fail(_unavailable);
-                return;
-            }
+            queued.Fail(_unavailable);
+            return;
         }
 
         // Before anything is decided: an append that is refused drops the shard.
@@ -184,18 +170,11 @@ internal sealed partial class ShardHost<TShard>
         _gate.Expire(_environment.UptimeMs);
     }
 
-    private bool TryBeginTurns([System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out TShard? shard,
-        [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out Turn? turn)
+    /// <summary>Starts a batch of turns; null if no shard is loaded.</summary>
+    private Turn? BeginTurns()
     {
-        shard = _shard;
-        turn = _turn;
-        if (shard is null || turn is null)
-        {
-            return false;
-        }
-
-        turn.BeginBatch(_log!.EndOffset, _log.MaxBatchBytes - BatchAppender.MaxOverheadBytes);
-        return true;
+        _turn?.BeginBatch(_log!.EndOffset, _log.MaxBatchBytes - BatchAppender.MaxOverheadBytes);
+        return _turn;
     }
 
     private void FinishOpenTurns()
@@ -209,12 +188,7 @@ internal sealed partial class ShardHost<TShard>
     /// <summary>Appends the records of the turns and releases their answers, at once or when the records are committed.</summary>
     private ErrorCode FinishTurns(Turn turn)
     {
-        ErrorCode error = ErrorCode.None;
-        if (turn.Records.Count > 0)
-        {
-            error = Append(turn);
-        }
-
+        ErrorCode error = turn.Records.Count > 0 ? Append(turn) : ErrorCode.None;
         if (error != ErrorCode.None)
         {
             DropShard(error);
@@ -228,7 +202,8 @@ internal sealed partial class ShardHost<TShard>
 
         if (turn.Work.Count > 0)
         {
-            LeaveWork(turn.Work);
+            _postCommit!.Add(turn.Work, _log!.EndOffset);
+            _postCommit.Advance(_log.HighWatermark);
         }
 
         turn.End();
@@ -282,17 +257,6 @@ internal sealed partial class ShardHost<TShard>
                 Hold(replies[index], seen);
             }
         }
-    }
-
-    private void LeaveWork(IReadOnlyList<PostCommitWork> works)
-    {
-        PostCommitQueue queue = _postCommit!;
-        foreach (PostCommitWork work in works)
-        {
-            queue.Add(work, _log!.EndOffset);
-        }
-
-        queue.Advance(_log!.HighWatermark);
     }
 
     private void Hold(Reply reply, long offset)

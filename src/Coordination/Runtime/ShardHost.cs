@@ -7,43 +7,42 @@ namespace Compat.Coordination.Runtime;
 /// Hosts the shard of one partition while this broker leads it. One turn runs at a time, on the thread that asked for it when
 /// the shard is free; otherwise it waits in a queue, which a thread of the pool then works off, several turns an append.
 /// </summary>
-internal sealed partial class ShardHost<TShard> : IThreadPoolWorkItem, IDisposable
-    where TShard : class, ICoordinatorShard
+internal sealed partial class ShardHost : IThreadPoolWorkItem, IDisposable
 {
     /// <summary>Requests that wait for one shard; one more is answered COORDINATOR_NOT_AVAILABLE.</summary>
     public const int MaxQueuedTurns = 1 << 16;
 
     private const int MaxTurnsAnAppend = 64;
 
-    private readonly ShardHostEnvironment<TShard> _environment;
+    private readonly ShardHostEnvironment _environment;
     private readonly int _partition;
     private readonly CommitGate _gate = new();
     private readonly BatchAppender _appender;
-    private readonly TimerTurn<TShard> _timerTurn = new();
+    private readonly TimerTurn _timerTurn = new();
     private long _doubtedSinceMs = long.MaxValue;
     private readonly ITimer _timer;
 
     // The queue and whether a thread owns the shard; nothing else is shared between threads.
     private readonly Lock _lock = new();
-    private readonly Queue<IQueuedTurn<TShard>> _queue = new();
+    private readonly Queue<IQueuedTurn> _queue = new();
     private bool _isBusy;
     private bool _isTimerQueued;
 
     // Below: only for the thread that set _isBusy.
-    private readonly List<IQueuedTurn<TShard>> _taken = [];
+    private readonly List<IQueuedTurn> _taken = [];
     private ICoordinatorLog? _log;
-    private TShard? _shard;
+    private ICoordinatorShard? _shard;
     private Turn? _turn;
     private long _armedForMs = long.MaxValue;
     private volatile ErrorCode _unavailable = ErrorCode.CoordinatorLoadInProgress;
 
-    public ShardHost(ShardHostEnvironment<TShard> environment, int partition)
+    public ShardHost(ShardHostEnvironment environment, int partition)
     {
         _environment = environment;
         _partition = partition;
         _appender = new BatchAppender(environment.Options.Compression);
         _timer = environment.TimeProvider.CreateTimer(
-            static state => ((ShardHost<TShard>)state!).TimersAreDue(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            static state => ((ShardHost)state!).TimersAreDue(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Why no turn can run now; <see cref="ErrorCode.None"/> when the shard is loaded.</summary>
@@ -101,7 +100,8 @@ internal sealed partial class ShardHost<TShard> : IThreadPoolWorkItem, IDisposab
         ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
     }
 
-    private void Post(IQueuedTurn<TShard> turn)
+    private TTurn Post<TTurn>(TTurn turn)
+        where TTurn : class, IQueuedTurn
     {
         bool runsHere;
         bool isRefused = false;
@@ -127,6 +127,8 @@ internal sealed partial class ShardHost<TShard> : IThreadPoolWorkItem, IDisposab
         {
             turn.Fail(ErrorCode.CoordinatorNotAvailable);
         }
+
+        return turn;
     }
 
     /// <summary>Runs queued turns on a thread of the pool. The thread that owned the shard has handed it over.</summary>
@@ -143,7 +145,7 @@ internal sealed partial class ShardHost<TShard> : IThreadPoolWorkItem, IDisposab
         ArmTimer();
         lock (_lock)
         {
-            while (_taken.Count < MaxTurnsAnAppend && _queue.TryDequeue(out IQueuedTurn<TShard>? turn))
+            while (_taken.Count < MaxTurnsAnAppend && _queue.TryDequeue(out IQueuedTurn? turn))
             {
                 _taken.Add(turn);
             }

@@ -5,9 +5,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Compat.Coordination.Runtime;
 
 /// <summary>What all shard hosts of one coordinator share.</summary>
-internal sealed class ShardHostEnvironment<TShard>(
-    RuntimeOptions options, Func<TShard> newShard, TimeProvider timeProvider, Random random, ILogger logger)
-    where TShard : class, ICoordinatorShard
+internal sealed class ShardHostEnvironment(
+    RuntimeOptions options, Func<ICoordinatorShard> newShard, TimeProvider timeProvider, Random random, ILogger logger)
 {
     private readonly Lock _randomLock = new();
     private readonly long _start = timeProvider.GetTimestamp();
@@ -27,21 +26,18 @@ internal sealed class ShardHostEnvironment<TShard>(
     /// <summary>The wall clock, milliseconds since 1970.</summary>
     public long NowMs => timeProvider.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>The clock for what expires, milliseconds since 1970.</summary>
-    public long RetentionNowMs => _retentionClock.NowMs;
-
     /// <summary>The monotonic clock, milliseconds since the coordinator was made.</summary>
     public long UptimeMs => (long)timeProvider.GetElapsedTime(_start).TotalMilliseconds;
 
     /// <summary>An empty shard.</summary>
-    public TShard NewShard() => newShard();
+    public ICoordinatorShard NewShard() => newShard();
 
-    /// <summary>A generator of ids for one shard: turns of different shards run at the same time.</summary>
-    public Random NewRandom()
+    /// <summary>The turn object of a shard. Each has its own generator of ids, because shards run concurrently.</summary>
+    public Turn NewTurn(ICoordinatorShard shard, Leadership leadership)
     {
         lock (_randomLock)
         {
-            return new Random(random.Next());
+            return new Turn(shard, new Random(random.Next()), leadership, () => _retentionClock.NowMs);
         }
     }
 }

@@ -19,21 +19,28 @@ internal sealed class ShardLoader(ICoordinatorLog log, ICoordinatorShard shard, 
     /// <summary>Applies the log up to an offset, by default to its end.</summary>
     /// <param name="isWanted">Asked at every batch: false when the partition has gone elsewhere.</param>
     /// <param name="endOffset">The first offset that is not applied.</param>
-    /// <returns>False when the log is not wanted any more.</returns>
-    /// <exception cref="IOException">The log cannot be read.</exception>
+    /// <returns>False if the load was abandoned, or failed and was logged.</returns>
     public bool TryLoad(Func<bool> isWanted, long endOffset = long.MaxValue)
     {
-        foreach (RecordBatch batch in log.ReadBatches().TakeWhile(batch => batch.BaseOffset < endOffset))
+        try
         {
-            if (!isWanted())
+            foreach (RecordBatch batch in log.ReadBatches().TakeWhile(batch => batch.BaseOffset < endOffset))
             {
-                return false;
+                if (!isWanted())
+                {
+                    return false;
+                }
+
+                TryApply(batch);
             }
 
-            TryApply(batch);
+            return true;
         }
-
-        return true;
+        catch (Exception failure)
+        {
+            RuntimeLog.LoadFailed(logger, failure, options.Name, partition);
+            return false;
+        }
     }
 
     private void TryApply(RecordBatch batch)
@@ -58,25 +65,16 @@ internal sealed class ShardLoader(ICoordinatorLog log, ICoordinatorShard shard, 
     {
         foreach (Record record in batch.Records(MaxDecompressedBytes))
         {
-            if (batch.IsControl)
-            {
-                ApplyControl(batch, record);
-            }
-            else
+            if (!batch.IsControl)
             {
                 ApplyOne(batch, record);
             }
+            else if (ControlRecordTypes.Parse(record.Key) is (ControlRecordType.Commit or ControlRecordType.Abort) and var type)
+            {
+                shard.ApplyTransactionEnd(batch.ProducerId, type == ControlRecordType.Commit);
+            }
 
             Records++;
-        }
-    }
-
-    private void ApplyControl(RecordBatch batch, Record record)
-    {
-        ControlRecordType type = ControlRecordTypes.Parse(record.Key);
-        if (type is ControlRecordType.Commit or ControlRecordType.Abort)
-        {
-            shard.ApplyTransactionEnd(batch.ProducerId, type == ControlRecordType.Commit);
         }
     }
 

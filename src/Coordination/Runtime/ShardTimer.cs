@@ -8,3 +8,9 @@ internal abstract class ShardTimer : Scheduled
     /// <summary>Decides what follows from the time that has come.</summary>
     public abstract void Ring(Turn turn);
 }
+
+/// <summary>A timer that calls a method.</summary>
+internal sealed class CallbackTimer(Action<Turn> ring) : ShardTimer
+{
+    public override void Ring(Turn turn) => ring(turn);
+}

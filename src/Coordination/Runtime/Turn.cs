@@ -1,4 +1,5 @@
 using Compat.Log.Timing;
+using Compat.Wire;
 
 namespace Compat.Coordination.Runtime;
 
@@ -101,6 +102,10 @@ internal sealed class Turn(ICoordinatorShard shard, Random random, Leadership le
         _answered.Add(reply);
     }
 
+    /// <summary>Answers with the error response of the reply's request.</summary>
+    public void Refuse<T>(Reply<T> reply, ErrorCode error)
+        where T : class => Answer(reply, reply.Failed(error));
+
     /// <summary>Answers before anything is committed: for what depends on nothing that is logged.</summary>
     public static void AnswerAtOnce<T>(Reply<T> reply, T response)
         where T : class
@@ -116,6 +121,13 @@ internal sealed class Turn(ICoordinatorShard shard, Random random, Leadership le
     /// <param name="timer">The timer.</param>
     /// <param name="delayMs">Milliseconds from this turn on.</param>
     public void Set(ShardTimer timer, long delayMs) => Timers.Set(timer, UptimeMs + delayMs);
+
+    /// <summary>Runs an action after each interval, for as long as the shard is loaded.</summary>
+    public void Repeat(long intervalMs, Action<Turn> action) => Set(new CallbackTimer(later =>
+    {
+        action(later);
+        later.Repeat(intervalMs, action);
+    }), intervalMs);
 
     /// <summary>Takes a timer away.</summary>
     public void Cancel(ShardTimer timer) => Timers.Cancel(timer);

@@ -10,7 +10,6 @@ internal sealed class TurnRecords
     private const int MaxRetainedBytes = 1 << 20;
 
     private readonly List<Entry> _entries = [];
-    private readonly List<CoordinatorRecord> _records = [];
     private ArrayBufferWriter<byte> _bytes = new();
 
     /// <summary>The records.</summary>
@@ -20,7 +19,7 @@ internal sealed class TurnRecords
     public int SizeInBytes { get; private set; }
 
     /// <summary>The records as they were decided.</summary>
-    public IReadOnlyList<CoordinatorRecord> Decided => _records;
+    public IEnumerable<CoordinatorRecord> Decided => _entries.Select(entry => entry.Record);
 
     /// <summary>Adds a record; false, and nothing is added, when its key and value are larger than <paramref name="maxBytes"/>.</summary>
     public bool TryAdd(CoordinatorRecord record, int maxBytes)
@@ -44,8 +43,7 @@ internal sealed class TurnRecords
         }
 
         SizeInBytes += size;
-        _entries.Add(new Entry(start, keyLength, valueLength));
-        _records.Add(record);
+        _entries.Add(new Entry(record, start, keyLength, valueLength));
         return true;
     }
 
@@ -76,7 +74,6 @@ internal sealed class TurnRecords
         }
 
         _entries.Clear();
-        _records.Clear();
         SizeInBytes = 0;
         if (_bytes.Capacity > MaxRetainedBytes)
         {
@@ -88,7 +85,7 @@ internal sealed class TurnRecords
         }
     }
 
-    private readonly record struct Entry(int Start, int KeyLength, int ValueLength)
+    private readonly record struct Entry(CoordinatorRecord Record, int Start, int KeyLength, int ValueLength)
     {
         public const int NoValue = -1;
     }

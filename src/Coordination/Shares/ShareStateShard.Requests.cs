@@ -45,7 +45,7 @@ internal sealed partial class ShareStateShard
             return ShareStateAnswer.Done;
         }
 
-        return Append(turn, ShareSnapshotRecord.Of(call.Id, new ShareSnapshotValue
+        return Append(turn, new ShareStateRecord(call.Id, new ShareSnapshotValue
         {
             SnapshotEpoch = known is null ? 0 : known.SnapshotEpoch + 1,
             StateEpoch = call.StateEpoch,
@@ -74,14 +74,7 @@ internal sealed partial class ShareStateShard
             turn.Append(UpdateOf(call.Id, state, call.LeaderEpoch, []));
         }
 
-        return new ShareStateAnswer
-        {
-            StateEpoch = state.StateEpoch,
-            LeaderEpoch = state.LeaderEpoch,
-            StartOffset = state.StartOffset,
-            DeliveryCompleteCount = state.DeliveryCompleteCount,
-            Batches = [.. state.Batches],
-        };
+        return Summarize(call.Id) with { Batches = [.. state.Batches] };
     }
 
     private ShareStateAnswer Summarize(in SharePartitionId id) => _states.TryGetValue(id, out ShareState? state)
@@ -112,10 +105,10 @@ internal sealed partial class ShareStateShard
         }
 
         ShareStateAnswer answer = Append(turn, UpdateOf(call.Id, state, call.LeaderEpoch, call.Batches, call.StartOffset, call.DeliveryCompleteCount));
-        if (state.Updates > _environment.Config.UpdatesPerSnapshot)
+        if (state.Updates > config.UpdatesPerSnapshot)
         {
             // One that the log does not take is made again with the next update, which leaves fewer records to tell of.
-            turn.TryAppend(ShareSnapshotRecord.Of(call.Id, state.ToSnapshot(turn.NowMs)));
+            turn.TryAppend(new ShareStateRecord(call.Id, state.ToSnapshot(turn.NowMs)));
         }
 
         return answer;
@@ -125,7 +118,7 @@ internal sealed partial class ShareStateShard
     {
         if (_states.ContainsKey(id))
         {
-            turn.Append(ShareSnapshotRecord.Of(id, null));
+            turn.Append(new ShareStateRecord(id, null));
         }
 
         return ShareStateAnswer.Done;
@@ -133,7 +126,11 @@ internal sealed partial class ShareStateShard
 
     private ShareStateAnswer Delete(IReadOnlyCollection<Uuid> topicIds, Turn turn)
     {
-        RemoveTopics(topicIds, turn);
+        foreach (SharePartitionId id in _states.Keys.Where(id => topicIds.Contains(id.TopicId)).ToArray())
+        {
+            Delete(id, turn);
+        }
+
         return ShareStateAnswer.Done;
     }
 
@@ -142,11 +139,11 @@ internal sealed partial class ShareStateShard
         : ShareStateAnswer.Refused(ErrorCode.InvalidRequest, "The state is larger than the largest record of the log.");
 
     /// <summary>An update that never takes the start offset back: writes may overtake each other.</summary>
-    private static ShareUpdateRecord UpdateOf(
+    private static ShareStateRecord UpdateOf(
         in SharePartitionId id, ShareState state, int leaderEpoch, IReadOnlyList<DeliveredBatch> batches, long startOffset = ShareState.NoStartOffset, int count = ShareState.NoCount)
     {
         long newStart = Math.Max(startOffset, state.StartOffset);
-        return ShareUpdateRecord.Of(id, new ShareUpdateValue
+        return new ShareStateRecord(id, new ShareUpdateValue
         {
             SnapshotEpoch = state.SnapshotEpoch,
             LeaderEpoch = leaderEpoch,

@@ -1,94 +1,76 @@
 using Compat.Client.Peers;
-using Compat.Coordination.Transactions;
+using Compat.Coordination.Runtime;
 using Compat.Platform;
 using Compat.Replication.Controller;
-using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Shares;
 
 /// <summary>Asks this broker's share coordinator, or another one over the network; again for a while when it is just moving.</summary>
-public sealed class ShareStates : IShareStates
+/// <param name="nodeId">node.id of this broker.</param>
+/// <param name="coordinator">The coordinator of this broker.</param>
+/// <param name="topics">Creates the coordinator's topic.</param>
+/// <param name="brokers">The other brokers.</param>
+/// <param name="timeout">How long a call is retried.</param>
+/// <param name="time">Paces the retries.</param>
+public sealed class ShareStates(int nodeId, ShareCoordinator coordinator, IAutoTopicCreator topics, BrokerChannels brokers, TimeSpan timeout, TimeProvider time) : IShareStates
 {
     private const short NewestWrite = 1;
     private const short NewestSummary = 1;
 
-    private readonly int _nodeId;
-    private readonly ShareCoordinator _coordinator;
-    private readonly MetadataLoader _metadata;
-    private readonly IAutoTopicCreator _topics;
-    private readonly BrokerChannels _brokers;
-    private readonly TimeSpan _requestTimeout;
-    private readonly TimeProvider _time;
-    private readonly RequestBatcher<ShareStateStart, ShareStateAnswer> _starts;
-    private readonly RequestBatcher<ShareStateRead, ShareStateAnswer> _reads;
-    private readonly RequestBatcher<ShareStateWrite, ShareStateAnswer> _writes;
-    private readonly RequestBatcher<SharePartitionId, ShareStateAnswer> _summaries;
-    private readonly RequestBatcher<SharePartitionId, ShareStateAnswer> _deletions;
+    private readonly RequestBatcher<ShareStateStart, ShareStateAnswer> _starts = Batcher<ShareStateStart, InitializeShareGroupStateResponse>(
+        brokers, call => call.Id, calls => PeerRequest.From(ApiKey.InitializeShareGroupState, 0, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.AnswersOf);
 
-    /// <summary>Makes an asker.</summary>
-    /// <param name="nodeId">node.id of this broker.</param>
-    /// <param name="coordinator">The coordinator of this broker.</param>
-    /// <param name="metadata">Who leads which partition.</param>
-    /// <param name="topics">Creates the coordinator's topic.</param>
-    /// <param name="brokers">The other brokers.</param>
-    /// <param name="requestTimeout">How long it is tried.</param>
-    /// <param name="time">For the pauses between two attempts.</param>
-    public ShareStates(
-        int nodeId, ShareCoordinator coordinator, MetadataLoader metadata, IAutoTopicCreator topics, BrokerChannels brokers, TimeSpan requestTimeout, TimeProvider time)
-    {
-        _nodeId = nodeId;
-        _coordinator = coordinator;
-        _metadata = metadata;
-        _topics = topics;
-        _brokers = brokers;
-        _requestTimeout = requestTimeout;
-        _time = time;
-        _starts = Batcher<ShareStateStart, InitializeShareGroupStateResponse>(
-            call => call.Id, calls => PeerRequest.From(ApiKey.InitializeShareGroupState, 0, requestTimeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.AnswersOf);
-        _reads = Batcher<ShareStateRead, ReadShareGroupStateResponse>(
-            call => call.Id, calls => PeerRequest.From(ApiKey.ReadShareGroupState, 0, requestTimeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.AnswersOf);
-        _writes = Batcher<ShareStateWrite, WriteShareGroupStateResponse>(
-            call => call.Id, calls => PeerRequest.From(ApiKey.WriteShareGroupState, NewestWrite, requestTimeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.AnswersOf);
-        _summaries = Batcher<SharePartitionId, ReadShareGroupStateSummaryResponse>(
-            id => id, ids => PeerRequest.From(ApiKey.ReadShareGroupStateSummary, NewestSummary, requestTimeout, _ => ShareStateMessages.ToSummaryRequest(ids)), ShareStateMessages.AnswersOf);
-        _deletions = Batcher<SharePartitionId, DeleteShareGroupStateResponse>(
-            id => id, ids => PeerRequest.From(ApiKey.DeleteShareGroupState, 0, requestTimeout, _ => ShareStateMessages.ToDeleteRequest(ids)), ShareStateMessages.AnswersOf);
-    }
+    private readonly RequestBatcher<ShareStateRead, ShareStateAnswer> _reads = Batcher<ShareStateRead, ReadShareGroupStateResponse>(
+        brokers, call => call.Id, calls => PeerRequest.From(ApiKey.ReadShareGroupState, 0, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.AnswersOf);
+
+    private readonly RequestBatcher<ShareStateWrite, ShareStateAnswer> _writes = Batcher<ShareStateWrite, WriteShareGroupStateResponse>(
+        brokers, call => call.Id, calls => PeerRequest.From(ApiKey.WriteShareGroupState, NewestWrite, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.AnswersOf);
+
+    private readonly RequestBatcher<SharePartitionId, ShareStateAnswer> _summaries = Batcher<SharePartitionId, ReadShareGroupStateSummaryResponse>(
+        brokers, id => id, ids => PeerRequest.From(ApiKey.ReadShareGroupStateSummary, NewestSummary, timeout, _ => ShareStateMessages.ToSummaryRequest(ids)), ShareStateMessages.AnswersOf);
+
+    private readonly RequestBatcher<SharePartitionId, ShareStateAnswer> _deletions = Batcher<SharePartitionId, DeleteShareGroupStateResponse>(
+        brokers, id => id, ids => PeerRequest.From(ApiKey.DeleteShareGroupState, 0, timeout, _ => ShareStateMessages.ToDeleteRequest(ids)), ShareStateMessages.AnswersOf);
 
     /// <inheritdoc/>
-    public Task<ShareStateAnswer> StartAsync(ShareStateStart call) => AskAsync(call.Id, call, _coordinator.StartAsync, _starts);
+    public Task<ShareStateAnswer> StartAsync(ShareStateStart call) => AskAsync(call.Id, call, coordinator.StartAsync, _starts);
 
     /// <inheritdoc/>
-    public Task<ShareStateAnswer> ReadAsync(ShareStateRead call) => AskAsync(call.Id, call, _coordinator.ReadAsync, _reads);
+    public Task<ShareStateAnswer> ReadAsync(ShareStateRead call) => AskAsync(call.Id, call, coordinator.ReadAsync, _reads);
 
     /// <inheritdoc/>
-    public Task<ShareStateAnswer> WriteAsync(ShareStateWrite call) => AskAsync(call.Id, call, _coordinator.WriteAsync, _writes);
+    public Task<ShareStateAnswer> WriteAsync(ShareStateWrite call) => AskAsync(call.Id, call, coordinator.WriteAsync, _writes);
 
     /// <inheritdoc/>
-    public Task<ShareStateAnswer> SummarizeAsync(SharePartitionId id) => AskAsync(id, id, _coordinator.SummarizeAsync, _summaries);
+    public Task<ShareStateAnswer> SummarizeAsync(SharePartitionId id) => AskAsync(id, id, coordinator.SummarizeAsync, _summaries);
 
     /// <inheritdoc/>
-    public Task<ShareStateAnswer> DeleteAsync(SharePartitionId id) => AskAsync(id, id, _coordinator.DeleteAsync, _deletions);
+    public Task<ShareStateAnswer> DeleteAsync(SharePartitionId id) => AskAsync(id, id, coordinator.DeleteAsync, _deletions);
 
     private async Task<ShareStateAnswer> AskAsync<TCall>(
         SharePartitionId id, TCall call, Func<TCall, ValueTask<ShareStateAnswer>> here, RequestBatcher<TCall, ShareStateAnswer> elsewhere)
     {
-        long began = _time.GetTimestamp();
+        long began = time.GetTimestamp();
         for (int failures = 1; ; failures++)
         {
-            int? leader = await FindLeaderAsync(id).ConfigureAwait(false);
+            if (!coordinator.StateTopic.Exists)
+            {
+                await topics.CreateAsync([coordinator.Topic], CancellationToken.None).ConfigureAwait(false);
+            }
+
+            int? leader = coordinator.StateTopic.LeaderOf(id.CoordinatorKey);
             ShareStateAnswer answer = leader is null ? ShareStateAnswer.Refused(ErrorCode.CoordinatorNotAvailable)
-                : leader == _nodeId ? await here(call).ConfigureAwait(false)
+                : leader == nodeId ? await here(call).ConfigureAwait(false)
                 : await elsewhere.SendAsync(leader.Value, call).ConfigureAwait(false);
-            if (!IsMoving(answer.ErrorCode) || _time.GetElapsedTime(began) >= _requestTimeout)
+            if (!IsMoving(answer.ErrorCode) || time.GetElapsedTime(began) >= timeout)
             {
                 return answer;
             }
 
             TimeSpan pause = Retries.After(failures);
-            await Task.Delay(pause, _time).ConfigureAwait(false);
+            await Task.Delay(pause, time).ConfigureAwait(false);
         }
     }
 
@@ -97,20 +79,9 @@ public sealed class ShareStates : IShareStates
     private static bool IsMoving(ErrorCode error) =>
         error is ErrorCode.CoordinatorNotAvailable or ErrorCode.NotCoordinator or ErrorCode.CoordinatorLoadInProgress or ErrorCode.NetworkException;
 
-    private async ValueTask<int?> FindLeaderAsync(SharePartitionId id)
-    {
-        if (!_metadata.Image.Topics.TryGet(_coordinator.Topic, out _))
-        {
-            await _topics.CreateAsync([_coordinator.Topic], CancellationToken.None).ConfigureAwait(false);
-        }
-
-        return _metadata.Image.Topics.Partition(new TopicPartition(_coordinator.Topic, _coordinator.PartitionFor(id.CoordinatorKey))) is { Leader: >= 0 } partition
-            ? partition.Leader
-            : null;
-    }
-
     /// <summary>Sends the calls about a group in one request. A partition is in it once, since its answer is found by its name.</summary>
-    private RequestBatcher<TCall, ShareStateAnswer> Batcher<TCall, TResponse>(
+    private static RequestBatcher<TCall, ShareStateAnswer> Batcher<TCall, TResponse>(
+        BrokerChannels brokers,
         Func<TCall, SharePartitionId> idOf,
         Func<IReadOnlyCollection<TCall>, PeerRequest<TResponse>> toRequest,
         Func<TResponse, IEnumerable<(Uuid TopicId, int Partition, ShareStateAnswer Answer)>> answersOf)
@@ -129,7 +100,7 @@ public sealed class ShareStates : IShareStates
 
             async Task SendAsync(int[] group)
             {
-                using PeerAnswer<TResponse> answer = await _brokers.SendAsync(brokerId, toRequest([.. group.Select(index => calls[index])])).ConfigureAwait(false);
+                using PeerAnswer<TResponse> answer = await brokers.SendAsync(brokerId, toRequest([.. group.Select(index => calls[index])])).ConfigureAwait(false);
                 Dictionary<(Uuid, int), ShareStateAnswer> known = [];
                 foreach ((Uuid topicId, int partition, ShareStateAnswer each) in answer.IsAnswered ? answersOf(answer.Response) : [])
                 {

@@ -1,4 +1,5 @@
 using Compat.Coordination.Runtime;
+using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Wire;
 
@@ -6,7 +7,7 @@ namespace Compat.Coordination.Transactions;
 
 /// <summary>Tells the partitions of a transaction how it ended, once that is committed.</summary>
 internal sealed class MarkersToWrite(
-    TransactionShard shard, TransactionEntry entry, Leadership leadership, TransactionEnvironment environment) : PostCommitWork
+    TransactionShard shard, TransactionEntry entry, Leadership leadership, ITransactionMarkers markers, MetadataLoader metadata) : PostCommitWork
 {
     private readonly TransactionState _state = entry.State;
     private readonly List<TopicPartition> _written = [];
@@ -30,7 +31,7 @@ internal sealed class MarkersToWrite(
             return;
         }
 
-        if (!await environment.Metadata.WaitUntilAsync(leadership.IsKnownTo, stopped).ConfigureAwait(false))
+        if (!await metadata.WaitUntilAsync(leadership.IsKnownTo, stopped).ConfigureAwait(false))
         {
             // Not done: whoever coordinates next writes the markers.
             throw new OperationCanceledException("The metadata is no longer followed.");
@@ -38,7 +39,7 @@ internal sealed class MarkersToWrite(
 
         var end = new TransactionEnd(
             _state.ProducerId, _state.ProducerEpoch, leadership.Epoch, _state.Status == TransactionStatus.PrepareCommit, _state.ClientVersion);
-        await environment.Markers.WriteAsync(end, _state.Partitions, OnWritten, stopped).ConfigureAwait(false);
+        await markers.WriteAsync(end, _state.Partitions, OnWritten, stopped).ConfigureAwait(false);
     }
 
     public override void Finish(Turn turn) => shard.Complete(entry, _state, turn);

@@ -1,4 +1,5 @@
 using Compat.Coordination.Patterns;
+using Compat.Coordination.Runtime;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -15,7 +16,7 @@ public sealed partial class TransactionCoordinator
         {
             response.TransactionStates.Add(transactionalId.Length == 0
                 ? new() { TransactionalId = transactionalId, ErrorCode = ErrorCode.InvalidRequest }
-                : await _runtime.RunIfSureAsync(PartitionFor(transactionalId), TransactionShard.DescribeDecision, transactionalId).ConfigureAwait(false));
+                : await Runtime.RunIfSureAsync(PartitionFor(transactionalId), TransactionShard.DescribeDecision, transactionalId).ConfigureAwait(false));
         }
 
         return response;
@@ -27,7 +28,7 @@ public sealed partial class TransactionCoordinator
         UserPattern? pattern = null;
         if (!string.IsNullOrEmpty(request.TransactionalIdPattern) && !UserPattern.TryParse(request.TransactionalIdPattern, PatternDialect.Re2, out pattern, out _))
         {
-            return new ListTransactionsResponse { ErrorCode = ErrorCode.InvalidRegularExpression };
+            return request.Refuse(ErrorCode.InvalidRegularExpression);
         }
 
         var response = new ListTransactionsResponse();
@@ -47,7 +48,7 @@ public sealed partial class TransactionCoordinator
 
         var call = new TransactionShard.ListCall(
             states, request.ProducerIdFilters.Count == 0 ? null : request.ProducerIdFilters.ToHashSet(), request.DurationFilter);
-        foreach (ListTransactionsResponse shard in await _runtime.RunOnAllAsync(TransactionShard.ListDecision, call).ConfigureAwait(false))
+        foreach (ListTransactionsResponse shard in await Runtime.RunOnAllAsync(TransactionShard.ListDecision, call).ConfigureAwait(false))
         {
             if (shard.ErrorCode is not (ErrorCode.None or ErrorCode.NotCoordinator))
             {
@@ -63,7 +64,7 @@ public sealed partial class TransactionCoordinator
     /// <summary>How many transactional ids of the partitions led here are in each state, by the names that ListTransactions has for them.</summary>
     public async ValueTask<IReadOnlyDictionary<string, int>> CountAsync()
     {
-        List<Dictionary<TransactionStatus, int>> shards = await _runtime.RunOnAllAsync(TransactionShard.CountDecision, null).ConfigureAwait(false);
+        List<Dictionary<TransactionStatus, int>> shards = await Runtime.RunOnAllAsync(TransactionShard.CountDecision, null).ConfigureAwait(false);
         return Enum.GetValues<TransactionStatus>()
             .Where(state => state < TransactionStatus.Dead)
             .ToDictionary(state => state.ToString(), state => shards.Sum(counts => counts.GetValueOrDefault(state)));

@@ -1,4 +1,5 @@
 using Compat.Client.Peers;
+using Compat.Coordination.Runtime;
 using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
@@ -13,40 +14,21 @@ namespace Compat.Coordination.Transactions;
 public delegate Task<ErrorCode> AppendMarker(TopicPartition partition, TransactionEnd end, CancellationToken cancellation);
 
 /// <summary>Writes markers to partitions that this broker leads, and has other brokers write them to theirs (WriteTxnMarkers).</summary>
-public sealed partial class TransactionMarkers : ITransactionMarkers
+/// <param name="nodeId">node.id of this broker.</param>
+/// <param name="metadata">The cluster's metadata.</param>
+/// <param name="append">Writes a marker here.</param>
+/// <param name="brokers">The other brokers.</param>
+/// <param name="requestTimeout">How long one of them may take to answer.</param>
+/// <param name="time">For the pauses between two attempts.</param>
+/// <param name="logger">The log.</param>
+public sealed partial class TransactionMarkers(
+    int nodeId, MetadataLoader metadata, AppendMarker append, BrokerChannels brokers, TimeSpan requestTimeout, TimeProvider time, ILogger logger) : ITransactionMarkers
 {
     private const short VersionWithTransactionVersion = 2;
 
-    private readonly int _nodeId;
-    private readonly MetadataLoader _metadata;
-    private readonly AppendMarker _append;
-    private readonly BrokerChannels _brokers;
-    private readonly TimeSpan _requestTimeout;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
-    private readonly RequestBatcher<(TransactionEnd End, TopicPartition[] Partitions), ErrorCode[]> _requests;
+    private readonly RequestBatcher<(TransactionEnd End, TopicPartition[] Partitions), ErrorCode[]> _requests =
+        new(marker => marker.Partitions.Length, (brokerId, markers) => SendAsync(brokers, requestTimeout, brokerId, markers));
     private int _withoutLeader;
-
-    /// <summary>Makes a writer.</summary>
-    /// <param name="nodeId">node.id of this broker.</param>
-    /// <param name="metadata">Who leads which partition.</param>
-    /// <param name="append">Writes a marker here.</param>
-    /// <param name="brokers">The other brokers.</param>
-    /// <param name="requestTimeout">How long one of them may take to answer.</param>
-    /// <param name="time">For the pauses between two attempts.</param>
-    /// <param name="logger">The log.</param>
-    public TransactionMarkers(
-        int nodeId, MetadataLoader metadata, AppendMarker append, BrokerChannels brokers, TimeSpan requestTimeout, TimeProvider time, ILogger logger)
-    {
-        _nodeId = nodeId;
-        _metadata = metadata;
-        _append = append;
-        _brokers = brokers;
-        _requestTimeout = requestTimeout;
-        _time = time;
-        _logger = logger;
-        _requests = new(marker => marker.Partitions.Length, SendAsync);
-    }
 
     /// <summary>The markers that wait for their partition to have a leader.</summary>
     public int WithoutLeader => Volatile.Read(ref _withoutLeader);
@@ -67,11 +49,11 @@ public sealed partial class TransactionMarkers : ITransactionMarkers
             }
 
             TimeSpan pause = Retries.After(attempt + 1);
-            int withoutLeader = left.Count(partition => _metadata.Image.Topics.Partition(partition) is { Leader: < 0 });
+            int withoutLeader = left.Count(partition => metadata.Image.Topics.Partition(partition) is { Leader: < 0 });
             Interlocked.Add(ref _withoutLeader, withoutLeader);
             try
             {
-                await Task.Delay(pause, _time, cancellation).ConfigureAwait(false);
+                await Task.Delay(pause, time, cancellation).ConfigureAwait(false);
             }
             finally
             {
@@ -84,7 +66,7 @@ public sealed partial class TransactionMarkers : ITransactionMarkers
     private async Task<IReadOnlyCollection<TopicPartition>> TryWriteAsync(
         TransactionEnd end, IReadOnlyCollection<TopicPartition> partitions, int attempt, Action<TopicPartition> onWritten, CancellationToken cancellation)
     {
-        TopicsImage topics = _metadata.Image.Topics;
+        TopicsImage topics = metadata.Image.Topics;
         var left = new List<TopicPartition>();
         var asked = new List<Task<List<TopicPartition>>>();
 
@@ -100,7 +82,7 @@ public sealed partial class TransactionMarkers : ITransactionMarkers
             }
 
             TopicPartition[] led = [.. leader];
-            asked.Add(RefusedOfAsync(led, leader.Key == _nodeId ? AppendAsync(end, led, cancellation) : _requests.SendAsync(leader.Key, (end, led))));
+            asked.Add(RefusedOfAsync(led, leader.Key == nodeId ? AppendAsync(end, led, cancellation) : _requests.SendAsync(leader.Key, (end, led))));
         }
 
         foreach (Task<List<TopicPartition>> refused in asked)
@@ -151,14 +133,15 @@ public sealed partial class TransactionMarkers : ITransactionMarkers
         }
     }
 
-    private async Task<ErrorCode[]> AppendAsync(TransactionEnd end, TopicPartition[] partitions, CancellationToken cancellation) =>
-        await Task.WhenAll(partitions.Select(partition => _append(partition, end, cancellation))).ConfigureAwait(false);
+    private Task<ErrorCode[]> AppendAsync(TransactionEnd end, TopicPartition[] partitions, CancellationToken cancellation) =>
+        Task.WhenAll(partitions.Select(partition => append(partition, end, cancellation)));
 
-    private async Task<IReadOnlyList<ErrorCode[]>> SendAsync(int brokerId, IReadOnlyList<(TransactionEnd End, TopicPartition[] Partitions)> markers)
+    private static async Task<IReadOnlyList<ErrorCode[]>> SendAsync(
+        BrokerChannels brokers, TimeSpan requestTimeout, int brokerId, IReadOnlyList<(TransactionEnd End, TopicPartition[] Partitions)> markers)
     {
-        using PeerAnswer<WriteTxnMarkersResponse> answer = await _brokers.SendAsync(
+        using PeerAnswer<WriteTxnMarkersResponse> answer = await brokers.SendAsync(
             brokerId,
-            PeerRequest.From(ApiKey.WriteTxnMarkers, 1, _requestTimeout, version => new WriteTxnMarkersRequest
+            PeerRequest.From(ApiKey.WriteTxnMarkers, 1, requestTimeout, version => new WriteTxnMarkersRequest
             {
                 Markers = [.. markers.Select(marker => ToWire(marker.End, marker.Partitions, version))],
             })).ConfigureAwait(false);

@@ -1,71 +1,51 @@
 using Compat.Client.Peers;
-using Compat.Replication.Metadata;
+using Compat.Coordination.Runtime;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Transactions;
 
 /// <summary>Asks this broker's coordinator, or another one by AddPartitionsToTxn.</summary>
-public sealed class TransactionParticipation : ITransactionParticipation
+/// <param name="nodeId">node.id of this broker.</param>
+/// <param name="coordinator">The coordinator of this broker.</param>
+/// <param name="brokers">The other brokers.</param>
+/// <param name="requestTimeout">How long one of them may take to answer.</param>
+public sealed class TransactionParticipation(int nodeId, TransactionCoordinator coordinator, BrokerChannels brokers, TimeSpan requestTimeout) : ITransactionParticipation
 {
     private const short BatchedVersion = 4;
     private const short AddingVersion = 5;
 
-    private readonly int _nodeId;
-    private readonly TransactionCoordinator _coordinator;
-    private readonly MetadataLoader _metadata;
-    private readonly BrokerChannels _brokers;
-    private readonly TimeSpan _requestTimeout;
-    private readonly RequestBatcher<PartitionsInTransaction, PartitionsAnswer> _added;
-    private readonly RequestBatcher<PartitionsInTransaction, PartitionsAnswer> _verified;
-
-    /// <summary>Makes an asker.</summary>
-    /// <param name="nodeId">node.id of this broker.</param>
-    /// <param name="coordinator">The coordinator of this broker.</param>
-    /// <param name="metadata">Who leads which partition.</param>
-    /// <param name="brokers">The other brokers.</param>
-    /// <param name="requestTimeout">How long one of them may take to answer.</param>
-    public TransactionParticipation(
-        int nodeId, TransactionCoordinator coordinator, MetadataLoader metadata, BrokerChannels brokers, TimeSpan requestTimeout)
-    {
-        _nodeId = nodeId;
-        _coordinator = coordinator;
-        _metadata = metadata;
-        _brokers = brokers;
-        _requestTimeout = requestTimeout;
-        _added = new(request => request.Partitions.Count, (broker, requests) => SendAsync(broker, requests, isVerifyOnly: false));
-        _verified = new(request => request.Partitions.Count, (broker, requests) => SendAsync(broker, requests, isVerifyOnly: true));
-    }
+    private readonly RequestBatcher<PartitionsInTransaction, PartitionsAnswer> _added = Batcher(brokers, requestTimeout, isVerifyOnly: false);
+    private readonly RequestBatcher<PartitionsInTransaction, PartitionsAnswer> _verified = Batcher(brokers, requestTimeout, isVerifyOnly: true);
 
     /// <inheritdoc/>
-    public Task<PartitionsAnswer> AddAsync(PartitionsInTransaction request) => LeaderOf(request) switch
+    public Task<PartitionsAnswer> AddAsync(PartitionsInTransaction request) => coordinator.StateTopic.LeaderOf(request.TransactionalId) switch
     {
         null => Task.FromResult(new PartitionsAnswer(ErrorCode.CoordinatorNotAvailable)),
-        { } leader when leader == _nodeId => _coordinator.AddPartitionsAsync(request),
+        { } leader when leader == nodeId => coordinator.AddPartitionsAsync(request),
         { } leader => _added.SendAsync(leader, request),
     };
 
     /// <inheritdoc/>
-    public Task<PartitionsAnswer> VerifyAsync(PartitionsInTransaction request) => LeaderOf(request) switch
+    public Task<PartitionsAnswer> VerifyAsync(PartitionsInTransaction request) => coordinator.StateTopic.LeaderOf(request.TransactionalId) switch
     {
         null => Task.FromResult(new PartitionsAnswer(ErrorCode.CoordinatorNotAvailable)),
-        { } leader when leader == _nodeId => _coordinator.VerifyPartitionsAsync(request).AsTask(),
+        { } leader when leader == nodeId => coordinator.VerifyPartitionsAsync(request).AsTask(),
         { } leader => _verified.SendAsync(leader, request),
     };
 
-    private int? LeaderOf(PartitionsInTransaction request) =>
-        _metadata.Image.Topics.Partition(new TopicPartition(_coordinator.Topic, _coordinator.PartitionFor(request.TransactionalId))) is { Leader: >= 0 } partition
-            ? partition.Leader
-            : null;
+    private static RequestBatcher<PartitionsInTransaction, PartitionsAnswer> Batcher(BrokerChannels brokers, TimeSpan requestTimeout, bool isVerifyOnly) =>
+        new(request => request.Partitions.Count, (brokerId, requests) => SendAsync(requests, next => AskAsync(brokers, requestTimeout, brokerId, next, isVerifyOnly)));
 
-    private async Task<IReadOnlyList<PartitionsAnswer>> SendAsync(int brokerId, IReadOnlyList<PartitionsInTransaction> requests, bool isVerifyOnly)
+    private static async Task<IReadOnlyList<PartitionsAnswer>> SendAsync(
+        IReadOnlyList<PartitionsInTransaction> requests, Func<PartitionsInTransaction[], Task<IReadOnlyList<PartitionsAnswer>>> ask)
     {
         // A request names a transactional id once.
         var answers = new Dictionary<PartitionsInTransaction, PartitionsAnswer>(ReferenceEqualityComparer.Instance);
         while (answers.Count < requests.Count)
         {
             PartitionsInTransaction[] next = [.. requests.Where(request => !answers.ContainsKey(request)).DistinctBy(request => request.TransactionalId)];
-            foreach ((PartitionsInTransaction request, PartitionsAnswer answer) in next.Zip(await AskAsync(brokerId, next, isVerifyOnly).ConfigureAwait(false)))
+            foreach ((PartitionsInTransaction request, PartitionsAnswer answer) in next.Zip(await ask(next).ConfigureAwait(false)))
             {
                 answers.Add(request, answer);
             }
@@ -74,11 +54,12 @@ public sealed class TransactionParticipation : ITransactionParticipation
         return [.. requests.Select(request => answers[request])];
     }
 
-    private async Task<IReadOnlyList<PartitionsAnswer>> AskAsync(int brokerId, PartitionsInTransaction[] requests, bool isVerifyOnly)
+    private static async Task<IReadOnlyList<PartitionsAnswer>> AskAsync(
+        BrokerChannels brokers, TimeSpan requestTimeout, int brokerId, PartitionsInTransaction[] requests, bool isVerifyOnly)
     {
-        using PeerAnswer<AddPartitionsToTxnResponse> answer = await _brokers.SendAsync(
+        using PeerAnswer<AddPartitionsToTxnResponse> answer = await brokers.SendAsync(
             brokerId,
-            PeerRequest.From(ApiKey.AddPartitionsToTxn, isVerifyOnly ? BatchedVersion : AddingVersion, _requestTimeout, _ => new AddPartitionsToTxnRequest
+            PeerRequest.From(ApiKey.AddPartitionsToTxn, isVerifyOnly ? BatchedVersion : AddingVersion, requestTimeout, _ => new AddPartitionsToTxnRequest
             {
                 Transactions = [.. requests.Select(request => ToWire(request, isVerifyOnly))],
             })).ConfigureAwait(false);

@@ -36,16 +36,7 @@ internal sealed class TransactionRecord(string transactionalId, TransactionState
         }
 
         string transactionalId = TransactionLogKey.Read(ref reader, 0).TransactionalId;
-        if (value is not { } bytes)
-        {
-            return new TransactionRecord(transactionalId, null);
-        }
-
-        var valueReader = new WireReader(bytes);
-        short version = valueReader.ReadInt16();
-        return version is >= 0 and <= TransactionLogValue.MaxVersion
-            ? new TransactionRecord(transactionalId, StateOf(TransactionLogValue.Read(ref valueReader, version)))
-            : throw new WireFormatException($"TransactionLogValue has version {version}; 0 to {TransactionLogValue.MaxVersion} are known.");
+        return new TransactionRecord(transactionalId, ReadValue<TransactionLogValue>(value) is { } logged ? StateOf(logged) : null);
     }
 
     public override void WriteKey(ref WireWriter writer)

@@ -15,12 +15,8 @@ internal sealed partial class TransactionShard
 
     public static readonly WaitingDecision<TransactionShard, EndCall, EndTxnResponse> EndDecision = new(
         "end-transaction",
-        static (shard, call, reply, turn) => shard.End(call, reply, turn),
-        static (_, error) => NotEnded(error));
-
-    /// <summary>An answer that says why a transaction was not ended.</summary>
-    public static EndTxnResponse NotEnded(ErrorCode error) =>
-        new() { ErrorCode = error, ProducerId = RecordBatch.NoProducerId, ProducerEpoch = RecordBatch.NoProducerEpoch };
+        static (shard, call, reply, turn) => shard.Decide(call.Request.TransactionalId, reply, (entry, later) => shard.End(entry, call, later), turn),
+        static (call, error) => call.Request.Refuse(error));
 
     /// <summary>Aborts a transaction that has been open for too long.</summary>
     public void TimeOut(TransactionEntry entry, Turn turn)
@@ -33,24 +29,11 @@ internal sealed partial class TransactionShard
 
         if (Abort(entry, turn) == ErrorCode.None)
         {
-            TransactionCoordinatorLog.TimedOut(_environment.Logger, entry.TransactionalId, open.ProducerId, open.Partitions.Count, open.TimeoutMs);
+            TransactionCoordinatorLog.TimedOut(logger, entry.TransactionalId, open.ProducerId, open.Partitions.Count, open.TimeoutMs);
         }
         else
         {
             turn.Set(entry, AbortRetryMs);
-        }
-    }
-
-    private void End(EndCall call, Reply<EndTxnResponse> reply, Turn turn)
-    {
-        if (_transactions.TryGetValue(call.Request.TransactionalId, out TransactionEntry? entry))
-        {
-            Decide(entry, reply, turn, later => End(entry, call, later), NotEnded);
-        }
-        else
-        {
-            Confirm(call.Request.TransactionalId, turn);
-            turn.Answer(reply, NotEnded(ErrorCode.InvalidProducerIdMapping));
         }
     }
 
@@ -70,7 +53,7 @@ internal sealed partial class TransactionShard
             ErrorCode error = Prepare(entry, call.Request.Committed, call.ClientVersion, isFenced: false, turn);
             if (error != ErrorCode.None)
             {
-                return NotEnded(error);
+                return call.Request.Refuse(error);
             }
 
             state = entry.State.Complete(turn.NowMs);
@@ -81,7 +64,7 @@ internal sealed partial class TransactionShard
         }
 
         return step.Error != ErrorCode.None || call.ClientVersion < TransactionState.EpochBumpVersion
-            ? NotEnded(step.Error)
+            ? call.Request.Refuse(step.Error)
             : new EndTxnResponse { ProducerId = state.ProducerId, ProducerEpoch = state.ProducerEpoch };
     }
 
@@ -89,14 +72,14 @@ internal sealed partial class TransactionShard
     private ErrorCode Abort(TransactionEntry entry, Turn turn)
     {
         // Level 1 of transaction.version has no protocol of its own.
-        short version = _environment.TransactionVersion >= TransactionState.EpochBumpVersion ? TransactionState.EpochBumpVersion : (short)0;
+        short version = TransactionVersion >= TransactionState.EpochBumpVersion ? TransactionState.EpochBumpVersion : (short)0;
         return Prepare(entry, isCommitted: false, version, isFenced: true, turn);
     }
 
     private ErrorCode Prepare(TransactionEntry entry, bool isCommitted, short clientVersion, bool isFenced, Turn turn)
     {
         long nextProducerId = RecordBatch.NoProducerId;
-        if (clientVersion >= TransactionState.EpochBumpVersion && entry.State.IsEpochExhausted && !_environment.ProducerIds.TryGenerate(out nextProducerId))
+        if (clientVersion >= TransactionState.EpochBumpVersion && entry.State.IsEpochExhausted && !producerIds.TryGenerate(out nextProducerId))
         {
             return ErrorCode.CoordinatorLoadInProgress;
         }

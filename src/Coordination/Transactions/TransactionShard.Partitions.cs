@@ -8,26 +8,13 @@ internal sealed partial class TransactionShard
 {
     public static readonly WaitingDecision<TransactionShard, PartitionsInTransaction, PartitionsAnswer> AddDecision = new(
         "add-partitions",
-        static (shard, request, reply, turn) => shard.Add(request, reply, turn),
+        static (shard, request, reply, turn) => shard.Decide(request.TransactionalId, reply, (entry, later) => shard.Add(entry, request, later), turn, request.MaxWaitMs),
         static (_, error) => new PartitionsAnswer(error));
 
     public static readonly Decision<TransactionShard, PartitionsInTransaction, PartitionsAnswer> VerifyDecision = new(
         "verify-partitions",
         static (shard, request, turn) => shard.Verify(request, turn),
         static (_, error) => new PartitionsAnswer(error));
-
-    private void Add(PartitionsInTransaction request, Reply<PartitionsAnswer> reply, Turn turn)
-    {
-        if (_transactions.TryGetValue(request.TransactionalId, out TransactionEntry? entry))
-        {
-            Decide(entry, reply, turn, later => Add(entry, request, later), error => new PartitionsAnswer(error), request.MaxWaitMs);
-        }
-        else
-        {
-            Confirm(request.TransactionalId, turn);
-            turn.Answer(reply, new PartitionsAnswer(ErrorCode.InvalidProducerIdMapping));
-        }
-    }
 
     private PartitionsAnswer? Add(TransactionEntry entry, PartitionsInTransaction request, Turn turn)
     {

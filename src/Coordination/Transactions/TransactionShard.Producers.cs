@@ -11,23 +11,19 @@ internal sealed partial class TransactionShard
     public static readonly WaitingDecision<TransactionShard, InitProducerIdRequest, InitProducerIdResponse> InitDecision = new(
         "init-producer-id",
         static (shard, request, reply, turn) => shard.Init(request, reply, turn),
-        static (_, error) => Refused(error));
-
-    /// <summary>An answer without a producer id.</summary>
-    public static InitProducerIdResponse Refused(ErrorCode error) =>
-        new() { ErrorCode = error, ProducerId = RecordBatch.NoProducerId, ProducerEpoch = RecordBatch.NoProducerEpoch };
+        static (request, error) => request.Refuse(error));
 
     private void Init(InitProducerIdRequest request, Reply<InitProducerIdResponse> reply, Turn turn)
     {
-        if (_transactions.TryGetValue(request.TransactionalId!, out TransactionEntry? entry))
+        if (_transactions.ContainsKey(request.TransactionalId!))
         {
-            Decide(entry, reply, turn, later => Init(entry, request, later), Refused);
+            Decide(request.TransactionalId!, reply, (entry, later) => Init(entry, request, later), turn);
             return;
         }
 
-        turn.Answer(reply, _environment.ProducerIds.TryGenerate(out long producerId)
+        turn.Answer(reply, producerIds.TryGenerate(out long producerId)
             ? Begin(request, TransactionState.New(producerId, request.TransactionTimeoutMs, turn.NowMs), turn)
-            : Refused(ErrorCode.CoordinatorLoadInProgress));
+            : request.Refuse(ErrorCode.CoordinatorLoadInProgress));
     }
 
     private InitProducerIdResponse? Init(TransactionEntry entry, InitProducerIdRequest request, Turn turn)
@@ -37,7 +33,7 @@ internal sealed partial class TransactionShard
         if (isSameProcess && !MayContinue(request, state))
         {
             Confirm(entry.TransactionalId, turn);
-            return Refused(ErrorCode.ProducerFenced);
+            return request.Refuse(ErrorCode.ProducerFenced);
         }
 
         if (state.Status == TransactionStatus.Ongoing)
@@ -46,10 +42,10 @@ internal sealed partial class TransactionShard
             ErrorCode error = Abort(entry, turn);
             if (error == ErrorCode.None && !isSameProcess)
             {
-                TransactionCoordinatorLog.TakenOver(_environment.Logger, entry.TransactionalId, state.ProducerId, state.Partitions.Count);
+                TransactionCoordinatorLog.TakenOver(logger, entry.TransactionalId, state.ProducerId, state.Partitions.Count);
             }
 
-            return error == ErrorCode.None ? null : Refused(error);
+            return error == ErrorCode.None ? null : request.Refuse(error);
         }
 
         return state.IsEnding ? null : NextEpoch(request, state, isSameProcess, turn);
@@ -62,9 +58,9 @@ internal sealed partial class TransactionShard
         bool isCurrent = !isSameProcess || request.ProducerEpoch == state.ProducerEpoch;
         if (isCurrent && state.IsEpochExhausted)
         {
-            return _environment.ProducerIds.TryGenerate(out long producerId)
+            return producerIds.TryGenerate(out long producerId)
                 ? Begin(request, state.NextProducer(producerId, previousEpoch, timeoutMs, turn.NowMs), turn)
-                : Refused(ErrorCode.CoordinatorLoadInProgress);
+                : request.Refuse(ErrorCode.CoordinatorLoadInProgress);
         }
 
         if (isCurrent)
@@ -79,13 +75,13 @@ internal sealed partial class TransactionShard
         }
 
         Confirm(request.TransactionalId!, turn);
-        return Refused(ErrorCode.ProducerFenced);
+        return request.Refuse(ErrorCode.ProducerFenced);
     }
 
     private InitProducerIdResponse Begin(InitProducerIdRequest request, TransactionState state, Turn turn) =>
         TryChange(request.TransactionalId!, state, turn)
             ? new InitProducerIdResponse { ProducerId = state.ProducerId, ProducerEpoch = state.ProducerEpoch }
-            : Refused(ErrorCode.InvalidRequest);
+            : request.Refuse(ErrorCode.InvalidRequest);
 
     /// <summary>
     /// Whether a process may still have the transactional id. An open transaction is that of the current epoch: another process, or this one after it has asked

@@ -1,12 +1,15 @@
 using Compat.Coordination.Runtime;
+using Compat.Replication.Controller;
+using Compat.Replication.Metadata;
 using Compat.Wire;
+using Microsoft.Extensions.Logging;
 
 namespace Compat.Coordination.Transactions;
 
 /// <summary>The transactional ids of one partition of <c>__transaction_state</c>.</summary>
-internal sealed partial class TransactionShard : ICoordinatorShard
+internal sealed partial class TransactionShard(
+    TransactionCoordinatorConfig config, ProducerIdManager producerIds, ITransactionMarkers markers, MetadataLoader metadata, ILogger logger) : ICoordinatorShard
 {
-    private readonly TransactionEnvironment _environment;
     // What the record of an end has beyond that of the transaction: its fields are in the tags of a value that may have had none.
     private const int MaxEndBytes = 64;
 
@@ -15,13 +18,8 @@ internal sealed partial class TransactionShard : ICoordinatorShard
 
     private readonly Dictionary<string, TransactionEntry> _transactions = [];
     private readonly Dictionary<TransactionStatus, int> _counts = [];
-    private readonly ExpirationTimer _expirationTimer;
 
-    public TransactionShard(TransactionEnvironment environment)
-    {
-        _environment = environment;
-        _expirationTimer = new ExpirationTimer(this);
-    }
+    private short TransactionVersion => metadata.Image.Features.LevelOf(FeatureCatalog.TransactionVersion);
 
     /// <inheritdoc/>
     public CoordinatorRecord? Read(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte>? value) => TransactionRecord.Read(key, value);
@@ -30,25 +28,20 @@ internal sealed partial class TransactionShard : ICoordinatorShard
     public void Apply(CoordinatorRecord record, RecordPosition position)
     {
         var change = (TransactionRecord)record;
-        Count(change);
+        if (_transactions.TryGetValue(change.TransactionalId, out TransactionEntry? entry))
+        {
+            _counts[entry.State.Status]--;
+        }
+
         if (change.State is not { } state)
         {
             _transactions.Remove(change.TransactionalId);
+            return;
         }
-        else if (_transactions.TryGetValue(change.TransactionalId, out TransactionEntry? entry))
-        {
-            entry.State = state;
-        }
-        else
-        {
-            _transactions.Add(change.TransactionalId, new TransactionEntry(this, change.TransactionalId, state));
-        }
-    }
 
-    /// <inheritdoc/>
-    public void ApplyTransactionEnd(long producerId, bool committed)
-    {
-        // No record here is part of a transaction.
+        _counts[state.Status] = _counts.GetValueOrDefault(state.Status) + 1;
+        entry ??= _transactions[change.TransactionalId] = new TransactionEntry(this, change.TransactionalId, state);
+        entry.State = state;
     }
 
     /// <inheritdoc/>
@@ -67,7 +60,7 @@ internal sealed partial class TransactionShard : ICoordinatorShard
             }
         }
 
-        turn.Set(_expirationTimer, _environment.Config.IdExpirationCheckIntervalMs);
+        turn.Repeat(config.IdExpirationCheckIntervalMs, RemoveExpired);
     }
 
     /// <inheritdoc/>
@@ -95,7 +88,7 @@ internal sealed partial class TransactionShard : ICoordinatorShard
 
     private void WriteMarkers(TransactionEntry entry, Turn turn)
     {
-        entry.Markers = new MarkersToWrite(this, entry, turn.Leadership, _environment);
+        entry.Markers = new MarkersToWrite(this, entry, turn.Leadership, markers, metadata);
         turn.AfterCommit(entry.Markers);
     }
 
@@ -105,7 +98,7 @@ internal sealed partial class TransactionShard : ICoordinatorShard
     private bool TryChange(string transactionalId, TransactionState state, Turn turn) => turn.TryAppend(RecordOf(transactionalId, state), MaxEndBytes);
 
     private TransactionRecord RecordOf(string transactionalId, TransactionState state) =>
-        new(transactionalId, state, TransactionRecord.ValueVersion(state, _environment.TransactionVersion));
+        new(transactionalId, state, TransactionRecord.ValueVersion(state, TransactionVersion));
 
     /// <summary>
     /// Has an answer wait that follows from the state alone, until that state is committed once more. A coordinator that was replaced, and does not know
@@ -116,50 +109,38 @@ internal sealed partial class TransactionShard : ICoordinatorShard
             ? RecordOf(transactionalId, entry.State)
             : new TransactionRecord(transactionalId, null));
 
-    private void Count(TransactionRecord change)
-    {
-        if (_transactions.TryGetValue(change.TransactionalId, out TransactionEntry? before))
-        {
-            _counts[before.State.Status]--;
-        }
-
-        if (change.State is { } after)
-        {
-            _counts[after.Status] = _counts.GetValueOrDefault(after.Status) + 1;
-        }
-    }
-
-    /// <summary>Decides a request about a known transactional id, now or when its last transaction has ended.</summary>
-    private static void Decide<TResponse>(
-        TransactionEntry entry, Reply<TResponse> reply, Turn turn, Func<Turn, TResponse?> decide, Func<ErrorCode, TResponse> fail, int maxWaitMs = WaitingRequest.MaxWaitMs)
+    /// <summary>Decides a request now, or when the last transaction of its transactional id has ended.</summary>
+    private void Decide<TResponse>(
+        string transactionalId, Reply<TResponse> reply, Func<TransactionEntry, Turn, TResponse?> decide, Turn turn, int maxWaitMs = WaitingRequest.MaxWaitMs)
         where TResponse : class
     {
-        var request = new WaitingRequest<TResponse>(entry, reply, decide, fail);
+        if (!_transactions.TryGetValue(transactionalId, out TransactionEntry? entry))
+        {
+            Confirm(transactionalId, turn);
+            turn.Refuse(reply, ErrorCode.InvalidProducerIdMapping);
+            return;
+        }
+
+        var request = new WaitingRequest<TResponse>(entry, reply, decide);
         if (!request.TryDecide(turn))
         {
             entry.Wait(request, maxWaitMs, turn);
         }
     }
 
-    /// <summary>Forgets transactional ids that nobody has used for long, and says whether there may be more of them.</summary>
-    private bool RemoveExpired(Turn turn)
+    /// <summary>Removes transactional ids that have been unused for transactional.id.expiration.ms.</summary>
+    private void RemoveExpired(Turn turn)
     {
-        long before = turn.RetentionNowMs - _environment.Config.IdExpirationMs;
+        long before = turn.RetentionNowMs - config.IdExpirationMs;
         TransactionEntry[] expired = [.. _transactions.Values.Where(entry => entry.State.IsOver && entry.State.LastUpdateMs <= before).Take(MaxExpired)];
         foreach (TransactionEntry entry in expired)
         {
             turn.Append(new TransactionRecord(entry.TransactionalId, null));
         }
 
-        return expired.Length == MaxExpired;
-    }
-
-    /// <summary>Rings when transactional ids are to be looked for that nobody uses any more.</summary>
-    private sealed class ExpirationTimer(TransactionShard shard) : ShardTimer
-    {
-        public override void Ring(Turn turn)
+        if (expired.Length == MaxExpired)
         {
-            turn.Set(this, shard.RemoveExpired(turn) ? 0 : shard._environment.Config.IdExpirationCheckIntervalMs);
+            turn.Set(new CallbackTimer(RemoveExpired), 0);
         }
     }
 }

@@ -23,16 +23,14 @@ internal abstract class WaitingRequest : ShardTimer
 /// <param name="entry">The transactional id that it is about.</param>
 /// <param name="reply">The reply.</param>
 /// <param name="decide">The decision; null while it has to wait.</param>
-/// <param name="fail">The response that tells an error.</param>
-internal sealed class WaitingRequest<TResponse>(
-    TransactionEntry entry, Reply<TResponse> reply, Func<Turn, TResponse?> decide, Func<ErrorCode, TResponse> fail) : WaitingRequest
+internal sealed class WaitingRequest<TResponse>(TransactionEntry entry, Reply<TResponse> reply, Func<TransactionEntry, Turn, TResponse?> decide) : WaitingRequest
     where TResponse : class
 {
     public override Reply Reply => reply;
 
     public override bool TryDecide(Turn turn)
     {
-        if (decide(turn) is not { } response)
+        if (decide(entry, turn) is not { } response)
         {
             return false;
         }
@@ -45,6 +43,6 @@ internal sealed class WaitingRequest<TResponse>(
     public override void Ring(Turn turn)
     {
         entry.Remove(this);
-        turn.Answer(reply, fail(ErrorCode.ConcurrentTransactions));
+        turn.Refuse(reply, ErrorCode.ConcurrentTransactions);
     }
 }

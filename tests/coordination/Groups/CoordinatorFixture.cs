@@ -1,5 +1,6 @@
 using System.Text;
 using Compat.Coordination.Groups;
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
 using Compat.Coordination.Tests.Runtime;
 using Compat.Coordination.Tests.Shares;
@@ -28,7 +29,7 @@ internal sealed class CoordinatorFixture : IDisposable
         Logs = [.. Enumerable.Range(0, Partitions).Select(partition => new MemoryLog { Leadership = new Leadership(OffsetsId, partition, 0) })];
         for (int partition = 0; partition < Partitions; partition++)
         {
-            Coordinator.StartServing(partition, Logs[partition]);
+            Coordinator.Runtime.StartServing(partition, Logs[partition]);
         }
     }
 

@@ -1,4 +1,5 @@
 using Compat.Coordination.Groups;
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Offsets;
 using Compat.Coordination.Runtime;
 using Compat.Replication.Metadata;
@@ -99,7 +100,7 @@ public class GroupCoordinatorTests
     {
         using var fixture = new CoordinatorFixture();
         await fixture.Commit("g", 5, 0);
-        fixture.Coordinator.StopServing(fixture.Coordinator.PartitionFor("g"));
+        fixture.Coordinator.Runtime.StopServing(fixture.Coordinator.PartitionFor("g"));
         Assert.Equal(ErrorCode.NotCoordinator, (await fixture.Join(9)).ErrorCode);
         Assert.Equal(ErrorCode.NotCoordinator, (await fixture.Commit("g", 6, 0)).Topics[0].Partitions[0].ErrorCode);
         Assert.Equal(ErrorCode.NotCoordinator, (await Describe(fixture, "g"))[0].ErrorCode);
@@ -120,8 +121,8 @@ public class GroupCoordinatorTests
 
         // A new leader is not sure at first, whatever was before.
         int partition = fixture.Coordinator.PartitionFor("g");
-        fixture.Coordinator.StopServing(partition);
-        fixture.Coordinator.StartServing(partition, fixture.LogOf("g"));
+        fixture.Coordinator.Runtime.StopServing(partition);
+        fixture.Coordinator.Runtime.StartServing(partition, fixture.LogOf("g"));
         await Eventually.True(() => fixture.Coordinator.IsLoaded);
         Assert.Equal(ErrorCode.CoordinatorLoadInProgress, (await fixture.Coordinator.FetchOffsetsAsync(request, requireStable: false)).ErrorCode);
 
@@ -136,7 +137,7 @@ public class GroupCoordinatorTests
         JoinGroupResponse joined = await fixture.JoinAndSync();
         int partition = fixture.Coordinator.PartitionFor("g");
         fixture.LogOf("g").Readable.Reset();
-        fixture.Coordinator.StartServing(partition, fixture.LogOf("g"));
+        fixture.Coordinator.Runtime.StartServing(partition, fixture.LogOf("g"));
         Assert.False(fixture.Coordinator.IsLoaded);
         Assert.Equal(ErrorCode.CoordinatorLoadInProgress, (await fixture.Join(9)).ErrorCode);
         Assert.Equal(ErrorCode.CoordinatorLoadInProgress, (await fixture.Coordinator.ListGroupsAsync(new ListGroupsRequest())).ErrorCode);
@@ -223,9 +224,9 @@ public class GroupCoordinatorTests
         await fixture.Commit("unnamed", 7, 0);
         for (int partition = 0; partition < CoordinatorFixture.Partitions; partition++)
         {
-            fixture.Coordinator.StopServing(partition);
+            fixture.Coordinator.Runtime.StopServing(partition);
             fixture.Logs[partition].Leadership = new Leadership(CoordinatorFixture.OffsetsId, partition, 1);
-            fixture.Coordinator.StartServing(partition, fixture.Logs[partition]);
+            fixture.Coordinator.Runtime.StartServing(partition, fixture.Logs[partition]);
         }
 
         await Eventually.True(() => fixture.Coordinator.IsLoaded);

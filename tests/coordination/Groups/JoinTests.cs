@@ -16,14 +16,14 @@ public class JoinTests
         member.AskToJoin();
         Assert.Equal(ErrorCode.MemberIdRequired, member.Joined!.ErrorCode);
         Assert.Matches("^a-[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$", member.Joined.MemberId);
-        Assert.Equal(1, shard.Group().PendingMemberCount);
+        Assert.Equal(1, shard.Group().Members.PendingCount);
         Assert.Equal(0, shard.Group().MemberCount);
 
         member.MemberId = member.Joined.MemberId;
         member.AskToJoin();
         member.Accept();
         Assert.Equal(1, member.Generation);
-        Assert.Equal(0, shard.Group().PendingMemberCount);
+        Assert.Equal(0, shard.Group().Members.PendingCount);
     }
 
     [Fact]

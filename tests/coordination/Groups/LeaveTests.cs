@@ -38,8 +38,8 @@ public class LeaveTests
             response.Members.Select(member => member.ErrorCode));
         Assert.Equal(["", "x"], [response.Members[2].MemberId, response.Members[3].MemberId]);
         Assert.Equal("unknown", response.Members[2].GroupInstanceId);
-        Assert.Equal([members[2].MemberId], shard.Group().Members.Select(member => member.MemberId));
-        Assert.Equal(0, shard.Group().PendingMemberCount);
+        Assert.Equal([members[2].MemberId], shard.Group().Members.All.Select(member => member.MemberId));
+        Assert.Equal(0, shard.Group().Members.PendingCount);
     }
 
     [Fact]

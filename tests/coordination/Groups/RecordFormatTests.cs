@@ -1,3 +1,6 @@
+using System.Collections;
+using System.Globalization;
+using System.Reflection;
 using Compat.Coordination.Groups.Records;
 using Compat.Coordination.Runtime;
 using Compat.Wire;
@@ -109,6 +112,49 @@ public class RecordFormatTests
     [InlineData("0002 0001 67", "FFFF")]
     public void Malformed_records_are_told_apart(string key, string? value) =>
         Assert.Throws<WireFormatException>(() => Read(key, value));
+
+    [Fact]
+    public void Every_kind_of_an_assigned_group_is_written_as_its_own_messages_declare()
+    {
+        GroupRecordKind[] kinds = [.. Enum.GetValues<GroupRecordKind>().Where(kind => kind > GroupRecordKind.GroupMetadata)];
+        Assert.All(kinds, kind =>
+        {
+            var declared = new SchemaRecord<IWireMessage, IWireMessage>(kind, Filled($"{kind}Key"), Filled($"{kind}Value"));
+            TurnRecords bytes = Encode(declared);
+            var read = Assert.IsType<GroupRecord>(GroupRecords.Read(bytes.Key(0), bytes.Value(0)));
+            Assert.Equal((kind, "GroupId"), (read.Kind, read.GroupId));
+            AssertKey(Convert.ToHexString(bytes.Key(0).Span), read);
+            AssertValue(Convert.ToHexString(bytes.Value(0)!.Value.Span), read);
+        });
+    }
+
+    private static IWireMessage Filled(string name) => (IWireMessage)Filled(typeof(GroupMetadataKey).Assembly.GetType($"Compat.Wire.Messages.{name}")!, name);
+
+    /// <summary>A value that is not the default, in every field and list.</summary>
+    private static object Filled(Type type, string name)
+    {
+        if (type == typeof(string) || type.IsValueType)
+        {
+            return type == typeof(string) ? name
+                : type == typeof(Uuid) ? new Uuid(1, 2)
+                : type.IsPrimitive ? Convert.ChangeType(name.Length, type, CultureInfo.InvariantCulture)
+                : Activator.CreateInstance(type)!;
+        }
+
+        object value = Activator.CreateInstance(type)!;
+        if (value is IList list)
+        {
+            list.Add(Filled(type.GenericTypeArguments[0], name));
+            return list;
+        }
+
+        foreach (PropertyInfo property in type.GetProperties().Where(property => property.CanWrite))
+        {
+            property.SetValue(value, Filled(property.PropertyType, property.Name));
+        }
+
+        return value;
+    }
 
     private static CoordinatorRecord? Read(string key, string? value) =>
         GroupRecords.Read(Bytes(key), value is null ? default(ReadOnlyMemory<byte>?) : Bytes(value));

@@ -132,8 +132,8 @@ public class SessionTests
         Scenario.Settle(shard, a.Join());
         shard.Restart();
         ClassicGroup group = shard.Group();
-        Assert.Equal((ClassicGroupState.Stable, 2, "range", a.MemberId), (group.State, group.Generation, group.Protocol, group.Leader));
-        Assert.Equal([a.MemberId], group.Members.Select(member => member.MemberId));
+        Assert.Equal((ClassicGroupState.Stable, 2, "range", a.MemberId), (group.State, group.Generation, group.Protocol, group.Members.Leader));
+        Assert.Equal([a.MemberId], group.Members.All.Select(member => member.MemberId));
 
         a.Leave();
         shard.Restart();

@@ -1,7 +1,8 @@
 using Compat.Coordination.Groups;
 using Compat.Coordination.Groups.Classic;
-using Compat.Coordination.Groups.Consumer;
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Records;
+using Compat.Coordination.Patterns;
 using Compat.Coordination.Runtime;
 using Compat.Coordination.Tests.Runtime;
 using Compat.Coordination.Tests.Shares;
@@ -14,14 +15,14 @@ namespace Compat.Coordination.Tests.Groups;
 internal sealed class ShardDriver
 {
     private readonly int _seed;
-    private readonly TimerTurn<GroupShard> _timers = new();
+    private readonly TimerTurn _timers = new();
     private int _restarts;
 
     public ShardDriver(GroupCoordinatorConfig? config = null, int seed = 1)
     {
         Config = config ?? new GroupCoordinatorConfig();
         _seed = seed;
-        Shard = new GroupShard(new GroupEnvironment(Scenario.AssigningAtOnce(Config), Metrics, Metadata.Loader, new TestShareStates(), Logger));
+        Shard = new GroupShard(Scenario.AssigningAtOnce(Config), new GroupEnvironment(Metrics, Metadata.Loader, new TestShareStates(), Logger));
         Turn = new Turn(Shard, new Random(seed), default);
         Run(turn => Shard.ResumeAfterLoad(turn));
     }
@@ -105,8 +106,8 @@ internal sealed class ShardDriver
     /// <summary>A shard that knows what the log says, and nothing else.</summary>
     public GroupShard Reload()
     {
-        var environment = new GroupEnvironment(Scenario.AssigningAtOnce(Config), Metrics, Metadata.Loader, new TestShareStates(), Logger);
-        var shard = new GroupShard(Patterns is null ? environment : environment with { Patterns = Patterns });
+        var environment = new GroupEnvironment(Metrics, Metadata.Loader, new TestShareStates(), Logger);
+        var shard = new GroupShard(Scenario.AssigningAtOnce(Config), Patterns is null ? environment : environment with { Patterns = Patterns });
         for (int offset = 0; offset < Log.Count; offset++)
         {
             (byte[] key, byte[]? value) = Log[offset];

@@ -65,7 +65,7 @@ public class StaticMemberTests
         Assert.True(a.Joined!.SkipAssignment);
         Assert.Equal(a.Joined.MemberId, a.Joined.Leader);
         Assert.Equal(2, a.Joined.Members.Count);
-        Assert.Equal(a.Joined.MemberId, shard.Group().Leader);
+        Assert.Equal(a.Joined.MemberId, shard.Group().Members.Leader);
     }
 
     [Fact]

@@ -14,8 +14,8 @@ internal sealed class RuntimeFixture : IDisposable
     public RuntimeFixture()
     {
         var options = new RuntimeOptions("Counter", CommitTimeoutMs, CompressionType.None);
-        var environment = new ShardHostEnvironment<CounterShard>(options, NewShard, Time, new Random(1), Logger);
-        Runtime = new CoordinatorRuntime<CounterShard>(environment);
+        var environment = new ShardHostEnvironment(options, NewShard, Time, new Random(1), Logger);
+        Runtime = new CoordinatorRuntime(environment);
     }
 
     public FakeTimeProvider Time { get; } = new();
@@ -30,7 +30,7 @@ internal sealed class RuntimeFixture : IDisposable
 
     public ListLogger Logger { get; } = new(LogLevel.Trace);
 
-    public CoordinatorRuntime<CounterShard> Runtime { get; }
+    public CoordinatorRuntime Runtime { get; }
 
     public List<CounterShard> Shards { get; } = [];
 

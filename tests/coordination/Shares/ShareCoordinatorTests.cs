@@ -25,7 +25,7 @@ public sealed class ShareCoordinatorTests : IDisposable
         _metadata.Set(TopicName.ShareGroupState, StateId, 1);
         _metadata.Set("orders", Orders.TopicId, 1);
         _coordinator = NewCoordinator();
-        _coordinator.StartServing(0, _log);
+        _coordinator.Runtime.StartServing(0, _log);
     }
 
     public void Dispose() => _coordinator.Dispose();
@@ -102,7 +102,7 @@ public sealed class ShareCoordinatorTests : IDisposable
     public async Task A_deleted_topic_takes_its_state_with_it_also_while_nobody_leads()
     {
         await _coordinator.StartAsync(new(Orders, 0, 0));
-        _coordinator.StopServing(0);
+        _coordinator.Runtime.StopServing(0);
         _metadata.Delete(Orders.TopicId);
         await RestartAsync();
         await TransactionFixture.UntilAsync(() => _log.Batches.Count == 2);
@@ -163,7 +163,7 @@ public sealed class ShareCoordinatorTests : IDisposable
         _log.Leadership = _log.Leadership with { Epoch = _log.Leadership.Epoch + 1 };
         _metadata.Set(TopicName.ShareGroupState, StateId, 1, _log.Leadership.Epoch);
         _coordinator = NewCoordinator();
-        _coordinator.StartServing(0, _log);
+        _coordinator.Runtime.StartServing(0, _log);
         await TransactionFixture.UntilAsync(() => _coordinator.IsLoaded);
     }
 

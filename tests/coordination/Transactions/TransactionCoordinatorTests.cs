@@ -1,3 +1,4 @@
+using Compat.Coordination.Runtime;
 using Compat.Coordination.Transactions;
 using Compat.Replication.Partitions;
 using Compat.Wire;
@@ -342,9 +343,9 @@ public sealed class TransactionCoordinatorTests : IDisposable
     {
         InitProducerIdResponse producer = await _fixture.Init();
         await _fixture.Add(producer, 0);
-        _fixture.Coordinator.StopServing(0);
+        _fixture.Coordinator.Runtime.StopServing(0);
         _fixture.Log.Leadership = _fixture.Log.Leadership with { Epoch = 1 };
-        _fixture.Coordinator.StartServing(0, _fixture.Log);
+        _fixture.Coordinator.Runtime.StartServing(0, _fixture.Log);
         await TransactionFixture.UntilAsync(() => _fixture.Coordinator.IsLoaded);
         _fixture.Metadata.End();
         Assert.Equal(ErrorCode.None, (await _fixture.End(producer, true, OldProtocol)).ErrorCode);
@@ -366,7 +367,7 @@ public sealed class TransactionCoordinatorTests : IDisposable
     public async Task A_new_coordinator_aborts_a_transaction_whose_time_is_over()
     {
         await _fixture.Add(await _fixture.Init(), 0);
-        _fixture.Coordinator.StopServing(0);
+        _fixture.Coordinator.Runtime.StopServing(0);
         _fixture.Time.Advance(TimeSpan.FromMilliseconds(TransactionFixture.TimeoutMs));
         await _fixture.RestartAsync();
         _fixture.Time.Advance(TimeSpan.FromMilliseconds(1));

@@ -25,7 +25,7 @@ internal sealed class TransactionFixture : IDisposable
         Metadata.Set("orders", new Uuid(1, 1), 3);
         Log = new MemoryLog { Leadership = new Leadership(TopicId, 0, 0) };
         Coordinator = NewCoordinator();
-        Coordinator.StartServing(0, Log);
+        Coordinator.Runtime.StartServing(0, Log);
     }
 
     public FakeTimeProvider Time { get; } = new(new DateTimeOffset(2026, 8, 22, 0, 0, 0, TimeSpan.Zero));
@@ -53,7 +53,7 @@ internal sealed class TransactionFixture : IDisposable
         Log.Leadership = Log.Leadership with { Epoch = Log.Leadership.Epoch + 1 };
         Metadata.Set(TopicName.TransactionState, TopicId, 1, Log.Leadership.Epoch);
         Coordinator = NewCoordinator();
-        Coordinator.StartServing(0, Log);
+        Coordinator.Runtime.StartServing(0, Log);
         await UntilAsync(() => Coordinator.IsLoaded);
     }
 

@@ -45,7 +45,7 @@ internal sealed class CoordinationModule
             options.CreateRandom(),
             node.Logger<ShareCoordinator>());
         _shareStates = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
-        ShareStates = new ShareStates(node.NodeId, Shares, metadata.Loader, TopicCreator, _shareStates, config.Brokers.RequestTimeout, node.Time);
+        ShareStates = new ShareStates(node.NodeId, Shares, TopicCreator, _shareStates, config.Brokers.RequestTimeout, node.Time);
         Groups = new GroupCoordinator(
             config.Groups,
             metadata.Loader,
@@ -68,7 +68,7 @@ internal sealed class CoordinationModule
             options.CreateRandom(),
             node.Logger<TransactionCoordinator>());
         TransactionGate = new TransactionGate(
-            new TransactionParticipation(node.NodeId, Transactions, metadata.Loader, _participation, config.Brokers.RequestTimeout),
+            new TransactionParticipation(node.NodeId, Transactions, _participation, config.Brokers.RequestTimeout),
             node.Time,
             () => storage.Context.VerifiesTransactions,
             config.Transactions.AddRetryPause,

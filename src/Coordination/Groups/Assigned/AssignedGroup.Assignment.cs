@@ -1,3 +1,4 @@
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
 
 namespace Compat.Coordination.Groups.Assigned;
@@ -18,23 +19,8 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     private long _busyUntilMs;
     private long _mayAssignAtMs;
 
-    /// <summary>The record that gives the group an epoch.</summary>
-    protected abstract CoordinatorRecord EpochRecord(int epoch);
-
-    /// <summary>The record that ends an assignment.</summary>
-    protected abstract CoordinatorRecord TargetEpochRecord(int epoch, long timestampMs);
-
-    /// <summary>The record of what a member is to have, or its deletion.</summary>
-    protected abstract CoordinatorRecord TargetRecord(string memberId, PartitionSet<TKey>? target);
-
-    /// <summary>The record of what a member has, or its deletion.</summary>
-    protected abstract CoordinatorRecord HoldingRecord(TMember member, Holding<TKey>? holding);
-
-    /// <summary>The deletion of what a member said of itself.</summary>
-    protected abstract CoordinatorRecord MemberTombstone(string memberId);
-
-    /// <summary>Whether no member but this one has a partition.</summary>
-    protected abstract bool IsFree(TMember member, TKey key, int partition);
+    /// <summary>Raises the epoch if members, topics or settings have changed, and assigns if that is due.</summary>
+    protected abstract void UpdateTargets(bool hasChanged, Turn turn);
 
     /// <summary>Counts that the group called for another assignment.</summary>
     protected abstract void CountRebalance();
@@ -42,7 +28,7 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     /// <summary>Calls for another assignment.</summary>
     protected virtual void RaiseEpoch(Turn turn)
     {
-        turn.Append(EpochRecord(Epoch + 1));
+        turn.Append(Record(type.Epoch, null, EpochValue(Epoch + 1)));
         _busyUntilMs = turn.UptimeMs + BusyMs;
         CountRebalance();
     }
@@ -79,12 +65,57 @@ internal abstract partial class AssignedGroup<TKey, TMember>
             }
         }
 
-        turn.Append(TargetEpochRecord(Epoch, turn.NowMs));
+        turn.Append(TargetEpochRecord(turn.NowMs));
         _mayAssignAtMs = turn.UptimeMs + Math.Max(intervalMs, (partitions + MemberCount) * ShareOfTime / AssignedInMs);
         return true;
     }
 
-    /// <summary>Leads a member a step on.</summary>
+    /// <summary>Handles a heartbeat of a member that confirms and revokes partitions.</summary>
+    /// <param name="member">The member.</param>
+    /// <param name="hasChanged">Whether its metadata requires a new assignment.</param>
+    /// <param name="report">The partitions that it owns.</param>
+    /// <param name="turn">The turn.</param>
+    protected void Beat(TMember member, bool hasChanged, in OwnedReport<TKey> report, Turn turn)
+    {
+        PartitionSet<TKey> had = report.IsFinal ? PartitionSet<TKey>.Empty : member.Holding.Assigned;
+        member.Untaken = report.Owned is { } owned ? member.Untaken.Except(owned) : member.Untaken;
+        Advance(member, hasChanged, report, turn);
+        if (!ReferenceEquals(member.Holding.Assigned, had) && member.Holding.Assigned.Except(had) is { IsEmpty: false } gained)
+        {
+            // A client that never confirms its partitions must not block others for long.
+            member.Untaken = member.Untaken.Union(gained);
+            member.TakesUntilMs = turn.UptimeMs + (member.RebalanceTimeoutMs / 2);
+        }
+
+        Touch(member, turn);
+    }
+
+    /// <summary>Updates the targets and moves a member towards its own.</summary>
+    protected void Advance(TMember member, bool hasChanged, in OwnedReport<TKey> report, Turn turn)
+    {
+        UpdateTargets(hasChanged, turn);
+        Holding<TKey> before = member.Holding;
+        if (hasChanged || !before.IsSettledIn(TargetEpoch))
+        {
+            PartitionSet<TKey> target = TargetFor(member);
+            Reconcile(member, target, report, turn);
+            if (!member.IsClassic)
+            {
+                TimeRebalance(member, before, Reachable(member, target), turn);
+            }
+        }
+    }
+
+    /// <summary>The partitions that a member should move towards now.</summary>
+    protected virtual PartitionSet<TKey> TargetFor(TMember member) => TargetOf(member.MemberId);
+
+    /// <summary>The partitions that a member may hold without blocking others while it moves towards a target.</summary>
+    protected virtual PartitionSet<TKey> Reachable(TMember member, PartitionSet<TKey> target) => target;
+
+    /// <summary>Whether no other member has a partition.</summary>
+    protected virtual bool IsFree(TMember member, TKey key, int partition) => Owners.IsFreeFor(member.MemberId, key, partition);
+
+    /// <summary>Moves a member one step towards its target.</summary>
     /// <param name="member">The member.</param>
     /// <param name="target">What it is to have.</param>
     /// <param name="report">What it says that it has.</param>
@@ -105,7 +136,7 @@ internal abstract partial class AssignedGroup<TKey, TMember>
         Holding<TKey> after = Next(member, has, target, untaken, report);
         if (!after.Equals(before))
         {
-            turn.Append(HoldingRecord(member, after));
+            turn.Append(HoldingRecord(member.MemberId, after));
         }
     }
 
@@ -116,36 +147,12 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     protected virtual Holding<TKey> Next(TMember member, Holding<TKey> has, PartitionSet<TKey> target, PartitionSet<TKey> untaken, in OwnedReport<TKey> report) =>
         Reconciliation.Next(has, TargetEpoch, target, untaken, report, (key, partition) => IsFree(member, key, partition));
 
-    /// <summary>Notes what a member says that it has.</summary>
-    protected static void NoteReport(TMember member, in OwnedReport<TKey> report)
-    {
-        if (!member.Untaken.IsEmpty && report.Owned is { } owned)
-        {
-            member.Untaken = member.Untaken.Except(owned);
-        }
-    }
-
-    /// <summary>Notes what a member is told to have in this answer, and may need some time to take.</summary>
-    /// <param name="member">The member.</param>
-    /// <param name="had">What it had before this turn; nothing when it joins.</param>
-    /// <param name="turn">The turn.</param>
-    protected static void NoteTold(TMember member, PartitionSet<TKey> had, Turn turn)
-    {
-        PartitionSet<TKey> gained = ReferenceEquals(member.Holding.Assigned, had) ? PartitionSet<TKey>.Empty : member.Holding.Assigned.Except(had);
-        if (!gained.IsEmpty)
-        {
-            // A client that never says what it has is given up on before it has held others up for too long.
-            member.Untaken = member.Untaken.Union(gained);
-            member.TakesUntilMs = turn.UptimeMs + (member.RebalanceTimeoutMs / 2);
-        }
-    }
-
     /// <summary>Begins or ends the time that a member has to give up what others are to get.</summary>
     /// <param name="member">The member.</param>
     /// <param name="before">What it had before this turn.</param>
     /// <param name="target">What it is to have.</param>
     /// <param name="turn">The turn.</param>
-    protected void TimeRebalance(TMember member, Holding<TKey> before, PartitionSet<TKey> target, Turn turn)
+    private static void TimeRebalance(TMember member, Holding<TKey> before, PartitionSet<TKey> target, Turn turn)
     {
         if (member.Holding.Assigned.Except(target).IsEmpty && member.Holding.State != MemberState.Revoking)
         {

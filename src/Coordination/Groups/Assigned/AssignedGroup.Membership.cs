@@ -1,126 +1,114 @@
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
 using Compat.Replication.Controller;
 using Compat.Wire;
 
 namespace Compat.Coordination.Groups.Assigned;
 
-/// <summary>Who is a member, under which epoch, and how members come and go.</summary>
+/// <summary>How members join, prove their identity and epoch, and leave.</summary>
 internal abstract partial class AssignedGroup<TKey, TMember>
 {
-    /// <summary>How long a member may be silent, milliseconds.</summary>
+    /// <summary>How long a member may be silent.</summary>
     protected abstract int SessionTimeoutMs(TMember member);
 
-    /// <summary>A member's session timer rang.</summary>
-    protected void SessionEnded(TMember member, Turn turn)
-    {
-        if (IsCurrent(member))
-        {
-            AssignedGroupLog.SessionExpired(Environment.Logger, GroupId, member.MemberId);
-            Remove([member], turn);
-        }
-    }
-
-    /// <summary>A member's rebalance timer rang: others have waited long enough for its partitions.</summary>
-    protected void RebalanceEnded(TMember member, Turn turn)
-    {
-        if (IsCurrent(member))
-        {
-            AssignedGroupLog.RebalanceExpired(Environment.Logger, GroupId, member.MemberId, member.Holding.Epoch);
-            Remove([member], turn);
-        }
-    }
-
-    /// <summary>Finds the member that a request is from.</summary>
+    /// <summary>Checks a heartbeat that joins or stays in the group.</summary>
     /// <param name="memberId">The member id in the request.</param>
     /// <param name="instanceId">The instance id in the request.</param>
-    /// <param name="member">The member.</param>
+    /// <param name="epoch">The member epoch in the request.</param>
+    /// <param name="maxSize">The limit of members.</param>
+    /// <param name="report">The partitions that the sender owns.</param>
+    /// <param name="known">The member, or the static member whose place it takes; null for a new one.</param>
+    protected ApiError Admit(string memberId, string? instanceId, int epoch, int maxSize, in OwnedReport<TKey> report, out TMember? known)
+    {
+        if (epoch == Holding<TKey>.JoinEpoch)
+        {
+            return CheckJoin(memberId, instanceId, maxSize, out known);
+        }
+
+        ApiError error = Identify(memberId, instanceId, out known);
+        return error.IsError ? error : CheckEpoch(known!.Holding, epoch, report);
+    }
+
+    /// <summary>Finds the sender of a request.</summary>
     protected ApiError Identify(string memberId, string? instanceId, out TMember? member)
     {
-        if (instanceId is null)
-        {
-            return TryGet(memberId, out member)
-                ? ApiError.None
-                : new ApiError(ErrorCode.UnknownMemberId, $"Member {memberId} is not a member of group {GroupId}.");
-        }
-
-        if (!TryGetStatic(instanceId, out member))
-        {
-            return new ApiError(ErrorCode.UnknownMemberId, $"Instance id {instanceId} is unknown.");
-        }
-
-        return member.MemberId == memberId ? ApiError.None : new ApiError(
-            ErrorCode.FencedInstanceId, $"Static member {memberId} with instance id {instanceId} was fenced by member {member.MemberId}.");
+        member = instanceId is null ? Find(memberId) : FindStatic(instanceId);
+        return member?.MemberId == memberId ? ApiError.None
+            : member is not null ? new(ErrorCode.FencedInstanceId, $"Static member {memberId} with instance id {instanceId} was fenced by member {member.MemberId}.")
+            : instanceId is not null ? new(ErrorCode.UnknownMemberId, $"Instance id {instanceId} is unknown.")
+            : new(ErrorCode.UnknownMemberId, $"Member {memberId} is not a member of group {GroupId}.");
     }
 
     /// <summary>
-    /// Whether a member may go on with the epoch of its heartbeat. The epoch before is accepted from a member that has nothing else than it was given: the
-    /// answer with the new one was lost.
+    /// Checks whether a client may join. An instance id belongs to its member until that member leaves temporarily, so the second of two processes with one
+    /// id is refused. Classic members have no such way to leave, and are always replaced.
     /// </summary>
-    protected ApiError CheckEpoch(TMember member, int epoch, in OwnedReport<TKey> report)
+    protected ApiError CheckJoin(string memberId, string? instanceId, int maxSize, out TMember? known)
     {
-        Holding<TKey> holding = member.Holding;
-        if (epoch == holding.Epoch)
+        known = FindStatic(instanceId) ?? Find(memberId);
+        if (known is null && MemberCount >= maxSize)
         {
-            return ApiError.None;
+            return new ApiError(ErrorCode.GroupMaxSizeReached, $"The {TypeName} group has reached its maximum capacity of {maxSize} members.");
         }
 
-        bool missedAnswer = epoch > Holding<TKey>.JoinEpoch && epoch == holding.PreviousEpoch
-            && report.Owned is { } owned && owned.Except(holding.Assigned).IsEmpty;
-        return missedAnswer ? ApiError.None : new ApiError(
-            ErrorCode.FencedMemberEpoch,
-            $"The {TypeName} group member has a {(epoch > holding.Epoch ? "greater" : "smaller")} member epoch ({epoch}) than the one known by the group coordinator "
-            + $"({holding.Epoch}). The member must abandon all its partitions and rejoin.");
+        return known is null || known.MemberId == memberId || known.IsClassic || known.Holding.Epoch == Holding<TKey>.AwayEpoch ? ApiError.None : new ApiError(
+            ErrorCode.UnreleasedInstanceId,
+            $"Static member {memberId} with instance id {instanceId} cannot join the group because the instance id is owned by {known.MemberId} member.");
     }
 
-    /// <summary>
-    /// Whether a client may join. An instance id belongs to its member until that has left for a while: of two processes with the same one, the second is
-    /// the mistake.
-    /// </summary>
-    /// <param name="memberId">The client's member id.</param>
-    /// <param name="instanceId">The client's instance id.</param>
-    /// <param name="maxSize">Members that the group may have.</param>
-    /// <param name="predecessor">The static member whose place the client takes; null when there is none.</param>
-    protected ApiError CheckJoin(string memberId, string? instanceId, int maxSize, out TMember? predecessor)
+    /// <summary>Logs a member's metadata. The successor of a static member gets the partitions that were kept for it.</summary>
+    /// <param name="memberId">The member.</param>
+    /// <param name="known">The member as it was, or the static member whose place it takes; null for a new one.</param>
+    /// <param name="metadata">The metadata; null if it is that of <paramref name="known"/>.</param>
+    /// <param name="turn">The turn.</param>
+    /// <returns>The member; null if the metadata is too large for a record.</returns>
+    protected TMember? TryStore(string memberId, TMember? known, IWireMessage? metadata, Turn turn)
     {
-        predecessor = null;
-        if (instanceId is not null && TryGetStatic(instanceId, out TMember? known))
+        if (known is null || known.MemberId == memberId)
         {
-            if (known.MemberId != memberId)
-            {
-                predecessor = known;
-                return MayBeReplaced(known) ? ApiError.None : new ApiError(
-                    ErrorCode.UnreleasedInstanceId,
-                    $"Static member {memberId} with instance id {instanceId} cannot join the group because the instance id is owned by {known.MemberId} member.");
-            }
-
-            return ApiError.None;
+            return metadata is null ? known : turn.TryAppend(MemberRecord(memberId, metadata)) ? Find(memberId) : null;
         }
 
-        return MemberCount < maxSize || TryGet(memberId, out _)
-            ? ApiError.None
-            : new ApiError(ErrorCode.GroupMaxSizeReached, $"The {TypeName} group has reached its maximum capacity of {maxSize} members.");
+        PartitionSet<TKey> kept = known.Holding.Assigned;
+        PartitionSet<TKey> target = TargetOf(known.MemberId);
+        Delete(known, turn);
+        if (!turn.TryAppend(MemberRecord(memberId, metadata ?? known.Logged)))
+        {
+            RaiseEpoch(turn);
+            return null;
+        }
+
+        turn.Append(TargetRecord(memberId, target));
+        turn.Append(HoldingRecord(memberId, Holding<TKey>.None with { State = MemberState.Waiting, Assigned = kept }));
+        return Find(memberId);
     }
 
-    /// <summary>Whether another process may take the place of a static member.</summary>
-    protected virtual bool MayBeReplaced(TMember member) => member.Holding.Epoch == Holding<TKey>.AwayEpoch;
+    /// <summary>The error for a heartbeat whose content does not fit into a record.</summary>
+    protected static ApiError TooLarge(string content, Turn turn) =>
+        new(ErrorCode.InvalidRequest, $"The {content} is larger than the {turn.MaxRecordBytes} bytes that a group's record may have.");
 
-    /// <summary>Notes that a member is alive.</summary>
+    /// <summary>Restarts a member's session timeout.</summary>
     protected void Touch(TMember member, Turn turn) => turn.Set(member.Session, SessionTimeoutMs(member));
 
-    /// <summary>A static member leaves for a while: it keeps its partitions for whoever comes with its instance id within a session timeout.</summary>
-    protected void LeaveForNow(TMember member, Turn turn)
+    /// <summary>Handles a heartbeat with a negative epoch. A static member that leaves temporarily keeps its partitions for one session timeout.</summary>
+    protected ApiError Leave(string memberId, string? instanceId, int epoch, Turn turn)
     {
-        turn.Append(HoldingRecord(member, member.Holding with
+        ApiError error = Identify(memberId, instanceId, out TMember? member);
+        if (!error.IsError && epoch == Holding<TKey>.AwayEpoch)
         {
-            Epoch = Holding<TKey>.AwayEpoch,
-            State = MemberState.Stable,
-            Revoking = PartitionSet<TKey>.Empty,
-        }));
-        turn.Cancel(member.Rebalance);
-        Touch(member, turn);
+            turn.Append(HoldingRecord(memberId, member!.Holding with { Epoch = epoch, State = MemberState.Stable, Revoking = PartitionSet<TKey>.Empty }));
+            turn.Cancel(member.Rebalance);
+            Touch(member, turn);
+        }
+        else if (!error.IsError)
+        {
+            Remove([member!], turn);
+        }
+
+        return error;
     }
 
-    /// <summary>Takes members out of the group. Their partitions are free at once, and the next heartbeat of anybody divides them.</summary>
+    /// <summary>Removes members. Their partitions are free at once, and the next heartbeat of any member reassigns them.</summary>
     protected virtual void Remove(IReadOnlyCollection<TMember> leaving, Turn turn)
     {
         foreach (TMember member in leaving)
@@ -131,21 +119,44 @@ internal abstract partial class AssignedGroup<TKey, TMember>
         RaiseEpoch(turn);
         if (IsEmpty)
         {
-            // The target of nobody is up to date. Its time is that since when the group is empty. Whoever comes next does not wait for an assignment.
-            turn.Append(TargetEpochRecord(Epoch, turn.NowMs));
+            // The empty target is up to date, and its timestamp starts the retention of offsets. The next member does not wait for an assignment.
+            turn.Append(TargetEpochRecord(turn.NowMs));
             _mayAssignAtMs = 0;
         }
     }
 
-    /// <summary>Deletes the records of a member. In this order, or Apache Kafka would not load them.</summary>
-    protected void Delete(TMember member, Turn turn)
+    /// <summary>Accepts the current epoch. The previous one is accepted from a member that owns only assigned partitions: it missed a response.</summary>
+    private ApiError CheckEpoch(Holding<TKey> holding, int epoch, in OwnedReport<TKey> report) =>
+        epoch == holding.Epoch || (epoch == holding.PreviousEpoch && report.Owned?.Except(holding.Assigned).IsEmpty == true) ? ApiError.None : new ApiError(
+            ErrorCode.FencedMemberEpoch,
+            $"The {TypeName} group member has a {(epoch > holding.Epoch ? "greater" : "smaller")} member epoch ({epoch}) than the one known by the group coordinator "
+            + $"({holding.Epoch}). The member must abandon all its partitions and rejoin.");
+
+    /// <summary>Deletes the records of a member, in the order that Apache Kafka requires to load them.</summary>
+    private void Delete(TMember member, Turn turn)
     {
-        turn.Cancel(member.Session);
-        turn.Cancel(member.Rebalance);
-        turn.Append(HoldingRecord(member, null));
-        turn.Append(TargetRecord(member.MemberId, null));
-        turn.Append(MemberTombstone(member.MemberId));
+        member.CancelTimers(turn);
+        turn.Append(Record(type.Current, member.MemberId, null));
+        turn.Append(Record(type.Target, member.MemberId, null));
+        turn.Append(Record(type.Member, member.MemberId, null));
     }
 
-    private bool IsCurrent(TMember member) => TryGet(member.MemberId, out TMember? known) && ReferenceEquals(known, member);
+    private void Expire(TMember member, bool isSession, Turn turn)
+    {
+        if (Find(member.MemberId) != member)
+        {
+            return;
+        }
+
+        if (isSession)
+        {
+            AssignedGroupLog.SessionExpired(environment.Logger, GroupId, member.MemberId);
+        }
+        else
+        {
+            AssignedGroupLog.RebalanceExpired(environment.Logger, GroupId, member.MemberId, member.Holding.Epoch);
+        }
+
+        Remove([member], turn);
+    }
 }

@@ -1,42 +1,45 @@
-using System.Diagnostics.CodeAnalysis;
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
+using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups.Assigned;
 
 /// <summary>
-/// What groups have in common whose broker assigns (KIP-848, KIP-1071). Whatever calls for another assignment raises the group's epoch, the assignment
-/// raises the target's epoch to it, and each member reaches the target on its own, by heartbeats. Nobody waits for all others.
+/// The base class of groups with broker-side assignment (KIP-848, KIP-932, KIP-1071). A change of members or topics raises the group epoch. The next assignment
+/// raises the target epoch to it. Each member then reaches its target through its own heartbeats, without a barrier.
 /// </summary>
-/// <remarks>
-/// The invariant: group epoch >= target epoch >= epoch of every member. A subclass reads and makes the records, hands what they say to the Apply methods
-/// here, and decides by the methods of the other parts.
-/// </remarks>
+/// <remarks>The invariant: group epoch >= target epoch >= epoch of every member.</remarks>
 /// <typeparam name="TKey">What partitions belong to: a topic's id, or a subtopology with the role of its tasks.</typeparam>
 /// <typeparam name="TMember">The members.</typeparam>
-internal abstract partial class AssignedGroup<TKey, TMember> : Group
+internal abstract partial class AssignedGroup<TKey, TMember>(string groupId, AssignedGroupType type, GroupEnvironment environment) : Group(groupId)
     where TKey : IComparable<TKey>, IEquatable<TKey>
-    where TMember : AssignedMember<TKey>
+    where TMember : AssignedMember<TKey>, new()
 {
+    // Before this version, OffsetCommit has only the generation of a classic member.
+    private const short MemberEpochVersion = 9;
+
     private readonly Dictionary<string, TMember> _members = [];
     private readonly Dictionary<string, TMember> _staticMembers = [];
     private readonly Dictionary<string, PartitionSet<TKey>> _targets = [];
     private long _targetTimestampMs;
 
-    protected AssignedGroup(string groupId, GroupEnvironment environment)
-        : base(groupId)
-    {
-        Environment = environment;
-    }
-
     /// <summary>The group's epoch.</summary>
-    public int Epoch { get; private set; }
+    public int Epoch { get; protected set; }
 
     /// <summary>The epoch of the last assignment.</summary>
     public int TargetEpoch { get; private set; }
 
-    /// <summary>The members.</summary>
     public IReadOnlyCollection<TMember> Members => _members.Values;
+
+    /// <summary>The current owner of each exclusive partition.</summary>
+    public PartitionOwners<TKey> Owners { get; } = new();
+
+    /// <inheritdoc/>
+    public override string TypeName => type.Name;
+
+    /// <inheritdoc/>
+    public override string ProtocolTypeName => type.Name;
 
     /// <inheritdoc/>
     public override int MemberCount => _members.Count;
@@ -50,30 +53,24 @@ internal abstract partial class AssignedGroup<TKey, TMember> : Group
         : _members.Values.All(member => member.Holding.IsSettledIn(TargetEpoch)) ? "Stable"
         : "Reconciling";
 
-    /// <summary>Partitions that the last assignment gave to somebody.</summary>
+    /// <inheritdoc/>
+    public override long? RetentionStartMs => IsEmpty ? _targetTimestampMs : 0;
+
+    /// <summary>The number of partitions in the last assignment.</summary>
     protected int TargetPartitionCount => _targets.Values.Sum(target => target.PartitionCount);
 
     /// <summary>What the group shares with the coordinator's other groups.</summary>
-    protected GroupEnvironment Environment { get; }
+    protected GroupEnvironment Environment => environment;
 
-    /// <inheritdoc/>
-    public override DescribeGroupsResponse.DescribedGroup? Describe() => null;
-
-    /// <inheritdoc/>
-    public override IEnumerable<Reply> Waiting() => [];
-
-    /// <inheritdoc/>
-    public override void NoteCommit(string memberId, Turn turn)
-    {
-        // Members of these groups live by their heartbeats alone.
-    }
+    /// <summary>A member's target assignment.</summary>
+    public PartitionSet<TKey> TargetOf(string memberId) => _targets.GetValueOrDefault(memberId, PartitionSet<TKey>.Empty);
 
     /// <inheritdoc/>
     public override void ResumeAfterLoad(Turn turn)
     {
         foreach (TMember member in _members.Values)
         {
-            turn.Set(member.Session, SessionTimeoutMs(member));
+            Touch(member, turn);
             if (member.Holding.State == MemberState.Revoking)
             {
                 turn.Set(member.Rebalance, member.RebalanceTimeoutMs);
@@ -82,7 +79,7 @@ internal abstract partial class AssignedGroup<TKey, TMember> : Group
 
         if (_targetTimestampMs == 0)
         {
-            // Since when the group is empty is not known, so its offsets are kept for a retention from now on.
+            // The time at which the group became empty is unknown, so the retention of its offsets starts now.
             _targetTimestampMs = turn.NowMs;
         }
     }
@@ -95,78 +92,35 @@ internal abstract partial class AssignedGroup<TKey, TMember> : Group
         _staticMembers.Clear();
     }
 
-    /// <summary>What a member is to have.</summary>
-    public PartitionSet<TKey> TargetOf(string memberId) => _targets.GetValueOrDefault(memberId, PartitionSet<TKey>.Empty);
-
-    /// <summary>The member with an id.</summary>
-    protected bool TryGet(string memberId, [NotNullWhen(true)] out TMember? member) => _members.TryGetValue(memberId, out member);
-
-    /// <summary>The static member with an instance id.</summary>
-    protected bool TryGetStatic(string instanceId, [NotNullWhen(true)] out TMember? member) => _staticMembers.TryGetValue(instanceId, out member);
-
-    /// <summary>Takes over the group's epoch.</summary>
-    protected void ApplyEpoch(int epoch) => Epoch = epoch;
-
-    /// <summary>Takes over the epoch of an assignment.</summary>
-    protected void ApplyTargetEpoch(int epoch, long timestampMs)
+    /// <summary>
+    /// A commit may have an old epoch if the member has owned each partition since then. It was sent before the member learned the new epoch, and no other
+    /// member can have committed in between.
+    /// </summary>
+    public override ErrorCode ValidateCommit(OffsetCommitRequest request, short apiVersion, bool isTransactional)
     {
-        TargetEpoch = epoch;
-        _targetTimestampMs = timestampMs;
+        int epoch = request.GenerationIdOrMemberEpoch;
+        return epoch < 0 && (IsEmpty || (isTransactional && request is { MemberId: "", GroupInstanceId: null })) ? ErrorCode.None
+            : Find(request.MemberId) is not { } member ? ErrorCode.UnknownMemberId
+            : !isTransactional && !member.IsClassic && apiVersion < MemberEpochVersion ? ErrorCode.UnsupportedVersion
+            : epoch < member.Holding.Epoch && HasOwnedAllSince(member, epoch, request) ? ErrorCode.None
+            : CheckOffsetEpoch(member, epoch);
     }
 
-    /// <summary>Takes over what a member is to have; null takes it away.</summary>
-    protected void ApplyTarget(string memberId, PartitionSet<TKey>? target)
-    {
-        if (target is null)
-        {
-            _targets.Remove(memberId);
-        }
-        else
-        {
-            _targets[memberId] = target;
-        }
-    }
+    /// <inheritdoc/>
+    public override ErrorCode ValidateFetch(string? memberId, int memberEpoch) => memberId is null && memberEpoch < 0 ? ErrorCode.None
+        : Find(memberId ?? "") is { } member ? CheckOffsetEpoch(member, memberEpoch)
+        : ErrorCode.UnknownMemberId;
 
-    /// <summary>The member that a record is about; a new one when it is the first.</summary>
-    protected TMember ApplyMember(string memberId)
-    {
-        if (!_members.TryGetValue(memberId, out TMember? member))
-        {
-            member = NewMember(memberId);
-            _members.Add(memberId, member);
-        }
+    /// <summary>The epoch in which a member got a partition of a topic; null if it does not own it.</summary>
+    protected abstract int? SinceOf(TMember member, Uuid topicId, string topic, int partition);
 
-        return member;
-    }
+    protected TMember? Find(string memberId) => _members.GetValueOrDefault(memberId);
 
-    /// <summary>Takes over the instance id of a member.</summary>
-    protected void ApplyInstance(TMember member, string? instanceId)
-    {
-        ForgetInstance(member);
-        member.InstanceId = instanceId;
-        if (instanceId is not null)
-        {
-            _staticMembers[instanceId] = member;
-        }
-    }
+    protected TMember? FindStatic(string? instanceId) => instanceId is null ? null : _staticMembers.GetValueOrDefault(instanceId);
 
-    /// <summary>Takes over that a member is gone.</summary>
-    protected void ApplyRemoval(string memberId)
-    {
-        if (_members.Remove(memberId, out TMember? member))
-        {
-            ForgetInstance(member);
-        }
-    }
+    private static ErrorCode CheckOffsetEpoch(TMember member, int epoch) =>
+        epoch == member.Holding.Epoch ? ErrorCode.None : member.IsClassic ? ErrorCode.IllegalGeneration : ErrorCode.StaleMemberEpoch;
 
-    /// <summary>A member of which nothing is known but its id; its timers end in <see cref="SessionEnded"/> and <see cref="RebalanceEnded"/>.</summary>
-    protected abstract TMember NewMember(string memberId);
-
-    private void ForgetInstance(TMember member)
-    {
-        if (member.InstanceId is { } instance && _staticMembers.TryGetValue(instance, out TMember? known) && ReferenceEquals(known, member))
-        {
-            _staticMembers.Remove(instance);
-        }
-    }
+    private bool HasOwnedAllSince(TMember member, int epoch, OffsetCommitRequest request) =>
+        request.Topics.TrueForAll(topic => topic.Partitions.TrueForAll(partition => SinceOf(member, topic.TopicId, topic.Name, partition.PartitionIndex) <= epoch));
 }

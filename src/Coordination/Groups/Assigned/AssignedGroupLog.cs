@@ -11,9 +11,6 @@ internal static partial class AssignedGroupLog
     [LoggerMessage(LogLevel.Debug, "Group {Group}: removed {Member}, which did not give up partitions of epoch {Epoch} within its rebalance timeout.")]
     public static partial void RebalanceExpired(ILogger logger, string group, string member, int epoch);
 
-    [LoggerMessage(LogLevel.Warning, "Share group {Group}: how far it was in {Partition} is lost. It begins again where share.auto.offset.reset says.")]
-    public static partial void ProgressLost(ILogger logger, string group, Shares.SharePartitionId partition);
-
     [LoggerMessage(LogLevel.Warning, "Group {Group}: the {Partitions} partitions of {Member} do not fit into a record of __consumer_offsets ({MaxBytes} bytes, max.message.bytes of that topic), so nothing is assigned.")]
     public static partial void AssignmentTooLarge(ILogger logger, string group, string member, int partitions, int maxBytes);
 }

@@ -1,40 +1,48 @@
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
+using Compat.Wire;
 
 namespace Compat.Coordination.Groups.Assigned;
 
-/// <summary>A member of a group whose broker assigns. What the log says of it is set when a record is applied, and nowhere else.</summary>
+/// <summary>A member of a group with broker-side assignment. Its logged state changes only when a record is applied.</summary>
 /// <typeparam name="TKey">What partitions belong to.</typeparam>
-internal abstract class AssignedMember<TKey>(string memberId)
+/// <param name="logged">The metadata until its record is applied; compaction may leave the member's assignment first.</param>
+internal abstract class AssignedMember<TKey>(IWireMessage logged)
     where TKey : IComparable<TKey>, IEquatable<TKey>
 {
-    /// <summary>The member's id.</summary>
-    public string MemberId => memberId;
+    public string MemberId { get; init; } = "";
+
+    /// <summary>The value of the member's metadata record.</summary>
+    public IWireMessage Logged { get; set; } = logged;
 
     /// <summary>The name that a static member keeps over restarts; null for a dynamic one.</summary>
-    public string? InstanceId { get; set; }
+    public virtual string? InstanceId => null;
 
-    /// <summary>How long the member may take to give partitions up, milliseconds.</summary>
-    public abstract int RebalanceTimeoutMs { get; }
+    /// <summary>How long the member may take to revoke partitions.</summary>
+    public virtual int RebalanceTimeoutMs => int.MaxValue;
 
-    /// <summary>What the member has.</summary>
+    /// <summary>True if the member speaks the classic protocol, in which its epoch is a generation.</summary>
+    public virtual bool IsClassic => false;
+
+    /// <summary>The current assignment.</summary>
     public Holding<TKey> Holding { get; set; } = Holding<TKey>.None;
 
-    /// <summary>What the member was given and has never said that it has. Not in the log: after a load it is taken to have everything.</summary>
+    /// <summary>Assigned partitions that the member has not confirmed. Not logged: after a load, all count as confirmed.</summary>
     public PartitionSet<TKey> Untaken { get; set; } = PartitionSet<TKey>.Empty;
 
-    /// <summary>Until when the member is expected to say that it has what it was given, milliseconds of the monotonic clock.</summary>
+    /// <summary>The deadline for that confirmation, milliseconds of the monotonic clock.</summary>
     public long TakesUntilMs { get; set; }
 
     /// <summary>Rings when the member has been silent for its session timeout.</summary>
-    public required MemberTimer Session { get; init; }
+    public ShardTimer Session { get; set; } = null!;
 
-    /// <summary>Rings when the member has held others up for its rebalance timeout.</summary>
-    public required MemberTimer Rebalance { get; init; }
-}
+    /// <summary>Rings when the member has blocked others for its rebalance timeout.</summary>
+    public ShardTimer Rebalance { get; set; } = null!;
 
-/// <summary>A timer of a member.</summary>
-/// <param name="ring">What follows when the time has come.</param>
-internal sealed class MemberTimer(Action<Turn> ring) : ShardTimer
-{
-    public override void Ring(Turn turn) => ring(turn);
+    /// <summary>Cancels both timers.</summary>
+    public void CancelTimers(Turn turn)
+    {
+        turn.Cancel(Session);
+        turn.Cancel(Rebalance);
+    }
 }

@@ -1,3 +1,5 @@
+using Compat.Coordination.Groups.Common;
+
 namespace Compat.Coordination.Groups.Assigned;
 
 /// <summary>What a member has, as the log says it. Immutable.</summary>
@@ -24,6 +26,13 @@ internal sealed record Holding<TKey>(int Epoch, int PreviousEpoch, MemberState S
 
     /// <summary>All that nobody else may have.</summary>
     public PartitionSet<TKey> All => Revoking.IsEmpty ? Assigned : Assigned.Union(Revoking);
+
+    /// <summary>The assignment of a record. A state that a later version adds is derived from the partitions.</summary>
+    public static Holding<TKey> Read(int epoch, int previousEpoch, int state, PartitionSet<TKey> assigned, PartitionSet<TKey> revoking)
+    {
+        bool isKnown = state is >= (int)MemberState.Stable and <= (int)MemberState.Waiting;
+        return new(epoch, previousEpoch, isKnown ? (MemberState)state : revoking.IsEmpty ? MemberState.Waiting : MemberState.Revoking, assigned, revoking);
+    }
 
     /// <summary>True when nothing is left to do for the member in an epoch.</summary>
     public bool IsSettledIn(int epoch) => State == MemberState.Stable && Epoch == epoch;

@@ -1,3 +1,5 @@
+using Compat.Coordination.Groups.Common;
+
 namespace Compat.Coordination.Groups.Assigned;
 
 /// <summary>Which member of a group has each partition, and since which epoch. One member at a time: this is where it is decided.</summary>
@@ -15,33 +17,33 @@ internal sealed class PartitionOwners<TKey>
     public int? SinceOf(string memberId, TKey key, int partition) =>
         _owners.TryGetValue((key, partition), out Owner owner) && owner.MemberId == memberId ? owner.SinceEpoch : null;
 
-    /// <summary>Takes over what a member has.</summary>
-    /// <param name="memberId">The member.</param>
-    /// <param name="before">What it had.</param>
-    /// <param name="after">What it has.</param>
-    /// <param name="since">The epoch in which it got a partition.</param>
-    public void Set(string memberId, PartitionSet<TKey> before, PartitionSet<TKey> after, Func<TKey, int, int> since)
+    /// <summary>Changes a member's partitions. All count as assigned in <paramref name="epoch"/>, because records before Kafka 4.2 have no more detail.</summary>
+    public void Set(string memberId, PartitionSet<TKey> before, PartitionSet<TKey> after, int epoch)
     {
-        foreach (PartitionSet<TKey>.Entry lost in before.Except(after))
+        // Compaction may have left the next owner's record before the one that gives the partition up.
+        foreach ((TKey, int) lost in before.Except(after).Pairs.Where(pair => SinceOf(memberId, pair.Key, pair.Partition) is not null))
         {
-            foreach (int partition in lost.Partitions)
-            {
-                // Compaction may have left the next owner's record before the one that gives the partition up.
-                if (_owners.TryGetValue((lost.Key, partition), out Owner owner) && owner.MemberId == memberId)
-                {
-                    _owners.Remove((lost.Key, partition));
-                }
-            }
+            _owners.Remove(lost);
         }
 
-        foreach (PartitionSet<TKey>.Entry held in after)
+        foreach ((TKey, int) held in after.Pairs)
         {
-            foreach (int partition in held.Partitions)
-            {
-                _owners[(held.Key, partition)] = new Owner(memberId, since(held.Key, partition));
-            }
+            _owners[held] = new Owner(memberId, Math.Max(0, epoch));
         }
     }
+
+    /// <summary>Applies the assignment epochs of a record, if it has them.</summary>
+    public void SetEpochs(string memberId, TKey key, List<int> partitions, List<int>? epochs)
+    {
+        foreach ((int partition, int epoch) in partitions.Zip(epochs ?? []))
+        {
+            _owners[(key, partition)] = new Owner(memberId, epoch);
+        }
+    }
+
+    /// <summary>The assignment epochs for the record of a member's next epoch. They are 0 for the partitions that are kept for a static member's successor.</summary>
+    public List<int> EpochsOf(string memberId, int epoch, TKey key, List<int> partitions) =>
+        partitions.ConvertAll(partition => epoch <= Holding<TKey>.JoinEpoch ? 0 : SinceOf(memberId, key, partition) ?? epoch);
 
     private readonly record struct Owner(string MemberId, int SinceEpoch);
 }

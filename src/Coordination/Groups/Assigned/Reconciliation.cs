@@ -1,3 +1,5 @@
+using Compat.Coordination.Groups.Common;
+
 namespace Compat.Coordination.Groups.Assigned;
 
 /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Compat.Coordination.Groups.Common;
 using Compat.Wire;
 
 namespace Compat.Coordination.Groups.Assignors;
@@ -14,9 +15,9 @@ internal sealed class AssignmentTable
 
     private readonly Dictionary<Uuid, int> _topicPlaces = [];
 
-    public AssignmentTable(GroupSpec group, ITopicDescriptions topics)
+    public AssignmentTable(IReadOnlyCollection<MemberSpec> group, ITopicDescriptions topics)
     {
-        Members = InOrder(group.Members);
+        Members = InOrder(group);
         var subscriptions = new Subscriptions(Members);
         HasEqualSubscriptions = subscriptions.AreEqual;
         Topics = [.. subscriptions.TopicIds.Select(id => new Topic(id, topics.PartitionCount(id))).Where(topic => topic.PartitionCount > 0)];
@@ -62,7 +63,7 @@ internal sealed class AssignmentTable
     }
 
     /// <summary>The table as an assignment. Each partition has an owner by now.</summary>
-    public GroupAssignment ToAssignment()
+    public Dictionary<string, PartitionSet<Uuid>> ToAssignment()
     {
         var entries = new ImmutableArray<PartitionSet<Uuid>.Entry>.Builder?[Members.Length];
         var ofTopic = new ImmutableArray<int>.Builder?[Members.Length];
@@ -96,7 +97,7 @@ internal sealed class AssignmentTable
             members.Add(Members[index].MemberId, assigned.Equals(Members[index].Assigned) ? Members[index].Assigned : assigned);
         }
 
-        return new GroupAssignment(members);
+        return members;
     }
 
     private static MemberSpec[] InOrder(IReadOnlyCollection<MemberSpec> members)

@@ -1,23 +1,13 @@
 namespace Compat.Coordination.Groups.Assignors;
 
 /// <summary>Which member is in which rack, and which partition has a replica there. Racks without a member do not count.</summary>
-internal sealed class RackMap
+internal sealed class RackMap(int[] rackOfMember, ulong[] racksOfPartition, int count)
 {
     /// <summary>The racks that are told apart; members in further ones are placed like members without a rack.</summary>
     public const int MaxRacks = 64;
 
-    private readonly int[] _rackOfMember;
-    private readonly ulong[] _racksOfPartition;
-
-    private RackMap(int[] rackOfMember, ulong[] racksOfPartition, int count)
-    {
-        _rackOfMember = rackOfMember;
-        _racksOfPartition = racksOfPartition;
-        Count = count;
-    }
-
     /// <summary>The racks that have members.</summary>
-    public int Count { get; }
+    public int Count => count;
 
     /// <summary>The map of a table; null when racks make no difference.</summary>
     public static RackMap? Of(AssignmentTable table, ITopicDescriptions topics)
@@ -54,11 +44,11 @@ internal sealed class RackMap
     }
 
     /// <summary>The place of the member's rack; <see cref="Count"/> when it has none.</summary>
-    public int RackOf(int member) => _rackOfMember[member];
+    public int RackOf(int member) => rackOfMember[member];
 
     /// <summary>The racks in which the partition has a replica, a bit each.</summary>
-    public ulong RacksOf(int partition) => _racksOfPartition[partition];
+    public ulong RacksOf(int partition) => racksOfPartition[partition];
 
     /// <summary>Whether the partition has a replica in the rack.</summary>
-    public bool IsIn(int partition, int rack) => rack < Count && (_racksOfPartition[partition] >> rack & 1) != 0;
+    public bool IsIn(int partition, int rack) => rack < Count && (racksOfPartition[partition] >> rack & 1) != 0;
 }

@@ -7,42 +7,24 @@ namespace Compat.Coordination.Groups.Assignors;
 /// by one change them. Each exchange brings at least one partition home; without such a gain nothing moves.
 /// </summary>
 /// <remarks>A maximum matching by augmenting paths. Members in one rack are interchangeable, so a path leads over racks, and those are few.</remarks>
-internal sealed class RackPlacement
+/// <param name="table">The table.</param>
+/// <param name="racks">Its racks.</param>
+/// <param name="loads">The partitions that each member has, of these topics and all others.</param>
+/// <param name="topics">Topics that have the same readers.</param>
+/// <param name="mayChangeLoads">Whether a member may pass a partition to one that has fewer. Not when they read other topics, too: that changes what can be balanced.</param>
+internal sealed class RackPlacement(AssignmentTable table, RackMap racks, int[] loads, AssignmentTable.Topic[] topics, bool mayChangeLoads)
 {
     private const int Nothing = -1;
 
-    private readonly AssignmentTable _table;
-    private readonly RackMap _racks;
-    private readonly int[] _loads;
-    private readonly AssignmentTable.Topic[] _topics;
-    private readonly bool _mayChangeLoads;
-    private readonly int[][] _membersOfRack;
+    private readonly int[][] _membersOfRack =
+        [.. Enumerable.Range(0, racks.Count).Select(rack => topics[0].Subscribers.Where(member => racks.RackOf(member) == rack).ToArray())];
 
     // Candidates by rack: those with a replica in another rack, too, and those without one here. Who has moved on is dropped when it is met.
-    private readonly Stack<int>?[,] _atHomeElsewhere;
-    private readonly Stack<int>[] _strangers;
+    private readonly Stack<int>?[,] _atHomeElsewhere = new Stack<int>?[racks.Count, racks.Count];
+    private readonly Stack<int>[] _strangers = [.. Enumerable.Range(0, racks.Count).Select(_ => new Stack<int>())];
 
     // The load of the heaviest member for which no way was found that leads through the rack.
-    private readonly int[] _closedUpTo;
-
-    /// <param name="table">The table.</param>
-    /// <param name="racks">Its racks.</param>
-    /// <param name="loads">The partitions that each member has, of these topics and all others.</param>
-    /// <param name="topics">Topics that have the same readers.</param>
-    /// <param name="mayChangeLoads">Whether a member may pass a partition to one that has fewer. Not when they read other topics, too: that changes what can be balanced.</param>
-    public RackPlacement(AssignmentTable table, RackMap racks, int[] loads, AssignmentTable.Topic[] topics, bool mayChangeLoads)
-    {
-        _mayChangeLoads = mayChangeLoads;
-        _table = table;
-        _racks = racks;
-        _loads = loads;
-        _topics = topics;
-        ILookup<int, int> members = topics[0].Subscribers.ToLookup(racks.RackOf);
-        _membersOfRack = [.. Enumerable.Range(0, racks.Count).Select(rack => members[rack].ToArray())];
-        _atHomeElsewhere = new Stack<int>?[racks.Count, racks.Count];
-        _strangers = [.. Enumerable.Range(0, racks.Count).Select(_ => new Stack<int>())];
-        _closedUpTo = new int[racks.Count];
-    }
+    private readonly int[] _closedUpTo = new int[racks.Count];
 
     /// <summary>Makes all exchanges that bring a gain.</summary>
     public void Improve()
@@ -59,7 +41,7 @@ internal sealed class RackPlacement
             Array.Fill(_closedUpTo, Nothing);
             foreach (int partition in Partitions())
             {
-                if (_racks.RacksOf(partition) != 0 && !_racks.IsIn(partition, _racks.RackOf(_table.Owners[partition])))
+                if (racks.RacksOf(partition) != 0 && !racks.IsIn(partition, racks.RackOf(table.Owners[partition])))
                 {
                     hasImproved |= TryBringHome(partition);
                 }
@@ -68,19 +50,19 @@ internal sealed class RackPlacement
         while (hasImproved);
     }
 
-    private IEnumerable<int> Partitions() => _topics.SelectMany(topic => Enumerable.Range(topic.FirstPartition, topic.PartitionCount));
+    private IEnumerable<int> Partitions() => topics.SelectMany(topic => Enumerable.Range(topic.FirstPartition, topic.PartitionCount));
 
     private bool TryBringHome(int partition)
     {
-        int load = _mayChangeLoads ? _loads[_table.Owners[partition]] : 0;
-        int[] entering = new int[_racks.Count];
+        int load = mayChangeLoads ? loads[table.Owners[partition]] : 0;
+        int[] entering = new int[racks.Count];
         Array.Fill(entering, Nothing);
-        var racks = new Queue<int>();
-        Enter(_racks.RacksOf(partition));
-        while (racks.TryDequeue(out int rack))
+        var open = new Queue<int>();
+        Enter(racks.RacksOf(partition));
+        while (open.TryDequeue(out int rack))
         {
-            int lightest = _membersOfRack[rack].MinBy(member => _loads[member]);
-            if (_loads[lightest] < load)
+            int lightest = _membersOfRack[rack].MinBy(member => loads[member]);
+            if (loads[lightest] < load)
             {
                 Exchange(partition, entering, lightest, Nothing);
                 return true;
@@ -89,16 +71,16 @@ internal sealed class RackPlacement
             if (Top(_strangers[rack], rack) is var stranger && stranger != Nothing)
             {
                 // The way may have led back to the partition's own rack: then its place is the free one.
-                Exchange(partition, entering, _table.Owners[stranger], stranger == partition ? Nothing : stranger);
+                Exchange(partition, entering, table.Owners[stranger], stranger == partition ? Nothing : stranger);
                 return true;
             }
 
-            for (int next = 0; next < _racks.Count; next++)
+            for (int next = 0; next < racks.Count; next++)
             {
                 if (IsOpen(next) && _atHomeElsewhere[rack, next] is { } candidates && Top(candidates, rack) is var passing && passing != Nothing)
                 {
                     entering[next] = passing;
-                    racks.Enqueue(next);
+                    open.Enqueue(next);
                 }
             }
         }
@@ -120,7 +102,7 @@ internal sealed class RackPlacement
                 if (IsOpen(rack))
                 {
                     entering[rack] = partition;
-                    racks.Enqueue(rack);
+                    open.Enqueue(rack);
                 }
             }
         }
@@ -129,11 +111,11 @@ internal sealed class RackPlacement
     // Backwards from the last rack: each partition takes the place of the one that moved on.
     private void Exchange(int partition, int[] entering, int taker, int displaced)
     {
-        int first = _table.Owners[partition];
+        int first = table.Owners[partition];
         while (true)
         {
-            int moving = entering[_racks.RackOf(taker)];
-            int giver = _table.Owners[moving];
+            int moving = entering[racks.RackOf(taker)];
+            int giver = table.Owners[moving];
             Move(moving, taker);
             if (moving == partition)
             {
@@ -151,27 +133,27 @@ internal sealed class RackPlacement
 
     private void Move(int partition, int member)
     {
-        _loads[_table.Owners[partition]]--;
-        _loads[member]++;
-        _table.Owners[partition] = member;
+        loads[table.Owners[partition]]--;
+        loads[member]++;
+        table.Owners[partition] = member;
         Register(partition);
     }
 
     private void Register(int partition)
     {
-        int rack = _racks.RackOf(_table.Owners[partition]);
-        if (rack == _racks.Count)
+        int rack = racks.RackOf(table.Owners[partition]);
+        if (rack == racks.Count)
         {
             return;
         }
 
-        if (!_racks.IsIn(partition, rack))
+        if (!racks.IsIn(partition, rack))
         {
             _strangers[rack].Push(partition);
             return;
         }
 
-        for (ulong others = _racks.RacksOf(partition) & ~(1UL << rack); others != 0; others &= others - 1)
+        for (ulong others = racks.RacksOf(partition) & ~(1UL << rack); others != 0; others &= others - 1)
         {
             (_atHomeElsewhere[rack, BitOperations.TrailingZeroCount(others)] ??= new Stack<int>()).Push(partition);
         }
@@ -181,7 +163,7 @@ internal sealed class RackPlacement
     {
         while (candidates.TryPeek(out int partition))
         {
-            if (_racks.RackOf(_table.Owners[partition]) == rack)
+            if (racks.RackOf(table.Owners[partition]) == rack)
             {
                 return partition;
             }

@@ -1,3 +1,6 @@
+using Compat.Coordination.Groups.Common;
+using Compat.Wire;
+
 namespace Compat.Coordination.Groups.Assignors;
 
 /// <summary>
@@ -10,7 +13,7 @@ internal sealed class RangeAssignor : IPartitionAssignor
     public string Name => "range";
 
     /// <inheritdoc/>
-    public GroupAssignment Assign(GroupSpec group, ITopicDescriptions topics)
+    public Dictionary<string, PartitionSet<Uuid>> Assign(IReadOnlyCollection<MemberSpec> group, ITopicDescriptions topics)
     {
         var table = new AssignmentTable(group, topics);
         var racks = RackMap.Of(table, topics);

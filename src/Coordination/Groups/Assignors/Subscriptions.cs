@@ -1,3 +1,4 @@
+using Compat.Coordination.Runtime;
 using Compat.Wire;
 
 namespace Compat.Coordination.Groups.Assignors;
@@ -33,12 +34,7 @@ internal sealed class Subscriptions
         {
             foreach (Uuid topic in _topicsOfMember[member])
             {
-                if (!_subscribers.TryGetValue(topic, out List<int>? subscribers))
-                {
-                    _subscribers.Add(topic, subscribers = []);
-                }
-
-                subscribers.Add(member);
+                _subscribers.GetOrAdd(topic).Add(member);
             }
         }
     }

@@ -1,3 +1,4 @@
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -7,9 +8,6 @@ namespace Compat.Coordination.Groups.Classic;
 /// <summary>JoinGroup: whether a client may join, under which member id, and whether that causes a rebalance.</summary>
 internal sealed partial class ClassicGroup
 {
-    /// <summary>Ids given out to members that have not come back with them; one more is refused as if the group were full.</summary>
-    public const int MaxPendingMembers = 100_000;
-
     // From this version on a dynamic member is told its id first and joins with it, so that a lost answer leaves no ghost (KIP-394).
     internal const short MemberIdRequiredVersion = 4;
 
@@ -20,16 +18,16 @@ internal sealed partial class ClassicGroup
     public void Join(GroupCall<JoinGroupRequest> call, Reply<JoinGroupResponse> reply, Turn turn)
     {
         JoinGroupRequest request = call.Request;
-        if (!HasRoomFor(MemberIdOf(request)))
+        if (!HasRoomFor(request))
         {
             // A member that was in the group is out of it now; the others go on without it.
             Remove(request.MemberId, turn);
-            turn.Answer(reply, JoinError("", ErrorCode.GroupMaxSizeReached));
+            turn.Answer(reply, ClassicErrors.Join("", ErrorCode.GroupMaxSizeReached));
             MaybeCompleteJoin(turn);
         }
         else if (!SupportsProtocols(request))
         {
-            turn.Answer(reply, JoinError(request.MemberId, ErrorCode.InconsistentGroupProtocol));
+            turn.Refuse(reply, ErrorCode.InconsistentGroupProtocol);
         }
         else if (request.MemberId.Length == 0)
         {
@@ -41,53 +39,43 @@ internal sealed partial class ClassicGroup
         }
     }
 
-    /// <summary>A JoinGroup answered with an error.</summary>
-    internal static JoinGroupResponse JoinError(string memberId, ErrorCode error) =>
-        new() { MemberId = memberId, ErrorCode = error, ProtocolName = null, Leader = "" };
-
-    // A static member that comes back takes its own place.
-    private string MemberIdOf(JoinGroupRequest request) =>
-        request.MemberId.Length == 0 && request.GroupInstanceId is { } instance && _staticMembers.TryGetValue(instance, out string? known) ? known : request.MemberId;
-
-    private bool HasRoomFor(string memberId)
+    private bool HasRoomFor(JoinGroupRequest request)
     {
-        if (memberId.Length == 0 && _pendingMembers.Count >= MaxPendingMembers)
+        // A returning static member takes its own place.
+        string memberId = request.MemberId.Length > 0 ? request.MemberId : _members.FindStatic(request.GroupInstanceId)?.MemberId ?? "";
+        bool mayBePending = _members.PendingCount < ClassicMembers.MaxPending;
+        return State switch
         {
-            return false;
-        }
+            _ when memberId.Length == 0 && !mayBePending => false,
+            _ when _members.Count < _limits.MaxSize => true,
+            ClassicGroupState.Empty => mayBePending || _members.IsPending(memberId),
 
-        if (_members.Count < Config.MaxSize)
-        {
-            return true;
-        }
-
-        bool isMember = _members.TryGetValue(memberId, out ClassicMember? member);
-        return _state switch
-        {
-            ClassicGroupState.Empty => _pendingMembers.Count < MaxPendingMembers || _pendingMembers.ContainsKey(memberId),
-
-            // Only members that have joined again count, so that a group that is too large loses those that join last.
-            ClassicGroupState.PreparingRebalance => member?.AwaitingJoin is not null || AwaitingJoinCount < Config.MaxSize,
-            _ => isMember,
+            // Only members that have rejoined count, so a group that is too large loses those that join last.
+            ClassicGroupState.PreparingRebalance =>
+                _members.Find(memberId)?.AwaitingJoin is not null || _members.All.Count(member => member.AwaitingJoin is not null) < _limits.MaxSize,
+            _ => _members.Find(memberId) is not null,
         };
     }
+
+    /// <summary>Whether a joining member has the group's protocol type and a protocol that all members support.</summary>
+    private bool SupportsProtocols(JoinGroupRequest request) => IsEmpty
+        ? request.ProtocolType.Length > 0 && request.Protocols.Count > 0
+        : _protocolType == request.ProtocolType && request.Protocols.Exists(protocol => _members.AllSupport(protocol.Name));
 
     private void JoinAsNew(GroupCall<JoinGroupRequest> call, Reply<JoinGroupResponse> reply, Turn turn)
     {
         string? instance = call.Request.GroupInstanceId;
         string memberId = $"{instance ?? call.Context.ClientId}-{turn.NewId()}";
-        if (instance is not null && _staticMembers.TryGetValue(instance, out string? oldId))
+        if (_members.FindStatic(instance) is { } old)
         {
-            RejoinStatic(call, _members[oldId], memberId, reply, turn);
+            RejoinStatic(call, old, memberId, reply, turn);
         }
         else if (instance is null && call.Context.ApiVersion >= MemberIdRequiredVersion)
         {
-            var session = new SessionTimer(this, memberId);
-            _pendingMembers.Add(memberId, session);
-            turn.Set(session, call.Request.SessionTimeoutMs);
+            _members.AddPending(memberId, call.Request.SessionTimeoutMs, turn);
 
             // Held back, it would become an error, and each further try leave another id that the group waits for.
-            Turn.AnswerAtOnce(reply, JoinError(memberId, ErrorCode.MemberIdRequired));
+            Turn.AnswerAtOnce(reply, ClassicErrors.Join(memberId, ErrorCode.MemberIdRequired));
         }
         else
         {
@@ -97,54 +85,42 @@ internal sealed partial class ClassicGroup
 
     private void AddJoining(GroupCall<JoinGroupRequest> call, string memberId, Reply<JoinGroupResponse> reply, Turn turn)
     {
-        if (_pendingMembers.Remove(memberId, out SessionTimer? pending))
-        {
-            turn.Cancel(pending);
-        }
-
-        if (_state == ClassicGroupState.PreparingRebalance && _previousState == ClassicGroupState.Empty)
-        {
-            _hasMemberJoinedDuringDelay = true;
-        }
-
-        ClassicMember member = ClassicMember.Joining(this, memberId, call);
-        member.AwaitingJoin = reply;
-        Add(member, call.Request.ProtocolType);
+        _hasMemberJoinedDuringDelay |= State == ClassicGroupState.PreparingRebalance && _previousState == ClassicGroupState.Empty;
+        _protocolType = _members.Count == 0 ? call.Request.ProtocolType : _protocolType;
+        ClassicMember member = _members.Add(memberId, call, turn);
+        member.Await(reply, turn);
 
         // The member does not know its id until it is answered and cannot send heartbeats; a client that is still there joins again.
-        turn.Set(member.Session, GroupCoordinatorConfig.NewMemberJoinTimeoutMs);
+        turn.Set(member.Session, _limits.NewMemberJoinTimeoutMs);
         RebalanceOrCompleteJoin(RebalanceCause.MemberJoined, memberId, call.Request.Reason, turn);
     }
 
     private void JoinWithId(GroupCall<JoinGroupRequest> call, Reply<JoinGroupResponse> reply, Turn turn)
     {
         JoinGroupRequest request = call.Request;
-        if (_pendingMembers.ContainsKey(request.MemberId))
-        {
-            if (request.GroupInstanceId is not null)
-            {
-                // Only dynamic members are given an id to come back with.
-                turn.Answer(reply, JoinError(request.MemberId, ErrorCode.UnknownServerError));
-                return;
-            }
+        bool isPending = _members.IsPending(request.MemberId);
 
-            AddJoining(call, request.MemberId, reply, turn);
-            return;
-        }
-
-        ErrorCode error = ValidateMember(request.MemberId, request.GroupInstanceId);
+        // Only dynamic members get an id to come back with.
+        ErrorCode error = !isPending ? _members.Validate(request.MemberId, request.GroupInstanceId)
+            : request.GroupInstanceId is not null ? ErrorCode.UnknownServerError
+            : ErrorCode.None;
         if (error != ErrorCode.None)
         {
-            turn.Answer(reply, JoinError(request.MemberId, error));
-            return;
+            turn.Refuse(reply, error);
         }
-
-        Rejoin(_members[request.MemberId], request, reply, turn);
+        else if (isPending)
+        {
+            AddJoining(call, request.MemberId, reply, turn);
+        }
+        else
+        {
+            Rejoin(_members[request.MemberId], request, reply, turn);
+        }
     }
 
     private void Rejoin(ClassicMember member, JoinGroupRequest request, Reply<JoinGroupResponse> reply, Turn turn)
     {
-        bool changesNothing = _state switch
+        bool changesNothing = State switch
         {
             // It did not get the answer to its last join, perhaps.
             ClassicGroupState.CompletingRebalance => member.Protocols.Matches(request.Protocols),
@@ -159,8 +135,8 @@ internal sealed partial class ClassicGroup
             return;
         }
 
-        Update(member, request);
-        AwaitJoin(member, reply, turn);
+        _members.Update(member, request);
+        member.Await(reply, turn);
         RebalanceOrCompleteJoin(RebalanceCause.MemberRejoined, member.MemberId, request.Reason, turn);
     }
 
@@ -168,22 +144,22 @@ internal sealed partial class ClassicGroup
     private void RejoinStatic(
         GroupCall<JoinGroupRequest> call, ClassicMember old, string memberId, Reply<JoinGroupResponse> reply, Turn turn)
     {
-        string? oldLeader = _leader;
-        ReadOnlyMemory<byte> oldMetadata = old.Protocols.Metadata(_protocol);
-        ClassicMember member = ReplaceStatic(old, memberId, turn);
-        Update(member, call.Request);
-        turn.Set(member.Session, member.SessionTimeoutMs);
+        string? oldLeader = _members.Leader;
+        ReadOnlyMemory<byte> oldMetadata = old.Protocols.Metadata(Protocol);
+        ClassicMember member = _members.Replace(old, memberId, call.Request, turn);
+        _pendingSync.Remove(old.MemberId);
+        member.Touch(turn);
 
         // The old assignment is wrong for other topics. Other metadata, such as the owned partitions, differs after every restart.
-        bool hasOtherTopics = _protocolType == ConsumerSubscription.ProtocolType
-            && ConsumerSubscription.HaveDifferentTopics(oldMetadata, member.Protocols.Metadata(_protocol));
-        if (_state == ClassicGroupState.Stable && !hasOtherTopics && _votes.Select(_members.Values) == _protocol)
+        bool hasOtherTopics = _protocolType == ConsumerProtocol.Type && ConsumerProtocol.ReadTopics(oldMetadata) is { } topics
+            && ConsumerProtocol.ReadTopics(member.Protocols.Metadata(Protocol))?.SetEquals(topics) == false;
+        if (State == ClassicGroupState.Stable && !hasOtherTopics && _members.SelectProtocol() == Protocol)
         {
             ResumeStatic(member, oldLeader, call.Context.ApiVersion, reply, turn);
             return;
         }
 
-        AwaitJoin(member, reply, turn);
+        member.Await(reply, turn);
 
         // In CompletingRebalance the leader may already be assigning partitions to the old id, so the rebalance restarts.
         RebalanceOrCompleteJoin(RebalanceCause.StaticMemberReturned, memberId, call.Request.Reason, turn);
@@ -194,8 +170,7 @@ internal sealed partial class ClassicGroup
     {
         if (!turn.TryAppend(ToRecord(static other => other.Assignment)))
         {
-            AwaitJoin(member, reply, turn);
-            AnswerJoin(member, JoinError("", ErrorCode.UnknownServerError), turn);
+            turn.Answer(reply, ClassicErrors.Join("", ErrorCode.UnknownServerError));
             PrepareRebalance(RebalanceCause.AssignmentNotLogged, member.MemberId, null, turn);
             return;
         }
@@ -215,51 +190,22 @@ internal sealed partial class ClassicGroup
         turn.Answer(reply, response);
     }
 
-    private static void AwaitJoin(ClassicMember member, Reply<JoinGroupResponse> reply, Turn turn)
+    private JoinGroupResponse CurrentGeneration(ClassicMember member) => new()
     {
-        // The client has given up its earlier JoinGroup, but its connection still needs an answer.
-        AnswerJoin(member, JoinError(member.MemberId, ErrorCode.RebalanceInProgress), turn);
-        member.AwaitingJoin = reply;
-    }
+        MemberId = member.MemberId,
+        GenerationId = Generation,
+        ProtocolType = _protocolType,
+        ProtocolName = Protocol,
+        Leader = _members.Leader ?? "",
 
-    private static bool AnswerJoin(ClassicMember member, JoinGroupResponse response, Turn turn)
-    {
-        if (member.AwaitingJoin is not { } reply)
+        // The leader computes the assignment from the metadata of all members.
+        Members = !IsLeader(member.MemberId) ? [] : [.. _members.All.Select(other => new JoinGroupResponse.JoinGroupResponseMember
         {
-            return false;
-        }
+            MemberId = other.MemberId,
+            GroupInstanceId = other.GroupInstanceId,
+            Metadata = other.Protocols.Metadata(Protocol),
+        })],
+    };
 
-        member.AwaitingJoin = null;
-        turn.Answer(reply, response);
-        return true;
-    }
-
-    private JoinGroupResponse CurrentGeneration(ClassicMember member)
-    {
-        var response = new JoinGroupResponse
-        {
-            MemberId = member.MemberId,
-            GenerationId = Generation,
-            ProtocolType = _protocolType,
-            ProtocolName = _protocol,
-            Leader = _leader ?? "",
-        };
-        if (!IsLeader(member.MemberId))
-        {
-            return response;
-        }
-
-        // The leader is told everybody's metadata, from which it assigns.
-        foreach (ClassicMember other in _members.Values)
-        {
-            response.Members.Add(new JoinGroupResponse.JoinGroupResponseMember
-            {
-                MemberId = other.MemberId,
-                GroupInstanceId = other.GroupInstanceId,
-                Metadata = other.Protocols.Metadata(_protocol),
-            });
-        }
-
-        return response;
-    }
+    private bool IsLeader(string memberId) => _members.Leader == memberId;
 }

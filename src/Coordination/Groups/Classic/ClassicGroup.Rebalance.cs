@@ -6,18 +6,15 @@ namespace Compat.Coordination.Groups.Classic;
 /// <summary>The rebalance: members join, and the next generation begins with those that did.</summary>
 internal sealed partial class ClassicGroup
 {
-    private readonly JoinTimer _joinTimer;
-
     // The first rebalance of an empty group waits a while for more members, and again a while for each that came meanwhile.
     private bool _hasMemberJoinedDuringDelay;
     private long _initialDelayMs;
     private long _initialRemainingMs;
     private bool _isInitialDelay;
 
-    /// <summary>The join timer rang.</summary>
-    internal void JoinTimeIsUp(Turn turn)
+    private void JoinTimeIsUp(Turn turn)
     {
-        if (_state != ClassicGroupState.PreparingRebalance)
+        if (State != ClassicGroupState.PreparingRebalance)
         {
             return;
         }
@@ -25,7 +22,7 @@ internal sealed partial class ClassicGroup
         if (_isInitialDelay && _hasMemberJoinedDuringDelay && _initialRemainingMs != 0)
         {
             _hasMemberJoinedDuringDelay = false;
-            long delay = Math.Min(Config.InitialRebalanceDelayMs, _initialRemainingMs);
+            long delay = Math.Min(_limits.InitialRebalanceDelayMs, _initialRemainingMs);
             _initialRemainingMs = Math.Max(_initialRemainingMs - _initialDelayMs, 0);
             _initialDelayMs = delay;
             turn.Set(_joinTimer, delay);
@@ -37,7 +34,7 @@ internal sealed partial class ClassicGroup
 
     private void RebalanceOrCompleteJoin(RebalanceCause cause, string memberId, string? clientReason, Turn turn)
     {
-        if (_state == ClassicGroupState.PreparingRebalance)
+        if (State == ClassicGroupState.PreparingRebalance)
         {
             MaybeCompleteJoin(turn);
         }
@@ -55,26 +52,26 @@ internal sealed partial class ClassicGroup
     private void PrepareRebalance(RebalanceCause cause, string memberId, string? clientReason, Turn turn)
     {
         ClassicGroupLog.Rebalancing(_environment.Logger, GroupId, Generation, cause, memberId, clientReason ?? "no reason given");
-        if (_state == ClassicGroupState.CompletingRebalance)
+        if (State == ClassicGroupState.CompletingRebalance)
         {
             AbortSync(ErrorCode.RebalanceInProgress, turn);
         }
 
         ForgetPendingSync(turn);
-        bool isFirst = _state == ClassicGroupState.Empty;
+        bool isFirst = State == ClassicGroupState.Empty;
         MoveTo(ClassicGroupState.PreparingRebalance, turn);
         if (isFirst)
         {
             BeginInitialDelay(turn);
         }
-        else if (HaveAllJoined)
+        else if (_members.HaveAllJoined)
         {
             CompleteJoin(turn);
         }
         else
         {
             _isInitialDelay = false;
-            turn.Set(_joinTimer, RebalanceTimeoutMs);
+            turn.Set(_joinTimer, _members.RebalanceTimeoutMs);
         }
     }
 
@@ -82,8 +79,8 @@ internal sealed partial class ClassicGroup
     {
         _hasMemberJoinedDuringDelay = false;
         _isInitialDelay = true;
-        _initialDelayMs = Config.InitialRebalanceDelayMs;
-        _initialRemainingMs = Math.Max(RebalanceTimeoutMs - Config.InitialRebalanceDelayMs, 0);
+        _initialDelayMs = _limits.InitialRebalanceDelayMs;
+        _initialRemainingMs = Math.Max(_members.RebalanceTimeoutMs - _limits.InitialRebalanceDelayMs, 0);
         if (_initialDelayMs == 0)
         {
             CompleteJoin(turn);
@@ -97,7 +94,7 @@ internal sealed partial class ClassicGroup
     private void MaybeCompleteJoin(Turn turn)
     {
         // The first rebalance is over when its delay is, however many have joined.
-        if (_state == ClassicGroupState.PreparingRebalance && _previousState != ClassicGroupState.Empty && HaveAllJoined)
+        if (State == ClassicGroupState.PreparingRebalance && _previousState != ClassicGroupState.Empty && _members.HaveAllJoined)
         {
             CompleteJoin(turn);
         }
@@ -107,16 +104,16 @@ internal sealed partial class ClassicGroup
     {
         turn.Cancel(_joinTimer);
         _isInitialDelay = false;
-        foreach (ClassicMember late in _members.Values.Where(member => member is { AwaitingJoin: null, GroupInstanceId: null }).ToArray())
+        foreach (ClassicMember late in _members.All.Where(member => member is { AwaitingJoin: null, GroupInstanceId: null }).ToArray())
         {
             ClassicGroupLog.MemberLate(_environment.Logger, GroupId, late.MemberId, Generation + 1);
             Remove(late.MemberId, turn);
         }
 
-        if (_members.Count > 0 && !ElectLeaderThatJoined())
+        if (_members.Count > 0 && !_members.TryElectLeader())
         {
             // Static members are left, and none has joined: wait until their sessions tell whether they are alive.
-            turn.Set(_joinTimer, RebalanceTimeoutMs);
+            turn.Set(_joinTimer, _members.RebalanceTimeoutMs);
             return;
         }
 
@@ -133,7 +130,7 @@ internal sealed partial class ClassicGroup
 
     private void BecomeEmpty(Turn turn)
     {
-        _protocol = null;
+        Protocol = null;
         MoveTo(ClassicGroupState.Empty, turn);
         ForgetPendingSync(turn);
         ClassicGroupLog.BecameEmpty(_environment.Logger, GroupId, Generation);
@@ -142,19 +139,19 @@ internal sealed partial class ClassicGroup
 
     private void BeginGeneration(Turn turn)
     {
-        _protocol = _votes.Select(_members.Values);
+        Protocol = _members.SelectProtocol();
         _subscribedTopics = ComputeSubscribedTopics();
         MoveTo(ClassicGroupState.CompletingRebalance, turn);
-        ClassicGroupLog.GenerationBegun(_environment.Logger, GroupId, Generation, _protocol, _members.Count, _leader);
+        ClassicGroupLog.GenerationBegun(_environment.Logger, GroupId, Generation, Protocol, _members.Count, _members.Leader);
         ForgetPendingSync(turn);
-        foreach (ClassicMember member in _members.Values)
+        foreach (ClassicMember member in _members.All)
         {
-            AnswerJoin(member, CurrentGeneration(member), turn);
-            turn.Set(member.Session, member.SessionTimeoutMs);
+            member.AnswerJoin(CurrentGeneration(member), turn);
+            member.Touch(turn);
             member.IsNew = false;
             _pendingSync.Add(member.MemberId);
         }
 
-        turn.Set(_syncTimer, RebalanceTimeoutMs);
+        turn.Set(_syncTimer, _members.RebalanceTimeoutMs);
     }
 }

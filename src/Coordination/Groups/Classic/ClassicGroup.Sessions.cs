@@ -4,71 +4,80 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups.Classic;
 
-/// <summary>Heartbeats, and what happens without them.</summary>
+/// <summary>Heartbeats, and the two ends of a session: LeaveGroup and expiry.</summary>
 internal sealed partial class ClassicGroup
 {
-    /// <summary>A member is alive; it learns whether it has to join again.</summary>
+    /// <summary>Renews a member's session and tells it whether to rejoin.</summary>
     public ErrorCode Heartbeat(HeartbeatRequest request, Turn turn)
     {
-        ErrorCode error = ValidateMember(request.MemberId, request.GroupInstanceId);
+        ErrorCode error = Validate(request.MemberId, request.GroupInstanceId, request.GenerationId);
         if (error != ErrorCode.None)
         {
             return error;
         }
 
-        if (request.GenerationId != Generation)
-        {
-            return ErrorCode.IllegalGeneration;
-        }
-
-        ClassicMember member = _members[request.MemberId];
-        turn.Set(member.Session, member.SessionTimeoutMs);
-        return _state == ClassicGroupState.PreparingRebalance ? ErrorCode.RebalanceInProgress : ErrorCode.None;
+        _members[request.MemberId].Touch(turn);
+        return State == ClassicGroupState.PreparingRebalance ? ErrorCode.RebalanceInProgress : ErrorCode.None;
     }
 
     /// <inheritdoc/>
     public override void NoteCommit(string memberId, Turn turn)
     {
-        if (_state is ClassicGroupState.Stable or ClassicGroupState.PreparingRebalance &&
-            _members.TryGetValue(memberId, out ClassicMember? member))
+        if (State is ClassicGroupState.Stable or ClassicGroupState.PreparingRebalance)
         {
-            turn.Set(member.Session, member.SessionTimeoutMs);
+            _members.Find(memberId)?.Touch(turn);
         }
     }
 
-    /// <summary>A session timer rang.</summary>
-    internal void ExpireSession(string memberId, Turn turn)
+    /// <inheritdoc/>
+    public LeaveGroupResponse Leave(LeaveGroupRequest request, Turn turn)
     {
-        if (_state == ClassicGroupState.Dead)
+        LeaveGroupResponse response = ClassicErrors.Leave(request, leaving => Leave(leaving, turn));
+        if (!IsEmpty && response.Members.FindLastIndex(member => member.ErrorCode == ErrorCode.None) is >= 0 and int last)
+        {
+            RebalanceOrCompleteJoin(RebalanceCause.MembersLeft, request.Members[last].MemberId, request.Members[last].Reason, turn);
+        }
+
+        return response;
+    }
+
+    private ErrorCode Leave(LeaveGroupRequest.MemberIdentity leaving, Turn turn)
+    {
+        // An administrator removes a static member by its instance id alone.
+        string memberId = leaving.MemberId.Length > 0 ? leaving.MemberId : _members.FindStatic(leaving.GroupInstanceId)?.MemberId ?? "";
+        ErrorCode error = _members.IsPending(memberId) ? ErrorCode.None : _members.Validate(memberId, leaving.GroupInstanceId);
+        if (error == ErrorCode.None)
+        {
+            _members.Find(memberId)?.Dismiss(ErrorCode.UnknownMemberId, turn);
+            Remove(memberId, turn);
+        }
+
+        return error;
+    }
+
+    private void ExpireSession(string memberId, Turn turn)
+    {
+        ClassicMember? member = _members.Find(memberId);
+        if (State == ClassicGroupState.Dead || (member?.IsHeldUp ?? !_members.IsPending(memberId)))
         {
             return;
         }
 
-        if (_pendingMembers.Remove(memberId))
+        member?.AnswerJoin(ClassicErrors.Join("", ErrorCode.UnknownMemberId), turn);
+        Remove(memberId, turn);
+        if (member is not null && State is ClassicGroupState.Stable or ClassicGroupState.CompletingRebalance)
         {
-            CompleteJoinWithoutLeaver(turn);
+            PrepareRebalance(RebalanceCause.SessionExpired, memberId, null, turn);
         }
-        else if (_members.TryGetValue(memberId, out ClassicMember? member) && !member.IsHeldUp)
-        {
-            AnswerJoin(member, JoinError("", ErrorCode.UnknownMemberId), turn);
-            Remove(memberId, turn);
-            if (_state is ClassicGroupState.Stable or ClassicGroupState.CompletingRebalance)
-            {
-                PrepareRebalance(RebalanceCause.SessionExpired, memberId, null, turn);
-            }
-            else
-            {
-                CompleteJoinWithoutLeaver(turn);
-            }
-        }
-    }
-
-    /// <summary>Completes the join phase when all remaining members have joined.</summary>
-    private void CompleteJoinWithoutLeaver(Turn turn)
-    {
-        if (_state == ClassicGroupState.PreparingRebalance && HaveAllJoined)
+        else if (State == ClassicGroupState.PreparingRebalance && _members.HaveAllJoined)
         {
             CompleteJoin(turn);
         }
+    }
+
+    private void Remove(string memberId, Turn turn)
+    {
+        _members.Remove(memberId, turn);
+        _pendingSync.Remove(memberId);
     }
 }

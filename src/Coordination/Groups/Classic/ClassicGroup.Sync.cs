@@ -4,50 +4,48 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups.Classic;
 
-/// <summary>SyncGroup: the leader brings the assignment, everybody fetches its part.</summary>
+/// <summary>SyncGroup: the leader sends the assignment, and each member receives its part.</summary>
 internal sealed partial class ClassicGroup
 {
     private readonly HashSet<string> _pendingSync = [];
-    private readonly SyncTimer _syncTimer;
 
     /// <summary>A member wants its assignment; the leader brings all of them.</summary>
     public void Sync(SyncGroupRequest request, Reply<SyncGroupResponse> reply, Turn turn)
     {
-        ErrorCode error = ValidateSync(request);
-        if (error == ErrorCode.None && _state == ClassicGroupState.PreparingRebalance)
-        {
-            error = ErrorCode.RebalanceInProgress;
-        }
-
+        ErrorCode error = Validate(request.MemberId, request.GroupInstanceId, request.GenerationId) is not ErrorCode.None and var invalid ? invalid
+            : (request.ProtocolType ?? _protocolType) != _protocolType || (request.ProtocolName ?? Protocol) != Protocol ? ErrorCode.InconsistentGroupProtocol
+            : State == ClassicGroupState.PreparingRebalance ? ErrorCode.RebalanceInProgress
+            : ErrorCode.None;
         if (error != ErrorCode.None)
         {
-            turn.Answer(reply, SyncError(error));
+            turn.Refuse(reply, error);
             return;
         }
 
         ClassicMember member = _members[request.MemberId];
-        NoteSync(member.MemberId, turn);
-        if (_state == ClassicGroupState.Stable)
+        _pendingSync.Remove(member.MemberId);
+        if (_pendingSync.Count == 0)
+        {
+            turn.Cancel(_syncTimer);
+        }
+
+        if (State == ClassicGroupState.Stable)
         {
             turn.Answer(reply, Assigned(member));
             return;
         }
 
-        AnswerSync(member, SyncError(ErrorCode.RebalanceInProgress), turn);
-        member.AwaitingSync = reply;
+        member.Await(reply, turn);
         if (IsLeader(member.MemberId))
         {
             Assign(request, turn);
         }
     }
 
-    /// <summary>A SyncGroup answered with an error.</summary>
-    internal static SyncGroupResponse SyncError(ErrorCode error) => new() { ErrorCode = error };
-
     /// <summary>Members that did not fetch their assignment in time are out.</summary>
-    internal void SyncTimeIsUp(Turn turn)
+    private void SyncTimeIsUp(Turn turn)
     {
-        if (_state is not (ClassicGroupState.CompletingRebalance or ClassicGroupState.Stable) || _pendingSync.Count == 0)
+        if (State is not (ClassicGroupState.CompletingRebalance or ClassicGroupState.Stable) || _pendingSync.Count == 0)
         {
             return;
         }
@@ -58,25 +56,6 @@ internal sealed partial class ClassicGroup
         }
 
         PrepareRebalance(RebalanceCause.SyncExpired, "", null, turn);
-    }
-
-    private ErrorCode ValidateSync(SyncGroupRequest request)
-    {
-        // A group without members has no member to be sure of either.
-        ErrorCode error = ValidateMember(request.MemberId, request.GroupInstanceId);
-        if (error != ErrorCode.None)
-        {
-            return error;
-        }
-
-        if (request.GenerationId != Generation)
-        {
-            return ErrorCode.IllegalGeneration;
-        }
-
-        return (request.ProtocolType is { } type && type != _protocolType) || (request.ProtocolName is { } name && name != _protocol)
-            ? ErrorCode.InconsistentGroupProtocol
-            : ErrorCode.None;
     }
 
     private void Assign(SyncGroupRequest request, Turn turn)
@@ -92,54 +71,32 @@ internal sealed partial class ClassicGroup
         {
             ClassicGroupLog.AssignmentTooLarge(_environment.Logger, GroupId, _members.Count, turn.MaxRecordBytes);
             AbortSync(ErrorCode.UnknownServerError, turn);
-            PrepareRebalance(RebalanceCause.AssignmentNotLogged, _leader ?? "", null, turn);
+            PrepareRebalance(RebalanceCause.AssignmentNotLogged, _members.Leader ?? "", null, turn);
             return;
         }
 
         _environment.Metrics.CountRebalance();
-        foreach (ClassicMember member in _members.Values)
+        foreach (ClassicMember member in _members.All)
         {
-            AnswerSync(member, Assigned(member), turn);
+            member.AnswerSync(Assigned(member), turn);
         }
     }
 
     private void AbortSync(ErrorCode error, Turn turn)
     {
-        foreach (ClassicMember member in _members.Values)
+        foreach (ClassicMember member in _members.All)
         {
             member.Assignment = [];
-            AnswerSync(member, SyncError(error), turn);
+            member.AnswerSync(new() { ErrorCode = error }, turn);
         }
-    }
-
-    /// <summary>Answers a waiting SyncGroup. The member's session timeout restarts: it could not send heartbeats while it waited.</summary>
-    private static void AnswerSync(ClassicMember member, SyncGroupResponse response, Turn turn)
-    {
-        if (member.AwaitingSync is not { } reply)
-        {
-            return;
-        }
-
-        member.AwaitingSync = null;
-        turn.Answer(reply, response);
-        turn.Set(member.Session, member.SessionTimeoutMs);
     }
 
     private SyncGroupResponse Assigned(ClassicMember member) => new()
     {
         ProtocolType = _protocolType,
-        ProtocolName = _protocol,
+        ProtocolName = Protocol,
         Assignment = member.Assignment,
     };
-
-    private void NoteSync(string memberId, Turn turn)
-    {
-        _pendingSync.Remove(memberId);
-        if (_pendingSync.Count == 0)
-        {
-            turn.Cancel(_syncTimer);
-        }
-    }
 
     private void ForgetPendingSync(Turn turn)
     {

@@ -1,86 +1,91 @@
 using Compat.Coordination.Runtime;
+using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups.Classic;
 
-/// <summary>A member of a classic group.</summary>
-internal sealed class ClassicMember
+/// <summary>A member of a classic group, with its session and its waiting requests.</summary>
+internal sealed class ClassicMember(string memberId, string? groupInstanceId, string clientId, string clientHost, ShardTimer session)
 {
-    private ClassicMember(ClassicGroup group, string memberId, string? groupInstanceId, MemberProtocols protocols)
-    {
-        MemberId = memberId;
-        GroupInstanceId = groupInstanceId;
-        Protocols = protocols;
-        Session = new SessionTimer(group, memberId);
-    }
+    public string MemberId => memberId;
 
-    /// <summary>The id the coordinator gave the member.</summary>
-    public string MemberId { get; }
+    /// <summary>The name that a static member keeps through restarts (KIP-345); null for a dynamic one.</summary>
+    public string? GroupInstanceId => groupInstanceId;
 
-    /// <summary>The name a static member keeps through restarts (KIP-345); null for a dynamic one.</summary>
-    public string? GroupInstanceId { get; }
+    public string ClientId => clientId;
 
-    /// <summary>The client's name for itself.</summary>
-    public required string ClientId { get; init; }
+    public string ClientHost => clientHost;
 
-    /// <summary>Where the client is.</summary>
-    public required string ClientHost { get; init; }
+    /// <summary>Rings when the session expires.</summary>
+    public ShardTimer Session => session;
 
-    /// <summary>How long the member may take to join again in a rebalance, milliseconds.</summary>
-    public required int RebalanceTimeoutMs { get; set; }
+    /// <summary>How long the member may take to rejoin in a rebalance.</summary>
+    public int RebalanceTimeoutMs { get; set; }
 
-    /// <summary>How long the member may be silent, milliseconds.</summary>
-    public required int SessionTimeoutMs { get; set; }
+    /// <summary>How long the member may be silent.</summary>
+    public int SessionTimeoutMs { get; set; }
 
-    /// <summary>The protocols the member has.</summary>
-    public MemberProtocols Protocols { get; set; }
+    /// <summary>Set by <see cref="ClassicMembers"/>, which counts the supporters of each protocol.</summary>
+    public MemberProtocols Protocols { get; set; } = new([]);
 
-    /// <summary>The member's part of the group's work in this generation.</summary>
+    /// <summary>The member's assignment in this generation.</summary>
     public byte[] Assignment { get; set; } = [];
 
     /// <summary>The JoinGroup that waits for the generation to begin.</summary>
-    public Reply<JoinGroupResponse>? AwaitingJoin { get; set; }
+    public Reply<JoinGroupResponse>? AwaitingJoin { get; private set; }
 
     /// <summary>The SyncGroup that waits for the leader's assignment.</summary>
-    public Reply<SyncGroupResponse>? AwaitingSync { get; set; }
+    public Reply<SyncGroupResponse>? AwaitingSync { get; private set; }
 
-    /// <summary>True until the member has got its first generation. It cannot send heartbeats before, so its join may not wait for ever.</summary>
+    /// <summary>True until the member has its first generation. It cannot send heartbeats before, so its join must time out.</summary>
     public bool IsNew { get; set; }
 
-    /// <summary>The end of the member's session, unless it moves.</summary>
-    public SessionTimer Session { get; }
-
-    /// <summary>True when a request of the member is being kept waiting, which proves it alive.</summary>
+    /// <summary>True when a request of the member is waiting, which proves it alive.</summary>
     public bool IsHeldUp => !IsNew && (AwaitingJoin is not null || AwaitingSync is not null);
 
-    /// <summary>A member that joins.</summary>
-    public static ClassicMember Joining(ClassicGroup group, string memberId, GroupCall<JoinGroupRequest> call) =>
-        new(group, memberId, call.Request.GroupInstanceId, new MemberProtocols(call.Request.Protocols))
-        {
-            ClientId = call.Context.ClientId,
-            ClientHost = call.Context.ClientHost,
-            RebalanceTimeoutMs = call.Request.RebalanceTimeoutMs,
-            SessionTimeoutMs = call.Request.SessionTimeoutMs,
-            IsNew = true,
-        };
+    /// <summary>Restarts the session timeout.</summary>
+    public void Touch(Turn turn) => turn.Set(session, SessionTimeoutMs);
 
-    /// <summary>A member as a logged generation has it.</summary>
-    public static ClassicMember Logged(ClassicGroup group, string? protocol, GroupMetadataValue.MemberMetadata logged) =>
-        new(group, logged.MemberId, logged.GroupInstanceId, new MemberProtocols(protocol ?? "", logged.Subscription))
-        {
-            ClientId = logged.ClientId,
-            ClientHost = logged.ClientHost,
-            RebalanceTimeoutMs = logged.RebalanceTimeout < 0 ? logged.SessionTimeout : logged.RebalanceTimeout,
-            SessionTimeoutMs = logged.SessionTimeout,
-        };
-
-    /// <summary>The same member under the id it got when it came back.</summary>
-    public ClassicMember WithId(ClassicGroup group, string memberId) => new(group, memberId, GroupInstanceId, Protocols)
+    /// <summary>Holds a JoinGroup. The client has abandoned an earlier one, but its connection still needs a response.</summary>
+    public void Await(Reply<JoinGroupResponse> reply, Turn turn)
     {
-        ClientId = ClientId,
-        ClientHost = ClientHost,
-        RebalanceTimeoutMs = RebalanceTimeoutMs,
-        SessionTimeoutMs = SessionTimeoutMs,
-        Assignment = Assignment,
-    };
+        AnswerJoin(ClassicErrors.Join(memberId, ErrorCode.RebalanceInProgress), turn);
+        AwaitingJoin = reply;
+    }
+
+    /// <summary>Holds a SyncGroup, in place of an earlier one.</summary>
+    public void Await(Reply<SyncGroupResponse> reply, Turn turn)
+    {
+        AnswerSync(new() { ErrorCode = ErrorCode.RebalanceInProgress }, turn);
+        AwaitingSync = reply;
+    }
+
+    /// <summary>Answers the waiting JoinGroup, if there is one.</summary>
+    public void AnswerJoin(JoinGroupResponse response, Turn turn)
+    {
+        if (AwaitingJoin is { } reply)
+        {
+            AwaitingJoin = null;
+            turn.Answer(reply, response);
+        }
+    }
+
+    /// <summary>Answers the waiting SyncGroup, if there is one. The session restarts, because the member could not send heartbeats while it waited.</summary>
+    public void AnswerSync(SyncGroupResponse response, Turn turn)
+    {
+        if (AwaitingSync is { } reply)
+        {
+            AwaitingSync = null;
+            turn.Answer(reply, response);
+            Touch(turn);
+        }
+    }
+
+    /// <summary>Fails the waiting requests and ends the session. After UNKNOWN_MEMBER_ID the client joins under a new id.</summary>
+    public void Dismiss(ErrorCode error, Turn turn)
+    {
+        AnswerJoin(ClassicErrors.Join(error == ErrorCode.UnknownMemberId ? "" : memberId, error), turn);
+        AnswerSync(new() { ErrorCode = error }, turn);
+        turn.Cancel(session);
+    }
 }

@@ -2,66 +2,22 @@ using Offered = Compat.Wire.Messages.JoinGroupRequest.JoinGroupRequestProtocol;
 
 namespace Compat.Coordination.Groups.Classic;
 
-/// <summary>The protocols (assignment strategies) a member can work with, the one it likes best first, each with the member's metadata.</summary>
-internal sealed class MemberProtocols
+/// <summary>The protocols (assignment strategies) that a member supports, each with the member's metadata.</summary>
+internal sealed class MemberProtocols(List<Offered> offered)
 {
-    private readonly List<(string Name, byte[] Metadata)> _protocols;
+    /// <summary>The protocols in the member's order of preference. The metadata is copied, because the request's memory is reused.</summary>
+    public List<Offered> All { get; } =
+        [.. offered.DistinctBy(protocol => protocol.Name).Select(protocol => new Offered { Name = protocol.Name, Metadata = protocol.Metadata.ToArray() })];
 
-    /// <summary>One protocol, as a logged generation names it.</summary>
-    public MemberProtocols(string name, ReadOnlyMemory<byte> metadata)
-    {
-        _protocols = [(name, metadata.ToArray())];
-    }
+    /// <summary>The metadata for a protocol; empty for one that the member does not support.</summary>
+    public ReadOnlyMemory<byte> Metadata(string? name) => Find(name)?.Metadata ?? default;
 
-    /// <summary>What a JoinGroup offers. The metadata is copied: the request's memory is not kept.</summary>
-    public MemberProtocols(List<Offered> offered)
-    {
-        _protocols = new List<(string, byte[])>(offered.Count);
-        foreach (Offered protocol in offered)
-        {
-            if (IndexOf(protocol.Name) < 0)
-            {
-                _protocols.Add((protocol.Name, protocol.Metadata.ToArray()));
-            }
-        }
-    }
+    /// <summary>Whether the member has the protocol with exactly this metadata.</summary>
+    public bool Has(string? name, ReadOnlySpan<byte> metadata) => Find(name) is { } protocol && metadata.SequenceEqual(protocol.Metadata.Span);
 
-    /// <summary>The names, the one liked best first.</summary>
-    public IEnumerable<string> Names => _protocols.Select(protocol => protocol.Name);
+    /// <summary>Whether a JoinGroup offers the same names and metadata in the same order.</summary>
+    public bool Matches(List<Offered> others) =>
+        others.Count == All.Count && others.Zip(All).All(pair => pair.First.Name == pair.Second.Name && Has(pair.First.Name, pair.First.Metadata.Span));
 
-    /// <summary>The metadata for a protocol; empty for one that the member does not have.</summary>
-    public ReadOnlyMemory<byte> Metadata(string? name)
-    {
-        int index = IndexOf(name);
-        return index < 0 ? ReadOnlyMemory<byte>.Empty : _protocols[index].Metadata;
-    }
-
-    /// <summary>Whether the member has the protocol with just this metadata.</summary>
-    public bool Has(string? name, ReadOnlySpan<byte> metadata)
-    {
-        int index = IndexOf(name);
-        return index >= 0 && metadata.SequenceEqual(_protocols[index].Metadata);
-    }
-
-    /// <summary>Whether a JoinGroup offers the same: names, order and metadata.</summary>
-    public bool Matches(List<Offered> offered)
-    {
-        if (offered.Count != _protocols.Count)
-        {
-            return false;
-        }
-
-        for (int index = 0; index < offered.Count; index++)
-        {
-            (string name, byte[] metadata) = _protocols[index];
-            if (name != offered[index].Name || !offered[index].Metadata.Span.SequenceEqual(metadata))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
-    private int IndexOf(string? name) => _protocols.FindIndex(protocol => protocol.Name == name);
+    private Offered? Find(string? name) => All.Find(protocol => protocol.Name == name);
 }

@@ -1,5 +1,7 @@
 using Compat.Coordination.Groups.Assigned;
 using Compat.Coordination.Groups.Classic;
+using Compat.Coordination.Groups.Common;
+using Compat.Coordination.Groups.Records;
 using Compat.Coordination.Runtime;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
@@ -18,10 +20,10 @@ internal sealed partial class ConsumerGroup
     public void Join(GroupCall<JoinGroupRequest> call, Reply<JoinGroupResponse> reply, Turn turn)
     {
         JoinGroupRequest request = call.Request;
-        ErrorCode error = CheckClassicJoin(request, out ConsumerMember? predecessor);
+        ErrorCode error = CheckClassicJoin(request, out ConsumerMember? known);
         if (error != ErrorCode.None)
         {
-            turn.Answer(reply, ClassicGroup.JoinError("", error));
+            turn.Answer(reply, ClassicErrors.Join("", error));
             return;
         }
 
@@ -29,33 +31,32 @@ internal sealed partial class ConsumerGroup
         string memberId = isNew ? $"{request.GroupInstanceId ?? call.Context.ClientId}-{turn.NewId()}" : request.MemberId;
         if (isNew && request.GroupInstanceId is null && call.Context.ApiVersion >= ClassicGroup.MemberIdRequiredVersion)
         {
-            Turn.AnswerAtOnce(reply, ClassicGroup.JoinError(memberId, ErrorCode.MemberIdRequired));
+            Turn.AnswerAtOnce(reply, ClassicErrors.Join(memberId, ErrorCode.MemberIdRequired));
             return;
         }
 
-        if (!ConsumerProtocol.TryReadSubscription(request.Protocols[0].Metadata, out ClassicSubscription subscription))
+        if (ConsumerProtocol.ReadSubscription(request.Protocols[0].Metadata) is not { } subscription)
         {
-            turn.Answer(reply, ClassicGroup.JoinError("", ErrorCode.InconsistentGroupProtocol));
+            turn.Answer(reply, ClassicErrors.Join("", ErrorCode.InconsistentGroupProtocol));
             return;
         }
 
-        Subscription before = SubscriptionOf(predecessor?.MemberId ?? memberId);
-        if (!TryTakeOver(memberId, predecessor, Said(call, subscription), turn))
+        Subscription before = known?.Subscription ?? Subscription.None;
+        if (TryStore(memberId, known, GroupConversion.MetadataOf(request, call.Context.ClientId, call.Context.ClientHost, subscription), turn) is not { } member)
         {
-            turn.Answer(reply, ClassicGroup.JoinError(memberId, ErrorCode.UnknownServerError));
+            turn.Answer(reply, ClassicErrors.Join(memberId, ErrorCode.UnknownServerError));
             return;
         }
 
-        TryGet(memberId, out ConsumerMember? member);
-        bool hasChanged = !before.IsSameAs(member!.Subscription);
-        Advance(member, hasChanged, new OwnedReport<Uuid>(SetOf(subscription.Owned, Image.Topics), IsFinal: true), turn);
+        bool hasChanged = before != member.Subscription;
+        Advance(member, hasChanged, new OwnedReport<Uuid>(SetOf(subscription.OwnedPartitions.Select(topic => (topic.Topic, topic.Partitions))), IsFinal: true), turn);
         Touch(member, turn);
         turn.Set(member.Rebalance, member.RebalanceTimeoutMs);
         var response = new JoinGroupResponse
         {
             MemberId = memberId,
             GenerationId = member.Holding.Epoch,
-            ProtocolType = ConsumerSubscription.ProtocolType,
+            ProtocolType = ConsumerProtocol.Type,
             ProtocolName = ProtocolOf(member),
             Leader = "",
         };
@@ -64,27 +65,22 @@ internal sealed partial class ConsumerGroup
         bool keepsAssignment = !hasChanged && Epoch == TargetEpoch
             && Members.All(other => other.IsClassic && other.Holding.IsSettledIn(Epoch) && ProtocolOf(other) == response.ProtocolName);
         bool mustRejoin = TryBecomeClassic([], keepsAssignment, turn) && !keepsAssignment;
-        turn.Answer(reply, mustRejoin ? ClassicGroup.JoinError(memberId, ErrorCode.RebalanceInProgress) : response);
+        turn.Answer(reply, mustRejoin ? ClassicErrors.Join(memberId, ErrorCode.RebalanceInProgress) : response);
     }
 
     /// <inheritdoc/>
     public void Sync(SyncGroupRequest request, Reply<SyncGroupResponse> reply, Turn turn)
     {
-        ErrorCode error = CheckClassicMember(request.MemberId, request.GroupInstanceId, request.GenerationId, out ConsumerMember? member);
-        if (error == ErrorCode.None && ((request.ProtocolType ?? ConsumerSubscription.ProtocolType) != ConsumerSubscription.ProtocolType
-            || (request.ProtocolName ?? ProtocolOf(member!)) != ProtocolOf(member!)))
+        ErrorCode error = CheckClassicMember(request.MemberId, request.GroupInstanceId, request.GenerationId, out ConsumerMember? member) switch
         {
-            error = ErrorCode.InconsistentGroupProtocol;
-        }
-
-        if (error == ErrorCode.None && member!.Holding.Epoch < TargetEpoch && member.Holding.State != MemberState.Revoking)
-        {
-            error = ErrorCode.RebalanceInProgress;
-        }
-
+            not ErrorCode.None and var invalid => invalid,
+            _ when request.ProtocolType is not (null or ConsumerProtocol.Type) => ErrorCode.InconsistentGroupProtocol,
+            _ when request.ProtocolName is { } name && name != ProtocolOf(member!) => ErrorCode.InconsistentGroupProtocol,
+            _ => member!.Holding.Epoch < TargetEpoch && member.Holding.State != MemberState.Revoking ? ErrorCode.RebalanceInProgress : ErrorCode.None,
+        };
         if (error != ErrorCode.None)
         {
-            turn.Answer(reply, ClassicGroup.SyncError(error));
+            turn.Refuse(reply, error);
             return;
         }
 
@@ -92,9 +88,9 @@ internal sealed partial class ConsumerGroup
         Touch(member, turn);
         turn.Answer(reply, new SyncGroupResponse
         {
-            ProtocolType = ConsumerSubscription.ProtocolType,
+            ProtocolType = ConsumerProtocol.Type,
             ProtocolName = ProtocolOf(member),
-            Assignment = ConsumerProtocol.WriteAssignment(VersionOf(member), Named(member.Holding.Assigned)),
+            Assignment = AssignmentOf(member),
         });
     }
 
@@ -108,7 +104,7 @@ internal sealed partial class ConsumerGroup
         }
 
         Touch(member!, turn);
-        Follow(hasChanged: false, turn);
+        UpdateTargets(hasChanged: false, turn);
         if (!HasToRejoin(member!))
         {
             return ErrorCode.None;
@@ -125,27 +121,19 @@ internal sealed partial class ConsumerGroup
     /// <inheritdoc/>
     public LeaveGroupResponse Leave(LeaveGroupRequest request, Turn turn)
     {
-        var response = new LeaveGroupResponse();
         var leaving = new List<ConsumerMember>();
-        foreach (LeaveGroupRequest.MemberIdentity identity in request.Members)
+        LeaveGroupResponse response = ClassicErrors.Leave(request, identity =>
         {
             // An administrator removes a static member by its instance id alone.
-            ConsumerMember? member = null;
-            bool isByInstance = identity.MemberId.Length == 0 && identity.GroupInstanceId is { } instance && TryGetStatic(instance, out member);
-            ErrorCode error = isByInstance ? ErrorCode.None : Identify(identity.MemberId, identity.GroupInstanceId, out member).Code;
+            ConsumerMember? member = identity.MemberId.Length == 0 ? FindStatic(identity.GroupInstanceId) : null;
+            ErrorCode error = member is not null ? ErrorCode.None : Identify(identity.MemberId, identity.GroupInstanceId, out member).Code;
             if (error == ErrorCode.None && !leaving.Contains(member!))
             {
                 leaving.Add(member!);
             }
 
-            response.Members.Add(new LeaveGroupResponse.MemberResponse
-            {
-                MemberId = identity.MemberId,
-                GroupInstanceId = identity.GroupInstanceId,
-                ErrorCode = error,
-            });
-        }
-
+            return error;
+        });
         if (leaving.Count > 0)
         {
             Remove(leaving, turn);
@@ -154,80 +142,73 @@ internal sealed partial class ConsumerGroup
         return response;
     }
 
-    /// <inheritdoc/>
-    protected override bool MayBeReplaced(ConsumerMember member) => member.IsClassic || base.MayBeReplaced(member);
-
-    private static string ProtocolOf(ConsumerMember member) => member.Metadata.ClassicMemberMetadata!.SupportedProtocols[0].Name;
-
-    private static short VersionOf(ConsumerMember member) =>
-        ConsumerProtocol.TryReadSubscription(member.Metadata.ClassicMemberMetadata!.SupportedProtocols[0].Metadata, out ClassicSubscription subscription)
-            ? subscription.Version
-            : (short)0;
-
-    private static ConsumerGroupMemberMetadataValue Said(in GroupCall<JoinGroupRequest> call, in ClassicSubscription subscription) => new()
+    /// <summary>Takes over the members of a classic group, whose records are deleted. They keep their partitions until they rejoin.</summary>
+    public void Adopt(IReadOnlyList<AdoptedMember> members, Turn turn)
     {
-        InstanceId = call.Request.GroupInstanceId,
-        RackId = subscription.RackId,
-        ClientId = call.Context.ClientId,
-        ClientHost = call.Context.ClientHost,
-        SubscribedTopicNames = subscription.Topics,
-        SubscribedTopicRegex = "",
-        RebalanceTimeoutMs = call.Request.RebalanceTimeoutMs,
-        ServerAssignor = null,
-        ClassicMemberMetadata = new()
+        var taken = new HashSet<(Uuid, int)>();
+        foreach ((string memberId, ConsumerGroupMemberMetadataValue metadata, ConsumerProtocolAssignment assignment) in members)
         {
-            SessionTimeoutMs = call.Request.SessionTimeoutMs,
-
-            // Copied: the request's memory is not kept.
-            SupportedProtocols = call.Request.Protocols.ConvertAll(protocol =>
-                new ConsumerGroupMemberMetadataValue.ClassicProtocol { Name = protocol.Name, Metadata = protocol.Metadata.ToArray() }),
-        },
-    };
-
-    private static PartitionSet<Uuid> SetOf(List<(string Topic, List<int> Partitions)> named, TopicsImage topics) => PartitionSet<Uuid>.From(
-        named.Where(entry => topics.TryGet(entry.Topic, out _)).Select(entry => (topics.ByName.GetValueOrDefault(entry.Topic)!.Id, (IEnumerable<int>)entry.Partitions)));
-
-    private List<(string Topic, System.Collections.Immutable.ImmutableArray<int> Partitions)> Named(PartitionSet<Uuid> partitions)
-    {
-        var named = new List<(string, System.Collections.Immutable.ImmutableArray<int>)>(partitions.Count);
-        foreach (PartitionSet<Uuid>.Entry entry in partitions)
-        {
-            if (Image.Topics.TryGet(entry.Key, out TopicImage? topic))
-            {
-                named.Add((topic.Name, entry.Partitions));
-            }
+            // A client's assignor may have given a partition to two members. The broker does not.
+            PartitionSet<Uuid> owned = SetOf(assignment.AssignedPartitions.Select(topic => (topic.Topic, topic.Partitions)))
+                .Where((topicId, partition) => taken.Add((topicId, partition)));
+            turn.Append(MemberRecord(memberId, metadata));
+            turn.Append(TargetRecord(memberId, owned));
+            turn.Append(HoldingRecord(memberId, new Holding<Uuid>(Epoch, Epoch, MemberState.Stable, owned, PartitionSet<Uuid>.Empty)));
+            Touch(Find(memberId)!, turn);
         }
 
-        return named;
+        turn.Append(TargetEpochRecord(timestampMs: 0));
+        ConsumerGroupLog.BecameConsumerGroup(Environment.Logger, GroupId, members.Count);
     }
 
-    private ErrorCode CheckClassicJoin(JoinGroupRequest request, out ConsumerMember? predecessor)
+    private static string ProtocolOf(ConsumerMember member) => member.Protocols[0].Name;
+
+    /// <summary>Turns the group into a classic one if only classic members will remain. That group rebalances unless it keeps the assignment.</summary>
+    private bool TryBecomeClassic(IReadOnlyCollection<ConsumerMember> leaving, bool keepsAssignment, Turn turn)
     {
-        predecessor = null;
-        if (Config.MigrationPolicy == GroupMigrationPolicy.Disabled || !SupportsProtocols(request))
+        ConsumerMember[] staying = [.. Members.Except(leaving)];
+        if (staying.Length == 0 || !Array.TrueForAll(staying, member => member.IsClassic)
+            || !Config.MigrationPolicy.HasFlag(GroupMigrationPolicy.Downgrade) || staying.Length > classicLimits.MaxSize)
+        {
+            return false;
+        }
+
+        var record = new GroupMetadataRecord(new() { Group = GroupId }, GroupConversion.Downgrade(staying, Epoch, keepsAssignment, AssignmentOf, turn.NowMs));
+        Delete(turn);
+
+        // If the record is too large, the members are unknown and join again.
+        if (turn.TryAppend(record))
+        {
+            ConsumerGroupLog.BecameClassicGroup(Environment.Logger, GroupId, staying.Length);
+            resumeAsClassic(GroupId, turn);
+        }
+
+        return true;
+    }
+
+    private byte[] AssignmentOf(ConsumerMember member) => ConsumerProtocol.WriteAssignment(
+        ConsumerProtocol.VersionOf(member.Protocols[0].Metadata),
+        Named(member.Holding.Assigned, Image.Topics, (topic, partitions) => new ConsumerProtocolAssignment.TopicPartition { Topic = topic.Name, Partitions = partitions }));
+
+    private PartitionSet<Uuid> SetOf(IEnumerable<(string Topic, List<int> Partitions)> named) =>
+        PartitionSet<Uuid>.From(named, entry => Image.Topics.TryGet(entry.Topic, out TopicImage? topic) ? (topic.Id, entry.Partitions) : (Uuid.Zero, []));
+
+    private ErrorCode CheckClassicJoin(JoinGroupRequest request, out ConsumerMember? known)
+    {
+        known = null;
+        ConsumerMember[] others = [.. Members.Where(member => member.IsClassic && member.MemberId != request.MemberId)];
+        if (Config.MigrationPolicy == GroupMigrationPolicy.Disabled || request.ProtocolType != ConsumerProtocol.Type
+            || !request.Protocols.Exists(offered => Array.TrueForAll(others, member => member.Supports(offered.Name))))
         {
             return ErrorCode.InconsistentGroupProtocol;
         }
 
-        if (request.GroupInstanceId is { } instance && request.MemberId.Length > 0)
-        {
-            return Identify(request.MemberId, instance, out _).Code;
-        }
+        ApiError error = request is { GroupInstanceId: not null, MemberId.Length: > 0 }
+            ? Identify(request.MemberId, request.GroupInstanceId, out known)
+            : CheckJoin(request.MemberId, request.GroupInstanceId, Config.MaxSize, out known);
 
-        return CheckJoin(request.MemberId, request.GroupInstanceId, Config.MaxSize, out predecessor).Code switch
-        {
-            // A classic client that comes with an instance id takes its place, whoever has it.
-            ErrorCode.UnreleasedInstanceId => ErrorCode.None,
-            var error => error,
-        };
-    }
-
-    private bool SupportsProtocols(JoinGroupRequest request)
-    {
-        ConsumerMember[] classic = [.. Members.Where(member => member.IsClassic && member.MemberId != request.MemberId)];
-        return request.ProtocolType == ConsumerSubscription.ProtocolType && request.Protocols.Count > 0 && (classic.Length == 0
-            || request.Protocols.Exists(offered => Array.TrueForAll(classic, member =>
-                member.Metadata.ClassicMemberMetadata!.SupportedProtocols.Exists(known => known.Name == offered.Name))));
+        // A classic client with an instance id always replaces its current owner.
+        return error.Code == ErrorCode.UnreleasedInstanceId ? ErrorCode.None : error.Code;
     }
 
     private ErrorCode CheckClassicMember(string memberId, string? instanceId, int generation, out ConsumerMember? member)

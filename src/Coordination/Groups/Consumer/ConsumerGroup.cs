@@ -1,81 +1,144 @@
 using Compat.Coordination.Groups.Assigned;
+using Compat.Coordination.Groups.Assignors;
+using Compat.Coordination.Groups.Classic;
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
+using Compat.Replication.Controller;
+using Compat.Replication.Metadata;
 using Compat.Wire;
+using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups.Consumer;
 
 /// <summary>
-/// A group of consumers whose partitions the broker assigns (KIP-848). Members that speak the classic protocol may be in it while their services change
-/// over; the last of the others to leave turns it into a classic group.
+/// A group of consumers whose partitions the broker assigns (KIP-848). It may contain classic members during a migration, and it becomes a classic group when
+/// only those remain.
 /// </summary>
-internal sealed partial class ConsumerGroup : AssignedGroup<Uuid, ConsumerMember>, IClassicMembership
+/// <param name="groupId">The group's id.</param>
+/// <param name="config">Its current settings.</param>
+/// <param name="classicLimits">The limits of the classic group that may replace it.</param>
+/// <param name="environment">What it shares with the coordinator's other groups.</param>
+/// <param name="resumeAsClassic">Resumes the classic group that has replaced this one.</param>
+internal sealed partial class ConsumerGroup(
+    string groupId, Func<ConsumerGroupConfig> config, ClassicGroupLimits classicLimits, GroupEnvironment environment, Action<string, Turn> resumeAsClassic)
+    : SubscribedGroup<ConsumerMember>(groupId, Kinds, environment), IClassicMembership
 {
-    /// <summary>The name of the kind.</summary>
+    /// <summary>The name of the group type.</summary>
     public const string Type = "consumer";
 
-    private readonly SubscriptionTable _subscriptions = new();
-    private readonly PartitionOwners<Uuid> _owners = new();
-    private readonly Action<string, Turn> _becomeClassic;
+    private readonly ResolvedPatterns _patterns = new(groupId, environment);
 
-    /// <summary>A group without members.</summary>
-    /// <param name="groupId">The group's id.</param>
-    /// <param name="environment">What it shares with the coordinator's other groups.</param>
-    /// <param name="becomeClassic">Goes on with the group once its records are those of a classic one.</param>
-    public ConsumerGroup(string groupId, GroupEnvironment environment, Action<string, Turn> becomeClassic)
-        : base(groupId, environment)
+    private ConsumerGroupConfig Config => config();
+
+    /// <summary>The assignor with the most votes. Members without a preference do not vote, and the first configured assignor wins a tie.</summary>
+    private string PreferredAssignor => Config.Assignors.MaxBy(name => Members.Count(member => member.Metadata.ServerAssignor == name))!;
+
+    /// <summary>ConsumerGroupHeartbeat. One without changes in a stable group writes nothing.</summary>
+    public ConsumerGroupHeartbeatResponse Heartbeat(in GroupCall<ConsumerGroupHeartbeatRequest> call, Turn turn)
     {
-        _becomeClassic = becomeClassic;
+        ConsumerGroupHeartbeatRequest request = call.Request;
+        if (request.MemberEpoch < Holding<Uuid>.JoinEpoch)
+        {
+            ApiError refusal = Leave(request.MemberId, request.InstanceId, request.MemberEpoch, turn);
+            return refusal.IsError ? request.Refuse(refusal) : new() { MemberId = request.MemberId, MemberEpoch = request.MemberEpoch };
+        }
+
+        OwnedReport<Uuid> report = request.MemberEpoch == Holding<Uuid>.JoinEpoch ? OwnedReport<Uuid>.Nothing
+            : new(request.TopicPartitions is { } owned ? PartitionSet<Uuid>.From(owned, topic => (topic.TopicId, topic.Partitions)) : null, IsFinal: false);
+        ApiError error = Admit(request.MemberId, request.InstanceId, request.MemberEpoch, Config.MaxSize, report, out ConsumerMember? known);
+        if (error.IsError)
+        {
+            return request.Refuse(error);
+        }
+
+        ConsumerGroupMemberMetadataValue? metadata = MemberMetadata.After(known?.Metadata, call);
+        Subscription subscription = known?.Subscription ?? Subscription.None;
+        string? assignor = metadata is null ? null : PreferredAssignor;
+        if (TryStore(request.MemberId, known, metadata, turn) is not { } member)
+        {
+            return request.Refuse(TooLarge("subscription", turn));
+        }
+
+        PartitionSet<Uuid> had = member.Holding.Assigned;
+        _patterns.NoteSight(member, call.Context.Sight);
+        Beat(member, metadata is not null && (subscription != member.Subscription || assignor != PreferredAssignor), report, turn);
+        return Answer(request, member, had, turn);
     }
 
-    /// <inheritdoc/>
-    public override string TypeName => Type;
+    /// <summary>The group as ConsumerGroupDescribe shows it.</summary>
+    public ConsumerGroupDescribeResponse.DescribedGroup Describe() => new()
+    {
+        GroupId = GroupId,
+        GroupState = StateName,
+        GroupEpoch = Epoch,
+        AssignmentEpoch = TargetEpoch,
+        AssignorName = PreferredAssignor,
+        Members = [.. Members.Select(member => new ConsumerGroupDescribeResponse.Member
+        {
+            MemberId = member.MemberId,
+            InstanceId = member.InstanceId,
+            RackId = member.RackId,
+            MemberEpoch = member.Holding.Epoch,
+            ClientId = member.Metadata.ClientId,
+            ClientHost = member.Metadata.ClientHost,
+            SubscribedTopicNames = [.. member.Subscription.Names],
+            SubscribedTopicRegex = member.Metadata.SubscribedTopicRegex,
+
+            // The member may still read partitions until it confirms their revocation.
+            Assignment = new() { TopicPartitions = Describe(member.Holding.All) },
+            TargetAssignment = new() { TopicPartitions = Describe(TargetOf(member.MemberId)) },
+            MemberType = (sbyte)(member.IsClassic ? 0 : 1),
+        })],
+    };
 
     /// <inheritdoc/>
-    public override string ProtocolTypeName => "consumer";
-
-    private ConsumerGroupConfig Config => Environment.ConfigOf(GroupId).Consumer;
-
-    /// <summary>The epoch in which a member got a partition; null when it does not have it.</summary>
-    public int? SinceOf(string memberId, Uuid topicId, int partition) => _owners.SinceOf(memberId, topicId, partition);
-
-    /// <inheritdoc/>
-    public override bool IsSubscribedTo(string topic) =>
-        _subscriptions.Distinct.Any(subscription => subscription.Names.AsSpan().BinarySearch(topic, StringComparer.Ordinal) >= 0)
-        || _patterns.Values.Any(topics => topics.Contains(topic));
+    public override bool IsSubscribedTo(string topic) => base.IsSubscribedTo(topic) || _patterns.Contains(topic);
 
     /// <inheritdoc/>
     protected override int SessionTimeoutMs(ConsumerMember member) => member.Metadata.ClassicMemberMetadata?.SessionTimeoutMs ?? Config.SessionTimeoutMs;
 
     /// <inheritdoc/>
-    protected override ConsumerMember NewMember(string memberId)
+    protected override void CountRebalance() => Environment.Metrics.CountConsumerGroupRebalance();
+
+    /// <inheritdoc/>
+    protected override IEnumerable<string> NamesOf(Subscription subscription) =>
+        _patterns.TopicsOf(subscription.Pattern) is { } matching ? subscription.Names.Union(matching) : subscription.Names;
+
+    /// <inheritdoc/>
+    protected override bool NeedsRefresh(MetadataImage image) => _patterns.NeedsRefresh(!ReferenceEquals(CheckedImage?.AccessRules, image.AccessRules));
+
+    /// <inheritdoc/>
+    protected override void Refresh(Turn turn) => _patterns.Refresh(Members, Subscriptions, Image, turn);
+
+    /// <inheritdoc/>
+    protected override bool IsFullyAssigned() => AllTopics.Sum(topic => topic.Partitions.Length) == TargetPartitionCount;
+
+    /// <inheritdoc/>
+    protected override void Assign(IReadOnlyCollection<MemberSpec> members, ITopicDescriptions topics, Turn turn)
     {
-        ConsumerMember? member = null;
-        return member = new ConsumerMember(memberId)
-        {
-            Session = new MemberTimer(turn => SessionEnded(member!, turn)),
-            Rebalance = new MemberTimer(turn => RebalanceEnded(member!, turn)),
-        };
+        IPartitionAssignor[] assignors = [new UniformAssignor(), new RangeAssignor()];
+        string name = PreferredAssignor;
+        SetTargets(assignors.First(assignor => assignor.Name == name).Assign(members, topics), Config.AssignmentIntervalMs, turn);
+    }
+
+    /// <summary>While an assignment is pending, a member already revokes the topics that it no longer subscribes to.</summary>
+    protected override PartitionSet<Uuid> TargetFor(ConsumerMember member)
+    {
+        PartitionSet<Uuid> target = TargetOf(member.MemberId);
+        return Epoch == TargetEpoch || target.IsEmpty ? target : Usable(member, target);
     }
 
     /// <inheritdoc/>
-    protected override bool IsFree(ConsumerMember member, Uuid topicId, int partition) => _owners.IsFreeFor(member.MemberId, topicId, partition);
-
-    /// <inheritdoc/>
-    protected override int? SinceOf(ConsumerMember member, Uuid topicId, string topic, int partition) => _owners.SinceOf(member.MemberId, topicId, partition);
-
-    /// <inheritdoc/>
-    protected override bool HasEpochs(ConsumerMember member) => !member.IsClassic;
-
-    /// <inheritdoc/>
-    protected override ErrorCode WrongEpoch(ConsumerMember member) => member.IsClassic ? ErrorCode.IllegalGeneration : ErrorCode.StaleMemberEpoch;
-
-    /// <inheritdoc/>
-    protected override void CountRebalance() => Environment.Metrics.CountConsumerGroupRebalance();
+    protected override PartitionSet<Uuid> Usable(ConsumerMember member, PartitionSet<Uuid> partitions)
+    {
+        HashSet<Uuid> subscribed = [.. TopicsOf(member.Subscription).Select(topic => topic.Id)];
+        return partitions.Where((topicId, _) => subscribed.Contains(topicId));
+    }
 
     /// <inheritdoc/>
     protected override void RaiseEpoch(Turn turn)
     {
-        ForgetPatterns(turn);
+        _patterns.DeleteUnused(Subscriptions, turn);
         base.RaiseEpoch(turn);
     }
 
@@ -87,10 +150,29 @@ internal sealed partial class ConsumerGroup : AssignedGroup<Uuid, ConsumerMember
             base.Remove(leaving, turn);
         }
 
-        if (IsEmpty)
-        {
-            // Nobody asks any more, and old metadata is large.
-            _image = null;
-        }
+        // No heartbeat replaces the image of an empty group, and old images are large.
+        CheckedImage = IsEmpty ? null : CheckedImage;
     }
+
+    private ConsumerGroupHeartbeatResponse Answer(ConsumerGroupHeartbeatRequest request, ConsumerMember member, PartitionSet<Uuid> had, Turn turn)
+    {
+        // A client sends all fields when it joins or has missed a response. It then gets its full assignment.
+        bool wantsAll = request.MemberEpoch == Holding<Uuid>.JoinEpoch || (request.RebalanceTimeoutMs >= 0
+            && (request.SubscribedTopicNames is not null || request.SubscribedTopicRegex is not null) && request.TopicPartitions is not null);
+        int intervalMs = _patterns.IsSearching ? Math.Min(Config.HeartbeatIntervalMs, BusyHeartbeatIntervalMs) : Config.HeartbeatIntervalMs;
+        PartitionSet<Uuid> assigned = member.Holding.Assigned;
+        return new ConsumerGroupHeartbeatResponse
+        {
+            MemberId = member.MemberId,
+            MemberEpoch = member.Holding.Epoch,
+            HeartbeatIntervalMs = HeartbeatIntervalMs(member, intervalMs, turn),
+            Assignment = !wantsAll && assigned.Equals(had) ? null : new()
+            {
+                TopicPartitions = assigned.ToList<ConsumerGroupHeartbeatResponse.TopicPartitions>((topicId, partitions) => new() { TopicId = topicId, Partitions = partitions }),
+            },
+        };
+    }
+
+    private List<ConsumerGroupDescribeResponse.TopicPartitions> Describe(PartitionSet<Uuid> partitions) => Named<ConsumerGroupDescribeResponse.TopicPartitions>(
+        partitions, Environment.Metadata.Image.Topics, (topic, indexes) => new() { TopicId = topic.Id, TopicName = topic.Name, Partitions = indexes });
 }

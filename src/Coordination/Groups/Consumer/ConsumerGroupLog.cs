@@ -13,7 +13,4 @@ internal static partial class ConsumerGroupLog
 
     [LoggerMessage(LogLevel.Warning, "Group {Group}: the names of the {Topics} topics that match {Pattern} do not fit into a record of __consumer_offsets ({MaxBytes} bytes, max.message.bytes of that topic), so none of them is assigned.")]
     public static partial void PatternTooWide(ILogger logger, string group, string pattern, int topics, int maxBytes);
-
-    [LoggerMessage(LogLevel.Warning, "The subscription pattern {Pattern} is too slow for {Count} topics, which count as not matching. Simplify its nested repetitions.")]
-    public static partial void PatternTooSlow(ILogger logger, string pattern, int count);
 }

@@ -1,24 +1,31 @@
 using Compat.Coordination.Groups.Assigned;
-using Compat.Wire;
+using Compat.Coordination.Groups.Common;
 using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups.Consumer;
 
-/// <summary>A member of a consumer group. It speaks the protocol of these groups, or still the classic one.</summary>
-internal sealed class ConsumerMember(string memberId) : AssignedMember<Uuid>(memberId)
+/// <summary>A member of a consumer group. It speaks the consumer protocol, or still the classic one.</summary>
+internal sealed class ConsumerMember()
+    : SubscribedMember(new ConsumerGroupMemberMetadataValue { InstanceId = null, RackId = null, ServerAssignor = null, ClassicMemberMetadata = null })
 {
-    /// <summary>What the member says of itself.</summary>
-    public ConsumerGroupMemberMetadataValue Metadata { get; set; } = new() { InstanceId = null, RackId = null, ServerAssignor = null, ClassicMemberMetadata = null };
+    public ConsumerGroupMemberMetadataValue Metadata => (ConsumerGroupMemberMetadataValue)Logged;
 
-    /// <summary>The topics it reads.</summary>
-    public Subscription Subscription { get; set; } = Subscription.None;
-
-    /// <summary>Which topics it may see, as its last heartbeat said; null if all, or if it was not heard of since the group was loaded.</summary>
+    /// <summary>The topics that it may see, as of its last heartbeat; null if all, or if it has sent none since the load.</summary>
     public TopicSight? Sight { get; set; }
 
-    /// <summary>True while the member speaks the classic protocol.</summary>
-    public bool IsClassic => Metadata.ClassicMemberMetadata is not null;
+    /// <summary>The protocols of a classic member, in its order of preference.</summary>
+    public List<ConsumerGroupMemberMetadataValue.ClassicProtocol> Protocols => Metadata.ClassicMemberMetadata!.SupportedProtocols;
 
-    /// <inheritdoc/>
+    public override string? InstanceId => Metadata.InstanceId;
+
+    public override string? RackId => Metadata.RackId;
+
+    public override bool IsClassic => Metadata.ClassicMemberMetadata is not null;
+
     public override int RebalanceTimeoutMs => Metadata.RebalanceTimeoutMs;
+
+    public override Subscription AddTo(SubscriptionTable subscriptions) => subscriptions.Add(Metadata.SubscribedTopicNames, Metadata.SubscribedTopicRegex);
+
+    /// <summary>Whether a classic member supports a protocol.</summary>
+    public bool Supports(string protocol) => Protocols.Exists(known => known.Name == protocol);
 }

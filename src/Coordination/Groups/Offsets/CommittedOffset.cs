@@ -1,3 +1,4 @@
+using Compat.Coordination.Groups.Records;
 using Compat.Wire;
 
 namespace Compat.Coordination.Groups.Offsets;
@@ -7,12 +8,17 @@ namespace Compat.Coordination.Groups.Offsets;
 /// <param name="LeaderEpoch">The leader epoch of the last record read, or -1.</param>
 /// <param name="Metadata">What the client attached, given back as it came.</param>
 /// <param name="CommitTimestampMs">When it was committed, milliseconds since 1970.</param>
-/// <param name="ExpireTimestampMs">When it expires, if the commit said so, else <see cref="NoTimestamp"/>.</param>
+/// <param name="ExpireTimestampMs">When it expires, if the commit said so, else <see cref="OffsetCommitRecord.NoExpiry"/>.</param>
 /// <param name="TopicId">The topic's id at the time; zero in records older than Kafka 4.</param>
 /// <param name="RecordOffset">Where the commit stands in the coordinator's log.</param>
 internal sealed record CommittedOffset(
     long Offset, int LeaderEpoch, string Metadata, long CommitTimestampMs, long ExpireTimestampMs, Uuid TopicId, long RecordOffset)
 {
-    /// <summary>The timestamp of an offset that does not say when it expires.</summary>
-    public const long NoTimestamp = -1;
+    /// <summary>
+    /// Whether the retention has passed since the commit and since <paramref name="retentionStartMs"/>. The commit can be the later one, because consumers that
+    /// assign their own partitions commit to an empty group. A commit of versions 2 to 4 sets its own expiry.
+    /// </summary>
+    public bool HasExpired(long retentionStartMs, long retentionMs, long nowMs) => ExpireTimestampMs != OffsetCommitRecord.NoExpiry
+        ? nowMs >= ExpireTimestampMs
+        : nowMs - Math.Max(retentionStartMs, CommitTimestampMs) >= retentionMs;
 }

@@ -1,3 +1,4 @@
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Records;
 using Compat.Coordination.Runtime;
 using Compat.Wire;
@@ -5,7 +6,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups.Offsets;
 
-/// <summary>How offsets go: by request, with their group, with their topic, or because their time is over.</summary>
+/// <summary>Removal of offsets: by request, with their group, with their topic, or by expiry.</summary>
 internal sealed partial class CommittedOffsets
 {
     /// <summary>Deletes offsets of topics that the group is not subscribed to.</summary>
@@ -24,10 +25,10 @@ internal sealed partial class CommittedOffsets
                     PartitionIndex = partition.PartitionIndex,
                     ErrorCode = isSubscribed ? ErrorCode.GroupSubscribedToTopic : ErrorCode.None,
                 });
-                if (!isSubscribed && Exists(request.GroupId, topic.Name, partition.PartitionIndex))
+                var key = new OffsetKey(request.GroupId, topic.Name, partition.PartitionIndex);
+                if (!isSubscribed && (_offsets.Find(key) is not null || _transactions.Contains(key)))
                 {
-                    turn.Append(GroupRecords.OffsetTombstone(request.GroupId, topic.Name, partition.PartitionIndex));
-                    metrics.CountDeletions(1);
+                    metrics.CountDeletions(Remove([key], turn));
                 }
             }
         }
@@ -36,102 +37,50 @@ internal sealed partial class CommittedOffsets
     }
 
     /// <summary>Deletes all offsets of a group, those of open transactions too.</summary>
-    public void DeleteAll(string groupId, Turn turn)
-    {
-        var partitions = new HashSet<(string Topic, int Partition)>(_transactions.PartitionsOf(groupId));
-        if (_offsets.TryGet(groupId, out TopicOffsets? topics))
-        {
-            partitions.UnionWith(topics.Topics.SelectMany(topic => topic.Value.Keys.Select(partition => (topic.Key, partition))));
-        }
-
-        foreach ((string topic, int partition) in partitions)
-        {
-            turn.Append(GroupRecords.OffsetTombstone(groupId, topic, partition));
-        }
-
-        metrics.CountDeletions(partitions.Count);
-    }
+    public void DeleteAll(string groupId, Turn turn) => metrics.CountDeletions(Remove(KeysOf(groupId), turn));
 
     /// <summary>Deletes the offsets of a group that have expired.</summary>
     /// <returns>True when the group has no offset left.</returns>
-    public bool Expire(Group group, Turn turn)
+    public bool Expire(Group owner, long retentionStartMs, Turn turn)
     {
-        if (!_offsets.TryGet(group.GroupId, out TopicOffsets? topics))
-        {
-            return !_transactions.Contains(group.GroupId);
-        }
-
-        OffsetExpiry expiry = group.Expiry;
-        if (!expiry.MayExpire)
-        {
-            return false;
-        }
-
         long now = turn.RetentionNowMs;
-        var expired = new List<(string Topic, int Partition)>();
-        bool isAny = false;
-        foreach ((string topic, Dictionary<int, CommittedOffset> partitions) in topics.Topics)
-        {
-            bool isRead = group.IsSubscribedTo(topic);
-            foreach ((int partition, CommittedOffset offset) in partitions)
-            {
-                if (isRead || !expiry.HasExpired(offset, now, config.OffsetsRetentionMs) ||
-                    _transactions.Contains(group.GroupId, topic, partition))
-                {
-                    isAny = true;
-                }
-                else
-                {
-                    expired.Add((topic, partition));
-                }
-            }
-        }
-
-        foreach ((string topic, int partition) in expired)
-        {
-            turn.Append(GroupRecords.OffsetTombstone(group.GroupId, topic, partition));
-        }
-
-        metrics.CountExpirations(expired.Count);
-        return !isAny && !_transactions.Contains(group.GroupId);
+        IEnumerable<OffsetKey> expired =
+            from entry in _offsets.OfGroup(owner.GroupId)
+            where entry.Offset.HasExpired(retentionStartMs, retentionMs, now) && !_transactions.Contains(entry.Key)
+            group entry.Key by entry.Key.Topic into topic
+            where !owner.IsSubscribedTo(topic.Key)
+            from key in topic
+            select key;
+        metrics.CountExpirations(Remove(expired, turn));
+        return !_offsets.OfGroup(owner.GroupId).Any() && !_transactions.KeysOf(owner.GroupId).Any();
     }
 
     /// <summary>The topics that offsets were committed for.</summary>
-    public IReadOnlyCollection<CommittedTopic> Topics() =>
-    [
-        .. _offsets.Groups.Values
-            .SelectMany(topics => topics.Topics.SelectMany(topic => topic.Value.Values.Select(offset => new CommittedTopic(topic.Key, offset.TopicId))))
-            .Concat(_transactions.All().Select(open => new CommittedTopic(open.Topic, open.Offset.TopicId)))
-            .Distinct(),
-    ];
+    public CommittedTopic[] Topics() => [.. _offsets.All.Concat(_transactions.All).Select(entry => new CommittedTopic(entry.Key.Topic, entry.Offset.TopicId)).Distinct()];
 
     /// <summary>Deletes the offsets of topics that were deleted.</summary>
-    public void DeleteTopics(IReadOnlyList<CommittedTopic> deleted, Turn turn)
+    public void DeleteTopics(IEnumerable<CommittedTopic> deleted, Turn turn)
     {
-        var gone = new HashSet<(string Group, string Topic, int Partition)>();
-        foreach (CommittedTopic topic in deleted)
-        {
-            foreach ((string groupId, TopicOffsets topics) in _offsets.Groups)
-            {
-                if (topics.Topics.TryGetValue(topic.Name, out Dictionary<int, CommittedOffset>? partitions))
-                {
-                    gone.UnionWith(partitions.Where(entry => entry.Value.TopicId == topic.TopicId).Select(entry => (groupId, topic.Name, entry.Key)));
-                }
-            }
-
-            gone.UnionWith(_transactions.All()
-                .Where(open => open.Topic == topic.Name && open.Offset.TopicId == topic.TopicId)
-                .Select(open => (open.Group, open.Topic, open.Partition)));
-        }
-
-        foreach ((string groupId, string topic, int partition) in gone)
-        {
-            turn.Append(GroupRecords.OffsetTombstone(groupId, topic, partition));
-        }
-
-        metrics.CountDeletions(gone.Count);
+        IEnumerable<OffsetKey> keys =
+            from topic in deleted
+            from entry in _offsets.OfTopic(topic.Name).Concat(_transactions.All)
+            where entry.Key.Topic == topic.Name && entry.Offset.TopicId == topic.TopicId
+            select entry.Key;
+        metrics.CountDeletions(Remove(keys, turn));
     }
 
-    private bool Exists(string groupId, string topic, int partition) =>
-        _offsets.Find(groupId, topic, partition) is not null || _transactions.Contains(groupId, topic, partition);
+    /// <summary>Appends a tombstone for each offset, and returns their number.</summary>
+    private static int Remove(IEnumerable<OffsetKey> keys, Turn turn)
+    {
+        // Copied, because each tombstone changes the tables.
+        OffsetKey[] distinct = [.. keys.Distinct()];
+        foreach (OffsetKey key in distinct)
+        {
+            turn.Append(GroupRecords.OffsetTombstone(key.Group, key.Topic, key.Partition));
+        }
+
+        return distinct.Length;
+    }
+
+    private IEnumerable<OffsetKey> KeysOf(string groupId) => _transactions.KeysOf(groupId).Concat(_offsets.OfGroup(groupId).Select(entry => entry.Key));
 }

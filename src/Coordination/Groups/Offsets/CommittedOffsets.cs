@@ -1,3 +1,4 @@
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Records;
 using Compat.Coordination.Runtime;
 using Compat.Wire;
@@ -10,22 +11,22 @@ namespace Compat.Coordination.Groups.Offsets;
 /// The offsets of all groups of a shard. Offsets committed in a transaction lie apart until it ends; the one with
 /// the higher record offset wins then, as compaction would decide.
 /// </summary>
-internal sealed partial class CommittedOffsets(GroupCoordinatorConfig config, GroupCoordinatorMetrics metrics)
+internal sealed partial class CommittedOffsets(int maxMetadataLength, long retentionMs, GroupCoordinatorMetrics metrics)
 {
     private readonly OffsetTable _offsets = new();
     private readonly OpenTransactionOffsets _transactions = new();
 
     /// <summary>The offsets that are committed and not part of an open transaction.</summary>
-    public OffsetTable Table => _offsets;
+    public IEnumerable<(OffsetKey Key, CommittedOffset Offset)> All => _offsets.All;
 
     /// <summary>Takes over an offset commit or the deletion of one.</summary>
     public void Apply(OffsetCommitRecord record, RecordPosition position)
     {
-        OffsetCommitKey key = record.Key;
+        var key = new OffsetKey(record.Key.Group, record.Key.Topic, record.Key.Partition);
         if (record.Value is not { } value)
         {
-            _offsets.Remove(key.Group, key.Topic, key.Partition);
-            _transactions.Remove(key.Group, key.Topic, key.Partition);
+            _offsets.Remove(key);
+            _transactions.Remove(key);
             return;
         }
 
@@ -33,33 +34,22 @@ internal sealed partial class CommittedOffsets(GroupCoordinatorConfig config, Gr
             value.Offset, value.LeaderEpoch, value.Metadata, value.CommitTimestamp, value.ExpireTimestamp, value.TopicId, position.Offset);
         if (position.ProducerId == RecordBatch.NoProducerId)
         {
-            _offsets.Set(key.Group, key.Topic, key.Partition, offset);
+            _offsets.Set(key, offset);
         }
         else
         {
-            _transactions.Add(position.ProducerId, key.Group, key.Topic, key.Partition, offset);
+            _transactions.Add(position.ProducerId, key, offset);
         }
     }
 
     /// <summary>Ends a transaction: what it committed counts now, or never did.</summary>
     public void ApplyTransactionEnd(long producerId, bool committed)
     {
-        if (_transactions.Take(producerId) is not { } table || !committed)
+        foreach ((OffsetKey key, CommittedOffset offset) in _transactions.Take(producerId))
         {
-            return;
-        }
-
-        foreach ((string groupId, TopicOffsets topics) in table.Groups)
-        {
-            foreach ((string topic, Dictionary<int, CommittedOffset> partitions) in topics.Topics)
+            if (committed && !(_offsets.Find(key)?.RecordOffset >= offset.RecordOffset))
             {
-                foreach ((int partition, CommittedOffset offset) in partitions)
-                {
-                    if (_offsets.Find(groupId, topic, partition) is not { } present || present.RecordOffset < offset.RecordOffset)
-                    {
-                        _offsets.Set(groupId, topic, partition, offset);
-                    }
-                }
+                _offsets.Set(key, offset);
             }
         }
     }
@@ -67,7 +57,7 @@ internal sealed partial class CommittedOffsets(GroupCoordinatorConfig config, Gr
     /// <summary>Commits the offsets of a request whose sender may commit.</summary>
     public OffsetCommitResponse Commit(OffsetCommitRequest request, Turn turn)
     {
-        long expires = request.RetentionTimeMs < 0 ? CommittedOffset.NoTimestamp : turn.NowMs + request.RetentionTimeMs;
+        long expires = request.RetentionTimeMs < 0 ? OffsetCommitRecord.NoExpiry : turn.NowMs + request.RetentionTimeMs;
         var response = new OffsetCommitResponse();
         int committed = 0;
         foreach (OffsetCommitRequest.OffsetCommitRequestTopic topic in request.Topics)
@@ -94,7 +84,7 @@ internal sealed partial class CommittedOffsets(GroupCoordinatorConfig config, Gr
         Turn turn)
     {
         string metadata = partition.CommittedMetadata ?? "";
-        if (metadata.Length > config.OffsetMetadataMaxBytes)
+        if (metadata.Length > maxMetadataLength)
         {
             return ErrorCode.OffsetMetadataTooLarge;
         }

@@ -1,51 +1,40 @@
-using System.Diagnostics.CodeAnalysis;
+using Compat.Coordination.Runtime;
 
 namespace Compat.Coordination.Groups.Offsets;
+
+/// <summary>Identifies a committed offset.</summary>
+internal readonly record struct OffsetKey(string Group, string Topic, int Partition);
 
 /// <summary>Offsets by group, topic and partition.</summary>
 internal sealed class OffsetTable
 {
-    private readonly Dictionary<string, TopicOffsets> _groups = [];
+    private readonly Dictionary<string, Dictionary<string, Dictionary<int, CommittedOffset>>> _groups = [];
 
-    /// <summary>All groups that have offsets.</summary>
-    public IReadOnlyDictionary<string, TopicOffsets> Groups => _groups;
+    /// <summary>The offsets of all groups.</summary>
+    public IEnumerable<(OffsetKey Key, CommittedOffset Offset)> All => _groups.Keys.SelectMany(OfGroup);
 
-    /// <summary>Offsets in the table.</summary>
-    public int Count { get; private set; }
+    /// <summary>The offsets of a group, topic by topic.</summary>
+    public IEnumerable<(OffsetKey Key, CommittedOffset Offset)> OfGroup(string groupId) =>
+        _groups.GetValueOrDefault(groupId)?.Keys.SelectMany(topic => Of(groupId, topic)) ?? [];
 
-    /// <summary>The offsets of a group; false when it has none.</summary>
-    public bool TryGet(string groupId, [NotNullWhen(true)] out TopicOffsets? topics) => _groups.TryGetValue(groupId, out topics);
+    /// <summary>The offsets of all groups for a topic.</summary>
+    public IEnumerable<(OffsetKey Key, CommittedOffset Offset)> OfTopic(string topic) => _groups.Keys.SelectMany(groupId => Of(groupId, topic));
 
     /// <summary>The offset of a partition, or null.</summary>
-    public CommittedOffset? Find(string groupId, string topic, int partition) =>
-        _groups.TryGetValue(groupId, out TopicOffsets? topics) ? topics.Find(topic, partition) : null;
+    public CommittedOffset? Find(OffsetKey key) => _groups.GetValueOrDefault(key.Group)?.GetValueOrDefault(key.Topic)?.GetValueOrDefault(key.Partition);
 
     /// <summary>Sets the offset of a partition.</summary>
-    public void Set(string groupId, string topic, int partition, CommittedOffset offset)
-    {
-        if (!_groups.TryGetValue(groupId, out TopicOffsets? topics))
-        {
-            _groups.Add(groupId, topics = new TopicOffsets());
-        }
+    public void Set(OffsetKey key, CommittedOffset offset) => _groups.GetOrAdd(key.Group).GetOrAdd(key.Topic)[key.Partition] = offset;
 
-        if (topics.Set(topic, partition, offset))
+    /// <summary>Removes the offset of a partition, if there is one.</summary>
+    public void Remove(OffsetKey key)
+    {
+        if (_groups.TryGetValue(key.Group, out var topics) && topics.RemoveNested(key.Topic, key.Partition) && topics.Count == 0)
         {
-            Count++;
+            _groups.Remove(key.Group);
         }
     }
 
-    /// <summary>Takes the offset of a partition out, if there is one.</summary>
-    public void Remove(string groupId, string topic, int partition)
-    {
-        if (!_groups.TryGetValue(groupId, out TopicOffsets? topics) || !topics.Remove(topic, partition))
-        {
-            return;
-        }
-
-        Count--;
-        if (topics.IsEmpty)
-        {
-            _groups.Remove(groupId);
-        }
-    }
+    private IEnumerable<(OffsetKey Key, CommittedOffset Offset)> Of(string groupId, string topic) =>
+        _groups[groupId].GetValueOrDefault(topic)?.Select(entry => (new OffsetKey(groupId, topic, entry.Key), entry.Value)) ?? [];
 }

@@ -1,85 +1,46 @@
+using Compat.Coordination.Runtime;
+
 namespace Compat.Coordination.Groups.Offsets;
 
-/// <summary>Offsets committed in transactions that have not ended, by producer, and which partitions they make unstable.</summary>
+/// <summary>The offsets of open transactions, indexed by partition and by producer id.</summary>
 internal sealed class OpenTransactionOffsets
 {
-    private readonly Dictionary<long, OffsetTable> _producers = [];
-    private readonly Dictionary<(string Group, string Topic, int Partition), HashSet<long>> _open = [];
+    private readonly Dictionary<OffsetKey, Dictionary<long, CommittedOffset>> _offsets = [];
+    private readonly Dictionary<long, HashSet<OffsetKey>> _keys = [];
+
+    /// <summary>The offsets of all open transactions.</summary>
+    public IEnumerable<(OffsetKey Key, CommittedOffset Offset)> All => _offsets.SelectMany(entry => entry.Value.Values.Select(offset => (entry.Key, offset)));
 
     /// <summary>Adds an offset to a producer's transaction.</summary>
-    public void Add(long producerId, string groupId, string topic, int partition, CommittedOffset offset)
+    public void Add(long producerId, OffsetKey key, CommittedOffset offset)
     {
-        if (!_producers.TryGetValue(producerId, out OffsetTable? table))
-        {
-            _producers.Add(producerId, table = new OffsetTable());
-        }
-
-        table.Set(groupId, topic, partition, offset);
-        if (!_open.TryGetValue((groupId, topic, partition), out HashSet<long>? producers))
-        {
-            _open.Add((groupId, topic, partition), producers = []);
-        }
-
-        producers.Add(producerId);
+        _offsets.GetOrAdd(key)[producerId] = offset;
+        _keys.GetOrAdd(producerId).Add(key);
     }
 
-    /// <summary>Whether a transaction that has not ended holds an offset of the partition.</summary>
-    public bool Contains(string groupId, string topic, int partition) => _open.ContainsKey((groupId, topic, partition));
+    /// <summary>Whether an open transaction has an offset for the partition.</summary>
+    public bool Contains(OffsetKey key) => _offsets.ContainsKey(key);
 
-    /// <summary>Whether a transaction that has not ended holds an offset of the group.</summary>
-    public bool Contains(string groupId) => _open.Keys.Any(key => key.Group == groupId);
+    /// <summary>The partitions of a group that have offsets in open transactions.</summary>
+    public IEnumerable<OffsetKey> KeysOf(string groupId) => _offsets.Keys.Where(key => key.Group == groupId);
 
-    /// <summary>The partitions of a group that open transactions hold offsets of.</summary>
-    public List<(string Topic, int Partition)> PartitionsOf(string groupId) =>
-        [.. _open.Keys.Where(key => key.Group == groupId).Select(key => (key.Topic, key.Partition))];
+    /// <summary>Removes the offsets of a partition from all transactions.</summary>
+    public void Remove(OffsetKey key) => _offsets.Remove(key);
 
-    /// <summary>All partitions with offsets in open transactions, with those offsets.</summary>
-    public IEnumerable<(string Group, string Topic, int Partition, CommittedOffset Offset)> All() =>
-        from entry in _open
-        from producer in entry.Value
-        let offset = _producers[producer].Find(entry.Key.Group, entry.Key.Topic, entry.Key.Partition)
-        select (entry.Key.Group, entry.Key.Topic, entry.Key.Partition, offset);
-
-    /// <summary>Forgets the offsets of a partition: it was deleted.</summary>
-    public void Remove(string groupId, string topic, int partition)
+    /// <summary>Removes and returns the offsets of a producer's transaction.</summary>
+    public List<(OffsetKey Key, CommittedOffset Offset)> Take(long producerId)
     {
-        if (_open.Remove((groupId, topic, partition), out HashSet<long>? producers))
+        List<(OffsetKey, CommittedOffset)> taken = [];
+        foreach (OffsetKey key in _keys.Remove(producerId, out HashSet<OffsetKey>? keys) ? keys : [])
         {
-            foreach (long producer in producers)
+            // A tombstone may have removed it.
+            if (_offsets.GetValueOrDefault(key)?.GetValueOrDefault(producerId) is { } offset)
             {
-                _producers[producer].Remove(groupId, topic, partition);
-            }
-        }
-    }
-
-    /// <summary>Takes out what a producer's transaction holds; null when it holds nothing here.</summary>
-    public OffsetTable? Take(long producerId)
-    {
-        if (!_producers.Remove(producerId, out OffsetTable? table))
-        {
-            return null;
-        }
-
-        foreach ((string groupId, TopicOffsets topics) in table.Groups)
-        {
-            foreach ((string topic, Dictionary<int, CommittedOffset> partitions) in topics.Topics)
-            {
-                foreach (int partition in partitions.Keys)
-                {
-                    Close(groupId, topic, partition, producerId);
-                }
+                taken.Add((key, offset));
+                _offsets.RemoveNested(key, producerId);
             }
         }
 
-        return table;
-    }
-
-    private void Close(string groupId, string topic, int partition, long producerId)
-    {
-        if (_open.TryGetValue((groupId, topic, partition), out HashSet<long>? producers) &&
-            producers.Remove(producerId) && producers.Count == 0)
-        {
-            _open.Remove((groupId, topic, partition));
-        }
+        return taken;
     }
 }

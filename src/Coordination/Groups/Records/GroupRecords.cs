@@ -15,48 +15,34 @@ internal static class GroupRecords
         var kind = (GroupRecordKind)reader.ReadInt16();
         return kind switch
         {
-            GroupRecordKind.LegacyOffsetCommit or GroupRecordKind.OffsetCommit => ReadOffsetCommit(ref reader, value),
-            GroupRecordKind.GroupMetadata => ReadGroupMetadata(ref reader, value),
-            GroupRecordKind.ConsumerGroupMetadata =>
-                GroupRecord<ConsumerGroupMetadataKey, ConsumerGroupMetadataValue>.Read(kind, reader, value),
-            GroupRecordKind.ConsumerGroupPartitionMetadata =>
-                GroupRecord<ConsumerGroupPartitionMetadataKey, ConsumerGroupPartitionMetadataValue>.Read(kind, reader, value),
-            GroupRecordKind.ConsumerGroupMemberMetadata =>
-                GroupRecord<ConsumerGroupMemberMetadataKey, ConsumerGroupMemberMetadataValue>.Read(kind, reader, value),
-            GroupRecordKind.ConsumerGroupTargetAssignmentMetadata =>
-                GroupRecord<ConsumerGroupTargetAssignmentMetadataKey, ConsumerGroupTargetAssignmentMetadataValue>.Read(kind, reader, value),
-            GroupRecordKind.ConsumerGroupTargetAssignmentMember =>
-                GroupRecord<ConsumerGroupTargetAssignmentMemberKey, ConsumerGroupTargetAssignmentMemberValue>.Read(kind, reader, value),
-            GroupRecordKind.ConsumerGroupCurrentMemberAssignment =>
-                GroupRecord<ConsumerGroupCurrentMemberAssignmentKey, ConsumerGroupCurrentMemberAssignmentValue>.Read(kind, reader, value),
-            GroupRecordKind.ConsumerGroupRegularExpression =>
-                GroupRecord<ConsumerGroupRegularExpressionKey, ConsumerGroupRegularExpressionValue>.Read(kind, reader, value),
-            GroupRecordKind.ShareGroupMemberMetadata =>
-                GroupRecord<ShareGroupMemberMetadataKey, ShareGroupMemberMetadataValue>.Read(kind, reader, value),
-            GroupRecordKind.ShareGroupMetadata =>
-                GroupRecord<ShareGroupMetadataKey, ShareGroupMetadataValue>.Read(kind, reader, value),
-            GroupRecordKind.ShareGroupTargetAssignmentMetadata =>
-                GroupRecord<ShareGroupTargetAssignmentMetadataKey, ShareGroupTargetAssignmentMetadataValue>.Read(kind, reader, value),
-            GroupRecordKind.ShareGroupTargetAssignmentMember =>
-                GroupRecord<ShareGroupTargetAssignmentMemberKey, ShareGroupTargetAssignmentMemberValue>.Read(kind, reader, value),
-            GroupRecordKind.ShareGroupCurrentMemberAssignment =>
-                GroupRecord<ShareGroupCurrentMemberAssignmentKey, ShareGroupCurrentMemberAssignmentValue>.Read(kind, reader, value),
-            GroupRecordKind.ShareGroupStatePartitionMetadata =>
-                GroupRecord<ShareGroupStatePartitionMetadataKey, ShareGroupStatePartitionMetadataValue>.Read(kind, reader, value),
-            GroupRecordKind.StreamsGroupMetadata =>
-                GroupRecord<StreamsGroupMetadataKey, StreamsGroupMetadataValue>.Read(kind, reader, value),
-            GroupRecordKind.StreamsGroupMemberMetadata =>
-                GroupRecord<StreamsGroupMemberMetadataKey, StreamsGroupMemberMetadataValue>.Read(kind, reader, value),
-            GroupRecordKind.StreamsGroupTargetAssignmentMetadata =>
-                GroupRecord<StreamsGroupTargetAssignmentMetadataKey, StreamsGroupTargetAssignmentMetadataValue>.Read(kind, reader, value),
-            GroupRecordKind.StreamsGroupTargetAssignmentMember =>
-                GroupRecord<StreamsGroupTargetAssignmentMemberKey, StreamsGroupTargetAssignmentMemberValue>.Read(kind, reader, value),
-            GroupRecordKind.StreamsGroupCurrentMemberAssignment =>
-                GroupRecord<StreamsGroupCurrentMemberAssignmentKey, StreamsGroupCurrentMemberAssignmentValue>.Read(kind, reader, value),
-            GroupRecordKind.StreamsGroupTopology =>
-                GroupRecord<StreamsGroupTopologyKey, StreamsGroupTopologyValue>.Read(kind, reader, value),
+            // The legacy kind has the same key, and its value is version 0 of the current one.
+            GroupRecordKind.LegacyOffsetCommit or GroupRecordKind.OffsetCommit => new OffsetCommitRecord(OffsetCommitKey.Read(ref reader, 0), Value<OffsetCommitValue>()),
+            GroupRecordKind.GroupMetadata => new GroupMetadataRecord(GroupMetadataKey.Read(ref reader, 0), Value<GroupMetadataValue>()),
+            GroupRecordKind.ConsumerGroupMetadata => OfGroup(kind, reader, Value<ConsumerGroupMetadataValue>()),
+            GroupRecordKind.ConsumerGroupPartitionMetadata => OfGroup(kind, reader, Value<ConsumerGroupPartitionMetadataValue>()),
+            GroupRecordKind.ConsumerGroupMemberMetadata => Named(kind, reader, Value<ConsumerGroupMemberMetadataValue>()),
+            GroupRecordKind.ConsumerGroupCurrentMemberAssignment => Named(kind, reader, Value<ConsumerGroupCurrentMemberAssignmentValue>()),
+            GroupRecordKind.ConsumerGroupRegularExpression => Named(kind, reader, Value<ConsumerGroupRegularExpressionValue>()),
+            GroupRecordKind.ShareGroupMemberMetadata => Named(kind, reader, Value<ShareGroupMemberMetadataValue>()),
+            GroupRecordKind.ShareGroupMetadata => OfGroup(kind, reader, Value<ShareGroupMetadataValue>()),
+            GroupRecordKind.ShareGroupCurrentMemberAssignment => Named(kind, reader, Value<ShareGroupCurrentMemberAssignmentValue>()),
+            GroupRecordKind.ShareGroupStatePartitionMetadata => OfGroup(kind, reader, Value<ShareGroupStatePartitionMetadataValue>()),
+            GroupRecordKind.StreamsGroupMetadata => OfGroup(kind, reader, Value<StreamsGroupMetadataValue>()),
+            GroupRecordKind.StreamsGroupMemberMetadata => Named(kind, reader, Value<StreamsGroupMemberMetadataValue>()),
+            GroupRecordKind.StreamsGroupTargetAssignmentMember => Named(kind, reader, Value<StreamsGroupTargetAssignmentMemberValue>()),
+            GroupRecordKind.StreamsGroupCurrentMemberAssignment => Named(kind, reader, Value<StreamsGroupCurrentMemberAssignmentValue>()),
+            GroupRecordKind.StreamsGroupTopology => OfGroup(kind, reader, Value<StreamsGroupTopologyValue>()),
+
+            // Kinds with the same layout share the message of consumer groups.
+            GroupRecordKind.ConsumerGroupTargetAssignmentMetadata or GroupRecordKind.ShareGroupTargetAssignmentMetadata or GroupRecordKind.StreamsGroupTargetAssignmentMetadata =>
+                OfGroup(kind, reader, Value<ConsumerGroupTargetAssignmentMetadataValue>()),
+            GroupRecordKind.ConsumerGroupTargetAssignmentMember or GroupRecordKind.ShareGroupTargetAssignmentMember =>
+                Named(kind, reader, Value<ConsumerGroupTargetAssignmentMemberValue>()),
             _ => null,
         };
+
+        T? Value<T>()
+            where T : class, IWireMessage<T> => CoordinatorRecord.ReadValue<T>(value);
     }
 
     /// <summary>The deletion of a committed offset.</summary>
@@ -66,40 +52,12 @@ internal static class GroupRecords
     /// <summary>The deletion of a group.</summary>
     public static GroupMetadataRecord GroupTombstone(string groupId) => new(new GroupMetadataKey { Group = groupId }, null);
 
-    private static OffsetCommitRecord ReadOffsetCommit(ref WireReader reader, ReadOnlyMemory<byte>? value)
+    private static GroupRecord OfGroup(GroupRecordKind kind, WireReader reader, IWireMessage? value) =>
+        new(kind, ConsumerGroupMetadataKey.Read(ref reader, 0).GroupId, null, value);
+
+    private static GroupRecord Named(GroupRecordKind kind, WireReader reader, IWireMessage? value)
     {
-        // The legacy kind has the same key and its values are version 0 and 1 of the current one's.
-        var key = OffsetCommitKey.Read(ref reader, 0);
-        if (value is not { } bytes)
-        {
-            return new OffsetCommitRecord(key, null);
-        }
-
-        var valueReader = new WireReader(bytes);
-        short version = ReadVersion(ref valueReader, OffsetCommitValue.MaxVersion, "OffsetCommitValue");
-        return new OffsetCommitRecord(key, OffsetCommitValue.Read(ref valueReader, version));
-    }
-
-    private static GroupMetadataRecord ReadGroupMetadata(ref WireReader reader, ReadOnlyMemory<byte>? value)
-    {
-        var key = GroupMetadataKey.Read(ref reader, 0);
-        if (value is not { } bytes)
-        {
-            return new GroupMetadataRecord(key, null);
-        }
-
-        var valueReader = new WireReader(bytes);
-        short version = ReadVersion(ref valueReader, GroupMetadataValue.MaxVersion, "GroupMetadataValue");
-        return new GroupMetadataRecord(key, GroupMetadataValue.Read(ref valueReader, version));
-    }
-
-    /// <summary>Reads the version of a value.</summary>
-    /// <exception cref="WireFormatException">It is not known.</exception>
-    internal static short ReadVersion(ref WireReader reader, short newest, string name)
-    {
-        short version = reader.ReadInt16();
-        return version >= 0 && version <= newest
-            ? version
-            : throw new WireFormatException($"{name} has version {version}; 0 to {newest} are known.");
+        var key = ConsumerGroupMemberMetadataKey.Read(ref reader, 0);
+        return new GroupRecord(kind, key.GroupId, key.MemberId, value);
     }
 }

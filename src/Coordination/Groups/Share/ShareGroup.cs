@@ -1,8 +1,9 @@
 using Compat.Coordination.Groups.Assigned;
 using Compat.Coordination.Groups.Assignors;
-using Compat.Coordination.Groups.Consumer;
-using Compat.Coordination.Groups.Offsets;
+using Compat.Coordination.Groups.Common;
+using Compat.Coordination.Groups.Records;
 using Compat.Coordination.Runtime;
+using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -10,53 +11,112 @@ using Compat.Wire.Messages;
 namespace Compat.Coordination.Groups.Share;
 
 /// <summary>
-/// A group whose members share the records of a partition (KIP-932). Nobody waits for anybody: a member reads what it is given at once, and who has which
-/// record the leaders of the partitions know.
+/// A group whose members share the records of a partition (KIP-932). A member reads its partitions as soon as they are assigned, and the partitions' leaders
+/// track which member has which record.
 /// </summary>
-internal sealed partial class ShareGroup : AssignedGroup<Uuid, ShareMember>
+internal sealed class ShareGroup(string groupId, Func<ShareGroupConfig> config, GroupEnvironment environment, ShareProgress progress)
+    : SubscribedGroup<ShareMember>(groupId, Kinds, environment)
 {
-    /// <summary>The name of the kind.</summary>
+    /// <summary>The name of the group type.</summary>
     public const string Type = "share";
 
-    private readonly SubscriptionTable _subscriptions = new();
-    private readonly ShareProgress _progress;
-    private MetadataImage? _image;
+    private static readonly AssignedGroupType Kinds = new(
+        Type,
+        GroupRecordKind.ShareGroupMetadata,
+        GroupRecordKind.ShareGroupMemberMetadata,
+        GroupRecordKind.ShareGroupTargetAssignmentMetadata,
+        GroupRecordKind.ShareGroupTargetAssignmentMember,
+        GroupRecordKind.ShareGroupCurrentMemberAssignment);
 
-    // The topics that members have subscribed to, as they were last; no id for one that did not exist.
-    private Dictionary<string, Uuid> _topics = [];
-
-    // Those that were created since then, until they are assigned.
+    // The topics that were created after members subscribed to their names, until they are assigned.
     private readonly HashSet<Uuid> _newTopics = [];
 
-    /// <summary>A group without members.</summary>
-    /// <param name="groupId">The group's id.</param>
-    /// <param name="environment">What it shares with the coordinator's other groups.</param>
-    /// <param name="progress">Where its progress is kept.</param>
-    public ShareGroup(string groupId, GroupEnvironment environment, ShareProgress progress)
-        : base(groupId, environment)
-    {
-        _progress = progress;
-    }
-
-    /// <inheritdoc/>
-    public override string TypeName => Type;
-
-    /// <inheritdoc/>
-    public override string ProtocolTypeName => Type;
+    // The ids of the subscribed topics at the last refresh; zero for one that did not exist.
+    private Dictionary<string, Uuid> _topics = [];
 
     /// <inheritdoc/>
     public override string StateName => IsEmpty ? "Empty" : "Stable";
 
-    /// <summary>The group has no offsets of the usual kind.</summary>
-    public override OffsetExpiry Expiry => OffsetExpiry.Never;
+    /// <summary>A share group has no committed offsets, and does not expire.</summary>
+    public override long? RetentionStartMs => null;
 
-    private ShareGroupConfig Config => Environment.ConfigOf(GroupId).Share;
+    private ShareGroupConfig Config => config();
 
-    private MetadataImage Image => _image ?? Environment.Metadata.Image;
+    private PartitionSet<Uuid> AllTargets => Members.Aggregate(PartitionSet<Uuid>.Empty, (all, member) => all.Union(TargetOf(member.MemberId)));
 
-    /// <inheritdoc/>
-    public override bool IsSubscribedTo(string topic) =>
-        _subscriptions.Distinct.Any(subscription => subscription.Names.AsSpan().BinarySearch(topic, StringComparer.Ordinal) >= 0);
+    /// <summary>The record that creates a group.</summary>
+    public static GroupRecord NewGroupRecord(string groupId) => new(Kinds.Epoch, groupId, null, new ShareGroupMetadataValue { Epoch = 1 });
+
+    /// <summary>ShareGroupHeartbeat. One without changes in a stable group writes nothing.</summary>
+    public ShareGroupHeartbeatResponse Heartbeat(in GroupCall<ShareGroupHeartbeatRequest> call, Turn turn)
+    {
+        ShareGroupHeartbeatRequest request = call.Request;
+        if (request.MemberEpoch < Holding<Uuid>.JoinEpoch)
+        {
+            ApiError refusal = Leave(request.MemberId, null, request.MemberEpoch, turn);
+            return refusal.IsError ? request.Refuse(refusal) : new() { MemberId = request.MemberId, MemberEpoch = request.MemberEpoch };
+        }
+
+        ApiError error = Admit(request.MemberId, null, request.MemberEpoch, Config.MaxSize, OwnedReport<Uuid>.Nothing, out ShareMember? known);
+        if (error.IsError)
+        {
+            return request.Refuse(error);
+        }
+
+        ShareGroupMemberMetadataValue? metadata = ShareMember.MetadataAfter(known?.Metadata, call);
+        bool hasChanged = metadata is not null && known?.Metadata.SubscribedTopicNames.SequenceEqual(metadata.SubscribedTopicNames) != true;
+        if (TryStore(request.MemberId, known, metadata, turn) is not { } member)
+        {
+            return request.Refuse(TooLarge("subscription", turn));
+        }
+
+        PartitionSet<Uuid> had = member.Holding.Assigned;
+        UpdateTargets(hasChanged, turn);
+        if (!member.Holding.IsSettledIn(TargetEpoch))
+        {
+            Reconcile(member, TargetOf(member.MemberId), OwnedReport<Uuid>.Nothing, turn);
+        }
+
+        Touch(member, turn);
+        PartitionSet<Uuid> assigned = member.Holding.Assigned;
+        return new ShareGroupHeartbeatResponse
+        {
+            MemberId = member.MemberId,
+            MemberEpoch = member.Holding.Epoch,
+            HeartbeatIntervalMs = HeartbeatIntervalMs(member, Config.HeartbeatIntervalMs, turn),
+            Assignment = request.MemberEpoch != Holding<Uuid>.JoinEpoch && assigned.Equals(had) ? null : new()
+            {
+                TopicPartitions = assigned.ToList<ShareGroupHeartbeatResponse.TopicPartitions>((topicId, partitions) => new() { TopicId = topicId, Partitions = partitions }),
+            },
+        };
+    }
+
+    /// <summary>The group as ShareGroupDescribe shows it.</summary>
+    public ShareGroupDescribeResponse.DescribedGroup Describe() => new()
+    {
+        GroupId = GroupId,
+        GroupState = StateName,
+        GroupEpoch = Epoch,
+        AssignmentEpoch = TargetEpoch,
+        AssignorName = SharedAssignor.Name,
+        Members = [.. Members.Select(member => new ShareGroupDescribeResponse.Member
+        {
+            MemberId = member.MemberId,
+            RackId = member.RackId,
+            MemberEpoch = member.Holding.Epoch,
+            ClientId = member.Metadata.ClientId,
+            ClientHost = member.Metadata.ClientHost,
+            SubscribedTopicNames = [.. member.Subscription.Names],
+            Assignment = new()
+            {
+                TopicPartitions = Named<ShareGroupDescribeResponse.TopicPartitions>(
+                    member.Holding.Assigned, Image.Topics, (topic, partitions) => new() { TopicId = topic.Id, TopicName = topic.Name, Partitions = partitions }),
+            },
+        })],
+    };
+
+    /// <summary>Completes the assignment of a group that was created without members.</summary>
+    public void SettleEmpty(Turn turn) => turn.Append(TargetEpochRecord(turn.NowMs));
 
     /// <inheritdoc/>
     public override ErrorCode ValidateCommit(OffsetCommitRequest request, short apiVersion, bool isTransactional) => ErrorCode.GroupIdNotFound;
@@ -71,116 +131,78 @@ internal sealed partial class ShareGroup : AssignedGroup<Uuid, ShareMember>
     public override void ResumeAfterLoad(Turn turn)
     {
         base.ResumeAfterLoad(turn);
-        NoteTopics();
+        Refresh(turn);
+    }
+
+    /// <inheritdoc/>
+    public override void Apply(GroupRecord record)
+    {
+        if (record.Kind == Kinds.Epoch)
+        {
+            (Epoch, MetadataHash) = record.Value is ShareGroupMetadataValue value ? (value.Epoch, value.MetadataHash) : default;
+        }
+        else
+        {
+            base.Apply(record);
+        }
     }
 
     /// <inheritdoc/>
     protected override int SessionTimeoutMs(ShareMember member) => Config.SessionTimeoutMs;
 
     /// <inheritdoc/>
-    protected override ShareMember NewMember(string memberId)
-    {
-        ShareMember? member = null;
-        return member = new ShareMember(memberId)
-        {
-            Session = new MemberTimer(turn => SessionEnded(member!, turn)),
-            Rebalance = new MemberTimer(_ => { }),
-        };
-    }
-
-    /// <inheritdoc/>
-    protected override bool IsFree(ShareMember member, Uuid topicId, int partition) => true;
-
-    /// <inheritdoc/>
-    protected override int? SinceOf(ShareMember member, Uuid topicId, string topic, int partition) => null;
-
-    /// <inheritdoc/>
     protected override void CountRebalance() => Environment.Metrics.CountShareGroupRebalance();
 
-    /// <summary>Notes that a group that was made without members is assigned: nobody waits for anything.</summary>
-    public void SettleEmpty(Turn turn) => turn.Append(TargetEpochRecord(Epoch, turn.NowMs));
+    /// <inheritdoc/>
+    protected override PartitionSet<Uuid> Exclusive(PartitionSet<Uuid> partitions) => PartitionSet<Uuid>.Empty;
 
-    /// <summary>Assigns when members or topics have changed.</summary>
-    private void Follow(bool hasChanged, Turn turn)
+    /// <summary>Finds the topics that were created after members subscribed to their names.</summary>
+    protected override void Refresh(Turn turn)
     {
-        MetadataImage image = Environment.Metadata.Image;
-        if (hasChanged || !ReferenceEquals(_image?.Topics, image.Topics))
-        {
-            bool isFirstAfterLoad = _image is null;
-            _image = image;
-            NoteTopics();
-            if (hasChanged || HashOfTopics() != _metadataHash || (isFirstAfterLoad && Epoch == TargetEpoch && HasUnassignedPartitions()))
-            {
-                RaiseEpoch(turn);
-            }
-        }
-
-        if (IsAssignmentDue(turn))
-        {
-            Assign(turn);
-        }
+        Dictionary<string, Uuid> before = _topics;
+        _topics = Subscriptions.Distinct.SelectMany(subscription => subscription.Names).Distinct()
+            .ToDictionary(name => name, name => Image.Topics.ByName.GetValueOrDefault(name)?.Id ?? Uuid.Zero);
+        _newTopics.UnionWith(_topics.Where(topic => topic.Value != Uuid.Zero && before.GetValueOrDefault(topic.Key, topic.Value) != topic.Value).Select(topic => topic.Value));
     }
 
     /// <summary>Kafka's coordinator leaves partitions out until their state is initialized, and may have been replaced before it assigned them.</summary>
-    private bool HasUnassignedPartitions()
+    protected override bool IsFullyAssigned()
     {
-        PartitionSet<Uuid> assigned = AllTargets();
-        return AllTopics().Any(topic => assigned[topic.Id].Length < topic.Partitions.Length);
+        PartitionSet<Uuid> assigned = AllTargets;
+        return AllTopics.All(topic => assigned[topic.Id].Length >= topic.Partitions.Length);
     }
 
-    private PartitionSet<Uuid> AllTargets() => Members.Aggregate(PartitionSet<Uuid>.Empty, (all, member) => all.Union(TargetOf(member.MemberId)));
-
-    private void Assign(Turn turn)
+    /// <inheritdoc/>
+    protected override void Assign(IReadOnlyCollection<MemberSpec> members, ITopicDescriptions topics, Turn turn)
     {
-        var topicIds = new Dictionary<Subscription, IReadOnlyCollection<Uuid>>(ReferenceEqualityComparer.Instance);
-        var members = new List<MemberSpec>(MemberCount);
-        foreach (ShareMember member in Members)
+        if (SetTargets(SharedAssignor.Assign(members, topics), Config.AssignmentIntervalMs, turn))
         {
-            if (!topicIds.TryGetValue(member.Subscription, out IReadOnlyCollection<Uuid>? ids))
-            {
-                topicIds.Add(member.Subscription, ids = [.. TopicsOf(member.Subscription).Select(topic => topic.Id)]);
-            }
-
-            members.Add(new MemberSpec(member.MemberId, null, member.Metadata.RackId, ids, TargetOf(member.MemberId)));
-        }
-
-        if (SetTargets(SharedAssignor.Assign(new GroupSpec(members), new TopicDescriptions(Image), Environment.SharedAssignor), Config.AssignmentIntervalMs, turn))
-        {
-            _progress.Start(AllTargets(), _newTopics.Contains, Epoch, turn);
+            progress.Start(AllTargets, _newTopics.Contains, Epoch, turn);
             _newTopics.Clear();
         }
     }
 
-    /// <summary>Finds the topics that were created after members have subscribed to their names.</summary>
-    private void NoteTopics()
+    /// <inheritdoc/>
+    protected override void DeleteOwnRecords(Turn turn) => progress.Forget(turn);
+
+    /// <inheritdoc/>
+    protected override IWireMessage EpochValue(int epoch) => new ShareGroupMetadataValue { Epoch = epoch, MetadataHash = HashOfTopics() };
+
+    /// <inheritdoc/>
+    protected override IWireMessage HoldingValue(string memberId, Holding<Uuid> holding) => new ShareGroupCurrentMemberAssignmentValue
     {
-        var topics = new Dictionary<string, Uuid>();
-        foreach (string name in _subscriptions.Distinct.SelectMany(subscription => subscription.Names))
-        {
-            Uuid id = Image.Topics.TryGet(name, out TopicImage? topic) ? topic.Id : Uuid.Zero;
-            if (id != Uuid.Zero && _topics.TryGetValue(name, out Uuid before) && before != id)
-            {
-                _newTopics.Add(id);
-            }
+        MemberEpoch = holding.Epoch,
+        PreviousMemberEpoch = holding.PreviousEpoch,
+        State = (sbyte)holding.State,
+        AssignedPartitions = holding.Assigned.ToList<ShareGroupCurrentMemberAssignmentValue.TopicPartitions>(
+            (topicId, partitions) => new() { TopicId = topicId, Partitions = partitions }),
+    };
 
-            topics[name] = id;
-        }
-
-        _topics = topics;
-    }
-
-    private IEnumerable<TopicImage> TopicsOf(Subscription subscription)
+    /// <inheritdoc/>
+    protected override void ApplyHolding(ShareMember member, IWireMessage value)
     {
-        foreach (string name in subscription.Names)
-        {
-            if (Image.Topics.TryGet(name, out TopicImage? topic))
-            {
-                yield return topic;
-            }
-        }
+        var logged = (ShareGroupCurrentMemberAssignmentValue)value;
+        var assigned = PartitionSet<Uuid>.From(logged.AssignedPartitions, topic => (topic.TopicId, topic.Partitions));
+        SetHolding(member, new Holding<Uuid>(logged.MemberEpoch, logged.PreviousMemberEpoch, MemberState.Stable, assigned, PartitionSet<Uuid>.Empty));
     }
-
-    private IEnumerable<TopicImage> AllTopics() => _subscriptions.Distinct.SelectMany(TopicsOf).DistinctBy(topic => topic.Id);
-
-    private long HashOfTopics() => Environment.TopicHashes.Of(AllTopics().OrderBy(topic => topic.Name, StringComparer.Ordinal), Image.Cluster);
 }

@@ -1,19 +1,29 @@
 using Compat.Coordination.Groups.Assigned;
-using Compat.Coordination.Groups.Consumer;
-using Compat.Wire;
+using Compat.Coordination.Groups.Common;
+using Compat.Coordination.Groups.Records;
 using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups.Share;
 
-/// <summary>A member of a share group.</summary>
-internal sealed class ShareMember(string memberId) : AssignedMember<Uuid>(memberId)
+/// <summary>A member of a share group. It has no rebalance timeout, because others may read its partitions at the same time.</summary>
+internal sealed class ShareMember() : SubscribedMember(new ShareGroupMemberMetadataValue())
 {
-    /// <summary>What the member says of itself.</summary>
-    public ShareGroupMemberMetadataValue Metadata { get; set; } = new();
+    public ShareGroupMemberMetadataValue Metadata => (ShareGroupMemberMetadataValue)Logged;
 
-    /// <summary>The topics it reads.</summary>
-    public Subscription Subscription { get; set; } = Subscription.None;
+    public override string? RackId => Metadata.RackId;
 
-    /// <summary>Nobody waits for its partitions: others may read them at the same time.</summary>
-    public override int RebalanceTimeoutMs => int.MaxValue;
+    /// <summary>A member's metadata after a heartbeat; null if it is unchanged.</summary>
+    public static ShareGroupMemberMetadataValue? MetadataAfter(ShareGroupMemberMetadataValue? known, in GroupCall<ShareGroupHeartbeatRequest> call)
+    {
+        ShareGroupHeartbeatRequest request = call.Request;
+        return known is not null && request is { SubscribedTopicNames: null, RackId: null } ? null : MessageBytes.IfChanged(known, new()
+        {
+            RackId = request.RackId ?? known?.RackId,
+            ClientId = call.Context.ClientId,
+            ClientHost = call.Context.ClientHost,
+            SubscribedTopicNames = [.. (request.SubscribedTopicNames ?? known?.SubscribedTopicNames ?? []).Distinct().Order(StringComparer.Ordinal)],
+        });
+    }
+
+    public override Subscription AddTo(SubscriptionTable subscriptions) => subscriptions.Add(Metadata.SubscribedTopicNames, null);
 }

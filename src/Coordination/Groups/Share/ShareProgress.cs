@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Compat.Coordination.Groups.Assigned;
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Records;
 using Compat.Coordination.Runtime;
 using Compat.Coordination.Shares;
@@ -7,7 +7,6 @@ using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging;
-using LoggedProgress = Compat.Coordination.Groups.Records.GroupRecord<Compat.Wire.Messages.ShareGroupStatePartitionMetadataKey, Compat.Wire.Messages.ShareGroupStatePartitionMetadataValue>;
 
 namespace Compat.Coordination.Groups.Share;
 
@@ -15,7 +14,7 @@ namespace Compat.Coordination.Groups.Share;
 /// The partitions for which share coordinators keep the progress of a group: those for which it was begun, is being begun, and is being forgotten. It is
 /// logged apart from the group, and outlives it until everything is forgotten.
 /// </summary>
-internal sealed class ShareProgress(string groupId, GroupEnvironment environment)
+internal sealed partial class ShareProgress(string groupId, GroupEnvironment environment)
 {
     // A group is made in epoch 1, and the first members have it in 2.
     private const int FirstAssignedEpoch = 2;
@@ -35,11 +34,11 @@ internal sealed class ShareProgress(string groupId, GroupEnvironment environment
     private TopicsImage Topics => environment.Metadata.Image.Topics;
 
     /// <summary>Takes over a record.</summary>
-    public void Apply(LoggedProgress record)
+    public void Apply(ShareGroupStatePartitionMetadataValue? value)
     {
-        _starting = SetOf(record.Value?.InitializingTopics);
-        Started = SetOf(record.Value?.InitializedTopics);
-        _forgotten = [.. (record.Value?.DeletingTopics ?? []).Select(topic => topic.TopicId)];
+        _starting = SetOf(value?.InitializingTopics);
+        Started = SetOf(value?.InitializedTopics);
+        _forgotten = [.. (value?.DeletingTopics ?? []).Select(topic => topic.TopicId)];
     }
 
     /// <summary>Resumes what a coordinator before has begun, and finds out whether share coordinators still have what they had.</summary>
@@ -94,24 +93,16 @@ internal sealed class ShareProgress(string groupId, GroupEnvironment environment
     }
 
     /// <summary>Forgets everything: the group is deleted.</summary>
-    public void Forget(Turn turn) => Forget([.. TopicsOf(Started.Union(_starting))], turn);
+    public void Forget(Turn turn) => Forget([.. Started.Union(_starting).Select(topic => topic.Key)], turn);
 
     /// <summary>Whether a partition was added to a topic that members have read. An administrator may have chosen some partitions for a group without members.</summary>
     private static bool IsAdded(ImmutableArray<int> known, int partition, int epoch) => epoch > FirstAssignedEpoch && !known.IsEmpty && partition > known[^1];
 
-    private static IEnumerable<Uuid> TopicsOf(PartitionSet<Uuid> partitions)
-    {
-        foreach (PartitionSet<Uuid>.Entry topic in partitions)
-        {
-            yield return topic.Key;
-        }
-    }
-
     private static PartitionSet<Uuid> SetOf(List<ShareGroupStatePartitionMetadataValue.TopicPartitionsInfo>? topics) =>
-        PartitionSet<Uuid>.From((topics ?? []).Select(topic => (topic.TopicId, (IEnumerable<int>)topic.Partitions)));
+        PartitionSet<Uuid>.From(topics ?? [], topic => (topic.TopicId, topic.Partitions));
 
     /// <summary>All partitions of some topics: the record does not say for which of them there was progress.</summary>
-    private PartitionSet<Uuid> PartitionsOf(IEnumerable<Uuid> topicIds) => PartitionSet<Uuid>.From(topicIds.Select(AllOf));
+    private PartitionSet<Uuid> PartitionsOf(IEnumerable<Uuid> topicIds) => PartitionSet<Uuid>.From(topicIds, AllOf);
 
     private (Uuid TopicId, IEnumerable<int> Partitions) AllOf(Uuid topicId) =>
         (topicId, Enumerable.Range(0, Topics.TryGet(topicId, out TopicImage? topic) ? topic.Partitions.Length : 0));
@@ -123,38 +114,21 @@ internal sealed class ShareProgress(string groupId, GroupEnvironment environment
         started = started.Where((topicId, _) => Exists(topicId));
         ShareGroupStatePartitionMetadataValue? value = starting.IsEmpty && started.IsEmpty && forgotten.IsEmpty ? null : new()
         {
-            InitializingTopics = ToWire(starting),
-            InitializedTopics = ToWire(started),
+            InitializingTopics = starting.ToList(ToWire),
+            InitializedTopics = started.ToList(ToWire),
             DeletingTopics = [.. forgotten.Select(id => new ShareGroupStatePartitionMetadataValue.TopicInfo { TopicId = id, TopicName = NameOf(id) })],
         };
-        return turn.TryAppend(new LoggedProgress(GroupRecordKind.ShareGroupStatePartitionMetadata, groupId, new() { GroupId = groupId }, value));
+        return turn.TryAppend(new GroupRecord(GroupRecordKind.ShareGroupStatePartitionMetadata, groupId, null, value));
     }
 
-    private List<ShareGroupStatePartitionMetadataValue.TopicPartitionsInfo> ToWire(PartitionSet<Uuid> partitions)
-    {
-        var topics = new List<ShareGroupStatePartitionMetadataValue.TopicPartitionsInfo>(partitions.Count);
-        foreach (PartitionSet<Uuid>.Entry topic in partitions)
-        {
-            topics.Add(new() { TopicId = topic.Key, TopicName = NameOf(topic.Key), Partitions = [.. topic.Partitions] });
-        }
-
-        return topics;
-    }
+    private ShareGroupStatePartitionMetadataValue.TopicPartitionsInfo ToWire(Uuid topicId, List<int> partitions) =>
+        new() { TopicId = topicId, TopicName = NameOf(topicId), Partitions = partitions };
 
     private bool Exists(Uuid topicId) => Topics.TryGet(topicId, out _);
 
     private string NameOf(Uuid topicId) => Topics.TryGet(topicId, out TopicImage? topic) ? topic.Name : "";
 
-    private List<SharePartitionId> IdsOf(PartitionSet<Uuid> partitions)
-    {
-        var ids = new List<SharePartitionId>(partitions.PartitionCount);
-        foreach (PartitionSet<Uuid>.Entry topic in partitions)
-        {
-            ids.AddRange(topic.Partitions.Select(partition => new SharePartitionId(groupId, topic.Key, partition)));
-        }
-
-        return ids;
-    }
+    private List<SharePartitionId> IdsOf(PartitionSet<Uuid> partitions) => [.. partitions.Pairs.Select(pair => new SharePartitionId(groupId, pair.Key, pair.Partition))];
 
     /// <summary>Has share coordinators begin the progress in partitions.</summary>
     /// <param name="progress">The group's progress.</param>
@@ -181,7 +155,7 @@ internal sealed class ShareProgress(string groupId, GroupEnvironment environment
 
         public override void Finish(Turn turn)
         {
-            // What was forgotten in the meantime has no progress, and the group that comes next begins it anew.
+            // What was forgotten in the meantime has no progress, and the group that comes next begins it again.
             PartitionSet<Uuid> begun = partitions.Intersect(progress._starting);
             if (!begun.IsEmpty)
             {
@@ -219,7 +193,7 @@ internal sealed class ShareProgress(string groupId, GroupEnvironment environment
                 ShareStateAnswer state = await progress.States.SummarizeAsync(id).WaitAsync(stopped).ConfigureAwait(false);
                 if (state is { ErrorCode: ErrorCode.None, StateEpoch: 0, StartOffset: ShareState.NoStartOffset } && progress.Exists(id.TopicId))
                 {
-                    AssignedGroupLog.ProgressLost(progress.Logger, id.GroupId, id);
+                    LogProgressLost(progress.Logger, id.GroupId, id);
                     state = await progress.States.StartAsync(new ShareStateStart(id, epoch, ShareState.NoStartOffset)).WaitAsync(stopped).ConfigureAwait(false);
                 }
 
@@ -228,11 +202,6 @@ internal sealed class ShareProgress(string groupId, GroupEnvironment environment
                     throw new IOException($"A share coordinator answered {state.ErrorCode}.");
                 }
             }
-        }
-
-        public override void Finish(Turn turn)
-        {
-            // The log says already that there is progress.
         }
     }
 
@@ -257,4 +226,7 @@ internal sealed class ShareProgress(string groupId, GroupEnvironment environment
     private IShareStates States => environment.ShareStates;
 
     private ILogger Logger => environment.Logger;
+
+    [LoggerMessage(LogLevel.Warning, "Share group {Group}: how far it was in {Partition} is lost. It begins again where share.auto.offset.reset says.")]
+    private static partial void LogProgressLost(ILogger logger, string group, SharePartitionId partition);
 }

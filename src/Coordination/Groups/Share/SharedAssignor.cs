@@ -1,4 +1,5 @@
 using Compat.Coordination.Groups.Assignors;
+using Compat.Coordination.Groups.Common;
 using Compat.Wire;
 
 namespace Compat.Coordination.Groups.Share;
@@ -13,10 +14,10 @@ internal static class SharedAssignor
     public const string Name = "simple";
 
     /// <summary>Assigns partitions to members.</summary>
-    public static IReadOnlyDictionary<string, PartitionSet<Uuid>> Assign(GroupSpec group, ITopicDescriptions topics, IPartitionAssignor unshared)
+    public static IReadOnlyDictionary<string, PartitionSet<Uuid>> Assign(IReadOnlyCollection<MemberSpec> group, ITopicDescriptions topics)
     {
-        var assignment = new Dictionary<string, PartitionSet<Uuid>>(unshared.Assign(group, topics).Members);
-        MemberSpec[] idle = [.. group.Members.Where(member => assignment[member.MemberId].IsEmpty).OrderBy(member => member.MemberId, StringComparer.Ordinal)];
+        Dictionary<string, PartitionSet<Uuid>> assignment = new UniformAssignor().Assign(group, topics);
+        MemberSpec[] idle = [.. group.Where(member => assignment[member.MemberId].IsEmpty).OrderBy(member => member.MemberId, StringComparer.Ordinal)];
         if (idle.Length == 0)
         {
             return assignment;
@@ -42,15 +43,9 @@ internal static class SharedAssignor
 
         public PartitionLoads(IEnumerable<PartitionSet<Uuid>> assigned)
         {
-            foreach (PartitionSet<Uuid> partitions in assigned)
+            foreach ((Uuid, int) partition in assigned.SelectMany(partitions => partitions.Pairs))
             {
-                foreach (PartitionSet<Uuid>.Entry topic in partitions)
-                {
-                    foreach (int partition in topic.Partitions)
-                    {
-                        _loads[(topic.Key, partition)] = LoadOf((topic.Key, partition)) + 1;
-                    }
-                }
+                _loads[partition] = LoadOf(partition) + 1;
             }
         }
 
@@ -90,14 +85,11 @@ internal static class SharedAssignor
 
         private (Uuid TopicId, int Partition)? KeptBy(MemberSpec member, int load)
         {
-            foreach (PartitionSet<Uuid>.Entry topic in member.Assigned)
+            foreach ((Uuid TopicId, int) partition in member.Assigned.Pairs)
             {
-                foreach (int partition in topic.Partitions)
+                if (member.SubscribedTopicIds.Contains(partition.TopicId) && _loads.TryGetValue(partition, out int known) && known <= load)
                 {
-                    if (member.SubscribedTopicIds.Contains(topic.Key) && _loads.TryGetValue((topic.Key, partition), out int known) && known <= load)
-                    {
-                        return (topic.Key, partition);
-                    }
+                    return partition;
                 }
             }
 

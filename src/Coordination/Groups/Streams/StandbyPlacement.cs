@@ -6,26 +6,16 @@ namespace Compat.Coordination.Groups.Streams;
 /// Places the copies of states: each in a process of its own, with other tags than those before where there are tags, where the state is already, and else with
 /// who has the fewest. With too few processes there are fewer copies.
 /// </summary>
-internal sealed class StandbyPlacement
+internal sealed class StandbyPlacement(TaskMember[] members, Task[] tasks, TaskWishes wishes)
 {
-    private readonly TaskMember[] _members;
-    private readonly Task[] _tasks;
-    private readonly TaskWishes _wishes;
-    private readonly int[] _loads;
-
-    public StandbyPlacement(TaskMember[] members, Task[] tasks, TaskWishes wishes)
-    {
-        _members = members;
-        _tasks = [.. tasks.Where(task => task.Subtopology.IsStateful)];
-        _wishes = wishes;
-        _loads = new int[members.Length];
-    }
+    private readonly Task[] _tasks = [.. tasks.Where(task => task.Subtopology.IsStateful)];
+    private readonly int[] _loads = new int[members.Length];
 
     /// <summary>Places all copies.</summary>
     public void Place()
     {
-        int processes = _members.Select(member => member.ProcessId).Distinct().Count();
-        int copies = Math.Min(_wishes.StandbyReplicas, processes - 1);
+        int processes = members.Select(member => member.ProcessId).Distinct().Count();
+        int copies = Math.Min(wishes.StandbyReplicas, processes - 1);
         if (copies <= 0)
         {
             return;
@@ -110,13 +100,13 @@ internal sealed class StandbyPlacement
 
     private IEnumerable<int> Candidates(Task task)
     {
-        string[] taken = [.. Others(task).Select(other => _members[other].ProcessId)];
-        return Enumerable.Range(0, _members.Length).Where(member => !taken.Contains(_members[member].ProcessId));
+        string[] taken = [.. Others(task).Select(other => members[other].ProcessId)];
+        return Enumerable.Range(0, members.Length).Where(member => !taken.Contains(members[member].ProcessId));
     }
 
     /// <summary>How often a member has the same tag as another one with the state.</summary>
-    private int SharedTags(Task task, int member) => _wishes.Tags.Sum(tag =>
-        _members[member].Tags.TryGetValue(tag, out string? value) ? Others(task).Count(other => _members[other].Tags.GetValueOrDefault(tag) == value) : 0);
+    private int SharedTags(Task task, int member) => wishes.Tags.Sum(tag =>
+        members[member].Tags.TryGetValue(tag, out string? value) ? Others(task).Count(other => members[other].Tags.GetValueOrDefault(tag) == value) : 0);
 
     private static IEnumerable<int> Others(Task task) => task.Standbys.Append(task.Active).Append(task.WarmUp).Where(member => member >= 0);
 }

@@ -1,3 +1,5 @@
+using Compat.Coordination.Groups.Common;
+
 namespace Compat.Coordination.Groups.Streams;
 
 /// <summary>
@@ -42,21 +44,18 @@ internal sealed class StickyTaskAssignor
         var tasks = _tasks.ToDictionary(task => (task.Subtopology.Id, task.Partition));
         for (int member = 0; member < _members.Length; member++)
         {
-            foreach (PartitionSet<TaskKey>.Entry entry in _members[member].Assigned)
+            foreach ((TaskKey key, int partition) in _members[member].Assigned.Pairs)
             {
-                foreach (int partition in entry.Partitions)
+                if (!tasks.TryGetValue((key.Subtopology, partition), out Task? task))
                 {
-                    if (!tasks.TryGetValue((entry.Key.Subtopology, partition), out Task? task))
-                    {
-                        continue;
-                    }
+                    continue;
+                }
 
-                    task.Holders.Add(member);
-                    if (entry.Key.Role == TaskRole.Active && task.Active == Nobody)
-                    {
-                        task.Active = task.Before = member;
-                        _loads[member]++;
-                    }
+                task.Holders.Add(member);
+                if (key.Role == TaskRole.Active && task.Active == Nobody)
+                {
+                    task.Active = task.Before = member;
+                    _loads[member]++;
                 }
             }
         }

@@ -1,4 +1,5 @@
 using Compat.Coordination.Groups.Assigned;
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
 using Compat.Replication.Metadata;
 using Compat.Wire.Messages;
@@ -16,8 +17,8 @@ internal sealed partial class StreamsGroup
     // Until then a new group waits for more members.
     private long _delayedUntilMs;
 
-    /// <summary>Assigns when members, topics or settings have changed.</summary>
-    private void Follow(bool hasChanged, Turn turn)
+    /// <inheritdoc/>
+    protected override void UpdateTargets(bool hasChanged, Turn turn)
     {
         MetadataImage image = Environment.Metadata.Image;
         if (hasChanged || !ReferenceEquals(_image?.Topics, image.Topics) || !ReferenceEquals(_config, Config))
@@ -137,7 +138,7 @@ internal sealed partial class StreamsGroup
         }
 
         PartitionSet<TaskKey> now = Reachable(member, target);
-        var changing = Each(now.Except(has.Assigned))
+        var changing = now.Except(has.Assigned).Pairs
             .Select(task => (task.Key, task.Partition, Copy: CopyOf(has.Assigned, task.Key, task.Partition)))
             .Where(task => task.Copy is not null)
             .ToArray();
@@ -161,10 +162,10 @@ internal sealed partial class StreamsGroup
     }
 
     /// <summary>What a member can have now of what it is to have. It keeps the copies of tasks that others still process.</summary>
-    private PartitionSet<TaskKey> Reachable(StreamsMember member, PartitionSet<TaskKey> target)
+    protected override PartitionSet<TaskKey> Reachable(StreamsMember member, PartitionSet<TaskKey> target)
     {
         PartitionSet<TaskKey> assigned = member.Holding.Assigned;
-        var waiting = Each(target.Except(assigned))
+        var waiting = target.Except(assigned).Pairs
             .Select(task => (task.Key, task.Partition, Copy: CopyOf(assigned, task.Key, task.Partition)))
             .Where(task => task.Copy is not null && !IsFree(member, task.Key, task.Partition))
             .ToArray();
@@ -190,7 +191,4 @@ internal sealed partial class StreamsGroup
 
     private static PartitionSet<TaskKey> Demoted(PartitionSet<TaskKey> revoking, PartitionSet<TaskKey> target) =>
         target.Where((key, partition) => key.Role != TaskRole.Active && revoking.Contains(new TaskKey(TaskRole.Active, key.Subtopology), partition));
-
-    private static IEnumerable<(TaskKey Key, int Partition)> Each(PartitionSet<TaskKey> tasks) =>
-        tasks.SelectMany(entry => entry.Partitions.Select(partition => (entry.Key, partition)));
 }

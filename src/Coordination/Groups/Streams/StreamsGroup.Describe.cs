@@ -1,3 +1,4 @@
+using Compat.Coordination.Groups.Common;
 using Compat.Replication.Metadata;
 using Compat.Wire.Messages;
 using Assignment = Compat.Wire.Messages.StreamsGroupDescribeResponse.Assignment;
@@ -13,7 +14,7 @@ internal sealed partial class StreamsGroup
     private const string AssignorName = "sticky";
 
     /// <summary>The group with its topology and its members.</summary>
-    public StreamsGroupDescribeResponse.DescribedGroup DescribeMembers() => new()
+    public StreamsGroupDescribeResponse.DescribedGroup Describe() => new()
     {
         GroupId = GroupId,
         GroupState = StateName,

@@ -1,3 +1,4 @@
+using Compat.Coordination.Groups.Common;
 using Compat.Replication.Metadata;
 using Compat.Wire.Messages;
 

@@ -1,4 +1,6 @@
 using Compat.Coordination.Groups.Assigned;
+using Compat.Coordination.Groups.Common;
+using Compat.Coordination.Groups.Records;
 using Compat.Coordination.Runtime;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
@@ -21,36 +23,34 @@ internal sealed partial class StreamsGroup
             return Leave(request, turn);
         }
 
-        OwnedReport<TaskKey> report = ReportOf(request);
-        ApiError error = Admit(call, report, out StreamsMember? predecessor, out StreamsGroupMemberMetadataValue? said);
+        OwnedReport<TaskKey> report = request.MemberEpoch == Holding<TaskKey>.JoinEpoch ? OwnedReport<TaskKey>.Nothing
+            : new(request.ActiveTasks is null ? null : TaskSets.Owned(request), IsFinal: false);
+        ApiError error = Admit(request.MemberId, request.InstanceId, request.MemberEpoch, Config.MaxSize, report, out StreamsMember? known);
+        error = error.IsError ? error : request.MemberEpoch == Holding<TaskKey>.JoinEpoch ? CheckTopology(request.Topology!) : CheckTasks(known!, report);
         if (error.IsError)
         {
-            return StreamsHeartbeat.Refuse(error);
+            return StreamsHeartbeat.Refuse(request, error);
         }
 
         bool wasEmpty = IsEmpty;
         Topology? sent = request.Topology is null || _topology is not null ? null : Topology.From(request.Topology);
-        StreamsGroupMemberMetadataValue? before = (predecessor ?? Find(request.MemberId))?.Metadata;
-        if ((sent is not null && !turn.TryAppend(TopologyRecord(sent.Value)))
-            || (said is not null && !TryTakeOver(request.MemberId, predecessor, said, turn)))
+        StreamsGroupMemberMetadataValue? before = known?.Metadata;
+        StreamsGroupMemberMetadataValue? metadata = StreamsMemberMetadata.After(before, call);
+        if ((sent is not null && !turn.TryAppend(Record(GroupRecordKind.StreamsGroupTopology, null, sent.Value)))
+            || TryStore(request.MemberId, known, metadata, turn) is not { } member)
         {
-            return StreamsHeartbeat.Refuse(new ApiError(
-                ErrorCode.InvalidRequest, $"The topology or the member is larger than the {turn.MaxRecordBytes} bytes that a group's record may have."));
+            return StreamsHeartbeat.Refuse(request, TooLarge("topology or the member", turn));
         }
 
-        StreamsMember member = Find(request.MemberId)!;
         if (wasEmpty)
         {
             Delay(turn);
         }
 
-        bool hasChanged = before is null || (said is not null && !(member.InstanceId is not null && StreamsMemberMetadata.IsAssignedAlike(before, said)));
+        bool hasChanged = before is null || (metadata is not null && !(member.InstanceId is not null && StreamsMemberMetadata.IsAssignedAlike(before, metadata)));
         hasChanged |= TakeOffsets(member, request, call.Context.ApiVersion) && CanMoveWarmTasks();
         Holding<TaskKey> had = member.Holding;
-        NoteReport(member, report);
-        Advance(member, hasChanged, report, turn);
-        NoteTold(member, report.IsFinal ? PartitionSet<TaskKey>.Empty : had.Assigned, turn);
-        Touch(member, turn);
+        Beat(member, hasChanged, report, turn);
         _shutdownBy ??= request.ShutdownApplication ? member.MemberId : null;
         bool hasMoved = before?.UserEndpoint?.Host != member.Metadata.UserEndpoint?.Host || before?.UserEndpoint?.Port != member.Metadata.UserEndpoint?.Port;
         if (hasMoved || (member.Metadata.UserEndpoint is not null && !had.Assigned.Equals(member.Holding.Assigned)))
@@ -75,63 +75,21 @@ internal sealed partial class StreamsGroup
         }
     }
 
-    private static OwnedReport<TaskKey> ReportOf(StreamsGroupHeartbeatRequest request) =>
-        request.MemberEpoch == Holding<TaskKey>.JoinEpoch ? OwnedReport<TaskKey>.Nothing
-        : request.ActiveTasks is null ? default
-        : new OwnedReport<TaskKey>(TaskSets.Owned(request), IsFinal: false);
-
-    private StreamsMember? Find(string memberId) => TryGet(memberId, out StreamsMember? member) ? member : null;
-
-    private ApiError Admit(
-        in GroupCall<StreamsGroupHeartbeatRequest> call, in OwnedReport<TaskKey> report, out StreamsMember? predecessor, out StreamsGroupMemberMetadataValue? said)
-    {
-        StreamsGroupHeartbeatRequest request = call.Request;
-        predecessor = null;
-        said = null;
-        StreamsMember? member;
-        ApiError error;
-        if (request.MemberEpoch == Holding<TaskKey>.JoinEpoch)
-        {
-            error = CheckJoin(request.MemberId, request.InstanceId, Config.MaxSize, out predecessor);
-            error = error.IsError ? error : CheckTopology(request.Topology!);
-            member = Find(request.MemberId);
-        }
-        else
-        {
-            error = Identify(request.MemberId, request.InstanceId, out member);
-            error = error.IsError ? error : CheckEpoch(member!, request.MemberEpoch, report);
-
-            // A member may still own tasks of a topic that was recreated with fewer partitions.
-            error = error.IsError ? error : CheckTasks(report.Owned?.Except(member!.Holding.All) ?? PartitionSet<TaskKey>.Empty);
-        }
-
-        if (!error.IsError)
-        {
-            said = StreamsMemberMetadata.After((predecessor ?? member)?.Metadata, call);
-            if (predecessor is not null)
-            {
-                // The place is taken by another member id, even if it says the same.
-                said ??= predecessor.Metadata;
-            }
-        }
-
-        return error;
-    }
-
     /// <summary>An application that changes its topology needs another group, or a higher epoch of members that come later: the first topology stays.</summary>
     private ApiError CheckTopology(StreamsGroupHeartbeatRequest.TopologyData sent) =>
         _topology is null || _topology.Epoch > sent.Epoch || _topology.IsSameAs(Topology.From(sent))
             ? ApiError.None
             : new ApiError(ErrorCode.InvalidRequest, "Topology updates are not supported yet.");
 
-    private ApiError CheckTasks(PartitionSet<TaskKey> owned)
+    private ApiError CheckTasks(StreamsMember member, in OwnedReport<TaskKey> report)
     {
-        if (_configured is not { IsReady: true })
+        if (_configured is not { IsReady: true } || report.Owned is null)
         {
             return ApiError.None;
         }
 
-        foreach (PartitionSet<TaskKey>.Entry entry in owned)
+        // A member may still own tasks of a topic that was recreated with fewer partitions.
+        foreach (PartitionSet<TaskKey>.Entry entry in report.Owned.Except(member.Holding.All))
         {
             if (_configured.Find(entry.Key.Subtopology) is not { } subtopology)
             {
@@ -150,36 +108,13 @@ internal sealed partial class StreamsGroup
         return ApiError.None;
     }
 
-    /// <summary>Logs what a member says of itself; a static one that is back gets the tasks that were kept for it.</summary>
-    private bool TryTakeOver(string memberId, StreamsMember? predecessor, StreamsGroupMemberMetadataValue said, Turn turn)
-    {
-        if (predecessor is null)
-        {
-            return turn.TryAppend(MemberRecord(memberId, said));
-        }
-
-        Holding<TaskKey> kept = predecessor.Holding;
-        PartitionSet<TaskKey> target = TargetOf(predecessor.MemberId);
-        Delete(predecessor, turn);
-        if (!turn.TryAppend(MemberRecord(memberId, said)))
-        {
-            RaiseEpoch(turn);
-            return false;
-        }
-
-        turn.Append(TargetRecord(memberId, target));
-        turn.Append(HoldingRecord(Find(memberId)!, new Holding<TaskKey>(
-            Holding<TaskKey>.JoinEpoch, Holding<TaskKey>.JoinEpoch, MemberState.Waiting, kept.Assigned, PartitionSet<TaskKey>.Empty)));
-        return true;
-    }
-
     /// <summary>Lets the first assignment wait for more members. Until then the first one has the epoch before it.</summary>
     private void Delay(Turn turn)
     {
         _delayedUntilMs = turn.UptimeMs + Config.InitialRebalanceDelayMs;
         if (TargetEpoch == 0 && Config.InitialRebalanceDelayMs > 0)
         {
-            turn.Append(TargetEpochRecord(Epoch, turn.NowMs));
+            turn.Append(TargetEpochRecord(turn.NowMs));
         }
     }
 
@@ -190,20 +125,6 @@ internal sealed partial class StreamsGroup
         member.Offsets = request.TaskOffsets ?? member.Offsets;
         member.EndOffsets = request.TaskEndOffsets ?? member.EndOffsets;
         return wasExpectedToReport != member.ReportsOffsets || request.TaskOffsets is { Count: > 0 } || request.TaskEndOffsets is { Count: > 0 };
-    }
-
-    private void Advance(StreamsMember member, bool hasChanged, in OwnedReport<TaskKey> report, Turn turn)
-    {
-        Follow(hasChanged, turn);
-        Holding<TaskKey> before = member.Holding;
-        if (hasChanged || !before.IsSettledIn(TargetEpoch))
-        {
-            PartitionSet<TaskKey> target = TargetOf(member.MemberId);
-            Reconcile(member, target, report, turn);
-
-            // Copies that wait for their turn hold nobody up.
-            TimeRebalance(member, before, Reachable(member, target), turn);
-        }
     }
 
     private StreamsHeartbeat Answer(
@@ -231,7 +152,7 @@ internal sealed partial class StreamsGroup
             PartitionsByUserEndpoint = request.EndpointInformationEpoch == _endpointEpoch ? null : PartitionsByEndpoint(),
         };
 
-        // Whoever joins, or has other tasks than it was told, is told all of them.
+        // A member that joins, or that owns other tasks than it was assigned, gets its full assignment.
         if (request.MemberEpoch == Holding<TaskKey>.JoinEpoch || !tasks.Equals(had.Assigned) || (report.Owned is { } owned && !owned.Equals(tasks)))
         {
             response.ActiveTasks = ListOf(tasks, TaskRole.Active);
@@ -289,22 +210,13 @@ internal sealed partial class StreamsGroup
 
     private StreamsHeartbeat Leave(StreamsGroupHeartbeatRequest request, Turn turn)
     {
-        ApiError error = Identify(request.MemberId, request.InstanceId, out StreamsMember? member);
+        ApiError error = Leave(request.MemberId, request.InstanceId, request.MemberEpoch, turn);
         if (error.IsError)
         {
-            return StreamsHeartbeat.Refuse(error);
+            return StreamsHeartbeat.Refuse(request, error);
         }
 
-        _shutdownBy ??= request.ShutdownApplication ? request.MemberId : null;
-        if (request.MemberEpoch == Holding<TaskKey>.AwayEpoch)
-        {
-            LeaveForNow(member!, turn);
-        }
-        else
-        {
-            Remove([member!], turn);
-        }
-
+        _shutdownBy ??= request.ShutdownApplication && !IsEmpty ? request.MemberId : null;
         return new StreamsHeartbeat(new StreamsGroupHeartbeatResponse { MemberId = request.MemberId, MemberEpoch = request.MemberEpoch, Status = [] }, []);
     }
 }

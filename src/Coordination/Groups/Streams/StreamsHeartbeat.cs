@@ -1,3 +1,4 @@
+using Compat.Coordination.Runtime;
 using Compat.Replication.Controller;
 using Compat.Wire.Messages;
 
@@ -9,6 +10,5 @@ namespace Compat.Coordination.Groups.Streams;
 public sealed record StreamsHeartbeat(StreamsGroupHeartbeatResponse Response, IReadOnlyList<CreateTopicsRequest.CreatableTopic> MissingTopics)
 {
     /// <summary>A heartbeat that is refused.</summary>
-    internal static StreamsHeartbeat Refuse(in ApiError error) =>
-        new(new StreamsGroupHeartbeatResponse { ErrorCode = error.Code, ErrorMessage = error.Message, Status = [] }, []);
+    internal static StreamsHeartbeat Refuse(StreamsGroupHeartbeatRequest request, ApiError error) => new(request.Refuse(error), []);
 }

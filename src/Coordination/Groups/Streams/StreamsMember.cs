@@ -4,10 +4,9 @@ using Compat.Wire.Messages;
 namespace Compat.Coordination.Groups.Streams;
 
 /// <summary>A member of a streams group: a thread of an instance of the application.</summary>
-internal sealed class StreamsMember(string memberId) : AssignedMember<TaskKey>(memberId)
+internal sealed class StreamsMember() : AssignedMember<TaskKey>(new StreamsGroupMemberMetadataValue { InstanceId = null })
 {
-    /// <summary>What the member says of itself.</summary>
-    public StreamsGroupMemberMetadataValue Metadata { get; set; } = new();
+    public StreamsGroupMemberMetadataValue Metadata => (StreamsGroupMemberMetadataValue)Logged;
 
     /// <summary>How far its states are, as it last said. Never logged: it says so again.</summary>
     public IReadOnlyList<StreamsGroupHeartbeatRequest.TaskOffset> Offsets { get; set; } = [];
@@ -21,6 +20,7 @@ internal sealed class StreamsMember(string memberId) : AssignedMember<TaskKey>(m
     /// <summary>The process that the member is a thread of. One that does not say it is alone.</summary>
     public string ProcessId => Metadata.ProcessId.Length == 0 ? MemberId : Metadata.ProcessId;
 
-    /// <inheritdoc/>
+    public override string? InstanceId => Metadata.InstanceId;
+
     public override int RebalanceTimeoutMs => Metadata.RebalanceTimeoutMs;
 }

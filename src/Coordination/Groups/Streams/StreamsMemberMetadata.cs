@@ -1,12 +1,14 @@
+using Compat.Coordination.Groups.Common;
+using Compat.Coordination.Groups.Records;
 using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups.Streams;
 
-/// <summary>What members say of themselves. A heartbeat names only what has changed.</summary>
+/// <summary>The metadata of members. A heartbeat contains only the fields that have changed.</summary>
 internal static class StreamsMemberMetadata
 {
-    /// <summary>What a member says after a heartbeat; null when that is nothing new.</summary>
-    /// <param name="known">What it said before; null when it is new.</param>
+    /// <summary>A member's metadata after a heartbeat; null if it is unchanged.</summary>
+    /// <param name="known">Its metadata before; null for a new member.</param>
     /// <param name="call">The heartbeat.</param>
     public static StreamsGroupMemberMetadataValue? After(StreamsGroupMemberMetadataValue? known, in GroupCall<StreamsGroupHeartbeatRequest> call)
     {
@@ -17,7 +19,7 @@ internal static class StreamsMemberMetadata
             return null;
         }
 
-        var said = new StreamsGroupMemberMetadataValue
+        return MessageBytes.IfChanged(known, new()
         {
             InstanceId = request.InstanceId ?? known?.InstanceId,
             RackId = request.RackId ?? known?.RackId,
@@ -29,8 +31,7 @@ internal static class StreamsMemberMetadata
             UserEndpoint = request.UserEndpoint is { } endpoint ? new() { Host = endpoint.Host, Port = endpoint.Port } : isJoining ? null : known?.UserEndpoint,
             ClientTags = request.ClientTags?.ConvertAll(tag => new StreamsGroupMemberMetadataValue.KeyValue { Key = tag.Key, Value = tag.Value })
                 ?? known?.ClientTags ?? [],
-        };
-        return known is not null && IsSame(known, said) ? null : said;
+        });
     }
 
     /// <summary>Whether tasks are assigned in the same way to both.</summary>
@@ -39,12 +40,4 @@ internal static class StreamsMemberMetadata
         && one.TopologyEpoch == other.TopologyEpoch
         && one.ProcessId == other.ProcessId
         && one.ClientTags.Select(tag => (tag.Key, tag.Value)).SequenceEqual(other.ClientTags.Select(tag => (tag.Key, tag.Value)));
-
-    private static bool IsSame(StreamsGroupMemberMetadataValue one, StreamsGroupMemberMetadataValue other) =>
-        IsAssignedAlike(one, other)
-        && one.InstanceId == other.InstanceId
-        && one.ClientId == other.ClientId
-        && one.ClientHost == other.ClientHost
-        && one.RebalanceTimeoutMs == other.RebalanceTimeoutMs
-        && (one.UserEndpoint?.Host, one.UserEndpoint?.Port) == (other.UserEndpoint?.Host, other.UserEndpoint?.Port);
 }

@@ -1,3 +1,5 @@
+using Compat.Coordination.Groups.Common;
+
 namespace Compat.Coordination.Groups.Streams;
 
 /// <summary>What the task assignor has to know of a member.</summary>

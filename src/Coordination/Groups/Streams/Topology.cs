@@ -1,5 +1,4 @@
-using System.Buffers;
-using Compat.Wire;
+using Compat.Coordination.Groups.Records;
 using Compat.Wire.Messages;
 using Subtopology = Compat.Wire.Messages.StreamsGroupTopologyValue.Subtopology;
 using TopicInfo = Compat.Wire.Messages.StreamsGroupTopologyValue.TopicInfo;
@@ -10,25 +9,16 @@ namespace Compat.Coordination.Groups.Streams;
 /// What an application of Kafka Streams consists of, as its members say it and the log keeps it: parts that read topics, write to repartition topics, and log
 /// their states to changelog topics.
 /// </summary>
-internal sealed class Topology
+internal sealed class Topology(StreamsGroupTopologyValue value)
 {
-    private readonly Lazy<byte[]> _bytes;
-
-    public Topology(StreamsGroupTopologyValue value)
-    {
-        Value = value;
-        Subtopologies = [.. value.Subtopologies.OrderBy(subtopology => subtopology.SubtopologyId, StringComparer.Ordinal)];
-        _bytes = new Lazy<byte[]>(ToBytes);
-    }
-
     /// <summary>The record's value.</summary>
-    public StreamsGroupTopologyValue Value { get; }
+    public StreamsGroupTopologyValue Value => value;
 
     /// <summary>The version that the application gives its topology.</summary>
     public int Epoch => Value.Epoch;
 
     /// <summary>The parts, by id.</summary>
-    public IReadOnlyList<Subtopology> Subtopologies { get; }
+    public IReadOnlyList<Subtopology> Subtopologies { get; } = [.. value.Subtopologies.OrderBy(subtopology => subtopology.SubtopologyId, StringComparer.Ordinal)];
 
     /// <summary>All topics that members read, in order.</summary>
     public IEnumerable<string> Topics => Subtopologies
@@ -37,6 +27,11 @@ internal sealed class Topology
             .Concat(subtopology.StateChangelogTopics.Select(topic => topic.Name)))
         .Distinct()
         .Order(StringComparer.Ordinal);
+
+    /// <summary>The ids of the subtopologies that read a topic.</summary>
+    public IEnumerable<string> ReadersOf(string topic) => Subtopologies
+        .Where(subtopology => subtopology.SourceTopics.Contains(topic) || subtopology.RepartitionSourceTopics.Exists(source => source.Name == topic))
+        .Select(subtopology => subtopology.SubtopologyId);
 
     /// <summary>The topology that a member has sent.</summary>
     public static Topology From(StreamsGroupHeartbeatRequest.TopologyData sent) => new(new StreamsGroupTopologyValue
@@ -60,7 +55,9 @@ internal sealed class Topology
     });
 
     /// <summary>Whether two topologies say the same.</summary>
-    public bool IsSameAs(Topology other) => _bytes.Value.AsSpan().SequenceEqual(other._bytes.Value);
+    public bool IsSameAs(Topology other) => MessageBytes.AreEqual(Sorted(), other.Sorted());
+
+    private StreamsGroupTopologyValue Sorted() => new() { Epoch = Epoch, Subtopologies = [.. Subtopologies] };
 
     private static TopicInfo From(StreamsGroupHeartbeatRequest.TopicInfo topic) => new()
     {
@@ -69,13 +66,4 @@ internal sealed class Topology
         ReplicationFactor = topic.ReplicationFactor,
         TopicConfigs = topic.TopicConfigs.ConvertAll(config => new StreamsGroupTopologyValue.TopicConfig { Key = config.Key, Value = config.Value }),
     };
-
-    private byte[] ToBytes()
-    {
-        var output = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(output);
-        new StreamsGroupTopologyValue { Epoch = Epoch, Subtopologies = [.. Subtopologies] }.Write(ref writer, 0);
-        writer.Flush();
-        return output.WrittenSpan.ToArray();
-    }
 }

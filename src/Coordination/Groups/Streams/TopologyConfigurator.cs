@@ -9,21 +9,12 @@ namespace Compat.Coordination.Groups.Streams;
 /// Finds the number of partitions of each internal topic. A repartition topic has as many as the topics that the part reads which writes to it, or as those it
 /// is joined with; a changelog topic has one for each task.
 /// </summary>
-internal sealed class TopologyConfigurator
+internal sealed class TopologyConfigurator(Topology topology, TopicsImage topics)
 {
     private const int MostNamed = 3;
 
-    private readonly Topology _topology;
-    private readonly TopicsImage _topics;
-
     // Partitions of internal topics, as far as they are decided.
     private readonly Dictionary<string, int> _decided = [];
-
-    private TopologyConfigurator(Topology topology, TopicsImage topics)
-    {
-        _topology = topology;
-        _topics = topics;
-    }
 
     /// <summary>Fits a topology to the topics that there are.</summary>
     /// <exception cref="InvalidTopologyException">No topics could ever fit.</exception>
@@ -35,9 +26,9 @@ internal sealed class TopologyConfigurator
 
     private TopologyProblem? FindMissingSources()
     {
-        string[] missing = [.. _topology.Subtopologies
+        string[] missing = [.. topology.Subtopologies
             .SelectMany(subtopology => subtopology.SourceTopics)
-            .Where(topic => !_topics.ByName.ContainsKey(topic))
+            .Where(topic => !topics.ByName.ContainsKey(topic))
             .Distinct()
             .Order(StringComparer.Ordinal)];
         return missing.Length == 0 ? null : new TopologyProblem(StreamsStatus.MissingSourceTopics, $"Source topics {Some(missing)} are missing.");
@@ -46,7 +37,7 @@ internal sealed class TopologyConfigurator
     private ConfiguredTopology Configure()
     {
         DecideRepartitionTopics();
-        foreach (Subtopology subtopology in _topology.Subtopologies)
+        foreach (Subtopology subtopology in topology.Subtopologies)
         {
             foreach (StreamsGroupTopologyValue.CopartitionGroup group in subtopology.CopartitionGroups)
             {
@@ -57,7 +48,7 @@ internal sealed class TopologyConfigurator
             }
         }
 
-        foreach (Subtopology subtopology in _topology.Subtopologies)
+        foreach (Subtopology subtopology in topology.Subtopologies)
         {
             int tasks = TasksOf(subtopology);
             foreach (TopicInfo changelog in subtopology.StateChangelogTopics)
@@ -66,13 +57,13 @@ internal sealed class TopologyConfigurator
             }
         }
 
-        ConfiguredSubtopology[] configured = [.. _topology.Subtopologies.Select(ToConfigured)];
+        ConfiguredSubtopology[] configured = [.. topology.Subtopologies.Select(ToConfigured)];
         return Compare(configured);
     }
 
     private void DecideRepartitionTopics()
     {
-        foreach (TopicInfo topic in _topology.Subtopologies.SelectMany(subtopology => subtopology.RepartitionSourceTopics).Where(topic => topic.Partitions != 0))
+        foreach (TopicInfo topic in topology.Subtopologies.SelectMany(subtopology => subtopology.RepartitionSourceTopics).Where(topic => topic.Partitions != 0))
         {
             _decided[topic.Name] = topic.Partitions;
         }
@@ -82,13 +73,13 @@ internal sealed class TopologyConfigurator
         {
         }
 
-        if (_topology.Subtopologies.SelectMany(subtopology => subtopology.RepartitionSinkTopics).Any(sink => !_decided.ContainsKey(sink)))
+        if (topology.Subtopologies.SelectMany(subtopology => subtopology.RepartitionSinkTopics).Any(sink => !_decided.ContainsKey(sink)))
         {
             throw new InvalidTopologyException(
                 "Failed to compute number of partitions for all repartition topics. There may be loops in the topology that cannot be resolved.");
         }
 
-        if (_topology.Subtopologies.SelectMany(subtopology => subtopology.RepartitionSourceTopics).Any(topic => !_decided.ContainsKey(topic.Name)))
+        if (topology.Subtopologies.SelectMany(subtopology => subtopology.RepartitionSourceTopics).Any(topic => !_decided.ContainsKey(topic.Name)))
         {
             throw new InvalidTopologyException(
                 "Failed to compute number of partitions for all repartition topics, because a repartition source topic is never used as a sink topic.");
@@ -97,7 +88,7 @@ internal sealed class TopologyConfigurator
 
     private bool TryDecideNext(bool isWhole)
     {
-        foreach (Subtopology subtopology in _topology.Subtopologies)
+        foreach (Subtopology subtopology in topology.Subtopologies)
         {
             if (subtopology.RepartitionSinkTopics.Find(sink => !_decided.ContainsKey(sink)) is not { } next)
             {
@@ -168,7 +159,7 @@ internal sealed class TopologyConfigurator
     private ConfiguredTopology Compare(ConfiguredSubtopology[] configured)
     {
         var missing = new List<CreateTopicsRequest.CreatableTopic>();
-        foreach (TopicInfo topic in _topology.Subtopologies.SelectMany(InternalTopicsOf).DistinctBy(topic => topic.Name).OrderBy(topic => topic.Name, StringComparer.Ordinal))
+        foreach (TopicInfo topic in topology.Subtopologies.SelectMany(InternalTopicsOf).DistinctBy(topic => topic.Name).OrderBy(topic => topic.Name, StringComparer.Ordinal))
         {
             int expected = _decided[topic.Name];
             int found = ExistingPartitions(topic.Name);
@@ -206,7 +197,7 @@ internal sealed class TopologyConfigurator
 
     private int PartitionsOf(string topic) => _decided.TryGetValue(topic, out int decided) ? decided : ExistingPartitions(topic);
 
-    private int ExistingPartitions(string topic) => _topics.TryGet(topic, out TopicImage? image) ? image.Partitions.Length : 0;
+    private int ExistingPartitions(string topic) => topics.TryGet(topic, out TopicImage? image) ? image.Partitions.Length : 0;
 }
 
 /// <summary>A topology that cannot work. The message is for who wrote the application.</summary>

@@ -1,5 +1,5 @@
-using Compat.Coordination.Groups;
 using Compat.Coordination.Groups.Assignors;
+using Compat.Coordination.Groups.Common;
 using Compat.Wire;
 
 namespace Compat.Coordination.Tests.Groups.Assignors;
@@ -23,8 +23,8 @@ public sealed class AssignorPropertyTests
             Assert.All(group.Members, member => Assert.All(member.Assigned, topic => Assert.Contains(topic.Key, member.SubscribedTopicIds)));
 
             var before = group.Members.ToDictionary(member => member.MemberId, member => member.Assigned);
-            GroupAssignment again = group.Assign();
-            Assert.All(before, member => Assert.Same(member.Value, again.Members[member.Key]));
+            Dictionary<string, PartitionSet<Uuid>> again = group.Assign();
+            Assert.All(before, member => Assert.Same(member.Value, again[member.Key]));
         });
 
     [Theory]

@@ -1,5 +1,5 @@
-using Compat.Coordination.Groups;
 using Compat.Coordination.Groups.Assignors;
+using Compat.Coordination.Groups.Common;
 using Compat.Wire;
 
 namespace Compat.Coordination.Tests.Groups.Assignors;
@@ -48,14 +48,14 @@ internal sealed class RandomGroup(Random random, IPartitionAssignor assignor, bo
     }
 
     /// <summary>Has the group assigned, with its members in any order, and takes the result over.</summary>
-    public GroupAssignment Assign()
+    public Dictionary<string, PartitionSet<Uuid>> Assign()
     {
         MemberSpec[] shuffled = [.. _members.Values];
         random.Shuffle(shuffled);
-        GroupAssignment assignment = assignor.Assign(new GroupSpec(shuffled), Topics);
+        Dictionary<string, PartitionSet<Uuid>> assignment = assignor.Assign(shuffled, Topics);
         foreach (MemberSpec member in shuffled)
         {
-            _members[member.MemberId] = member with { Assigned = assignment.Members[member.MemberId] };
+            _members[member.MemberId] = member with { Assigned = assignment[member.MemberId] };
         }
 
         return assignment;

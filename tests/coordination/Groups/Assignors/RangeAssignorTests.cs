@@ -1,5 +1,5 @@
-using Compat.Coordination.Groups;
 using Compat.Coordination.Groups.Assignors;
+using Compat.Coordination.Groups.Common;
 using Compat.Wire;
 
 namespace Compat.Coordination.Tests.Groups.Assignors;
@@ -19,8 +19,8 @@ public sealed class RangeAssignorTests
             new("b", "i1", null, [seven, four], PartitionSet<Uuid>.Empty),
             new("a", null, null, [seven, four], first),
         ];
-        GroupAssignment assignment = new RangeAssignor().Assign(new GroupSpec(members), topics);
-        string RangesOf(Uuid topic) => string.Join(" | ", members.Select(member => string.Join(' ', assignment.Members[member.MemberId][topic])));
+        Dictionary<string, PartitionSet<Uuid>> assignment = new RangeAssignor().Assign(members, topics);
+        string RangesOf(Uuid topic) => string.Join(" | ", members.Select(member => string.Join(' ', assignment[member.MemberId][topic])));
         Assert.Equal("0 1 2 | 3 4 | 5 6", RangesOf(seven));
         Assert.Equal("0 1 | 2 | 3", RangesOf(four));
     }

@@ -1,5 +1,5 @@
-using Compat.Coordination.Groups;
 using Compat.Coordination.Groups.Assignors;
+using Compat.Coordination.Groups.Common;
 using Compat.Wire;
 
 namespace Compat.Coordination.Tests.Groups.Assignors;
@@ -11,13 +11,13 @@ public sealed class UniformAssignorTests
     {
         var topics = new TestTopics();
         Uuid topic = topics.Add(6);
-        GroupAssignment first = new UniformAssignor().Assign(new GroupSpec([Member("a", [topic])]), topics);
-        Assert.Equal([0, 1, 2, 3, 4, 5], first.Members["a"][topic]);
+        Dictionary<string, PartitionSet<Uuid>> first = new UniformAssignor().Assign([Member("a", [topic])], topics);
+        Assert.Equal([0, 1, 2, 3, 4, 5], first["a"][topic]);
 
-        GroupAssignment second = new UniformAssignor().Assign(
-            new GroupSpec([Member("b", [topic]), Member("a", [topic], first.Members["a"])]), topics);
-        Assert.Equal(3, second.Members["a"].PartitionCount);
-        Assert.Equal(first.Members["a"].Except(second.Members["a"]), second.Members["b"]);
+        Dictionary<string, PartitionSet<Uuid>> second = new UniformAssignor().Assign(
+            [Member("b", [topic]), Member("a", [topic], first["a"])], topics);
+        Assert.Equal(3, second["a"].PartitionCount);
+        Assert.Equal(first["a"].Except(second["a"]), second["b"]);
     }
 
     [Fact]
@@ -28,7 +28,7 @@ public sealed class UniformAssignorTests
         IReadOnlyDictionary<string, PartitionSet<Uuid>> assigned = new Dictionary<string, PartitionSet<Uuid>>();
         string Assign(params string[] ids)
         {
-            assigned = new UniformAssignor().Assign(new GroupSpec([.. ids.Select(id => Member(id, [topic], assigned.GetValueOrDefault(id)))]), topics).Members;
+            assigned = new UniformAssignor().Assign([.. ids.Select(id => Member(id, [topic], assigned.GetValueOrDefault(id)))], topics);
             return string.Join(" | ", ids.Select(id => string.Join(' ', assigned[id][topic])));
         }
 

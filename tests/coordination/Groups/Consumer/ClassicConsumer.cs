@@ -1,6 +1,6 @@
-using System.Collections.Immutable;
 using Compat.Coordination.Groups;
-using Compat.Coordination.Groups.Consumer;
+using Compat.Coordination.Groups.Classic;
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -75,7 +75,8 @@ internal sealed class ClassicConsumer(ShardDriver shard, string name, string gro
             MemberId = part.Member.MemberId,
             Assignment = ConsumerProtocol.WriteAssignment(
                 1,
-                [.. part.Partitions.Select(partition => partition.Split('-')).GroupBy(parts => parts[0], parts => int.Parse(parts[1])).Select(topic => (topic.Key, topic.ToImmutableArray()))]),
+                [.. part.Partitions.Select(partition => partition.Split('-')).GroupBy(parts => parts[0], parts => int.Parse(parts[1]))
+                    .Select(topic => new ConsumerProtocolAssignment.TopicPartition { Topic = topic.Key, Partitions = [.. topic] })]),
         }),
     ]);
 
@@ -100,8 +101,9 @@ internal sealed class ClassicConsumer(ShardDriver shard, string name, string gro
             Assignments = assignments,
         }).Response!;
         Assert.Equal(ErrorCode.None, synced.ErrorCode);
-        Assert.True(ConsumerProtocol.TryReadAssignment(synced.Assignment, out List<(string Topic, List<int> Partitions)> partitions));
-        Assigned = [.. partitions.SelectMany(topic => topic.Partitions.Select(partition => $"{topic.Topic}-{partition}"))];
+        ConsumerProtocolAssignment? partitions = ConsumerProtocol.ReadAssignment(synced.Assignment);
+        Assert.NotNull(partitions);
+        Assigned = [.. partitions.AssignedPartitions.SelectMany(topic => topic.Partitions.Select(partition => $"{topic.Topic}-{partition}"))];
         return this;
     }
 }

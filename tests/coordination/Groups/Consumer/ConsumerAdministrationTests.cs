@@ -60,10 +60,10 @@ public class ConsumerAdministrationTests
         ShardDriver shard = ConsumerScenario.Shard();
         ConsumerClient a = new ConsumerClient(shard, "a") { Assignor = "uniform" }.Join().Confirm();
         new ConsumerClient(shard, "b") { Assignor = "range" }.Join();
-        Assert.Equal("uniform", shard.Consumers().DescribeMembers().AssignorName);
+        Assert.Equal("uniform", shard.Consumers().Describe().AssignorName);
         int epoch = shard.Consumers().Epoch;
         a.Assignor = "range";
         a.Full(a.Assigned);
-        Assert.Equal(("range", epoch + 1), (shard.Consumers().DescribeMembers().AssignorName, shard.Consumers().Epoch));
+        Assert.Equal(("range", epoch + 1), (shard.Consumers().Describe().AssignorName, shard.Consumers().Epoch));
     }
 }

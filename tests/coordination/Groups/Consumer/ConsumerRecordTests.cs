@@ -1,4 +1,4 @@
-using Compat.Coordination.Groups.Consumer;
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Records;
 using Compat.Replication.Metadata;
 using Compat.Wire;
@@ -65,21 +65,21 @@ public class ConsumerRecordTests
         ShardDriver shard = ConsumerScenario.Shard(partitions: 2);
         Uuid topic = ConsumerScenario.IdOf("t");
         var group = new ConsumerGroupMetadataKey { GroupId = "g" };
-        shard.Write(new GroupRecord<ConsumerGroupMemberMetadataKey, ConsumerGroupMemberMetadataValue>(
-            GroupRecordKind.ConsumerGroupMemberMetadata, "g", new() { GroupId = "g", MemberId = "m" },
+        shard.Write(new SchemaRecord<ConsumerGroupMemberMetadataKey, ConsumerGroupMemberMetadataValue>(
+            GroupRecordKind.ConsumerGroupMemberMetadata, new() { GroupId = "g", MemberId = "m" },
             new() { ClientId = "raw", ClientHost = "/127.0.0.1", SubscribedTopicNames = ["t"], SubscribedTopicRegex = "", RebalanceTimeoutMs = 10_000, ClassicMemberMetadata = null }));
-        shard.Write(new GroupRecord<ConsumerGroupMetadataKey, ConsumerGroupMetadataValue>(GroupRecordKind.ConsumerGroupMetadata, "g", group, new()
+        shard.Write(new SchemaRecord<ConsumerGroupMetadataKey, ConsumerGroupMetadataValue>(GroupRecordKind.ConsumerGroupMetadata, group, new()
         {
             Epoch = 4,
             MetadataHash = new TopicHashes().Of(shard.Metadata.Loader.Image.Topics.ByName.Values, ClusterImage.Empty),
         }));
-        shard.Write(new GroupRecord<ConsumerGroupTargetAssignmentMemberKey, ConsumerGroupTargetAssignmentMemberValue>(
-            GroupRecordKind.ConsumerGroupTargetAssignmentMember, "g", new() { GroupId = "g", MemberId = "m" },
+        shard.Write(new SchemaRecord<ConsumerGroupTargetAssignmentMemberKey, ConsumerGroupTargetAssignmentMemberValue>(
+            GroupRecordKind.ConsumerGroupTargetAssignmentMember, new() { GroupId = "g", MemberId = "m" },
             new() { TopicPartitions = [new() { TopicId = topic, Partitions = [0, 1] }] }));
-        shard.Write(new GroupRecord<ConsumerGroupTargetAssignmentMetadataKey, ConsumerGroupTargetAssignmentMetadataValue>(
-            GroupRecordKind.ConsumerGroupTargetAssignmentMetadata, "g", new() { GroupId = "g" }, new() { AssignmentEpoch = 4 }));
-        shard.Write(new GroupRecord<ConsumerGroupCurrentMemberAssignmentKey, ConsumerGroupCurrentMemberAssignmentValue>(
-            GroupRecordKind.ConsumerGroupCurrentMemberAssignment, "g", new() { GroupId = "g", MemberId = "m" },
+        shard.Write(new SchemaRecord<ConsumerGroupTargetAssignmentMetadataKey, ConsumerGroupTargetAssignmentMetadataValue>(
+            GroupRecordKind.ConsumerGroupTargetAssignmentMetadata, new() { GroupId = "g" }, new() { AssignmentEpoch = 4 }));
+        shard.Write(new SchemaRecord<ConsumerGroupCurrentMemberAssignmentKey, ConsumerGroupCurrentMemberAssignmentValue>(
+            GroupRecordKind.ConsumerGroupCurrentMemberAssignment, new() { GroupId = "g", MemberId = "m" },
             new() { MemberEpoch = 4, PreviousMemberEpoch = 3, AssignedPartitions = [new() { TopicId = topic, Partitions = [0, 1], AssignmentEpochs = [2, 4] }] }));
         shard.Restart();
 

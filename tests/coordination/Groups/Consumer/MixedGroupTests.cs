@@ -1,5 +1,6 @@
 using Compat.Coordination.Groups.Classic;
 using Compat.Coordination.Groups.Consumer;
+using Compat.Coordination.Groups.Records;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -25,7 +26,7 @@ public class MixedGroupTests
         ConsumerClient a = new ConsumerClient(shard, "a").Join().Confirm();
         ConsumerGroupMemberMetadataValue old = Logged(shard)[0];
         (old.ServerAssignor, old.RackId) = ("", "");
-        shard.Write(shard.Consumers().MemberRecord("a", old));
+        shard.Write(new GroupRecord(GroupRecordKind.ConsumerGroupMemberMetadata, "g", "a", old));
         shard.Restart();
         Assert.Single(shard.Records);
         Assert.Equal((null, null), (Logged(shard)[0].ServerAssignor, Logged(shard)[0].RackId));

@@ -1,4 +1,4 @@
-using Compat.Coordination.Groups;
+using Compat.Coordination.Groups.Common;
 using Compat.Wire;
 
 namespace Compat.Coordination.Tests.Groups.Consumer;

@@ -1,4 +1,4 @@
-using Compat.Coordination.Groups.Consumer;
+using Compat.Coordination.Patterns;
 using Compat.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
 

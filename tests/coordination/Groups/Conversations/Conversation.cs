@@ -139,7 +139,7 @@ internal sealed partial class Conversation
             }
         }
 
-        string state = _shard.Shard.Groups.TryGetValue("g", out Coordination.Groups.Group? group) ? $"{group.StateName}, generation {((ClassicGroup)group).Generation}" : "no group";
+        string state = _shard.Shard.Groups.TryGetValue("g", out Coordination.Groups.Common.Group? group) ? $"{group.StateName}, generation {((ClassicGroup)group).Generation}" : "no group";
         if (state != _state)
         {
             Say($"-- {state}");

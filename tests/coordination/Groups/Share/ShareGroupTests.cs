@@ -1,5 +1,6 @@
 using Compat.Coordination.Groups;
 using Compat.Coordination.Groups.Assignors;
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Records;
 using Compat.Coordination.Groups.Share;
 using Compat.Coordination.Runtime;
@@ -126,10 +127,10 @@ public sealed class ShareGroupTests : IDisposable
         driver.Restart();
         Assert.Equal(epoch, Beat(epoch).MemberEpoch);
 
-        driver.Write(new GroupRecord<ShareGroupTargetAssignmentMemberKey, ShareGroupTargetAssignmentMemberValue>(
-            GroupRecordKind.ShareGroupTargetAssignmentMember, "g", new() { GroupId = "g", MemberId = "a" }, new()));
-        driver.Write(new GroupRecord<ShareGroupCurrentMemberAssignmentKey, ShareGroupCurrentMemberAssignmentValue>(
-            GroupRecordKind.ShareGroupCurrentMemberAssignment, "g", new() { GroupId = "g", MemberId = "a" }, new() { MemberEpoch = epoch }));
+        driver.Write(new SchemaRecord<ShareGroupTargetAssignmentMemberKey, ShareGroupTargetAssignmentMemberValue>(
+            GroupRecordKind.ShareGroupTargetAssignmentMember, new() { GroupId = "g", MemberId = "a" }, new()));
+        driver.Write(new SchemaRecord<ShareGroupCurrentMemberAssignmentKey, ShareGroupCurrentMemberAssignmentValue>(
+            GroupRecordKind.ShareGroupCurrentMemberAssignment, new() { GroupId = "g", MemberId = "a" }, new() { MemberEpoch = epoch }));
         driver.Restart();
         Assert.Equal([0, 1], Assert.Single(Beat(epoch).Assignment!.TopicPartitions).Partitions);
 
@@ -173,7 +174,7 @@ public sealed class ShareGroupTests : IDisposable
     }
 
     private static IReadOnlyDictionary<string, PartitionSet<Uuid>> Assign(MemberSpec[] members, Topics topics) =>
-        SharedAssignor.Assign(new GroupSpec(members), topics, new UniformAssignor());
+        SharedAssignor.Assign(members, topics);
 
     private static MemberSpec NewMember(int index, IReadOnlyCollection<Uuid> read, PartitionSet<Uuid> assigned) => new($"m{index:00}", null, null, read, assigned);
 

@@ -1,4 +1,4 @@
-using Compat.Coordination.Groups;
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Streams;
 
 namespace Compat.Coordination.Tests.Groups.Streams;
@@ -50,7 +50,7 @@ public sealed class StickyTaskAssignorTests
         var lag = new Dictionary<string, long> { ["a"] = 0, ["b"] = 1_000_000 };
         TaskMember Member(string id, PartitionSet<TaskKey> assigned) => new(id, $"p{id}", new Dictionary<string, string>(), assigned, (_, _) => lag[id]);
         var wishes = new TaskWishes(0, 1, 10_000, []);
-        PartitionSet<TaskKey> all = PartitionSet<TaskKey>.From([(new TaskKey(TaskRole.Active, "0"), Enumerable.Range(0, 4))]);
+        PartitionSet<TaskKey> all = PartitionSet<TaskKey>.From(Enumerable.Range(0, 4).Select(task => (new TaskKey(TaskRole.Active, "0"), task)));
 
         IReadOnlyDictionary<string, PartitionSet<TaskKey>> first = StickyTaskAssignor.Assign([Member("a", all), Member("b", PartitionSet<TaskKey>.Empty)], parts, wishes);
         Assert.Equal(all, first["a"]);

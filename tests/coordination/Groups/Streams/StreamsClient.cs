@@ -1,4 +1,5 @@
 using Compat.Coordination.Groups;
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Streams;
 using Compat.Wire;
 using Compat.Wire.Messages;

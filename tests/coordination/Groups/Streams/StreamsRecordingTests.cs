@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Compat.Coordination.Groups;
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Streams;
 using Compat.Coordination.Tests.Groups.Consumer;
 using Compat.Wire;

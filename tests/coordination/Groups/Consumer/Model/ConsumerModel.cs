@@ -1,4 +1,5 @@
 using Compat.Coordination.Groups;
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Consumer;
 using Compat.Coordination.Runtime;
 
@@ -174,7 +175,7 @@ internal sealed class ConsumerModel
 
         // Who was thrown out reads on until its next heartbeat: that is what timeouts are for.
         var known = group is ConsumerGroup consumers ? consumers.Members.Select(member => member.MemberId).ToHashSet()
-            : group is Coordination.Groups.Classic.ClassicGroup classic ? classic.Members.Select(member => member.MemberId).ToHashSet()
+            : group is Coordination.Groups.Classic.ClassicGroup classic ? classic.Members.All.Select(member => member.MemberId).ToHashSet()
             : [];
         var owners = new Dictionary<string, string>();
         foreach (IModelMember member in _members.Where(member => known.Contains(member.MemberId)))

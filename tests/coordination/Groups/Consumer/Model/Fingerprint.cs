@@ -1,5 +1,6 @@
 using System.Text;
 using Compat.Coordination.Groups;
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Consumer;
 using Compat.Wire;
 
@@ -20,7 +21,7 @@ internal static class Fingerprint
                 text.AppendLine($"  {member.Holding.Epoch} {member.Holding.PreviousEpoch} {member.Holding.State} {member.Holding.Assigned} / {member.Holding.Revoking}");
                 foreach (PartitionSet<Uuid>.Entry topic in member.Holding.All)
                 {
-                    text.AppendLine($"  since {string.Join(' ', topic.Partitions.Select(partition => group.SinceOf(member.MemberId, topic.Key, partition)))}");
+                    text.AppendLine($"  since {string.Join(' ', topic.Partitions.Select(partition => group.Owners.SinceOf(member.MemberId, topic.Key, partition)))}");
                 }
             }
         }

@@ -1,6 +1,6 @@
-using System.Collections.Immutable;
 using Compat.Coordination.Groups;
-using Compat.Coordination.Groups.Consumer;
+using Compat.Coordination.Groups.Classic;
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -125,8 +125,9 @@ internal sealed class ModelClassicMember(ConsumerModel model, string name) : IMo
             return;
         }
 
-        Assert.True(ConsumerProtocol.TryReadAssignment(synced.Assignment, out List<(string Topic, List<int> Partitions)> assigned));
-        foreach (string partition in assigned.SelectMany(topic => topic.Partitions.Select(partition => $"{topic.Topic}-{partition}")))
+        ConsumerProtocolAssignment? assigned = ConsumerProtocol.ReadAssignment(synced.Assignment);
+        Assert.NotNull(assigned);
+        foreach (string partition in assigned.AssignedPartitions.SelectMany(topic => topic.Partitions.Select(partition => $"{topic.Topic}-{partition}")))
         {
             _reading.Add(partition);
             ModelOffsets.Fetched(model, partition);
@@ -144,7 +145,8 @@ internal sealed class ModelClassicMember(ConsumerModel model, string name) : IMo
             {
                 MemberId = memberId,
                 Assignment = ConsumerProtocol.WriteAssignment(
-                    1, [.. all.Where((_, index) => index % members.Length == place).GroupBy(each => each.Topic, each => each.Partition).Select(topic => (topic.Key, topic.ToImmutableArray()))]),
+                    1, [.. all.Where((_, index) => index % members.Length == place).GroupBy(each => each.Topic, each => each.Partition)
+                    .Select(topic => new ConsumerProtocolAssignment.TopicPartition { Topic = topic.Key, Partitions = [.. topic] })]),
             }),
         ];
     }
