@@ -10,7 +10,7 @@ internal static class TopologyBuilder
     public static StreamsGroupHeartbeatRequest.TopologyData Counting(int epoch = 0, string source = "in") => Of(
         epoch,
         Part("0", sources: [source], sinks: ["app-by-value-repartition"]),
-        Part("1", repartition: [Internal("app-by-value-repartition")], changelogs: ["app-counts-changelog"]));
+        Part("1", repartition: [InternalTopic("app-by-value-repartition")], changelogs: ["app-counts-changelog"]));
 
     public static StreamsGroupHeartbeatRequest.TopologyData Of(int epoch, params StreamsGroupHeartbeatRequest.Subtopology[] parts) =>
         new() { Epoch = epoch, Subtopologies = [.. parts] };
@@ -27,12 +27,12 @@ internal static class TopologyBuilder
             SourceTopics = [.. sources ?? []],
             RepartitionSinkTopics = [.. sinks ?? []],
             RepartitionSourceTopics = [.. repartition ?? []],
-            StateChangelogTopics = [.. (changelogs ?? []).Select(name => Internal(name))],
+            StateChangelogTopics = [.. (changelogs ?? []).Select(name => InternalTopic(name))],
             CopartitionGroups = together is not { } group ? [] :
                 [new StreamsGroupHeartbeatRequest.CopartitionGroup { SourceTopics = [.. group.Sources], RepartitionSourceTopics = [.. group.Repartition] }],
         };
 
-    public static StreamsGroupHeartbeatRequest.TopicInfo Internal(string name, int partitions = 0) => new()
+    public static StreamsGroupHeartbeatRequest.TopicInfo InternalTopic(string name, int partitions = 0) => new()
     {
         Name = name,
         Partitions = partitions,

@@ -16,8 +16,8 @@ public sealed class TopologyConfiguratorTests
         ConfiguredTopology topology = Configure(
             _metadata,
             Part("0", sources: ["a", "b"], sinks: ["r1"]),
-            Part("1", repartition: [Internal("r1")], sinks: ["r2"], changelogs: ["c1"]),
-            Part("2", repartition: [Internal("r2")], changelogs: ["c2"]));
+            Part("1", repartition: [InternalTopic("r1")], sinks: ["r2"], changelogs: ["c1"]),
+            Part("2", repartition: [InternalTopic("r2")], changelogs: ["c2"]));
 
         Assert.Equal(["c1=3", "c2=3", "r1=3", "r2=3"], topology.MissingTopics.Select(topic => $"{topic.Name}={topic.NumPartitions}"));
         Assert.Equal([("0", 3, false), ("1", 3, true), ("2", 3, true)], topology.Subtopologies.Select(part => (part.Id, part.TaskCount, part.IsStateful)));
@@ -29,7 +29,7 @@ public sealed class TopologyConfiguratorTests
             Create(name, 3);
         }
 
-        Assert.True(Configure(_metadata, Part("0", sources: ["a", "b"], sinks: ["r1"]), Part("1", repartition: [Internal("r1")], changelogs: ["c1"])).IsReady);
+        Assert.True(Configure(_metadata, Part("0", sources: ["a", "b"], sinks: ["r1"]), Part("1", repartition: [InternalTopic("r1")], changelogs: ["c1"])).IsReady);
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class TopologyConfiguratorTests
         ConfiguredTopology topology = Configure(
             _metadata,
             Part("0", sources: ["b"], sinks: ["r"]),
-            Part("1", sources: ["a"], repartition: [Internal("r")], together: ([0], [0])));
+            Part("1", sources: ["a"], repartition: [InternalTopic("r")], together: ([0], [0])));
         Assert.Equal(2, topology.MissingTopics.Single().NumPartitions);
     }
 
@@ -55,7 +55,7 @@ public sealed class TopologyConfiguratorTests
             Said(Configure(_metadata, Part("0", sources: ["a", "b"], together: ([0, 1], [])))));
         Assert.Equal(
             (StreamsStatus.IncorrectlyPartitionedTopics, "Number of partitions [7] of repartition topic [r] doesn't match number of partitions [2] of the source topic."),
-            Said(Configure(_metadata, Part("0", sources: ["b"], sinks: ["r"]), Part("1", sources: ["a"], repartition: [Internal("r", 7)], together: ([0], [0])))));
+            Said(Configure(_metadata, Part("0", sources: ["b"], sinks: ["r"]), Part("1", sources: ["a"], repartition: [InternalTopic("r", 7)], together: ([0], [0])))));
         Create("c", 9);
         Assert.Equal(
             (StreamsStatus.IncorrectlyPartitionedTopics, "Existing topic c has different number of partitions: expected 2, found 9"),
@@ -66,9 +66,9 @@ public sealed class TopologyConfiguratorTests
     public void A_topology_that_no_topics_could_fit_to_is_refused()
     {
         Create("a", 2);
-        Assert.Throws<InvalidTopologyException>(() => Configure(_metadata, Part("0", sources: ["a"], repartition: [Internal("r")])));
+        Assert.Throws<InvalidTopologyException>(() => Configure(_metadata, Part("0", sources: ["a"], repartition: [InternalTopic("r")])));
         Assert.Throws<InvalidTopologyException>(() => Configure(
-            _metadata, Part("0", repartition: [Internal("r1")], sinks: ["r2"]), Part("1", repartition: [Internal("r2")], sinks: ["r1"])));
+            _metadata, Part("0", repartition: [InternalTopic("r1")], sinks: ["r2"]), Part("1", repartition: [InternalTopic("r2")], sinks: ["r1"])));
         Assert.Throws<InvalidTopologyException>(() => Configure(_metadata, Part("0", changelogs: ["c"])));
         Assert.Throws<InvalidTopologyException>(() => Configure(_metadata, Part("0", sources: ["a"], together: ([4], []))));
     }
@@ -78,7 +78,7 @@ public sealed class TopologyConfiguratorTests
     {
         Create("a", 2);
         ConfiguredTopology topology = Configure(
-            _metadata, Part("0", sources: ["a"], repartition: [Internal("r1")], sinks: ["r2"]), Part("1", repartition: [Internal("r2")], sinks: ["r1"]));
+            _metadata, Part("0", sources: ["a"], repartition: [InternalTopic("r1")], sinks: ["r2"]), Part("1", repartition: [InternalTopic("r2")], sinks: ["r1"]));
         Assert.Equal([2, 2], topology.MissingTopics.Select(topic => topic.NumPartitions));
     }
 
