@@ -1,6 +1,6 @@
 using System.Globalization;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Redriving;
+using Compat.Tools.Redrive;
 
 namespace Compat.Server;
 

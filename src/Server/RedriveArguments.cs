@@ -1,8 +1,8 @@
 using System.Globalization;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Platform;
-using Compat.Brokers.Redriving;
 using Compat.Platform;
+using Compat.Tools.Redrive;
 
 namespace Compat.Server;
 

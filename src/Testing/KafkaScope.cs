@@ -1,3 +1,5 @@
+using Compat.Client.Admin;
+using Compat.Client.Cluster;
 using Compat.Client.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -10,7 +12,6 @@ namespace Compat.Testing;
 public sealed class KafkaScope : IAsyncDisposable
 {
     private const int IdLength = 8;
-    private const int DeleteTimeoutMs = 10_000;
 
     private readonly TestKafka _kafka;
     private readonly string _suffix;
@@ -49,11 +50,11 @@ public sealed class KafkaScope : IAsyncDisposable
             return;
         }
 
+        KafkaClient client = _kafka.Client.Requests;
         string[] topics = [.. metadata.Topics.ByName.Keys.Where(IsOwn)];
         if (topics.Length > 0)
         {
-            var request = new DeleteTopicsRequest { TimeoutMs = DeleteTimeoutMs, Topics = [.. topics.Select(name => new DeleteTopicsRequest.DeleteTopicState { Name = name })] };
-            using PeerAnswer<DeleteTopicsResponse> answer = await _kafka.Client.AskAnyAsync(request);
+            await client.DeleteTopicsAsync(topics);
         }
 
         foreach (KafkaBroker broker in _kafka.Brokers.Where(broker => broker.Awake is not null))
@@ -62,7 +63,7 @@ public sealed class KafkaScope : IAsyncDisposable
             if (groups.Count > 0)
             {
                 // A group that still has members stays; it has its own name, and nobody minds.
-                using PeerAnswer<DeleteGroupsResponse> answer = await _kafka.Client.AskAsync(broker.Id, new DeleteGroupsRequest { GroupsNames = groups });
+                using PeerAnswer<DeleteGroupsResponse> answer = await client.TrySendAsync(broker.Id, client.Request(new DeleteGroupsRequest { GroupsNames = groups }));
             }
         }
     }

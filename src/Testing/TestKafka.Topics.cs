@@ -1,4 +1,5 @@
-using Compat.Client.Peers;
+using Compat.Client.Admin;
+using Compat.Client.Cluster;
 using Compat.Log;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
@@ -30,24 +31,13 @@ public sealed partial class TestKafka
     /// <exception cref="ArgumentException">Kafka refuses the topic.</exception>
     public async Task CreateTopicAsync(string name, int partitions = 1, int? replicas = null, IReadOnlyDictionary<string, string>? settings = null)
     {
-        var request = new CreateTopicsRequest
+        try
         {
-            Topics =
-            [
-                new()
-                {
-                    Name = name,
-                    NumPartitions = partitions,
-                    ReplicationFactor = (short)(replicas ?? Math.Min(Brokers.Count, 3)),
-                    Configs = [.. (settings ?? new Dictionary<string, string>()).Select(setting => new CreateTopicsRequest.CreatableTopicConfig { Name = setting.Key, Value = setting.Value })],
-                },
-            ],
-        };
-        using PeerAnswer<CreateTopicsResponse> answer = await Client.AskAnyAsync(request);
-        CreateTopicsResponse.CreatableTopicResult created = answer.Response.Topics[0];
-        if (created.ErrorCode != ErrorCode.None)
+            await Client.Requests.CreateTopicAsync(name, partitions, (short)(replicas ?? Math.Min(Brokers.Count, 3)), settings);
+        }
+        catch (KafkaException e)
         {
-            throw new ArgumentException($"Topic {name} cannot be created: {created.ErrorMessage ?? ErrorCodes.Message(created.ErrorCode)}", nameof(name));
+            throw new ArgumentException(e.Message, nameof(name), e);
         }
 
         // Whichever broker a client asks next knows of it.
@@ -72,9 +62,7 @@ public sealed partial class TestKafka
 
     /// <summary>The offset that the next record of a partition gets; markers of transactions have offsets too. 0 if the partition does not exist or has no leader.</summary>
     public long EndOf(string topic, int partition = 0) =>
-        Client.Image.Topics.TryGet(topic, out TopicImage? image) && image.Partition(partition) is { Leader: not PartitionRegistration.NoLeader } registration
-            && Broker(registration.Leader).Awake is { } leader && leader.Parts.Partitions.TryGet(image.Id, partition, out Partition? replica)
-            ? replica.HighWatermark : 0;
+        Client.Image.Topics.TryGet(topic, out TopicImage? image) ? LeaderReplicaOf(image, partition)?.HighWatermark ?? 0 : 0;
 
     /// <summary>The log of each partition at its leader; null while one has none that runs, or the topic does not exist.</summary>
     internal IReadOnlyList<PartitionLog>? LogsOf(string topic)
@@ -84,13 +72,14 @@ public sealed partial class TestKafka
             return null;
         }
 
-        PartitionLog[] logs = [.. Enumerable.Range(0, image.Partitions.Length).Select(partition => LogOf(image, partition)).OfType<PartitionLog>()];
+        PartitionLog[] logs = [.. Enumerable.Range(0, image.Partitions.Length).Select(partition => LeaderReplicaOf(image, partition)?.Log).OfType<PartitionLog>()];
         return logs.Length == image.Partitions.Length ? logs : null;
     }
 
-    private PartitionLog? LogOf(TopicImage topic, int partition) =>
-        topic.Partitions[partition].Leader is not PartitionRegistration.NoLeader and var leader && Broker(leader).Awake is { } broker
-            && broker.Parts.Partitions.TryGet(topic.Id, partition, out Partition? replica) ? replica.Log : null;
+    /// <summary>The leader's replica of a partition; null while it has no leader that runs.</summary>
+    internal Partition? LeaderReplicaOf(TopicImage topic, int partition) =>
+        topic.Partition(partition) is { Leader: not PartitionRegistration.NoLeader and var leader } && Broker(leader).Awake is { } broker
+            && broker.Parts.Partitions.TryGet(topic.Id, partition, out Partition? replica) ? replica : null;
 
     /// <summary>Makes a broker the leader of a partition, with a copy if it has none. Clients learn it as they do from any Kafka.</summary>
     /// <exception cref="InvalidOperationException">The partition does not exist, or the broker is not running.</exception>
@@ -103,24 +92,24 @@ public sealed partial class TestKafka
 
         List<int> replicas = [to.Id, .. Registration(topic, partition).Replicas.Where(replica => replica != to.Id)];
         int count = Registration(topic, partition).Replicas.Length;
-        await ClusterClient.RetryAsync(async () =>
+        await Patience.RetryAsync(async () =>
         {
             var request = new AlterPartitionReassignmentsRequest
             {
                 Topics = [new() { Name = topic, Partitions = [new() { PartitionIndex = partition, Replicas = [.. replicas.Take(count)] }] }],
             };
-            using PeerAnswer<AlterPartitionReassignmentsResponse> answer = await Client.AskAnyAsync(request);
+            AlterPartitionReassignmentsResponse response = await Client.Requests.SendAsync(Destination.Any, request);
 
             // A controller that has no successor yet refuses the whole of it, and names no partition.
-            (ErrorCode error, string? message) = answer.Response.Responses is [{ Partitions: [var moved] }]
+            (ErrorCode error, string? message) = response.Responses is [{ Partitions: [var moved] }]
                 ? (moved.ErrorCode, moved.ErrorMessage)
-                : (answer.Response.ErrorCode, answer.Response.ErrorMessage);
+                : (response.ErrorCode, response.ErrorMessage);
             return error == ErrorCode.None ? null : $"{topic}-{partition} cannot be moved: {message ?? error.ToString()}";
         });
-        await ClusterClient.RetryAsync(async () =>
+        await Patience.RetryAsync(async () =>
         {
             var request = new ElectLeadersRequest { ElectionType = PreferredElection, TopicPartitions = [new() { Topic = topic, Partitions = [partition] }] };
-            using PeerAnswer<ElectLeadersResponse> answer = await Client.AskAnyAsync(request);
+            await Client.Requests.SendAsync(Destination.Any, request);
             return Registration(topic, partition).Leader == to.Id ? null : $"{topic}-{partition} is still led by broker {Registration(topic, partition).Leader} and not by {to.Id}";
         });
     }
@@ -128,15 +117,14 @@ public sealed partial class TestKafka
     /// <summary>Finds the broker that coordinates a consumer group.</summary>
     public async Task<KafkaBroker> FindCoordinatorAsync(string group)
     {
-        int coordinator = -1;
-        await ClusterClient.RetryAsync(async () =>
+        try
         {
-            using PeerAnswer<FindCoordinatorResponse> answer = await Client.AskAnyAsync(new FindCoordinatorRequest { CoordinatorKeys = [group] });
-            FindCoordinatorResponse.Coordinator found = answer.Response.Coordinators[0];
-            coordinator = found.NodeId;
-            return found.ErrorCode == ErrorCode.None ? null : $"Group {group} has no coordinator: {found.ErrorCode}";
-        });
-        return Broker(coordinator);
+            return Broker(await Client.Requests.LocateAsync(Destination.Group(group)));
+        }
+        catch (KafkaException e)
+        {
+            throw new TimeoutException($"Group {group} has no coordinator: {e.Message}", e);
+        }
     }
 
     private PartitionRegistration Registration(string topic, int partition)
@@ -148,7 +136,7 @@ public sealed partial class TestKafka
     private async Task<TopicImage> KnownTopicAsync(string name)
     {
         TopicImage? topic = null;
-        await ClusterClient.RetryAsync(() => Task.FromResult(Client.Image.Topics.TryGet(name, out topic) ? null : $"Topic {name} is not known yet"));
+        await Patience.RetryAsync(() => Task.FromResult(Client.Image.Topics.TryGet(name, out topic) ? null : $"Topic {name} is not known yet"));
         return topic!;
     }
 }

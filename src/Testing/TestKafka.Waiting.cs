@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Compat.Brokers.Platform;
 using Compat.Testing.Cluster;
 using Compat.Testing.Records;
 
@@ -8,8 +7,6 @@ namespace Compat.Testing;
 /// <summary>Waiting for what no assertion is about.</summary>
 public sealed partial class TestKafka
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
-
     /// <summary>
     /// Waits until something is true, of <see cref="Traffic"/> or of the application under test: <c>kafka.WaitUntilAsync(() => handler.Received.Count == 2)</c>.
     /// </summary>
@@ -24,20 +21,9 @@ public sealed partial class TestKafka
     public async Task WaitUntilAsync(Func<Task<bool>> condition, TimeSpan? within = null, [CallerArgumentExpression(nameof(condition))] string what = "")
     {
         var patience = new Patience(within);
-        while (true)
+        if (!await patience.UntilAsync(condition))
         {
-            bool isLast = patience.IsOver;
-            if (await condition())
-            {
-                return;
-            }
-
-            if (isLast)
-            {
-                throw new KafkaAssertionException($"Not true {patience}: {what}\n{Report.Requests(Traffic)}");
-            }
-
-            await Task.Delay(Pause, HostMachine.Time);
+            throw new KafkaAssertionException($"Not true {patience}: {what}\n{Report.Requests(Traffic)}");
         }
     }
 }

@@ -3,6 +3,7 @@ using Compat.Client.Cluster;
 using Compat.Client.Peers;
 using Compat.Client.Producing;
 using Compat.Client.Reading;
+using Compat.Platform;
 using Compat.Testing;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -56,17 +57,20 @@ public class RoutingTests
     }
 
     [Fact]
-    public async Task A_dead_bootstrap_server_is_skipped_and_metadata_is_cached()
+    public async Task A_dead_bootstrap_server_is_skipped_and_metadata_and_the_connection_are_reused()
     {
-        await using TestKafka kafka = await StartAsync();
+        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Settings = Pairs("advertised.listeners=PLAINTEXT://kafka:9092") });
+        await kafka.CreateTopicAsync(Topic);
         using var dead = new ClosedPort();
-        await using KafkaClient client = Connect($"{dead.Address},PLAINTEXT://localhost:{kafka.BootstrapServers.Split(':')[^1]}", []);
+        using var dialer = new AliasDialer(Settings($"x={kafka.BootstrapServers}").Addresses("x")![0]);
+        await using KafkaClient client = Connect($"{dead.Address},kafka:9092", [], dialer);
         await client.ConnectAsync();
+        int dials = dialer.Dials;
         await client.ListOffsetAsync(First, OffsetRequests.Latest);
         await client.ListOffsetAsync(First, OffsetRequests.Earliest);
         await kafka.WaitUntilAsync(() => kafka.Traffic.Count(request => request.Api == Api.ListOffsets) == 2);
         Assert.Equal(2, kafka.Traffic.Count(request => request.Api == Api.Metadata));
-        Assert.Equal(1, kafka.Traffic.Count(request => request.Api == Api.ApiVersions));
+        Assert.Equal(dials, dialer.Dials);
     }
 
     [Theory]
@@ -76,7 +80,7 @@ public class RoutingTests
     public async Task Everything_works_with_the_versions_of_old_releases(KafkaRelease? release, bool isKafka21)
     {
         await using TestKafka kafka = await StartAsync(release: release);
-        using var dialer = new Platform.SocketChannelDialer(new(-1, -1, 0));
+        using var dialer = new SocketChannelDialer(new(-1, -1, 0));
         IPeers peers = new PeerNetwork(dialer, new PeerOptions { ClientId = "c", Software = KafkaClient.SoftwareName, SoftwareVersion = "1" }, TimeProvider.System);
         await using var client = new KafkaClient(
             isKafka21 ? new Kafka21(peers) : peers, ClientOptions.From(Settings($"bootstrap.servers={kafka.BootstrapServers}")), TimeProvider.System, new Random(1));
@@ -123,6 +127,22 @@ public class RoutingTests
 
         cache.Update(new MetadataResponse { Topics = [.. Numbers(MetadataCache.MaxEntries).Select(name => new MetadataResponse.MetadataResponseTopic { Name = name })] });
         Assert.Null(cache.Topic(Topic));
+    }
+
+    /// <summary>Connects the name "kafka" to a test's broker, and counts its connections.</summary>
+    private sealed class AliasDialer((string Host, int Port) broker) : IChannelDialer, IDisposable
+    {
+        private readonly SocketChannelDialer _sockets = new(new SocketOptions(-1, -1, 0));
+
+        public int Dials { get; private set; }
+
+        public ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation)
+        {
+            Dials++;
+            return host == "kafka" ? _sockets.DialAsync(broker.Host, broker.Port, cancellation) : _sockets.DialAsync(host, port, cancellation);
+        }
+
+        public void Dispose() => _sockets.Dispose();
     }
 
     /// <summary>Limits the client to the versions of Kafka 2.1, which is older than the releases that the test package imitates.</summary>

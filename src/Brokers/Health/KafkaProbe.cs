@@ -1,5 +1,7 @@
-using System.Net.Sockets;
 using Compat.Brokers.Configuration.Listeners;
+using Compat.Brokers.Platform;
+using Compat.Client.Cluster;
+using Compat.Client.Peers;
 using Compat.Platform;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -9,10 +11,6 @@ namespace Compat.Brokers.Health;
 /// <summary>Asks a node what clients ask first, over a connection of its own.</summary>
 internal static class KafkaProbe
 {
-    private const short ApiVersionsVersion = 0;
-    private const short MetadataVersion = 4;
-    private const short ListGroupsVersion = 4;
-    private const short DescribeClusterVersion = 1;
     private const sbyte Controllers = 2;
 
     /// <summary>
@@ -24,55 +22,52 @@ internal static class KafkaProbe
     /// <param name="isBroker">Whether it is a broker's, and not a controller's.</param>
     public static async Task<string?> TryAsync(ListenerEndpoint listener, CancellationToken cancellation, bool isBroker = true)
     {
-        try
+        using var dialer = new SocketChannelDialer(new SocketOptions(-1, -1, 0));
+        var peers = new PeerNetwork(dialer, new PeerOptions { ClientId = "health", Software = KafkaClient.SoftwareName, SoftwareVersion = "1" }, HostMachine.Time);
+        var endpoint = new BrokerEndpoint("", HostToDial(listener.Host), listener.Port, 0);
+        await using IPeerConnection connection = peers.Open(endpoint, observer: null);
+        string? problem = listener.Protocol switch
         {
-            using TcpClient client = new();
-            await client.ConnectAsync(HostToDial(listener.Host), listener.Port, cancellation);
-            if (listener.Protocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl)
-            {
-                return null;
-            }
-
-            client.NoDelay = true;
-            NetworkStream stream = client.GetStream();
-            ApiVersionsResponse versions = await KafkaExchange.AskAsync<ApiVersionsRequest, ApiVersionsResponse>(stream, new ApiVersionsRequest(), ApiVersionsVersion, cancellation);
-            string? problem = versions.ErrorCode != ErrorCode.None ? $"answers ApiVersions with {versions.ErrorCode}"
-                : listener.Protocol == SecurityProtocol.SaslPlaintext ? null
-                : isBroker ? await TryBrokerAsync(stream, cancellation)
-                : await TryControllerAsync(stream, cancellation);
-            return problem is null ? null : $"{listener} {problem}";
-        }
-        catch (Exception e) when (e is SocketException or IOException or WireFormatException)
-        {
-            return $"{listener} cannot be used: {e.Message}";
-        }
+            SecurityProtocol.Plaintext => await (isBroker ? TryBrokerAsync(connection, cancellation) : TryControllerAsync(connection, cancellation)),
+            SecurityProtocol.SaslPlaintext => Unusable(await peers.GreetAsync(endpoint, cancellation)),
+            _ => Unusable(await TryDialAsync(dialer, endpoint, cancellation)),
+        };
+        return problem is null ? null : $"{listener} {problem}";
     }
 
     /// <summary>The host by which a listener on this machine can be reached.</summary>
     public static string HostToDial(string? host) => host is null or "0.0.0.0" or "::" ? "localhost" : host;
 
-    private static async Task<string?> TryBrokerAsync(NetworkStream stream, CancellationToken cancellation)
-    {
-        // An empty list asks for no topic, so the answer is about brokers only.
-        MetadataResponse metadata = await KafkaExchange.AskAsync<MetadataRequest, MetadataResponse>(
-            stream, new MetadataRequest { Topics = [], AllowAutoTopicCreation = false }, MetadataVersion, cancellation);
-        if (metadata.Brokers.Count == 0)
-        {
-            return "knows no broker";
-        }
+    private static string? Unusable(string? reason) => reason is null ? null : $"cannot be used: {reason}";
 
-        // It fails while groups are loaded. No group has been dead for long, so the answer is short.
-        ListGroupsResponse groups = await KafkaExchange.AskAsync<ListGroupsRequest, ListGroupsResponse>(
-            stream, new ListGroupsRequest { StatesFilter = ["Dead"] }, ListGroupsVersion, cancellation);
-        return groups.ErrorCode == ErrorCode.None ? null : $"cannot serve groups: {groups.ErrorCode}";
+    private static async Task<string?> TryDialAsync(SocketChannelDialer dialer, BrokerEndpoint endpoint, CancellationToken cancellation)
+    {
+        DialResult dialled = await dialer.DialAsync(endpoint.Host, endpoint.Port, cancellation);
+        dialled.Channel?.Dispose();
+        cancellation.ThrowIfCancellationRequested();
+        return dialled.Reason;
     }
 
-    private static async Task<string?> TryControllerAsync(NetworkStream stream, CancellationToken cancellation)
+    // An empty topic list asks for brokers only. ListGroups fails while groups are loading, and no group stays dead, so its response is short.
+    private static async Task<string?> TryBrokerAsync(IPeerConnection connection, CancellationToken cancellation) =>
+        await AskAsync(connection, new MetadataRequest { Topics = [] }, metadata => metadata.Brokers.Count == 0 ? "knows no broker" : null, cancellation)
+            ?? await AskAsync(
+                connection,
+                new ListGroupsRequest { StatesFilter = ["Dead"] },
+                groups => groups.ErrorCode == ErrorCode.None ? null : $"cannot serve groups: {groups.ErrorCode}",
+                cancellation);
+
+    private static Task<string?> TryControllerAsync(IPeerConnection connection, CancellationToken cancellation) => AskAsync(
+        connection,
+        new DescribeClusterRequest { EndpointType = Controllers },
+        cluster => cluster.ErrorCode != ErrorCode.None ? $"answers DescribeCluster with {cluster.ErrorCode}" : cluster.ControllerId < 0 ? "knows no active controller" : null,
+        cancellation);
+
+    private static async Task<string?> AskAsync<TResponse>(IPeerConnection connection, IRequest<TResponse> request, Func<TResponse, string?> problemOf, CancellationToken cancellation)
+        where TResponse : class, IWireMessage<TResponse>
     {
-        DescribeClusterResponse cluster = await KafkaExchange.AskAsync<DescribeClusterRequest, DescribeClusterResponse>(
-            stream, new DescribeClusterRequest { EndpointType = Controllers }, DescribeClusterVersion, cancellation);
-        return cluster.ErrorCode != ErrorCode.None ? $"answers DescribeCluster with {cluster.ErrorCode}"
-            : cluster.ControllerId < 0 ? "knows no active controller"
-            : null;
+        // The caller's token limits the wait.
+        using PeerAnswer<TResponse> answer = await connection.SendAsync(PeerRequest.Of(request, Timeout.InfiniteTimeSpan), cancellation);
+        return answer.IsAnswered ? problemOf(answer.Response) : Unusable(answer.Reason);
     }
 }

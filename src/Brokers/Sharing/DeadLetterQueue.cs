@@ -135,7 +135,7 @@ internal sealed partial class DeadLetterQueue(
             Span<byte> header = stackalloc byte[RecordBatch.HeaderSize];
             records.Read(0, header);
             long written = RecordBatchHeader.Read(header).MaxTimestamp;
-            return written > nowMs && written <= nowMs + IDeadLetters.ClockSkewMs ? written : nowMs;
+            return written > nowMs && written <= nowMs + DeadLetterTimes.ClockSkewMs ? written : nowMs;
         }
         catch (IOException)
         {

@@ -72,6 +72,7 @@ public sealed partial class KafkaClient
         switch (destination)
         {
             case Destination.AnyBroker:
+            case Destination.ActiveController when Options.Directory is not null:
                 return PickBroker();
             case Destination.Broker { Id: var id }:
                 if (id >= 0 && EndpointOf(id) is null && Options.Directory is null)

@@ -40,6 +40,15 @@ public sealed class MetadataCache(TimeSpan maxAge, TimeProvider time)
         }
     }
 
+    /// <summary>Removes a topic with its leader epochs, which go back when a cluster is restored.</summary>
+    public void Forget(string topic)
+    {
+        lock (_gate)
+        {
+            _topics.Remove(topic);
+        }
+    }
+
     /// <summary>Makes the next request to a destination look it up again.</summary>
     public void Invalidate(Destination destination)
     {

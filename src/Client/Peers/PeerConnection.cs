@@ -99,6 +99,9 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
         }
     }
 
+    /// <summary>Connects without a request; null if that succeeds, else the reason.</summary>
+    public async Task<string?> GreetAsync(CancellationToken cancellation) => (await ConnectedAsync().WaitAsync(cancellation)).Reason;
+
     /// <summary>A reason that names the address, once.</summary>
     public static string WithAddress(BrokerEndpoint endpoint, string reason)
     {

@@ -143,8 +143,9 @@ public sealed partial class Producer
 
             return requests.Count > 0 || hasFailed;
         }
-        catch (Exception e) when (e is KafkaException or OperationCanceledException or ObjectDisposedException)
+        catch (Exception e)
         {
+            // The loop must survive any failure, or a flush would never end.
             lock (_gate)
             {
                 due.ForEach(queue => Delay(queue, AsKafkaException(e)));

@@ -1,4 +1,5 @@
 using Compat.Brokers.Platform;
+using Compat.Client.Cluster;
 
 namespace Compat.Testing.Cluster;
 
@@ -6,6 +7,8 @@ namespace Compat.Testing.Cluster;
 internal sealed class Patience
 {
     public static readonly TimeSpan Default = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
 
     private readonly TimeSpan _within;
     private readonly long _start = HostMachine.Time.GetTimestamp();
@@ -21,9 +24,49 @@ internal sealed class Patience
         }
     }
 
-    /// <summary>Whether the time is up. Whoever waits looks once more after that, so that a busy machine fails no test.</summary>
-    public bool IsOver => _within != Timeout.InfiniteTimeSpan && HostMachine.Time.GetElapsedTime(_start) >= _within;
+    private bool IsOver => _within != Timeout.InfiniteTimeSpan && HostMachine.Time.GetElapsedTime(_start) >= _within;
+
+    /// <summary>Repeats an attempt while it has to wait for something, such as an election.</summary>
+    /// <param name="attempt">Returns null once it is done, or why it is not.</param>
+    /// <exception cref="TimeoutException">It was not done in time.</exception>
+    public static async Task RetryAsync(Func<Task<string?>> attempt)
+    {
+        string? problem = null;
+        if (!await new Patience(null).UntilAsync(async () => (problem = await TryAsync(attempt)) is null))
+        {
+            throw new TimeoutException(problem);
+        }
+    }
+
+    /// <summary>Polls a condition; false if the time is up first. The last poll starts after that time, so that a busy machine fails no test.</summary>
+    public async Task<bool> UntilAsync(Func<Task<bool>> condition)
+    {
+        while (true)
+        {
+            bool isLast = IsOver;
+            bool isMet = await condition();
+            if (isMet || isLast)
+            {
+                return isMet;
+            }
+
+            await Task.Delay(Pause, HostMachine.Time);
+        }
+    }
 
     /// <inheritdoc/>
     public override string ToString() => $"within {_within.TotalSeconds:0.###} s";
+
+    // A broker that does not answer may have been killed a moment ago.
+    private static async Task<string?> TryAsync(Func<Task<string?>> attempt)
+    {
+        try
+        {
+            return await attempt();
+        }
+        catch (KafkaException e)
+        {
+            return e.Message;
+        }
+    }
 }

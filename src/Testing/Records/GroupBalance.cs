@@ -1,3 +1,4 @@
+using Compat.Client.Cluster;
 using Compat.Client.Peers;
 using Compat.Replication.Metadata;
 using Compat.Wire;
@@ -14,19 +15,13 @@ internal static class GroupBalance
     /// </summary>
     public static async Task<bool> IsCompleteAsync(TestKafka kafka, string group)
     {
+        KafkaClient client = kafka.Client.Requests;
         foreach (KafkaBroker broker in kafka.Brokers.Where(broker => broker.Awake is not null))
         {
-            try
+            using PeerAnswer<DescribeGroupsResponse> answer = await client.TrySendAsync(broker.Id, client.Request(new DescribeGroupsRequest { Groups = [group] }));
+            if (answer.IsAnswered && answer.Response.Groups is [{ ErrorCode: ErrorCode.None, Members.Count: > 0 } described] && kafka.Client.LatestImage is { } metadata)
             {
-                using PeerAnswer<DescribeGroupsResponse> answer = await kafka.Client.AskAsync(broker.Id, new DescribeGroupsRequest { Groups = [group] });
-                if (answer.Response.Groups is [{ ErrorCode: ErrorCode.None, Members.Count: > 0 } described] && kafka.Client.LatestImage is { } metadata)
-                {
-                    return IsComplete(metadata.Topics, described.Members);
-                }
-            }
-            catch (IOException)
-            {
-                // The broker was stopped or killed meanwhile.
+                return IsComplete(metadata.Topics, described.Members);
             }
         }
 

@@ -1,4 +1,3 @@
-using Compat.Brokers.Platform;
 using Compat.Coordination.Groups;
 using Compat.Replication.Metadata;
 using Compat.Testing.Cluster;
@@ -10,8 +9,6 @@ namespace Compat.Testing;
 /// <summary>A consumer group as a test sees it. It need not exist yet.</summary>
 public sealed class KafkaGroup
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
-
     private readonly TestKafka _kafka;
     private readonly Func<string, string> _topicOf;
 
@@ -87,31 +84,20 @@ public sealed class KafkaGroup
     private async Task WaitAsync(Func<State, Task<bool>> isOver, Func<string> wish, TimeSpan? within)
     {
         var patience = new Patience(within);
-        while (true)
+        State? state = null;
+        if (!await patience.UntilAsync(async () => (state = await TryReadAsync()) is not null && await isOver(state)))
         {
-            bool isLast = patience.IsOver;
-            State? state = await TryReadAsync();
-            if (state is not null && await isOver(state))
-            {
-                return;
-            }
-
-            if (isLast)
-            {
-                throw new KafkaAssertionException(
-                    $"{wish()} {patience}.\n{state?.ToString() ?? "No broker knows its offsets at present.\n"}{Report.Requests(_kafka.Traffic, request => request.Group == Name)}");
-            }
-
-            await Task.Delay(Pause, HostMachine.Time);
+            throw new KafkaAssertionException(
+                $"{wish()} {patience}.\n{state?.ToString() ?? "No broker knows its offsets at present.\n"}{Report.Requests(_kafka.Traffic, request => request.Group == Name)}");
         }
     }
 
     private async Task<State> ReadAsync()
     {
         State? state = null;
-        await ClusterClient.RetryAsync(async () =>
+        await Patience.RetryAsync(async () =>
         {
-            // Who asks at once hears at once that no broker is running.
+            // This throws at once if no broker is running.
             _ = _kafka.Client.Image;
             state = await TryReadAsync();
             return state is null ? $"The brokers are still reading the offsets of {Name}" : null;

@@ -46,7 +46,7 @@ public sealed partial class KafkaTopic
         // Only closed segments are compacted, and of those only what is committed.
         long end = log.LogEndOffset;
         log.Roll();
-        await ClusterClient.RetryAsync(() => Task.Run(() => awake.Parts.Logs.Cleaner.Clean(log) && (log.CleanedOffset ?? 0) >= end
+        await Patience.RetryAsync(() => Task.Run(() => awake.Parts.Logs.Cleaner.Clean(log) && (log.CleanedOffset ?? 0) >= end
             ? null
             : $"{Name}-{partition} is compacted up to offset {log.CleanedOffset ?? 0} and not {end}: a transaction may be open, or min.compaction.lag.ms be set"));
     }

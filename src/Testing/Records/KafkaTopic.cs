@@ -1,12 +1,10 @@
 using System.ComponentModel;
 using System.Text;
-using Compat.Brokers.Platform;
-using Compat.Client.Peers;
-using Compat.Replication.Metadata;
+using Compat.Client.Cluster;
+using Compat.Client.Producing;
 using Compat.Testing.Cluster;
 using Compat.Testing.Records;
 using Compat.Wire;
-using Compat.Wire.Messages;
 using Compat.Wire.Records;
 
 namespace Compat.Testing;
@@ -15,8 +13,6 @@ namespace Compat.Testing;
 public sealed partial class KafkaTopic
 {
     private const int ByKey = -1;
-
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
 
     private readonly TestKafka _kafka;
 
@@ -74,32 +70,24 @@ public sealed partial class KafkaTopic
             throw new InvalidOperationException(Report.NoPartition(_kafka.Client.Image.Topics, Name, partition));
         }
 
-        // With a producer's id, so that a record whose answer is lost is not stored twice.
-        using var builder = new RecordBatchBuilder { ProducerId = await NewProducerIdAsync(), ProducerEpoch = 0, BaseSequence = 0 };
-        builder.Append((timestamp ?? _kafka.Clock.GetUtcNow()).ToUnixTimeMilliseconds(), key, value, [.. (headers ?? []).Select(HeaderOf)]);
-        byte[] batch = builder.Build();
-        long offset = -1;
-        await ClusterClient.RetryAsync(async () =>
+        // The leader is looked up for each record: a former one may be isolated, and would hold the request until its timeout.
+        _kafka.Client.Requests.Metadata.Forget(Name);
+        var options = new ProducerOptions { Linger = TimeSpan.Zero, DeliveryTimeout = Patience.Default, BufferBytes = int.MaxValue, CreatesTopics = false };
+        await using var producer = new Producer(_kafka.Client.Requests, options);
+        var record = new ProducerRecord(Name, ProducerRecord.BytesOf(key), ProducerRecord.BytesOf(value))
         {
-            if (!_kafka.Client.Image.Topics.TryGet(Name, out TopicImage? topic) || topic.Partition(partition) is not { Leader: not PartitionRegistration.NoLeader and var leader })
-            {
-                return $"Nobody leads {Name}-{partition}";
-            }
-
-            var request = new ProduceRequest
-            {
-                Acks = -1,
-                TimeoutMs = (int)Patience.Default.TotalMilliseconds,
-                TopicData = [new() { Name = Name, TopicId = topic.Id, PartitionData = [new() { Index = partition, Records = new RecordsPayload(batch) }] }],
-            };
-            using PeerAnswer<ProduceResponse> answer = await _kafka.Client.AskAsync(leader, request);
-            ProduceResponse.PartitionProduceResponse produced = answer.Response.Responses[0].PartitionResponses[0];
-            offset = produced.BaseOffset;
-            return produced.ErrorCode == ErrorCode.None ? null
-                : produced.ErrorCode.IsRetriable() ? $"{Name}-{partition} does not take a record: {produced.ErrorCode}"
-                : throw new InvalidOperationException($"{Name}-{partition} refuses a record: {produced.ErrorMessage ?? produced.ErrorCode.ToString()}");
-        });
-        return offset;
+            Partition = partition,
+            Timestamp = (timestamp ?? _kafka.Clock.GetUtcNow()).ToUnixTimeMilliseconds(),
+            Headers = [.. (headers ?? []).Select(HeaderOf)],
+        };
+        try
+        {
+            return (await producer.ProduceAsync(record)).Offset;
+        }
+        catch (KafkaException e)
+        {
+            throw e.Error.IsRetriable() ? new TimeoutException(e.Message, e) : new InvalidOperationException($"{Name}-{partition} refuses a record: {e.Error}, {e.Message}", e);
+        }
     }
 
     /// <inheritdoc cref="ShouldReceiveAsync(string?, string?, Func{KafkaRecord, bool}?, TimeSpan?, IEnumerable{KeyValuePair{string, string?}}?)"/>
@@ -165,44 +153,20 @@ public sealed partial class KafkaTopic
 
     private static byte[]? BytesOf(string? text) => text is null ? null : Encoding.UTF8.GetBytes(text);
 
-    private static RecordHeader HeaderOf(KeyValuePair<string, string?> header)
-    {
-        string key = header.Key ?? throw new ArgumentException("A header has a key.", "headers");
-
-        // Only a Nullable can be without a value: a null array converts to an empty one.
-        return new RecordHeader(key, header.Value is null ? default(ReadOnlyMemory<byte>?) : Encoding.UTF8.GetBytes(header.Value));
-    }
+    private static RecordHeader HeaderOf(KeyValuePair<string, string?> header) =>
+        new(header.Key ?? throw new ArgumentException("A header has a key.", "headers"), ProducerRecord.BytesOf(BytesOf(header.Value)));
 
     private string OpenTransactions => _kafka.LogsOf(Name) is { } logs && logs.Any(log => log.LastStableOffset < log.HighWatermark)
         ? "It has records of a transaction that has neither been committed nor aborted.\n" : "";
 
-    private async Task<long> NewProducerIdAsync()
-    {
-        long id = -1;
-        await ClusterClient.RetryAsync(async () =>
-        {
-            using PeerAnswer<InitProducerIdResponse> answer = await _kafka.Client.AskAnyAsync(new InitProducerIdRequest { TransactionalId = null, TransactionTimeoutMs = -1 });
-            id = answer.Response.ProducerId;
-            return answer.Response.ErrorCode == ErrorCode.None ? null : $"There is no producer id: {answer.Response.ErrorCode}";
-        });
-        return id;
-    }
-
-    private async Task<bool> WaitAsync(List<KafkaRecord> seen, Func<bool> isOver, TimeSpan? within)
+    private Task<bool> WaitAsync(List<KafkaRecord> seen, Func<bool> isOver, TimeSpan? within)
     {
         var reader = new TopicReader(_kafka, Name);
-        var patience = new Patience(within);
-        while (true)
+        return new Patience(within).UntilAsync(async () =>
         {
-            bool isLast = patience.IsOver;
             seen.AddRange(await reader.ReadAsync());
-            if (isOver() || isLast)
-            {
-                return isOver();
-            }
-
-            await Task.Delay(Pause, HostMachine.Time);
-        }
+            return isOver();
+        });
     }
 
     private KafkaAssertionException Failure(string problem, IEnumerable<KafkaRecord> nearest, int count) => new(

@@ -1,4 +1,5 @@
 using Compat.Client.Peers;
+using Compat.Client.Reading;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Wire;
@@ -12,8 +13,9 @@ namespace Compat.Testing.Records;
 /// </summary>
 internal sealed class TopicReader(TestKafka kafka, string topic)
 {
-    private const sbyte ReadCommitted = 1;
-    private const int MostBytes = 16 * 1024 * 1024;
+    private const int MaxBytes = 16 * 1024 * 1024;
+
+    private static readonly ReaderOptions Options = new() { ReadCommitted = true, MaxWaitMs = 0, MaxBytes = MaxBytes, MaxPartitionBytes = MaxBytes };
 
     private readonly Dictionary<(Uuid Topic, int Partition), long> _positions = [];
 
@@ -37,9 +39,7 @@ internal sealed class TopicReader(TestKafka kafka, string topic)
     /// <summary>Reads on in a partition; false at its end, or if it has no leader at present.</summary>
     private async Task<bool> ReadAsync(TopicImage image, int partition, List<KafkaRecord> records)
     {
-        int leader = image.Partitions[partition].Leader;
-        if (leader == PartitionRegistration.NoLeader || kafka.Broker(leader).Awake is not { } broker
-            || !broker.Parts.Partitions.TryGet(image.Id, partition, out Partition? replica))
+        if (kafka.LeaderReplicaOf(image, partition) is not { } replica)
         {
             return false;
         }
@@ -50,66 +50,22 @@ internal sealed class TopicReader(TestKafka kafka, string topic)
             return false;
         }
 
-        var request = new FetchRequest
+        int leader = image.Partitions[partition].Leader;
+        var place = new TopicPartition(topic, partition);
+        using PeerAnswer<FetchResponse> answer = await kafka.Client.Requests.TrySendAsync(leader, Options.RequestFor(kafka.Client.Requests, place, position));
+        if (!answer.IsAnswered || answer.Response.Responses is not [{ Partitions: [{ ErrorCode: ErrorCode.None } data] }])
         {
-            ReplicaId = -1,
-            MaxBytes = MostBytes,
-            IsolationLevel = ReadCommitted,
-            Topics =
-            [
-                new() { Topic = topic, TopicId = image.Id, Partitions = [new() { Partition = partition, FetchOffset = position, PartitionMaxBytes = MostBytes }] },
-            ],
-        };
-        try
-        {
-            using PeerAnswer<FetchResponse> answer = await kafka.Client.AskAsync(leader, request);
-            if (answer.Response.Responses is not [{ Partitions: [{ ErrorCode: ErrorCode.None } data] }])
-            {
-                return false;
-            }
-
-            long next = Take(data, partition, position, records);
-            _positions[(image.Id, partition)] = next;
-            return next > position;
-        }
-        catch (IOException)
-        {
-            // The broker was stopped or killed meanwhile.
+            // The broker was stopped or has lost the leadership meanwhile.
             return false;
         }
-    }
 
-    /// <summary>Takes what an application is given: no markers, and nothing of aborted transactions. Returns the next offset.</summary>
-    private long Take(FetchResponse.PartitionData data, int partition, long position, List<KafkaRecord> records)
-    {
-        long next = position;
-        var aborted = new Queue<FetchResponse.AbortedTransaction>((data.AbortedTransactions ?? []).OrderBy(transaction => transaction.FirstOffset));
-        HashSet<long> aborting = [];
-        foreach (RecordBatch batch in new RecordBatches(data.Records.Memory))
+        var fetched = new FetchedRecords(place, position, data);
+        foreach (Record record in fetched)
         {
-            while (aborted.TryPeek(out FetchResponse.AbortedTransaction? transaction) && transaction.FirstOffset <= batch.LastOffset)
-            {
-                aborting.Add(aborted.Dequeue().ProducerId);
-            }
-
-            if (batch.IsControl)
-            {
-                aborting.Remove(batch.ProducerId);
-            }
-            else if (!batch.IsTransactional || !aborting.Contains(batch.ProducerId))
-            {
-                foreach (Record record in batch.Records())
-                {
-                    if (record.Offset >= position)
-                    {
-                        records.Add(new KafkaRecord(topic, partition, record));
-                    }
-                }
-            }
-
-            next = batch.NextOffset;
+            records.Add(new KafkaRecord(topic, partition, record));
         }
 
-        return next;
+        _positions[(image.Id, partition)] = fetched.NextOffset;
+        return fetched.NextOffset > position;
     }
 }

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using Compat.Brokers.Health;
 using Compat.Brokers.Hosting;
 using Compat.Log.Configuration;
 using Compat.Replication.Partitions;

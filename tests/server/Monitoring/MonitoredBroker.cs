@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Brokers.Health;
 using Compat.Brokers.Hosting;
 using Compat.Log.Storage;
 using Compat.Server.Tests.Configuration;

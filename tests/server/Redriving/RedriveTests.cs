@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text;
-using Compat.Brokers.Redriving;
 using Compat.Server.Tests.Hosting;
 using Compat.Server.Tests.Shares;
 using Compat.Server.Tests.Transactions;
 using Compat.Server.Tests.Transport;
+using Compat.Tools.Redrive;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Compat.Wire.Records;
@@ -64,7 +64,7 @@ public class RedriveTests
             expected.AddRange(values);
             await WriteAsync(client, Topic, 0, [.. values.Select(value => Letter(value))]);
             var process = new MortalDialer(broker, requests);
-            Task<bool> run = RunAsync(Options with { TransactionRecords = 1, Patience = TimeSpan.FromSeconds(1) }, process, new StringWriter());
+            Task<bool> run = RunAsync(Options with { TransactionRecords = 1, Timeout = TimeSpan.FromSeconds(1) }, process, new StringWriter());
             await Task.WhenAny(run, process.Death);
             dead.Add(run);
             await RunAsync(Options, new MortalDialer(broker), new StringWriter());
@@ -252,7 +252,7 @@ public class RedriveTests
         await AssertSentAsync(broker, 1, isWhole: false);
     }
 
-    private static RedriveOptions Options => new() { Topic = Topic, Patience = Eventually.Patience };
+    private static RedriveOptions Options => new() { Topic = Topic, Timeout = Eventually.Patience };
 
     private static async Task<MemoryBroker> StartAsync()
     {

@@ -1,25 +1,21 @@
 using System.Net;
+using Compat.Client.Cluster;
 using Compat.Client.Peers;
 using Compat.Simulation.Network;
 using Compat.Simulation.Nodes;
 using Compat.Simulation.Time;
 using Compat.Wire;
-using Compat.Wire.Messages;
 
 namespace Compat.Simulation.Clients;
 
 /// <summary>What the clients of a simulation have in common: they find leaders, ask brokers, wait, and come again.</summary>
-internal sealed class ClusterClient
+internal sealed class ClusterClient : IBrokerDirectory
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly Dictionary<int, IPeerConnection> _connections = [];
-    private readonly Dictionary<(string Topic, int Partition), int> _leaders = [];
-    private readonly Dictionary<(Uuid Topic, int Partition), int> _epochs = [];
     private readonly Dictionary<string, Uuid> _topicIds = [];
     private readonly SimulationContext _context;
     private readonly IPAddress _address;
-    private readonly PeerNetwork _peers;
     private readonly int _brokers;
 
     public ClusterClient(SimulationContext context, int number, string name)
@@ -30,8 +26,12 @@ internal sealed class ClusterClient
         _address = AddressOf(number);
         _brokers = context.Brokers.Count;
         NodeNetwork network = context.Network.Join(_address, Clock);
-        _peers = new PeerNetwork(network.Dialer, new PeerOptions { ClientId = name, SoftwareVersion = "1", ConnectTimeout = TimeSpan.FromSeconds(2) }, Clock);
+        var peers = new PeerNetwork(network.Dialer, new PeerOptions { ClientId = name, SoftwareVersion = "1", ConnectTimeout = TimeSpan.FromSeconds(2) }, Clock);
+        Kafka = new KafkaClient(peers, new ClientOptions { Directory = this, RequestTimeout = RequestTimeout }, Clock, Random);
     }
+
+    /// <summary>The product's client. Workloads use its single attempts, because they decide themselves what a failure means.</summary>
+    public KafkaClient Kafka { get; }
 
     public Random Random { get; }
 
@@ -48,6 +48,10 @@ internal sealed class ClusterClient
 
     public Uuid TopicId(string topic) => _topicIds.GetValueOrDefault(topic);
 
+    public int? PickBroker() => 1 + Random.Next(_brokers);
+
+    public BrokerEndpoint EndpointOf(int brokerId) => new("PLAINTEXT", $"{SimulatedBroker.AddressOf(brokerId)}", SimulationContext.ClientPort, 0);
+
     public Task PauseAsync(int minMs, int maxMs)
     {
         TimeSpan pause = TimeSpan.FromMilliseconds(minMs + (Random.NextDouble() * (maxMs - minMs)));
@@ -55,20 +59,12 @@ internal sealed class ClusterClient
     }
 
     /// <summary>Asks a broker; a failure is a value.</summary>
-    public async Task<PeerAnswer<TResponse>> AskAsync<TResponse>(int broker, PeerRequest<TResponse> request)
-        where TResponse : class, IWireMessage<TResponse>
-    {
-        if (!_connections.TryGetValue(broker, out IPeerConnection? connection))
-        {
-            connection = _connections[broker] = _peers.Open(new BrokerEndpoint("PLAINTEXT", $"{SimulatedBroker.AddressOf(broker)}", SimulationContext.ClientPort, 0), observer: null);
-        }
-
-        return await connection.SendAsync(request);
-    }
+    public Task<PeerAnswer<TResponse>> AskAsync<TResponse>(int broker, PeerRequest<TResponse> request)
+        where TResponse : class, IWireMessage<TResponse> => Kafka.TrySendAsync(broker, request).AsTask();
 
     /// <summary>Asks a broker, whichever.</summary>
     public Task<PeerAnswer<TResponse>> AskAnyAsync<TResponse>(PeerRequest<TResponse> request)
-        where TResponse : class, IWireMessage<TResponse> => AskAsync(1 + Random.Next(_brokers), request);
+        where TResponse : class, IWireMessage<TResponse> => AskAsync(PickBroker()!.Value, request);
 
     /// <summary>A request in the newest version that brokers serve.</summary>
     public static PeerRequest<TResponse> Request<TResponse>(IRequest<TResponse> request)
@@ -83,28 +79,24 @@ internal sealed class ClusterClient
         where TResponse : class, IWireMessage<TResponse> => new(request.RequestKey, minVersion, maxVersion, _ => request, RequestTimeout);
 
     /// <summary>The broker that leads a partition as far as is known; null if nobody is known to.</summary>
-    public int? LeaderOf(string topic, int partition) => _leaders.TryGetValue((topic, partition), out int leader) ? leader : null;
+    public int? LeaderOf(string topic, int partition) => Kafka.Metadata.Topic(topic, evenIfStale: true)?.LeaderOf(partition);
 
-    /// <summary>Asks who leads.</summary>
-    public async Task RefreshAsync(string topic)
+    /// <summary>Asks for the leaders once; false if the broker did not answer.</summary>
+    public async Task<bool> RefreshAsync(string topic)
     {
-        var request = new MetadataRequest { Topics = [new MetadataRequest.MetadataRequestTopic { Name = topic }], AllowAutoTopicCreation = false };
-        using PeerAnswer<MetadataResponse> answer = await AskAnyAsync(Request(request));
-        if (!answer.IsAnswered || answer.Response.Topics is not [{ ErrorCode: ErrorCode.None } found])
+        try
         {
-            return;
-        }
-
-        _topicIds[topic] = found.TopicId;
-        foreach (MetadataResponse.MetadataResponsePartition partition in found.Partitions)
-        {
-            // As clients do since KIP-320: who names an older epoch than somebody has named before was cut off.
-            (Uuid, int) key = (found.TopicId, partition.PartitionIndex);
-            if (partition.LeaderId >= 0 && partition.LeaderEpoch >= _epochs.GetValueOrDefault(key))
+            // A broker that is behind may not know the topic, and must not erase its id.
+            if (await Kafka.RefreshOnceAsync([topic], create: false) is [{ Error: ErrorCode.None } found])
             {
-                _epochs[key] = partition.LeaderEpoch;
-                _leaders[(topic, partition.PartitionIndex)] = partition.LeaderId;
+                _topicIds[topic] = found.Id;
             }
+
+            return true;
+        }
+        catch (KafkaException)
+        {
+            return false;
         }
     }
 
@@ -116,11 +108,9 @@ internal sealed class ClusterClient
             return known;
         }
 
-        _leaders.Remove((topic, partition));
         while (true)
         {
-            await RefreshAsync(topic);
-            if (LeaderOf(topic, partition) is { } leader)
+            if (await RefreshAsync(topic) && LeaderOf(topic, partition) is { } leader)
             {
                 return leader;
             }

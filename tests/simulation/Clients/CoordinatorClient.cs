@@ -1,6 +1,6 @@
+using Compat.Client.Cluster;
 using Compat.Client.Peers;
 using Compat.Wire;
-using Compat.Wire.Messages;
 
 namespace Compat.Simulation.Clients;
 
@@ -10,14 +10,11 @@ namespace Compat.Simulation.Clients;
 /// <param name="type">0 for a group, 1 for a transactional id.</param>
 internal class CoordinatorClient(ClusterClient client, string key, sbyte type)
 {
-    private int? _coordinator;
+    private readonly Destination.Coordinator _coordinator = new(key, type);
 
     protected ClusterClient Client => client;
 
     protected string Key => key;
-
-    /// <summary>The broker that coordinates, if it is known.</summary>
-    public int? Coordinator => _coordinator;
 
     /// <summary>Asks the coordinator; what is not answered is NETWORK_EXCEPTION.</summary>
     /// <param name="request">The request.</param>
@@ -39,19 +36,22 @@ internal class CoordinatorClient(ClusterClient client, string key, sbyte type)
         }
         else
         {
-            _coordinator = null;
+            client.Kafka.Metadata.Invalidate(_coordinator);
         }
 
         return error;
     }
 
     /// <summary>Finds the coordinator; null if nobody says who it is.</summary>
-    public async Task<int?> FindAsync() => _coordinator ??= await AskForCoordinatorAsync();
-
-    private async Task<int?> AskForCoordinatorAsync()
+    public async Task<int?> FindAsync()
     {
-        using PeerAnswer<FindCoordinatorResponse> answer =
-            await client.AskAnyAsync(ClusterClient.Request(4, new FindCoordinatorRequest { KeyType = type, CoordinatorKeys = [key] }));
-        return answer.IsAnswered && answer.Response.Coordinators is [{ ErrorCode: ErrorCode.None } found] ? found.NodeId : null;
+        try
+        {
+            return await client.Kafka.LocateOnceAsync(_coordinator);
+        }
+        catch (KafkaException)
+        {
+            return null;
+        }
     }
 }

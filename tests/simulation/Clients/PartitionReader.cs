@@ -1,4 +1,5 @@
 using Compat.Client.Peers;
+using Compat.Client.Reading;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Compat.Wire.Records;
@@ -98,41 +99,16 @@ internal sealed class PartitionReader(ClusterClient client, string topic, int pa
     /// <summary>What the application is given: no markers, and with read_committed nothing of the transactions that the broker names as aborted.</summary>
     private List<ConsumedRecord> Take(FetchResponse.PartitionData data)
     {
-        var aborted = new Queue<FetchResponse.AbortedTransaction>((data.AbortedTransactions ?? []).OrderBy(transaction => transaction.FirstOffset));
-        HashSet<long> aborting = [];
+        var fetched = new FetchedRecords(new TopicPartition(topic, partition), Position, data);
         List<ConsumedRecord> taken = [];
-        foreach (RecordBatch batch in new RecordBatches(data.Records.Memory))
+        foreach (Record record in fetched)
         {
-            while (aborted.TryPeek(out FetchResponse.AbortedTransaction? next) && next.FirstOffset <= batch.LastOffset)
-            {
-                aborting.Add(aborted.Dequeue().ProducerId);
-            }
-
-            if (batch.IsControl)
-            {
-                aborting.Remove(batch.ProducerId);
-            }
-            else if (!batch.IsTransactional || !aborting.Contains(batch.ProducerId))
-            {
-                Take(batch, taken);
-            }
-
-            Position = Math.Max(Position, batch.NextOffset);
+            long? source = record.Value.Length > SourceAt ? BitConverter.ToInt64(record.Value[SourceAt..]) : null;
+            taken.Add(new ConsumedRecord(record.Offset, BitConverter.ToInt64(record.Value), source));
         }
 
+        Position = fetched.NextOffset;
         return taken;
-    }
-
-    private void Take(in RecordBatch batch, List<ConsumedRecord> taken)
-    {
-        foreach (Record record in batch.Records())
-        {
-            if (record.Offset >= Position)
-            {
-                long? source = record.Value.Length > SourceAt ? BitConverter.ToInt64(record.Value[SourceAt..]) : null;
-                taken.Add(new ConsumedRecord(record.Offset, BitConverter.ToInt64(record.Value), source));
-            }
-        }
     }
 }
 

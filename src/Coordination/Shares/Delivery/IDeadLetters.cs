@@ -3,9 +3,6 @@ namespace Compat.Coordination.Shares.Delivery;
 /// <summary>Where records go that a share group has given up (KIP-1191).</summary>
 public interface IDeadLetters
 {
-    /// <summary>How far a producer's clock may be ahead of the broker's for redrive to find its records.</summary>
-    const int ClockSkewMs = 60_000;
-
     /// <summary>Writes a record, or what is known of it, to the group's dead-letter topic. False if that cannot be now.</summary>
     /// <param name="partition">Where the record is.</param>
     /// <param name="offset">Its offset.</param>

@@ -1,16 +1,17 @@
 using System.Globalization;
-using Compat.Client.Peers;
-using Compat.Coordination.Shares.Delivery;
+using Compat.Client.Admin;
+using Compat.Client.Cluster;
+using Compat.Client.Producing;
 using Compat.Wire;
-using Compat.Wire.Messages;
+using Compat.Wire.Records;
 
-namespace Compat.Brokers.Redriving;
+namespace Compat.Tools.Redrive;
 
 /// <summary>
 /// Sends dead letters back to where they came from. Each transaction holds some records and the note that they were sent, so that both are there or
 /// neither. A run begins by ending what a former one has left open.
 /// </summary>
-internal sealed class Redrive(ClusterClient cluster, RedriveOptions options, TextWriter output, TimeProvider time)
+internal sealed class RedriveRun(KafkaClient client, Producer producer, RedriveOptions options, TextWriter output)
 {
     /// <summary>Well below what topics accept in a batch unless told otherwise (max.message.bytes).</summary>
     private const int MaxBytes = 512 * 1024;
@@ -20,8 +21,7 @@ internal sealed class Redrive(ClusterClient cluster, RedriveOptions options, Tex
 
     private static readonly TopicPartition ProgressPartition = new(RedriveProgress.TopicName, 0);
 
-    private readonly PartitionReader _reader = new(cluster, options.Patience, time);
-    private readonly TransactionalProducer _producer = new(cluster, $"compat-redrive-{options.Topic}");
+    private readonly RecordSource _reader = new(client);
     private readonly SortedDictionary<string, int> _left = new(StringComparer.Ordinal);
     private readonly List<(DeadLetter Letter, StoredRecord? Record)> _waiting = [];
     private readonly HashSet<Identity> _remembered = [];
@@ -31,22 +31,27 @@ internal sealed class Redrive(ClusterClient cluster, RedriveOptions options, Tex
     private long _chosen;
     private long _sent;
 
+    /// <summary>Whether an error means that the transaction no longer belongs to this process.</summary>
+    public static bool IsFenced(ErrorCode error) =>
+        error is ErrorCode.ProducerFenced or ErrorCode.InvalidProducerEpoch or ErrorCode.InvalidProducerIdMapping or ErrorCode.InvalidTxnState or ErrorCode.UnknownProducerId
+            or ErrorCode.OutOfOrderSequenceNumber;
+
     /// <summary>Sends what was chosen, or lists it; true if nothing of it was left.</summary>
     public async Task<bool> RunAsync()
     {
-        TopicDescription topic = await cluster.FindTopicAsync(options.Topic) ?? throw new RedriveException($"there is no topic {options.Topic}");
+        TopicMetadata topic = await client.FindTopicAsync(options.Topic) ?? throw new RedriveException($"there is no topic {options.Topic}");
         if (!options.IsDryRun)
         {
-            await _producer.InitializeAsync();
-            await CreateProgressTopicAsync(topic.ReplicationFactor);
+            await producer.InitializeAsync();
+            await CreateProgressTopicAsync((short)topic.Partitions[0].ReplicaNodes.Count);
         }
 
         var bounds = new SortedDictionary<int, (long Start, long End)>();
-        foreach (int partition in topic.Leaders.Keys)
+        for (int partition = 0; partition < topic.Partitions.Count; partition++)
         {
             // What dies again goes behind the end, and is left for the next run.
             TopicPartition place = new(options.Topic, partition);
-            bounds[partition] = (await _reader.FindOffsetAsync(place, PartitionReader.Earliest), await _reader.FindOffsetAsync(place, PartitionReader.Latest));
+            bounds[partition] = (await client.ListOffsetAsync(place, OffsetRequests.Earliest), await client.ListOffsetAsync(place, OffsetRequests.Latest, readCommitted: true));
         }
 
         await LoadProgressAsync(topic.Id, bounds.ToDictionary(each => each.Key, each => each.Value.Start));
@@ -137,12 +142,12 @@ internal sealed class Redrive(ClusterClient cluster, RedriveOptions options, Tex
     /// <summary>The record as it was, or why there is none to send.</summary>
     private async Task<(StoredRecord? Record, string? Problem)> RestoreAsync(DeadLetter letter)
     {
-        if (await cluster.FindTopicAsync(letter.Source.Topic) is not { } source)
+        if (await client.FindTopicAsync(letter.Source.Topic) is not { } source)
         {
             return (null, $"there is no topic {letter.Source.Topic}");
         }
 
-        if (!source.Leaders.ContainsKey(letter.Source.Partition))
+        if (!source.Has(letter.Source.Partition))
         {
             return (null, $"there is no partition {letter.Source}");
         }
@@ -170,8 +175,8 @@ internal sealed class Redrive(ClusterClient cluster, RedriveOptions options, Tex
         }
 
         // Either its producer's clock is ahead or the topic is newer than the dead letter. An older record in the partition rules out the second.
-        return found.Timestamp <= diedMs + IDeadLetters.ClockSkewMs
-            && await _reader.FindAsync(letter.Source, await _reader.FindOffsetAsync(letter.Source, PartitionReader.Earliest), isOptional: false) is { } first
+        return found.Timestamp <= diedMs + DeadLetterTimes.ClockSkewMs
+            && await _reader.FindAsync(letter.Source, await client.ListOffsetAsync(letter.Source, OffsetRequests.Earliest), isOptional: false) is { } first
             && first.Timestamp <= diedMs ? found : null;
     }
 
@@ -197,8 +202,7 @@ internal sealed class Redrive(ClusterClient cluster, RedriveOptions options, Tex
             return;
         }
 
-        // Aborts what was written of it.
-        await _producer.InitializeAsync();
+        await producer.AbortAsync();
         if (letters.Length == 1)
         {
             Leave(refusal);
@@ -212,74 +216,63 @@ internal sealed class Redrive(ClusterClient cluster, RedriveOptions options, Tex
     private async Task<string?> TrySendAsync((DeadLetter Letter, StoredRecord? Record)[] letters)
     {
         List<StoredRecord> progress = _progress.With(letters.Select(each => each.Letter));
-        var writes = letters.Where(each => each.Record is not null).GroupBy(each => each.Letter.Source, each => each.Record!).ToDictionary(source => source.Key, source => source.ToList());
-        if (await _producer.AddAsync([.. writes.Keys, ProgressPartition]) is { } refused)
+        try
         {
-            return Describe(refused.Partition, refused.Error);
-        }
-
-        foreach ((TopicPartition partition, List<StoredRecord> records) in writes.Append(new(ProgressPartition, progress)))
-        {
-            if (await _producer.WriteAsync(partition, records) is not ErrorCode.None and var error)
+            foreach ((DeadLetter letter, StoredRecord? record) in letters.Where(each => each.Record is not null))
             {
-                return Describe(partition, error);
+                await producer.SendAsync(record!.For(letter.Source));
             }
+
+            foreach (StoredRecord record in progress)
+            {
+                await producer.SendAsync(record.For(ProgressPartition));
+            }
+
+            await producer.CommitAsync();
+        }
+        catch (KafkaException e) when (e.Partition is { } partition && !e.Error.IsRetriable() && !IsFenced(e.Error))
+        {
+            return partition == ProgressPartition ? throw new RedriveException($"{partition} keeps what was sent: {e.Error.Message()}") : $"{partition}: {e.Error.Message()}";
         }
 
-        await _producer.CommitAsync();
         progress.ForEach(_progress.Apply);
         return null;
     }
-
-    private static string Describe(TopicPartition partition, ErrorCode error) => partition == ProgressPartition
-        ? throw new RedriveException($"{partition} keeps what was sent: {error.Message()}")
-        : $"{partition}: {error.Message()}";
 
     private void Leave(string reason) => _left[reason] = _left.GetValueOrDefault(reason) + 1;
 
     private async Task CreateProgressTopicAsync(short replicationFactor)
     {
-        if (await cluster.FindTopicAsync(RedriveProgress.TopicName) is not null)
+        if (await client.FindTopicAsync(RedriveProgress.TopicName) is not null)
         {
             return;
         }
 
-        var request = new CreateTopicsRequest
+        try
         {
-            TimeoutMs = (int)ClusterClient.RequestTimeout.TotalMilliseconds,
-            Topics =
-            [
-                new()
-                {
-                    Name = RedriveProgress.TopicName,
-                    NumPartitions = 1,
-                    ReplicationFactor = replicationFactor,
-
-                    // This machine's clock may be ahead of what the broker accepts.
-                    Configs = [new() { Name = "cleanup.policy", Value = "compact" }, new() { Name = "message.timestamp.type", Value = "LogAppendTime" }],
-                },
-            ],
-        };
-        using PeerAnswer<CreateTopicsResponse> answer = await cluster.AskControllerAsync(PeerRequest.Of(request, ClusterClient.RequestTimeout), response => response.Topics[0].ErrorCode);
-        if (answer.Response.Topics[0] is { ErrorCode: not (ErrorCode.None or ErrorCode.TopicAlreadyExists) } topic)
+            // This machine's clock may be ahead of what the broker accepts.
+            var settings = new Dictionary<string, string> { ["cleanup.policy"] = "compact", ["message.timestamp.type"] = "LogAppendTime" };
+            await client.CreateTopicAsync(RedriveProgress.TopicName, partitions: 1, replicationFactor, settings);
+        }
+        catch (KafkaException e) when (e.Error == ErrorCode.TopicAlreadyExists)
         {
-            throw new RedriveException($"topic {topic.Name}, which keeps what was sent, cannot be created: {topic.ErrorMessage ?? topic.ErrorCode.Message()}");
+            // Another run has created it.
         }
 
-        cluster.Forget(RedriveProgress.TopicName);
+        await client.WaitForTopicAsync(RedriveProgress.TopicName, create: false);
     }
 
     private async Task LoadProgressAsync(Uuid topicId, Dictionary<int, long> starts)
     {
         _progress = new RedriveProgress(options.Topic, topicId, starts);
-        if (options.IsDryRun && await cluster.FindTopicAsync(RedriveProgress.TopicName) is null)
+        if (options.IsDryRun && await client.FindTopicAsync(RedriveProgress.TopicName) is null)
         {
             return;
         }
 
         // Up to the end of all, not of what is committed: behind a transaction for another dead-letter topic may be one of ours.
-        long start = await _reader.FindOffsetAsync(ProgressPartition, PartitionReader.Earliest);
-        long end = await _reader.FindOffsetAsync(ProgressPartition, PartitionReader.Latest, isCommitted: false);
+        long start = await client.ListOffsetAsync(ProgressPartition, OffsetRequests.Earliest);
+        long end = await client.ListOffsetAsync(ProgressPartition, OffsetRequests.Latest);
         await foreach (StoredRecord record in _reader.ReadAsync(ProgressPartition, start, end))
         {
             _progress.Apply(record);

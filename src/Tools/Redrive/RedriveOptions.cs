@@ -1,4 +1,4 @@
-namespace Compat.Brokers.Redriving;
+namespace Compat.Tools.Redrive;
 
 /// <summary>Which dead letters <c>compat redrive</c> sends back. What is not set chooses all.</summary>
 public sealed record RedriveOptions
@@ -45,6 +45,6 @@ public sealed record RedriveOptions
     /// <summary>The most records of a transaction.</summary>
     internal int TransactionRecords { get; init; } = 500;
 
-    /// <summary>For how long an operation is repeated that fails for a reason that may pass. A transaction that another process has left open may last as long.</summary>
-    internal TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(90);
+    /// <summary>How long a temporary failure is retried. A transaction that another process has left open may last as long.</summary>
+    internal TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(90);
 }

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using Compat.Wire;
 
-namespace Compat.Brokers.Redriving;
+namespace Compat.Tools.Redrive;
 
 /// <summary>A dead letter of a share group (KIP-1191), and the record that it stands for.</summary>
 /// <param name="Partition">The partition of the dead-letter topic.</param>

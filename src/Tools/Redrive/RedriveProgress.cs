@@ -3,7 +3,7 @@ using System.Text;
 using Compat.Wire;
 using Compat.Wire.Records;
 
-namespace Compat.Brokers.Redriving;
+namespace Compat.Tools.Redrive;
 
 /// <summary>
 /// Which dead letters of a topic were sent back: a bit for each, in pieces that are records of a compacted topic. An offset of a consumer group could not

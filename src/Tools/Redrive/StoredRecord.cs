@@ -1,6 +1,8 @@
+using Compat.Client.Producing;
+using Compat.Wire;
 using Compat.Wire.Records;
 
-namespace Compat.Brokers.Redriving;
+namespace Compat.Tools.Redrive;
 
 /// <summary>A record with memory of its own.</summary>
 /// <param name="Offset">Its offset.</param>
@@ -39,6 +41,15 @@ internal sealed record StoredRecord(long Offset, long Timestamp, byte[]? Key, by
 
     /// <summary>Whether another record has the same key and value.</summary>
     public bool HasKeyAndValueOf(StoredRecord other) => Key.AsSpan().SequenceEqual(other.Key) && Value.AsSpan().SequenceEqual(other.Value);
+
+    /// <summary>The record to send to a partition.</summary>
+    public ProducerRecord For(TopicPartition partition) => new(partition.Topic, ProducerRecord.BytesOf(Key), ProducerRecord.BytesOf(Value))
+    {
+        Partition = partition.Partition,
+        Timestamp = Timestamp,
+        Headers = [.. Headers],
+        Compression = Wire.Records.Compression.Of(Compression),
+    };
 
     public static StoredRecord Of(in Record record, CompressionType compression = CompressionType.None)
     {

@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
 using Compat.Wire;
 
-namespace Compat.Brokers.Health;
+namespace Compat.Server.Tests.Monitoring;
 
-/// <summary>One request and its answer over a stream, as the simplest client would have it.</summary>
+/// <summary>One request in a fixed version over a stream, without the negotiation of a real client.</summary>
 internal static class KafkaExchange
 {
     /// <summary>The largest answer that is read.</summary>

@@ -1,0 +1,27 @@
+using Compat.Tools.Redrive;
+using Compat.Wire;
+
+namespace Compat.Tools.Tests;
+
+public class RedriveProgressTests
+{
+    [Fact]
+    public void Stored_progress_is_read_again_unless_the_topic_was_recreated()
+    {
+        var record = new StoredRecord(0, 0, null, null, []);
+        List<StoredRecord> stored = Progress(Uuid.One).With([new DeadLetter(1, 9000, default, 0, "g", 1, "", record)]);
+
+        RedriveProgress same = Progress(Uuid.One);
+        stored.ForEach(same.Apply);
+        Assert.Equal((true, false, false), (same.Contains(1, 9000), same.Contains(1, 9001), same.Contains(0, 9000)));
+
+        RedriveProgress recreated = Progress(new Uuid(7, 7));
+        stored.ForEach(recreated.Apply);
+        Assert.False(recreated.Contains(1, 9000));
+        StoredRecord tombstone = Assert.Single(recreated.With([]));
+        Assert.Equal(stored[0].Key, tombstone.Key);
+        Assert.Null(tombstone.Value);
+    }
+
+    private static RedriveProgress Progress(Uuid topicId) => new("dlq", topicId, new Dictionary<int, long>());
+}
