@@ -5,8 +5,8 @@ using Compat.Brokers.Health;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
 using Compat.Log;
-using Compat.Log.Configuration;
 using Compat.Platform;
+using Compat.Platform.Settings;
 using Compat.Tools.Redrive;
 using Compat.Web;
 using Microsoft.Extensions.DependencyInjection;
@@ -51,7 +51,7 @@ internal static class BrokerProcess
                     return await RunBrokerAsync(line, output, onMachine ?? (options => options));
             }
         }
-        catch (Exception e) when (e is FormatException or ConfigException or BrokerStartException or RedriveException or IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is FormatException or BrokerStartException or RedriveException or IOException or UnauthorizedAccessException)
         {
             Complain(error, e.Message);
             return Failure;

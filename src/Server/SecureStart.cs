@@ -3,8 +3,8 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Platform;
-using Compat.Log.Configuration;
 using Compat.Platform;
+using Compat.Platform.Settings;
 using Compat.Security.Tls;
 
 namespace Compat.Server;

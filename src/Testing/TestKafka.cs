@@ -73,7 +73,7 @@ public sealed partial class TestKafka : IAsyncDisposable
 
     /// <summary>Starts a Kafka; it serves when the task completes.</summary>
     /// <exception cref="BrokerStartException">It cannot start, for example because a setting's port is in use.</exception>
-    /// <exception cref="Compat.Log.Configuration.ConfigException">A setting is not valid.</exception>
+    /// <exception cref="Compat.Platform.Settings.ConfigException">A setting is not valid.</exception>
     public static async Task<TestKafka> StartAsync(TestKafkaOptions? options = null, CancellationToken cancellationToken = default)
     {
         options ??= new TestKafkaOptions();

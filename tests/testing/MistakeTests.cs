@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 
 namespace Compat.Testing.Tests;
 

@@ -5,7 +5,7 @@ using Compat.Brokers.Transport;
 using Compat.Coordination.Groups;
 using Compat.Coordination.Transactions;
 using Compat.Log;
-using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum.Core;

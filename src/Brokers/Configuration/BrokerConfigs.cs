@@ -5,10 +5,12 @@ using Compat.Coordination.Shares;
 using Compat.Coordination.Transactions;
 using Compat.Log;
 using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 using Compat.Replication.Brokers;
 using Compat.Replication.Controller;
 using Compat.Replication.Following;
 using Compat.Replication.Quorum;
+using Compat.Security.Configuration;
 
 namespace Compat.Brokers.Configuration;
 
@@ -52,7 +54,10 @@ public static class BrokerConfigs
         _ = new ReplicaFetchOptions(read) { BrokerId = 0 };
         _ = new ReplicationConfig(read);
         _ = new AuthorizerConfig(read);
-        SecuritySettings.Declare(read);
+        _ = new TlsConfig(read);
+        _ = new SaslConfig(read, read);
+        _ = new SecurityConfig(read);
+        _ = OAuthConfig.From(read, isServed: false);
         _ = new MetricsConfig(read);
         UnusedSettings.Declare(read);
         TopicConfigs.DeclareUnused(read);

@@ -2,6 +2,7 @@ using System.Globalization;
 using Compat.Brokers.Configuration.Description;
 using Compat.Brokers.Configuration.Resources;
 using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 

@@ -1,4 +1,6 @@
-using Compat.Log.Configuration;
+using System.Globalization;
+using Compat.Brokers.Configuration.Sources;
+using Compat.Platform.Settings;
 
 namespace Compat.Brokers.Configuration;
 
@@ -16,11 +18,17 @@ internal sealed class ConfigValues(IReadOnlyDictionary<string, string> values, I
     /// <summary>Reads a group's own values over the broker's. An invalid value counts as not set, and one outside the broker's bounds counts as the nearest bound.</summary>
     public SettingReader ForGroup(IReadOnlyDictionary<string, string> own) => new(definition =>
         definition.ForGroups() is not { } group || FindValid(group, own) is not { } value ? Find(definition)
-        : value is int number ? Math.Clamp(number, Bound(group.Minimum) ?? int.MinValue, Bound(group.Maximum) ?? int.MaxValue)
+        : value is int number ? (int)Math.Clamp(number, ValueOf(group.Minimum) ?? int.MinValue, ValueOf(group.Maximum) ?? int.MaxValue)
         : value);
 
-    /// <summary>The value of a setting that bounds another; null for no setting.</summary>
-    public int? Bound(ConfigDefinition? bound) => bound is null ? null : (int?)(Find(bound) ?? bound.DefaultValue);
+    /// <summary>Reads a listener's own values, <c>listener.name.{prefix}.{setting}</c>, over the broker's.</summary>
+    /// <param name="prefixes">The listener, or the listener and a mechanism; the strongest first.</param>
+    public SettingReader ForListener(params string[] prefixes) => new(definition =>
+        prefixes.Select(prefix => Given(NameForListener(prefix, definition.Name))).FirstOrDefault(text => text is not null) is { } own ? definition.Parse(own) : Find(definition));
+
+    /// <summary>The value of an integer setting; null for no setting or no value.</summary>
+    public long? ValueOf(ConfigDefinition? definition) =>
+        definition is not null && (Find(definition) ?? definition.DefaultValue) is { } value ? Convert.ToInt64(value, CultureInfo.InvariantCulture) : null;
 
     /// <summary>True if the user chose the value.</summary>
     public bool IsSet(string name) => values.ContainsKey(name) && !profile.Contains(name);
@@ -31,38 +39,14 @@ internal sealed class ConfigValues(IReadOnlyDictionary<string, string> values, I
     /// <summary>The text that was given for a name, which may have a listener's prefix; null if none was.</summary>
     public string? Given(string name) => values.GetValueOrDefault(name);
 
-    /// <summary>A value that is always there.</summary>
-    /// <exception cref="ConfigException">It is not valid, or missing.</exception>
-    public T Required<T>(string name) =>
-        BrokerConfigs.Catalog[name].Parse(Text(name)) is T value ? value : throw new ConfigException($"Missing required configuration {name}, which has no default value");
+    /// <summary>A number by name, for rules that concern several settings; null if it has no value.</summary>
+    public long? Number(string name) => ValueOf(BrokerConfigs.Catalog[name]);
 
-    /// <summary>A value that may be missing.</summary>
-    /// <exception cref="ConfigException">It is not valid.</exception>
-    public T? Optional<T>(string name) => (T?)BrokerConfigs.Catalog[name].Parse(Text(name));
+    /// <summary>The same for a list.</summary>
+    public string[] List(string name) => ConfigText.SplitList(Text(name) ?? "");
 
-    private static string NameForListener(string listener, string name) => $"listener.name.{listener.ToLowerInvariant()}.{name}";
-
-    /// <summary>The elements of a list.</summary>
-    /// <exception cref="ConfigException">It is not valid.</exception>
-    public string[] List(string name) => Required<string[]>(name);
-
-    /// <summary>
-    /// The value that a setting has for one listener: its own, <c>listener.name.{listener}.{setting}</c>, or else that of all.
-    /// </summary>
-    /// <exception cref="ConfigException">It is not valid.</exception>
-    public T? ForListener<T>(string listener, string name) => values.TryGetValue(NameForListener(listener, name), out string? own)
-        ? (T?)BrokerConfigs.Catalog[name].Parse(own)
-        : Optional<T>(name);
-
-    /// <summary>
-    /// The value that a setting has for one SASL mechanism at a listener: <c>listener.name.{listener}.{mechanism}.{setting}</c>, or else that of the listener.
-    /// </summary>
-    /// <exception cref="ConfigException">It is not valid.</exception>
-    public T? ForMechanism<T>(string listener, string mechanism, string name)
-    {
-        string own = $"{listener}.{mechanism}";
-        return ForListener<T>(IsSetForListener(own, name) ? own : listener, name);
-    }
+    /// <summary>The full name of a setting for one listener.</summary>
+    public static string NameForListener(string listener, string name) => $"{SettingNames.ListenerPrefix}{listener.ToLowerInvariant()}.{name}";
 
     /// <summary>Whether a listener has a value of its own.</summary>
     public bool IsSetForListener(string listener, string name) => values.ContainsKey(NameForListener(listener, name));
@@ -71,7 +55,7 @@ internal sealed class ConfigValues(IReadOnlyDictionary<string, string> values, I
     /// <exception cref="ConfigException">One is not valid.</exception>
     public Dictionary<string, T> ByListener<T>(string name)
     {
-        const string Prefix = "listener.name.";
+        const string Prefix = SettingNames.ListenerPrefix;
         string suffix = "." + name;
         Dictionary<string, T> found = new(StringComparer.Ordinal);
         foreach ((string key, string value) in values)

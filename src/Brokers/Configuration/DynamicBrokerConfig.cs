@@ -1,5 +1,5 @@
 using Compat.Brokers.Configuration.Resources;
-using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 using Compat.Replication.Metadata;
 using Microsoft.Extensions.Logging;
 

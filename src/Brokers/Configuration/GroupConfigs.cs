@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Compat.Coordination.Groups;
-using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 using Compat.Replication.Metadata;
 
 namespace Compat.Brokers.Configuration;

@@ -1,4 +1,5 @@
 using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 using Compat.Replication.Metadata;
 using Microsoft.Extensions.Logging;
 

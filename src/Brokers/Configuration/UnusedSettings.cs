@@ -1,6 +1,6 @@
 using Compat.Coordination.Groups.Assignors;
-using Compat.Log.Configuration;
-using static Compat.Log.Configuration.ConfigRule;
+using Compat.Platform.Settings;
+using static Compat.Platform.Settings.ConfigRule;
 
 namespace Compat.Brokers.Configuration;
 

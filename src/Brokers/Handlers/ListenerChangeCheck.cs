@@ -1,7 +1,7 @@
 using System.Globalization;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Resources;
-using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 using Compat.Replication.Metadata;
 using Compat.Wire.Messages;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
-using Compat.Log.Configuration;
-using static Compat.Log.Configuration.ConfigRule;
+using Compat.Platform.Settings;
+using static Compat.Platform.Settings.ConfigRule;
 
 namespace Compat.Brokers.Transport;
 

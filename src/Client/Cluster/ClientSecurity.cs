@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Compat.Platform;
+using Compat.Platform.Settings;
 using Compat.Security;
 using Compat.Security.Configuration;
 using Compat.Security.Jaas;
@@ -24,12 +25,12 @@ internal sealed record ClientSecurity(IChannelDialer Plain, TlsSettings? Tls, Ow
     {
         var protocol = (SecurityProtocol)(settings.Choice("security.protocol", "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL") ?? 0);
         var files = new SettingFiles();
-        SecurityValues values = SecurityValues.OfClient(settings.Values);
+        SettingReader values = SettingReader.Of(settings.Values);
         try
         {
             return new ClientSecurity(
                 new CauseNamingDialer(dialer),
-                protocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl ? new TlsSettings(Name, TlsConfig.From(values), isServed: false, files, time, NullLogger.Instance) : null,
+                protocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl ? new TlsSettings(Name, new TlsConfig(values), isServed: false, files, time, NullLogger.Instance) : null,
                 protocol is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl ? ReadLogin() : null);
         }
         catch (Exception e) when (e is StoreException or FormatException or IOException or UnauthorizedAccessException)

@@ -1,5 +1,6 @@
-using static Compat.Log.Configuration.ConfigRule;
-using static Compat.Log.Configuration.ConfigSynonym;
+using Compat.Platform.Settings;
+using static Compat.Platform.Settings.ConfigRule;
+using static Compat.Platform.Settings.ConfigSynonym;
 
 #pragma warning disable CS1591 // A setting has its description in its declaration.
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Compat.Platform.Settings;
 
 namespace Compat.Log.Configuration;
 

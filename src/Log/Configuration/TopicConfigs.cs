@@ -1,4 +1,5 @@
-using static Compat.Log.Configuration.ConfigRule;
+using Compat.Platform.Settings;
+using static Compat.Platform.Settings.ConfigRule;
 
 namespace Compat.Log.Configuration;
 

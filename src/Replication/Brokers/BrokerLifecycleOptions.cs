@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Compat.Client.Peers;
-using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 using Compat.Wire;
-using static Compat.Log.Configuration.ConfigTime;
+using static Compat.Platform.Settings.ConfigTime;
 
 #pragma warning disable CS1591 // A setting has its description in its declaration.
 

@@ -1,5 +1,6 @@
 using Compat.Log.Configuration;
-using static Compat.Log.Configuration.ConfigRule;
+using Compat.Platform.Settings;
+using static Compat.Platform.Settings.ConfigRule;
 
 #pragma warning disable CS1591 // A setting has its description in its declaration.
 

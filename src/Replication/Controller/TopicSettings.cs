@@ -1,4 +1,4 @@
-using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 using Compat.Replication.Metadata;
 
 namespace Compat.Replication.Controller;

@@ -1,112 +1,116 @@
 using Compat.Platform;
+using Compat.Platform.Settings;
+using static Compat.Platform.Settings.ConfigRule;
+using static Compat.Security.Configuration.SecuritySettings;
+
+#pragma warning disable CS1591 // A setting has its description in its declaration.
 
 namespace Compat.Security.Configuration;
 
-/// <summary>How one listener checks tokens (OAUTHBEARER), and where this node has its own from. Holds secrets, so it is no record, which would print them.</summary>
-public sealed class OAuthConfig(SecurityValues settings, KeysConfig? keys)
+/// <summary>How a listener validates OAUTHBEARER tokens, and how a node or client gets its own. It is not a record, because a record would print secrets.</summary>
+public sealed class OAuthConfig(SettingReader read)
 {
     /// <summary>The mechanism's name.</summary>
     public const string Mechanism = "OAUTHBEARER";
 
-    /// <summary>The setting that names the URLs which may be read. Java has it as a system property.</summary>
+    /// <summary>The setting that lists the URLs that may be read. Java has it as a system property.</summary>
     public const string AllowedUrls = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
 
-    /// <summary>The same for files that are no URLs.</summary>
+    /// <summary>The same for files.</summary>
     public const string AllowedFiles = "org.apache.kafka.sasl.oauthbearer.allowed.files";
 
     /// <summary>The setting with the URL of the key set.</summary>
     public const string KeysSetting = "sasl.oauthbearer.jwks.endpoint.url";
 
-    private const string HandlerSetting = "sasl.server.callback.handler.class";
-    private const string AudienceSetting = "sasl.oauthbearer.expected.audience";
-    private const string IssuerSetting = "sasl.oauthbearer.expected.issuer";
-    private const string Package = "org.apache.kafka.common.security.oauthbearer.";
-    private const string UnsecuredPackage = $"{Package}internals.unsecured.";
+    internal const string Package = "org.apache.kafka.common.security.oauthbearer.";
+
     private const string SignedTokens = $"{Package}OAuthBearerValidatorCallbackHandler";
-    private const string RequestedTokens = $"{Package}OAuthBearerLoginCallbackHandler";
+    private const string UnsignedTokens = $"{Package}internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler";
+    private const string DefaultValidator = $"{Package}DefaultJwtValidator";
     private const string SignatureValidator = $"{Package}BrokerJwtValidator";
 
-    /// <summary>The classes of Kafka that check tokens and are built in.</summary>
-    public static IReadOnlyList<string> ServerHandlers { get; } = [SignedTokens, $"{UnsecuredPackage}OAuthBearerUnsecuredValidatorCallbackHandler"];
+    private readonly string? _handler = read.Class("sasl.server.callback.handler.class", null, OneClass(SignedTokens, UnsignedTokens),
+        "Class that validates credentials. By default, tokens must be signed if sasl.oauthbearer.jwks.endpoint.url is set, and need no signature otherwise.").OrNull();
 
-    /// <summary>The classes of Kafka that supply tokens and are built in.</summary>
-    public static IReadOnlyList<string> LoginHandlers { get; } = [RequestedTokens, $"{UnsecuredPackage}OAuthBearerUnsecuredLoginCallbackHandler"];
+    private readonly string _validator = read.Class("sasl.oauthbearer.jwt.validator.class", DefaultValidator, OneClass(DefaultValidator, SignatureValidator),
+        "Class that validates tokens.");
 
-    /// <summary>The classes of Kafka that get tokens and are built in.</summary>
-    public static IReadOnlyList<string> Retrievers { get; } =
-        [$"{Package}DefaultJwtRetriever", $"{Package}ClientCredentialsJwtRetriever", $"{Package}FileJwtRetriever", $"{Package}JwtBearerJwtRetriever"];
+    public string ScopeClaim { get; } = read.Text("sasl.oauthbearer.scope.claim.name", "scope", null,
+        "Claim that holds the scope.").OrNull() ?? "scope";
 
-    /// <summary>The classes of Kafka that check signatures and are built in.</summary>
-    public static IReadOnlyList<string> Validators { get; } = [$"{Package}DefaultJwtValidator", SignatureValidator];
+    public string SubjectClaim { get; } = read.Text("sasl.oauthbearer.sub.claim.name", "sub", null,
+        "Claim that holds the subject.").OrNull() ?? "sub";
 
-    /// <summary>Where the keys are with which tokens are signed; null if tokens have no signature.</summary>
-    public KeysConfig? Keys { get; } = keys;
+    private readonly string? _keysUrl = read.Text(KeysSetting, null, null,
+        "URL of the identity provider's key set (JWKS).").OrNull();
+
+    private readonly long _refreshMs = read.Long("sasl.oauthbearer.jwks.endpoint.refresh.ms", 3_600_000, null,
+        "Interval in milliseconds between refreshes of the key set.");
+
+    private readonly Backoff _backoff = BackoffOf(
+        read.Long("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", 100, null, "Backoff in milliseconds before a failed read of the key set is retried."),
+        read.Long("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", 10_000, null, "Maximum backoff in milliseconds between attempts to read the key set."));
+
+    public TimeSpan ClockSkew { get; } = TimeSpan.FromSeconds(read.Int("sasl.oauthbearer.clock.skew.seconds", 30, null,
+        "Allowed clock skew in seconds for token validation."));
+
+    private readonly bool _allowsAnyAudience = read.Bool("sasl.oauthbearer.allow.unverified.audience", false,
+        "Whether the broker may accept tokens without checking their audience.");
+
+    public IReadOnlyList<string> Audiences { get; } = read.List("sasl.oauthbearer.expected.audience", "", ListOf(true, false),
+        "Accepted token audiences.");
+
+    private readonly bool _allowsAnyIssuer = read.Bool("sasl.oauthbearer.allow.unverified.issuer", false,
+        "Whether the broker may accept tokens without checking their issuer.");
+
+    public string? Issuer { get; } = read.Text("sasl.oauthbearer.expected.issuer", null, null,
+        "Required token issuer.").OrNull();
+
+    public TokenRenewalConfig Renewal { get; } = new(
+        read.PerBroker.Number("sasl.login.refresh.window.factor", 0.8, null, "Fraction of a credential's lifetime after which it is renewed."),
+        read.PerBroker.Number("sasl.login.refresh.window.jitter", 0.05, null, "Random jitter applied to sasl.login.refresh.window.factor."),
+        TimeSpan.FromSeconds(read.PerBroker.Short("sasl.login.refresh.min.period.seconds", 60, null, "Minimum time in seconds between credential renewals.")),
+        TimeSpan.FromSeconds(read.PerBroker.Short("sasl.login.refresh.buffer.seconds", 300, null, "Minimum time in seconds between a credential's renewal and its expiry.")));
+
+    /// <summary>The source of the keys that sign tokens; null if tokens have no signature.</summary>
+    public KeysConfig? Keys { get; private set; }
+
+    /// <summary>How this node requests its own tokens; null if it creates unsigned ones.</summary>
+    public TokenRequestConfig? Request { get; private set; }
 
     /// <summary>Whether sasl.server.callback.handler.class names the validator of unsigned tokens.</summary>
-    public bool AsksForUnsignedTokens { get; } = settings.Text(HandlerSetting) is not (null or SignedTokens);
+    public bool AsksForUnsignedTokens => _handler == UnsignedTokens;
 
-    /// <summary>sasl.oauthbearer.expected.audience; empty for any.</summary>
-    public IReadOnlyList<string> Audiences { get; } = settings.List(AudienceSetting);
-
-    /// <summary>sasl.oauthbearer.expected.issuer; null for any.</summary>
-    public string? Issuer { get; } = settings.Text(IssuerSetting);
-
-    /// <summary>sasl.oauthbearer.clock.skew.seconds.</summary>
-    public TimeSpan ClockSkew { get; } = settings.Seconds("sasl.oauthbearer.clock.skew.seconds");
-
-    /// <summary>sasl.oauthbearer.scope.claim.name.</summary>
-    public string ScopeClaim { get; } = settings.Text("sasl.oauthbearer.scope.claim.name") ?? "scope";
-
-    /// <summary>sasl.oauthbearer.sub.claim.name.</summary>
-    public string SubjectClaim { get; } = settings.Text("sasl.oauthbearer.sub.claim.name") ?? "sub";
-
-    /// <summary>How this node asks for its own tokens; null if it makes them, without a signature.</summary>
-    public TokenRequestConfig? Request { get; } = TokenRequestConfig.From(settings, RequestedTokens);
-
-    /// <summary>When this node replaces its own token.</summary>
-    public TokenRenewalConfig Renewal { get; } = new TokenRenewalConfig(
-        settings.Fraction("sasl.login.refresh.window.factor"),
-        settings.Fraction("sasl.login.refresh.window.jitter"),
-        settings.Seconds("sasl.login.refresh.min.period.seconds"),
-        settings.Seconds("sasl.login.refresh.buffer.seconds"));
-
-    /// <summary>Reads the settings of a client or a listener.</summary>
-    /// <param name="settings">The settings.</param>
-    /// <param name="isServed">Whether a listener checks clients' tokens with them.</param>
-    public static OAuthConfig From(SecurityValues settings, bool isServed)
+    /// <summary>Reads and checks the settings of a client or a listener.</summary>
+    /// <param name="read">The settings.</param>
+    /// <param name="isServed">Whether a listener validates clients' tokens with them.</param>
+    /// <param name="process">The source of the allowed URLs and files, which a listener cannot override; null for <paramref name="read"/>.</param>
+    /// <exception cref="ConfigException">A value is invalid or contradicts another.</exception>
+    public static OAuthConfig From(SettingReader read, bool isServed, SettingReader? process = null)
     {
-        string? handler = settings.Text(HandlerSetting);
-        bool needsKeys = isServed && (handler is not null || settings.Text("sasl.oauthbearer.jwt.validator.class") == SignatureValidator);
-        KeysConfig? keys = isServed && handler is null or SignedTokens ? KeysOf(settings, needsKeys) : null;
-        if (keys is not null)
-        {
-            Require(settings.List(AudienceSetting).Length > 0, settings, AudienceSetting, "sasl.oauthbearer.allow.unverified.audience");
-            Require(settings.Text(IssuerSetting) is not null, settings, IssuerSetting, "sasl.oauthbearer.allow.unverified.issuer");
-        }
-
-        return new OAuthConfig(settings, keys);
+        var allowed = new AllowedSources(process ?? read);
+        var config = new OAuthConfig(read);
+        config.Keys = isServed && !config.AsksForUnsignedTokens ? config.ResolveKeys(allowed) : null;
+        config.Request = new TokenRequestConfig(read).Resolve(allowed);
+        return config;
     }
 
-    private static KeysConfig? KeysOf(SecurityValues settings, bool isRequired)
+    private KeysConfig? ResolveKeys(AllowedSources allowed)
     {
-        if (settings.Url(KeysSetting) is not { } url)
+        if (_keysUrl is null)
         {
-            return isRequired ? throw settings.Invalid(KeysSetting, null, "tokens are to have a signature, so that its keys are needed") : null;
+            return _handler is null && _validator != SignatureValidator ? null
+                : throw new ConfigException(KeysSetting, null, "tokens are to have a signature, so that its keys are needed");
         }
 
-        const string Refresh = "sasl.oauthbearer.jwks.endpoint.refresh.ms";
-        return new KeysConfig(
-            url,
-            settings.Period(Refresh) ?? throw settings.Invalid(Refresh, $"{settings.Number(Refresh)}", "it must be at least 1"),
-            settings.Backoff("sasl.oauthbearer.jwks.endpoint.retry.backoff"));
-    }
+        var keys = new KeysConfig(allowed.Url(KeysSetting, _keysUrl), ConfigTime.Milliseconds(_refreshMs), _backoff);
+        return _refreshMs <= 0 ? throw new ConfigException("sasl.oauthbearer.jwks.endpoint.refresh.ms", $"{_refreshMs}", "it must be at least 1")
+            : Audiences.Count == 0 && !_allowsAnyAudience ? throw Missing("audience")
+            : Issuer is null && !_allowsAnyIssuer ? throw Missing("issuer")
+            : keys;
 
-    private static void Require(bool isSet, SecurityValues settings, string name, string waiver)
-    {
-        if (!isSet && !settings.Flag(waiver))
-        {
-            throw settings.Invalid(name, null, $"{KeysSetting} needs it, or else {waiver}=true");
-        }
+        static ConfigException Missing(string claim) =>
+            new($"sasl.oauthbearer.expected.{claim}", null, $"{KeysSetting} needs it, or else sasl.oauthbearer.allow.unverified.{claim}=true");
     }
 }
 

@@ -1,3 +1,8 @@
+using Compat.Platform.Settings;
+using static Compat.Platform.Settings.ConfigRule;
+
+#pragma warning disable CS1591 // A setting has its description in its declaration.
+
 namespace Compat.Security.Configuration;
 
 /// <summary>Whether clients show a certificate.</summary>
@@ -29,69 +34,69 @@ public sealed record StoreConfig(string Type, string? Location, string? Password
     public override string ToString() => Location ?? "the certificates in the settings";
 }
 
-/// <summary>How one listener encrypts. Two that are equal lead to the same certificates.</summary>
-public sealed record TlsConfig
+/// <summary>The TLS settings of a listener or a client. Equal settings lead to the same certificates.</summary>
+/// <remarks>Reading them throws <see cref="ConfigException"/> for an invalid value.</remarks>
+public sealed record TlsConfig(SettingReader Read = default) : SettingSet
 {
-    private static readonly string[] Versions = ["TLSv1.2", "TLSv1.3"];
+    private const string VersionsSetting = "ssl.enabled.protocols";
+    private const string KeyTypeSetting = "ssl.keystore.type";
+    private const string TrustTypeSetting = "ssl.truststore.type";
 
-    // Java accepts these names and disables the protocols.
-    private static readonly string[] ObsoleteVersions = ["TLSv1.1", "TLSv1", "SSLv3", "SSLv2Hello"];
+    public ClientCertificates ClientCertificates { get; init; } = Read.PerBroker.Text("ssl.client.auth", "none", OneOf("required", "requested", "none"),
+        "Whether clients must present a certificate: required, requested or none.") switch
+    {
+        "required" => ClientCertificates.Required,
+        "requested" => ClientCertificates.Requested,
+        _ => ClientCertificates.None,
+    };
 
-    /// <summary>The certificate and key that this node shows.</summary>
-    public required StoreConfig KeyStore { get; init; }
+    public string PrincipalRules { get; } = Read.Text("ssl.principal.mapping.rules", "DEFAULT", null,
+        "Rules that map a certificate's distinguished name to a principal.").OrNull() ?? "DEFAULT";
 
-    /// <summary>Whom it trusts; what the operating system does if it is not set.</summary>
-    public required StoreConfig TrustStore { get; init; }
+    private readonly (bool Tls12, bool Tls13) _versions = VersionsOf(Read.PerBroker.List(VersionsSetting, "TLSv1.2,TLSv1.3", ListOf(true, false),
+        "Enabled TLS versions."));
 
-    /// <summary>ssl.client.auth.</summary>
-    public required ClientCertificates ClientCertificates { get; init; }
+    /// <summary>The certificate and key that this side presents.</summary>
+    public StoreConfig KeyStore { get; init; } = new(
+        TypeOf(KeyTypeSetting, Read.PerListener.Text(KeyTypeSetting, "JKS", null, "Format of the key store.")),
+        Read.PerListener.Path.Text("ssl.keystore.location", null, null, "Path of the key store.").OrNull(),
+        Read.PerListener.Password("ssl.keystore.password", "Password of the key store.").OrNull(),
+        KeyPassword: Read.PerListener.Password("ssl.key.password", "Password of the private key.").OrNull(),
+        Key: Read.PerListener.Password("ssl.keystore.key", "Private key as PEM text.").OrNull(),
+        Certificates: Read.PerListener.Password("ssl.keystore.certificate.chain", "Certificate chain as PEM text.").OrNull());
 
-    /// <summary>ssl.principal.mapping.rules.</summary>
-    public required string PrincipalRules { get; init; }
+    /// <summary>The trusted certificates. If it is not set, those of the operating system apply.</summary>
+    public StoreConfig TrustStore { get; init; } = new(
+        TypeOf(TrustTypeSetting, Read.PerListener.Text(TrustTypeSetting, "JKS", null, "Format of the trust store.")),
+        Read.PerListener.Path.Text("ssl.truststore.location", null, null, "Path of the trust store.").OrNull(),
+        Read.PerListener.Password("ssl.truststore.password", "Password of the trust store.").OrNull(),
+        Read.PerListener.Password("ssl.truststore.certificates", "Trusted certificates as PEM text.").OrNull());
 
-    /// <summary>ssl.enabled.protocols: whether TLS 1.2 is offered.</summary>
-    public required bool Offers12 { get; init; }
+    public bool ChecksHosts { get; } = Read.PerBroker.Text("ssl.endpoint.identification.algorithm", "https", null,
+        "Algorithm for verifying another broker's host name; empty disables verification.").Length > 0;
 
-    /// <summary>ssl.enabled.protocols: whether TLS 1.3 is offered.</summary>
-    public required bool Offers13 { get; init; }
+    public string CipherSuites { get; } = string.Join(',', Read.PerBroker.List("ssl.cipher.suites", "", ListOf(true, false),
+        "Enabled cipher suites. An empty list selects the defaults."));
 
-    /// <summary>ssl.cipher.suites, with commas between them; empty for the default ones.</summary>
-    public required string CipherSuites { get; init; }
+    /// <summary>Whether TLS 1.2 is enabled.</summary>
+    public bool Offers12 => _versions.Tls12;
 
-    /// <summary>ssl.endpoint.identification.algorithm: whether the certificate of another node has to be for the host that was dialled.</summary>
-    public required bool ChecksHosts { get; init; }
+    /// <summary>Whether TLS 1.3 is enabled.</summary>
+    public bool Offers13 => _versions.Tls13;
 
     /// <summary>Without the secrets.</summary>
     public override string ToString() => $"key store {KeyStore}, trust store {TrustStore}";
 
-    /// <summary>Reads the settings of a client or a listener.</summary>
-    /// <param name="settings">The settings.</param>
-    /// <param name="readsClientAuth">Whether ssl.client.auth applies.</param>
-    public static TlsConfig From(SecurityValues settings, bool readsClientAuth = false)
+    private static (bool Tls12, bool Tls13) VersionsOf(string[] names)
     {
-        string? Text(string name) => settings.Text(name);
-        string TypeOf(string name) => Text(name)?.ToUpperInvariant() is ("JKS" or "PKCS12" or "PEM") and var known
-            ? known
-            : throw settings.Invalid(name, Text(name), "a store is JKS, PKCS12 or PEM");
-        string[] versions = settings.List("ssl.enabled.protocols");
-        if (versions.Except(Versions).Except(ObsoleteVersions).Any() || !versions.Intersect(Versions).Any())
-        {
-            throw settings.Invalid("ssl.enabled.protocols", string.Join(',', versions), $"only {string.Join(" and ", Versions)} are offered");
-        }
-
-        return new TlsConfig
-        {
-            KeyStore = new StoreConfig(
-                TypeOf("ssl.keystore.type"), Text("ssl.keystore.location"), Text("ssl.keystore.password"),
-                Text("ssl.keystore.certificate.chain"), Text("ssl.keystore.key"), Text("ssl.key.password")),
-            TrustStore = new StoreConfig(
-                TypeOf("ssl.truststore.type"), Text("ssl.truststore.location"), Text("ssl.truststore.password"), Text("ssl.truststore.certificates")),
-            ClientCertificates = readsClientAuth ? Enum.Parse<ClientCertificates>(Text("ssl.client.auth")!, ignoreCase: true) : ClientCertificates.None,
-            PrincipalRules = Text("ssl.principal.mapping.rules") ?? "DEFAULT",
-            Offers12 = versions.Contains("TLSv1.2"),
-            Offers13 = versions.Contains("TLSv1.3"),
-            CipherSuites = string.Join(',', settings.List("ssl.cipher.suites")),
-            ChecksHosts = Text("ssl.endpoint.identification.algorithm") is not null,
-        };
+        // Java accepts the names of obsolete versions and disables those protocols.
+        bool areKnown = Array.TrueForAll(names, name => name is "TLSv1.3" or "TLSv1.2" or "TLSv1.1" or "TLSv1" or "SSLv3" or "SSLv2Hello");
+        (bool Tls12, bool Tls13) versions = (names.Contains("TLSv1.2"), names.Contains("TLSv1.3"));
+        return areKnown && (versions.Tls12 || versions.Tls13) ? versions
+            : throw new ConfigException(VersionsSetting, string.Join(',', names), "only TLSv1.2 and TLSv1.3 are offered");
     }
+
+    private static string TypeOf(string setting, string type) => type.ToUpperInvariant() is ("JKS" or "PKCS12" or "PEM") and var known
+        ? known
+        : throw new ConfigException(setting, type.OrNull(), "a store is JKS, PKCS12 or PEM");
 }

@@ -1,101 +1,78 @@
 using Compat.Platform;
+using Compat.Platform.Settings;
+using static Compat.Security.Configuration.SecuritySettings;
+
+#pragma warning disable CS1591 // A setting has its description in its declaration.
 
 namespace Compat.Security.Configuration;
 
-/// <summary>How a node gets its own tokens. Holds secrets, so it is no record, which would print them.</summary>
-public sealed class TokenRequestConfig(SecurityValues settings, Uri url, bool isJwtBearer)
+/// <summary>How a node or client requests its own tokens. It is not a record, because a record would print secrets.</summary>
+public sealed class TokenRequestConfig(SettingReader read)
 {
     private const string Endpoint = "sasl.oauthbearer.token.endpoint.url";
+    private const string RequestedTokens = $"{OAuthConfig.Package}OAuthBearerLoginCallbackHandler";
+    private const string UnsignedTokens = $"{OAuthConfig.Package}internals.unsecured.OAuthBearerUnsecuredLoginCallbackHandler";
+    private const string DefaultRetriever = $"{OAuthConfig.Package}DefaultJwtRetriever";
+    private const string CredentialsRetriever = $"{OAuthConfig.Package}ClientCredentialsJwtRetriever";
+    private const string FileRetriever = $"{OAuthConfig.Package}FileJwtRetriever";
+    private const string BearerRetriever = $"{OAuthConfig.Package}JwtBearerJwtRetriever";
 
-    /// <summary>sasl.oauthbearer.token.endpoint.url: the identity provider, or a file with a token.</summary>
-    public Uri Url { get; } = url;
+    private readonly string? _handler = read.Class("sasl.login.callback.handler.class", null, OneClass(RequestedTokens, UnsignedTokens),
+        "Class that supplies login credentials. By default, this node requests tokens if sasl.oauthbearer.token.endpoint.url is set, and creates its own otherwise.").OrNull();
 
-    /// <summary>Whether the node shows an assertion in place of a password, as the grant type jwt-bearer has it.</summary>
-    public bool IsJwtBearer { get; } = isJwtBearer;
+    public TimeSpan? ConnectTimeout { get; } = TimeoutOf(read.IntIfSet("sasl.login.connect.timeout.ms", null, null,
+        "Timeout in milliseconds for connecting to the identity provider."));
 
-    /// <summary>sasl.oauthbearer.client.credentials.client.id.</summary>
-    public string? ClientId { get; } = settings.Text("sasl.oauthbearer.client.credentials.client.id");
+    public TimeSpan? ReadTimeout { get; } = TimeoutOf(read.IntIfSet("sasl.login.read.timeout.ms", null, null,
+        "Timeout in milliseconds for a response from the identity provider."));
 
-    /// <summary>sasl.oauthbearer.client.credentials.client.secret.</summary>
-    public string? ClientSecret { get; } = settings.Text("sasl.oauthbearer.client.credentials.client.secret");
+    /// <summary>The longest delay also limits the total time of the retries.</summary>
+    public Backoff Backoff { get; } = BackoffOf(
+        read.Long("sasl.login.retry.backoff.ms", 100, null, "Backoff in milliseconds before a failed login is retried."),
+        read.Long("sasl.login.retry.backoff.max.ms", 10_000, null, "Maximum backoff in milliseconds between login attempts."));
 
-    /// <summary>sasl.oauthbearer.scope.</summary>
-    public string? Scope { get; } = settings.Text("sasl.oauthbearer.scope");
+    private readonly string _retriever = read.Class("sasl.oauthbearer.jwt.retriever.class", DefaultRetriever, OneClass(DefaultRetriever, CredentialsRetriever, FileRetriever, BearerRetriever),
+        "Class that fetches tokens.");
 
-    /// <summary>What the node signs to say who it is; null if it has a password for that.</summary>
-    public AssertionConfig? Assertion { get; } = url.IsFile ? null : AssertionConfig.From(settings, isJwtBearer);
+    public string? Scope { get; } = read.Text("sasl.oauthbearer.scope", null, null,
+        "Scope to request for a token.").OrNull();
 
-    /// <summary>sasl.login.connect.timeout.ms; null if it is not set, or 0, which is no limit to Java.</summary>
-    public TimeSpan? ConnectTimeout { get; } = settings.Period("sasl.login.connect.timeout.ms");
+    public string? ClientId { get; } = read.Text("sasl.oauthbearer.client.credentials.client.id", null, null,
+        "Client id sent to the identity provider.").OrNull();
 
-    /// <summary>sasl.login.read.timeout.ms; null if it is not set.</summary>
-    public TimeSpan? ReadTimeout { get; } = settings.Period("sasl.login.read.timeout.ms");
+    public string? ClientSecret { get; } = read.Password("sasl.oauthbearer.client.credentials.client.secret",
+        "Client secret sent to the identity provider.").OrNull();
 
-    /// <summary>The delays after failures. The longest delay also limits the total time of the retries.</summary>
-    public Backoff Backoff { get; } = settings.Backoff("sasl.login.retry.backoff");
+    /// <summary>The assertion that identifies the node; null if it uses a password.</summary>
+    public AssertionConfig? Assertion { get; private set; } = new(read);
 
-    internal static TokenRequestConfig? From(SecurityValues settings, string requestingHandler)
+    private readonly string? _url = read.Text(Endpoint, null, null,
+        "URL of the identity provider's token endpoint.").OrNull();
+
+    /// <summary>The identity provider, or a file with a token.</summary>
+    public Uri Url => field ??= new Uri(_url!);
+
+    /// <summary>Whether the node sends an assertion instead of a password, with the grant type jwt-bearer.</summary>
+    public bool IsJwtBearer => _retriever == BearerRetriever;
+
+    /// <summary>Checks the settings against each other; null if the node requests no tokens.</summary>
+    internal TokenRequestConfig? Resolve(AllowedSources allowed)
     {
-        string? handler = settings.Text("sasl.login.callback.handler.class");
-        if (handler is not null && handler != requestingHandler)
+        if (_handler == UnsignedTokens || (_handler is null && _url is null))
         {
             return null;
         }
 
-        if (settings.Url(Endpoint) is not { } url)
+        Uri url = allowed.Url(Endpoint, _url ?? throw new ConfigException(Endpoint, null, $"{SimpleName(RequestedTokens)} needs it"));
+        if (url.IsFile ? _retriever is BearerRetriever or CredentialsRetriever : _retriever == FileRetriever)
         {
-            return handler is null ? null : throw settings.Invalid(Endpoint, null, $"{handler[(handler.LastIndexOf('.') + 1)..]} needs it");
+            throw new ConfigException(Endpoint, _url, $"{_retriever} cannot ask it");
         }
 
-        string retriever = settings.Text("sasl.oauthbearer.jwt.retriever.class") ?? "";
-        bool isJwtBearer = retriever.EndsWith(".JwtBearerJwtRetriever", StringComparison.Ordinal);
-        if (url.IsFile ? isJwtBearer || retriever.EndsWith(".ClientCredentialsJwtRetriever", StringComparison.Ordinal) : retriever.EndsWith(".FileJwtRetriever", StringComparison.Ordinal))
-        {
-            throw settings.Invalid(Endpoint, url.OriginalString, $"{retriever} cannot ask it");
-        }
-
-        return new TokenRequestConfig(settings, url, isJwtBearer);
+        Assertion = url.IsFile ? null : Assertion!.Resolve(allowed, IsJwtBearer);
+        return this;
     }
-}
 
-/// <summary>What a node signs to say who it is (RFC 7521). Holds a secret, so it is no record, which would print it.</summary>
-public sealed class AssertionConfig(SecurityValues settings, string? readyFile)
-{
-    private const string KeySetting = "sasl.oauthbearer.assertion.private.key.file";
-
-    private static readonly string[] ClaimNames = ["aud", "iss", "sub"];
-
-    /// <summary>sasl.oauthbearer.assertion.file: a ready one; null if it is made.</summary>
-    public string? ReadyFile { get; } = readyFile;
-
-    /// <summary>sasl.oauthbearer.assertion.private.key.file.</summary>
-    public string KeyFile { get; } = readyFile is not null ? ""
-        : settings.File(KeySetting) ?? throw settings.Invalid(KeySetting, null, "an assertion is to be signed, so that a key is needed");
-
-    /// <summary>sasl.oauthbearer.assertion.private.key.passphrase.</summary>
-    public string? Passphrase { get; } = settings.Text("sasl.oauthbearer.assertion.private.key.passphrase");
-
-    /// <summary>sasl.oauthbearer.assertion.algorithm: RS256 or ES256.</summary>
-    public string Algorithm { get; } = settings.Text("sasl.oauthbearer.assertion.algorithm")!.ToUpperInvariant();
-
-    /// <summary>sasl.oauthbearer.assertion.template.file: claims and headers as JSON; null for none.</summary>
-    public string? TemplateFile { get; } = readyFile is null ? settings.File("sasl.oauthbearer.assertion.template.file") : null;
-
-    /// <summary>The claims that the settings give.</summary>
-    public IReadOnlyList<(string Name, string Value)> Claims { get; } =
-        [.. ClaimNames.Select(name => (Name: name, Value: settings.Text($"sasl.oauthbearer.assertion.claim.{name}")!)).Where(claim => claim.Value is not null)];
-
-    /// <summary>Whether it has an id of its own.</summary>
-    public bool HasId { get; } = settings.Flag("sasl.oauthbearer.assertion.claim.jti.include");
-
-    /// <summary>For how long it is valid.</summary>
-    public TimeSpan Life { get; } = settings.Seconds("sasl.oauthbearer.assertion.claim.exp.seconds");
-
-    /// <summary>How long before now it becomes valid, because clocks differ.</summary>
-    public TimeSpan ValidBefore { get; } = settings.Seconds("sasl.oauthbearer.assertion.claim.nbf.seconds");
-
-    internal static AssertionConfig? From(SecurityValues settings, bool isRequired) =>
-        settings.File("sasl.oauthbearer.assertion.file") is var ready && (ready is not null || isRequired || settings.Text("sasl.oauthbearer.assertion.claim.iss") is not null)
-            ? new AssertionConfig(settings, ready)
-            : null;
+    // In Java, 0 means no limit.
+    private static TimeSpan? TimeoutOf(int? milliseconds) => milliseconds > 0 ? TimeSpan.FromMilliseconds(milliseconds.Value) : null;
 }

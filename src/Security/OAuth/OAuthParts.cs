@@ -1,4 +1,5 @@
 using Compat.Platform;
+using Compat.Platform.Settings;
 using Compat.Security.Configuration;
 using Compat.Security.Jaas;
 using Compat.Security.Tls;
@@ -75,7 +76,7 @@ public sealed class OAuthParts(string name, SettingFiles files, TimeProvider tim
     {
         try
         {
-            return url.Scheme == "https" ? TlsConfig.From(SecurityValues.OfClient(module?.Options ?? NoOptions)) : null;
+            return url.Scheme == "https" ? new TlsConfig(SettingReader.Of(module?.Options ?? NoOptions)) : null;
         }
         catch (FormatException e)
         {

@@ -3,8 +3,8 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
-using Compat.Log.Configuration;
 using Compat.Log.Storage;
+using Compat.Platform.Settings;
 
 namespace Compat.Testing.Cluster;
 

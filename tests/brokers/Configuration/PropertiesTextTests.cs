@@ -1,7 +1,7 @@
 using System.Text;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Log.Configuration;
 using Compat.Platform;
+using Compat.Platform.Settings;
 
 namespace Compat.Brokers.Tests.Configuration;
 

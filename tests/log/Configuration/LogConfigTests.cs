@@ -1,4 +1,5 @@
 using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 
 namespace Compat.Log.Tests.Configuration;
 

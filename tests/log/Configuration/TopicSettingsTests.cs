@@ -3,6 +3,7 @@ using Compat.Log.Cleaning;
 using Compat.Log.Configuration;
 using Compat.Log.Storage;
 using Compat.Log.Tests.Cleaning;
+using Compat.Platform.Settings;
 using Compat.Wire;
 using Compat.Wire.Records;
 

@@ -1,8 +1,8 @@
 using System.Net;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Security;
-using Compat.Log.Configuration;
 using Compat.Platform;
+using Compat.Platform.Settings;
 using Compat.Replication.Metadata;
 using Compat.Server.Tests.Configuration;
 using Compat.Server.Tests.Hosting;

@@ -5,6 +5,7 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Platform;
 using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 
 namespace Compat.Server.Tests.Configuration;
 

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Compat.Brokers.Configuration;
 using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 
 namespace Compat.Server.Tests.Configuration;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using Compat.Brokers.Configuration.Listeners;
-using Compat.Log.Configuration;
 using Compat.Platform;
+using Compat.Platform.Settings;
 
 namespace Compat.Server.Tests.Configuration;
 

@@ -1,6 +1,6 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 
 namespace Compat.Server.Tests.Configuration;
 

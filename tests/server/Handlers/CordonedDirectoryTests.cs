@@ -1,4 +1,4 @@
-using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 using Compat.Server.Tests.Configuration;
 using Compat.Server.Tests.Hosting;
 using Compat.Server.Tests.Transport;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using Compat.Log.Configuration;
 using Compat.Platform;
+using Compat.Platform.Settings;
 
 namespace Compat.Brokers.Configuration.Listeners;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 
 namespace Compat.Brokers.Configuration.Resources;
 
@@ -63,7 +63,7 @@ internal static class BrokerConfigChange
     {
         foreach (string name in BrokerConfigs.Catalog.All.Where(definition => definition.IsThreadCount).Select(definition => definition.Name))
         {
-            if (current.Optional<int?>(name) is { } now && changed.Optional<int?>(name) is { } count
+            if (current.Number(name) is { } now && changed.Number(name) is { } count
                 && count != now && (count < 1 || count < now / 2 || count > now * 2))
             {
                 throw new ConfigException(

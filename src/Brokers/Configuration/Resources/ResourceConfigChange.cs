@@ -2,6 +2,7 @@ using Compat.Coordination.Groups;
 using Compat.Coordination.Groups.Assignors;
 using Compat.Coordination.Patterns;
 using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 
 namespace Compat.Brokers.Configuration.Resources;
 
@@ -82,7 +83,7 @@ internal static class ResourceConfigChange
     {
         foreach (ConfigDefinition definition in GroupConfigs.Catalog.Declared)
         {
-            (int? least, int? most) = (broker.Bound(definition.Minimum), broker.Bound(definition.Maximum));
+            (long? least, long? most) = (broker.ValueOf(definition.Minimum), broker.ValueOf(definition.Maximum));
             if (values.TryGetValue(definition.Name, out string? text) && definition.Parse(text) is int value && (value < least || value > most))
             {
                 string range = least is null ? $"must be less than or equal to {most}"

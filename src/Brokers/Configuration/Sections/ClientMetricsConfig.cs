@@ -1,5 +1,5 @@
-using Compat.Log.Configuration;
-using static Compat.Log.Configuration.ConfigRule;
+using Compat.Platform.Settings;
+using static Compat.Platform.Settings.ConfigRule;
 
 namespace Compat.Brokers.Configuration;
 

@@ -1,6 +1,6 @@
-using Compat.Log.Configuration;
-using static Compat.Log.Configuration.ConfigRule;
-using static Compat.Log.Configuration.ConfigTime;
+using Compat.Platform.Settings;
+using static Compat.Platform.Settings.ConfigRule;
+using static Compat.Platform.Settings.ConfigTime;
 
 #pragma warning disable CS1591 // A setting has its description in its declaration.
 

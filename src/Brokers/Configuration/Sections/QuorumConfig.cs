@@ -1,6 +1,6 @@
 using System.Globalization;
 using Compat.Brokers.Configuration.Listeners;
-using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 
 namespace Compat.Brokers.Configuration;
 

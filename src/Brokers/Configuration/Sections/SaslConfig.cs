@@ -1,80 +1,92 @@
-using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 using Compat.Security.Configuration;
 using Compat.Security.Sasl;
+using static Compat.Platform.Settings.ConfigRule;
 
 namespace Compat.Brokers.Configuration;
 
-/// <summary>How clients of one listener log in. Holds secrets, so it is no record, which would print them.</summary>
-internal sealed class SaslConfig
+/// <summary>The SASL settings of one listener. It is not a record, because a record would print secrets.</summary>
+/// <param name="read">The listener's settings.</param>
+/// <param name="broker">The broker's settings, for those that a listener cannot override.</param>
+internal sealed class SaslConfig(SettingReader read, SettingReader broker)
 {
     private const string Jaas = "sasl.jaas.config";
+    private const string MechanismsSetting = "sasl.enabled.mechanisms";
+
+    public int MaxReceiveBytes { get; } = read.Int("sasl.server.max.receive.size", 524_288, null,
+        "Maximum request size in bytes before authentication.");
+
+    /// <summary>Empty for a listener that only other nodes have.</summary>
+    public IReadOnlyList<string> Enabled { get; private set; } = read.PerBroker.List(MechanismsSetting, "GSSAPI", ListOf(true, false),
+        "Enabled SASL mechanisms.");
+
+    private readonly string? _sharedJaas = read.PerBroker.Password(Jaas,
+        "Login module and its options, in JAAS format.");
+
+    public TimeSpan FailureDelay { get; } = ConfigTime.Milliseconds(broker.Int("connection.failed.authentication.delay.ms", 100, AtLeast(0),
+        "Delay in milliseconds before the broker responds to a failed authentication."));
+
+    public TimeSpan? MaxSession { get; } = read.Long("connections.max.reauth.ms", 0, null,
+        "Time in milliseconds after which a client must reauthenticate; 0 disables reauthentication.") is > 0 and var maxMs ? ConfigTime.Milliseconds(maxMs) : null;
 
     /// <summary>What this broker offers, in the order in which Kafka names it.</summary>
     public static IReadOnlyList<string> Mechanisms => OwnLogin.Mechanisms;
 
-    /// <summary>sasl.enabled.mechanisms; none for a listener that only other nodes have.</summary>
-    public required IReadOnlyList<string> Enabled { get; init; }
-
     /// <summary><c>listener.name.{listener}.{mechanism}.sasl.jaas.config</c> by mechanism.</summary>
-    public required IReadOnlyDictionary<string, JaasSetting> JaasByMechanism { get; init; }
+    public Dictionary<string, JaasSetting> JaasByMechanism { get; } = [];
 
     /// <summary>sasl.jaas.config without a mechanism, of the listener or of all listeners; null if it is not set.</summary>
-    public required JaasSetting? SharedJaas { get; init; }
+    public JaasSetting? SharedJaas { get; private set; }
 
     /// <summary>The mechanism by which this node logs in at the same listener of others; null if it does not.</summary>
-    public required string? ClientMechanism { get; init; }
+    public string? ClientMechanism { get; private set; }
 
-    /// <summary>How tokens are checked and made; null without OAUTHBEARER.</summary>
-    public required OAuthConfig? OAuth { get; init; }
+    /// <summary>How tokens are validated and requested; null without OAUTHBEARER.</summary>
+    public OAuthConfig? OAuth { get; private set; }
 
     /// <summary>Whether OAuth keys are set for any listener. One without keys has then probably been overlooked.</summary>
-    public required bool HasKeysElsewhere { get; init; }
-
-    /// <summary>sasl.server.max.receive.size: the largest message before a client is logged in.</summary>
-    public required int MaxReceiveBytes { get; init; }
-
-    /// <summary>connection.failed.authentication.delay.ms: how long a refusal is held back.</summary>
-    public required TimeSpan FailureDelay { get; init; }
-
-    /// <summary>connections.max.reauth.ms: how long a login holds; null for as long as the connection.</summary>
-    public required TimeSpan? MaxSession { get; init; }
+    public bool HasKeysElsewhere { get; private set; }
 
     /// <summary>The name of the setting with a mechanism's login module.</summary>
-    public static string JaasSettingOf(string listener, string mechanism) => $"listener.name.{listener}.{mechanism}.{Jaas}".ToLowerInvariant();
+    public static string JaasSettingOf(string listener, string mechanism) => ConfigValues.NameForListener($"{listener}.{mechanism}", Jaas);
 
-    internal static SaslConfig From(ConfigValues values, string listener, bool isServed, string? clientMechanism, Func<string, bool> isFromEnvironment)
+    /// <summary>Reads and checks the settings.</summary>
+    /// <param name="values">The broker's values.</param>
+    /// <param name="listener">The listener's name.</param>
+    /// <param name="isServed">Whether this node has the listener.</param>
+    /// <param name="clientMechanism">Chooses <see cref="ClientMechanism"/> from the enabled mechanisms.</param>
+    /// <param name="isFromEnvironment">Whether an environment variable set a name.</param>
+    public static SaslConfig From(
+        ConfigValues values, string listener, bool isServed, Func<IReadOnlyList<string>, string?> clientMechanism, Func<string, bool> isFromEnvironment)
     {
-        JaasSetting? JaasIn(string name) => values.Given(name) is { } text ? new JaasSetting(name, text, isFromEnvironment(name)) : null;
-        object? OAuthSetting(string name) => name is OAuthConfig.AllowedUrls or OAuthConfig.AllowedFiles
-            ? values.Optional<object>(name) : values.ForMechanism<object>(listener, OAuthConfig.Mechanism, name);
-        string[] enabled = values.ForListener<string[]>(listener, "sasl.enabled.mechanisms")!;
-        string[] unknown = [.. enabled.Except(Mechanisms)];
-        if (isServed && (unknown.Length > 0 || enabled.Length == 0))
+        var config = new SaslConfig(values.ForListener(listener), values.Read);
+        IReadOnlyList<string> enabled = config.Enabled;
+        config.ClientMechanism = clientMechanism(enabled);
+        if (isServed && (enabled.Count == 0 || enabled.Except(Mechanisms).Any()))
         {
-            const string Setting = "sasl.enabled.mechanisms";
             string offered = $"listener {listener} uses SASL, for which there are {string.Join(", ", Mechanisms)}";
-            throw values.IsSet(Setting) || values.IsSetForListener(listener, Setting)
-                ? new ConfigException(Setting, string.Join(',', enabled), offered)
-                : new ConfigException($"{Setting} has to be set: {offered}") { Name = Setting };
+            throw values.IsSet(MechanismsSetting) || values.IsSetForListener(listener, MechanismsSetting)
+                ? new ConfigException(MechanismsSetting, string.Join(',', enabled), offered)
+                : new ConfigException($"{MechanismsSetting} has to be set: {offered}") { Name = MechanismsSetting };
         }
 
-        long maxSessionMs = values.ForListener<long>(listener, "connections.max.reauth.ms");
-        return new SaslConfig
+        foreach (string mechanism in Mechanisms)
         {
-            Enabled = isServed ? enabled : [],
-            ClientMechanism = clientMechanism,
-            JaasByMechanism = Mechanisms
-                .Select(mechanism => (Mechanism: mechanism, Setting: JaasIn(JaasSettingOf(listener, mechanism))))
-                .Where(entry => entry.Setting is not null)
-                .ToDictionary(entry => entry.Mechanism, entry => entry.Setting!),
-            SharedJaas = JaasIn($"listener.name.{listener.ToLowerInvariant()}.{Jaas}") ?? JaasIn(Jaas),
-            OAuth = enabled.Append(clientMechanism).Contains(OAuthConfig.Mechanism)
-                ? OAuthConfig.From(SecurityConfig.SettingsOf(OAuthSetting), isServed && enabled.Contains(OAuthConfig.Mechanism)) : null,
-            HasKeysElsewhere = values.ByListener<string>(OAuthConfig.KeysSetting).Count > 0,
-            MaxReceiveBytes = values.ForListener<int>(listener, "sasl.server.max.receive.size"),
-            FailureDelay = ConfigTime.Milliseconds(values.Required<int>("connection.failed.authentication.delay.ms")),
-            MaxSession = maxSessionMs > 0 ? ConfigTime.Milliseconds(maxSessionMs) : null,
-        };
+            if (JaasIn(JaasSettingOf(listener, mechanism)) is { } setting)
+            {
+                config.JaasByMechanism[mechanism] = setting;
+            }
+        }
+
+        config.Enabled = isServed ? enabled : [];
+        config.SharedJaas = config._sharedJaas is null ? null : JaasIn(ConfigValues.NameForListener(listener, Jaas)) ?? JaasIn(Jaas);
+        config.OAuth = enabled.Append(config.ClientMechanism).Contains(OAuthConfig.Mechanism)
+            ? OAuthConfig.From(values.ForListener($"{listener}.{OAuthConfig.Mechanism}", listener), config.Enabled.Contains(OAuthConfig.Mechanism), values.Read)
+            : null;
+        config.HasKeysElsewhere = values.ByListener<string>(OAuthConfig.KeysSetting).Count > 0;
+        return config;
+
+        JaasSetting? JaasIn(string name) => values.Given(name) is { } text ? new JaasSetting(name, text, isFromEnvironment(name)) : null;
     }
 }
 

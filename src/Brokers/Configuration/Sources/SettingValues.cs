@@ -1,5 +1,5 @@
 using Compat.Brokers.Platform;
-using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 
 namespace Compat.Brokers.Configuration.Sources;
 

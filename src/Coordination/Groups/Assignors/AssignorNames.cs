@@ -1,4 +1,4 @@
-using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 
 namespace Compat.Coordination.Groups.Assignors;
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Compat.Platform;
+using Compat.Platform.Settings;
 using Compat.Security.Configuration;
 using Compat.Security.OAuth;
 using Compat.Security.Tls;
@@ -129,7 +130,7 @@ public sealed class FetchTests : IDisposable
     {
         await using IdentityProvider provider = new(TestStores.Stranger);
         Dictionary<string, string> options = store is null ? [] : new() { ["ssl.truststore.location"] = TestStores.PathOf(store), ["ssl.truststore.password"] = TestStores.Password };
-        var tls = new TlsSettings("test", TlsConfig.From(SecurityValues.OfClient(options)), isServed: false, new SettingFiles(), TimeProvider.System, NullLogger.Instance);
+        var tls = new TlsSettings("test", new TlsConfig(SettingReader.Of(options)), isServed: false, new SettingFiles(), TimeProvider.System, NullLogger.Instance);
         ProviderReply reply = await GetAsync(new ProviderClient(tls, TimeProvider.System), $"{provider.Url}/keys");
         Assert.Equal(isTrusted, reply.Problem is null);
         Assert.Equal(isTrusted ? 1 : 0, provider.Requests.Count);

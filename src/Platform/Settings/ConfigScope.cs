@@ -1,4 +1,4 @@
-namespace Compat.Log.Configuration;
+namespace Compat.Platform.Settings;
 
 /// <summary>The kind of resource that has a setting.</summary>
 public enum ConfigScope

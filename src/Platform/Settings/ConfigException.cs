@@ -1,7 +1,7 @@
-namespace Compat.Log.Configuration;
+namespace Compat.Platform.Settings;
 
 /// <summary>A setting has a value it cannot have. The message is one line that names the setting, the value and what is wrong.</summary>
-public sealed class ConfigException : Exception
+public sealed class ConfigException : FormatException
 {
     /// <summary>A refusal of one value of one setting.</summary>
     public ConfigException(string name, string? value, string problem, string? source = null)

@@ -1,4 +1,4 @@
-namespace Compat.Log.Configuration;
+namespace Compat.Platform.Settings;
 
 /// <summary>The base of records that declare settings with a <see cref="SettingReader"/> parameter named <c>Read</c>.</summary>
 public abstract record SettingSet

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Compat.Log.Configuration;
+namespace Compat.Platform.Settings;
 
 /// <summary>The settings of one kind of resource, by name and in the order of their names.</summary>
 public sealed class ConfigCatalog

@@ -1,6 +1,6 @@
-using Compat.Log.Configuration;
+using Compat.Platform.Settings;
 
-namespace Compat.Log.Tests.Configuration;
+namespace Compat.Platform.Tests;
 
 public class ConfigTextTests
 {

@@ -1,4 +1,4 @@
-namespace Compat.Log.Configuration;
+namespace Compat.Platform.Settings;
 
 /// <summary>The definition of one setting, as a <see cref="SettingReader"/> declares it.</summary>
 /// <param name="Name">The name as users write it, for example <c>retention.ms</c>.</param>

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Compat.Log.Configuration;
+namespace Compat.Platform.Settings;
 
 /// <summary>
 /// Declares a setting and returns its value, in one call. The call is the initializer of the property that code reads:

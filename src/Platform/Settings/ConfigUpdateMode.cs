@@ -1,4 +1,4 @@
-namespace Compat.Log.Configuration;
+namespace Compat.Platform.Settings;
 
 /// <summary>How far a broker setting may be changed while the broker runs (KIP-226).</summary>
 public enum ConfigUpdateMode

@@ -1,4 +1,4 @@
-namespace Compat.Log.Configuration;
+namespace Compat.Platform.Settings;
 
 /// <summary>Whether a setting works here, has no effect, or allows only its default.</summary>
 /// <param name="Reason">Why the setting does not do what its description says; empty if it does.</param>

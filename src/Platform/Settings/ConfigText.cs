@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 
-namespace Compat.Log.Configuration;
+namespace Compat.Platform.Settings;
 
 /// <summary>Setting values as text and back, as Kafka's clients and brokers write them.</summary>
 public static class ConfigText

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Compat.Log.Configuration;
+namespace Compat.Platform.Settings;
 
 /// <summary>What a setting's value must satisfy beyond its type.</summary>
 public sealed class ConfigRule

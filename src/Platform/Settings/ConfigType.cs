@@ -1,4 +1,4 @@
-namespace Compat.Log.Configuration;
+namespace Compat.Platform.Settings;
 
 /// <summary>The type of a setting's value; the numbers are those of DescribeConfigs v3 and later (KIP-569).</summary>
 public enum ConfigType : byte

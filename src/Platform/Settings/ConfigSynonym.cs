@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Compat.Log.Configuration;
+namespace Compat.Platform.Settings;
 
 /// <summary>A broker setting that gives a topic setting its value when the topic does not set it.</summary>
 /// <param name="Name">The broker setting.</param>

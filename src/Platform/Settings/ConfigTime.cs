@@ -1,4 +1,4 @@
-namespace Compat.Log.Configuration;
+namespace Compat.Platform.Settings;
 
 /// <summary>Limits times from settings to the range of a timer.</summary>
 public static class ConfigTime
