@@ -85,7 +85,7 @@ public partial class TextTests
     private static List<string> Search(IEnumerable<string> paths, Func<string, bool> isOffence) =>
         [.. paths.SelectMany(path => Repository.LinesOf(path).Where(line => isOffence(line.Text)).Select(line => $"{path}:{line.Line}: {line.Text.Trim()}"))];
 
-    [GeneratedRegex(@"Thread\.Sleep|Task\.Delay\((?![^)]*([tT]imeProvider|[tT]ime\b|[cC]lock))")]
+    [GeneratedRegex(@"Thread\.Sleep|Task\.Delay\((?!(?:[^)]|\([^()]*\))*([tT]imeProvider|[tT]ime\b|[cC]lock))")]
     private static partial Regex DelayWithoutTimeProvider();
 
     [GeneratedRegex(@"Thread\.Sleep|\bSkip\s*=\s*""|Task\.Delay\((?![^)]*([tT]imeProvider|[tT]ime\b|[cC]lock|Infinite))")]

@@ -118,7 +118,7 @@ internal sealed class FetchHandler(
 /// Fetch of <c>__cluster_metadata</c> on a controllers' listener, v12-18: followers of the metadata log, voters or not. Its
 /// older versions lack the epochs that the quorum goes by; v18 tells the asker's high watermark (KIP-1166).
 /// </summary>
-internal sealed class ControllerFetchHandler(IQuorumServer quorum) : ApiHandler<FetchRequest, FetchResponse>(FetchRequest.UpToV18.From(FirstWithEpochs))
+internal sealed class ControllerFetchHandler(KRaftQuorum quorum) : ApiHandler<FetchRequest, FetchResponse>(FetchRequest.UpToV18.From(FirstWithEpochs))
 {
     private const short FirstWithEpochs = 12;
 

@@ -4,11 +4,11 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Handlers;
 
-/// <summary>The APIs that only pass their request to the metadata quorum (KIP-595). <see cref="IQuorumServer"/> describes each.</summary>
+/// <summary>The APIs that only pass their request to the metadata quorum (KIP-595). <see cref="KRaftQuorum"/> describes each.</summary>
 internal static class QuorumApis
 {
     /// <summary>Creates the handlers, in the order of their keys.</summary>
-    public static ApiHandler[] Create(IQuorumServer quorum) =>
+    public static ApiHandler[] Create(KRaftQuorum quorum) =>
     [
         // v1 has directory ids (KIP-853), v2 pre-votes (KIP-996).
         VoteRequest.UpToV2.Serve((request, context) => quorum.VoteAsync(request, context.ApiVersion)),

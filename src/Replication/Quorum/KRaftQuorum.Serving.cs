@@ -4,10 +4,10 @@ using Compat.Wire.Messages;
 
 namespace Compat.Replication.Quorum;
 
-/// <summary>What other nodes of the quorum ask, as requests of the wire.</summary>
-public sealed partial class KRaftQuorum : IQuorumServer
+/// <summary>Requests of other nodes of the quorum. Errors are fields of the responses; a node that stops answers BROKER_NOT_AVAILABLE.</summary>
+public sealed partial class KRaftQuorum
 {
-    /// <inheritdoc/>
+    /// <summary>A candidate asks for a vote, or whether there would be one.</summary>
     public async ValueTask<VoteResponse> VoteAsync(Wire.Messages.VoteRequest request, short version)
     {
         Core.VoteRequest? vote = QuorumWire.Read(request);
@@ -15,49 +15,49 @@ public sealed partial class KRaftQuorum : IQuorumServer
         return answer is VoteAnswer given ? QuorumWire.Write(given, version) : new VoteResponse { ErrorCode = error };
     }
 
-    /// <inheritdoc/>
+    /// <summary>The leader of an epoch makes itself known.</summary>
     public async ValueTask<BeginQuorumEpochResponse> BeginQuorumEpochAsync(BeginQuorumEpochRequest request, short version)
     {
         (QuorumAnswer? answer, ErrorCode error) = await AnswerAsync(request.ClusterId, QuorumWire.Read(request)).ConfigureAwait(false);
         return answer is BeginEpochAnswer given ? QuorumWire.Write(given, version) : new BeginQuorumEpochResponse { ErrorCode = error };
     }
 
-    /// <inheritdoc/>
+    /// <summary>The leader of an epoch steps down.</summary>
     public async ValueTask<EndQuorumEpochResponse> EndQuorumEpochAsync(EndQuorumEpochRequest request, short version)
     {
         (QuorumAnswer? answer, ErrorCode error) = await AnswerAsync(request.ClusterId, QuorumWire.Read(request, version)).ConfigureAwait(false);
         return answer is EndEpochAnswer given ? QuorumWire.Write(given, version) : new EndQuorumEpochResponse { ErrorCode = error };
     }
 
-    /// <inheritdoc/>
+    /// <summary>A replica of the metadata log asks for more of it; the answer waits for news as long as the request says.</summary>
     public async ValueTask<FetchResponse> FetchAsync(FetchRequest request, short version)
     {
         (QuorumAnswer? answer, ErrorCode error) = await AnswerAsync(request.ClusterId, QuorumWire.Read(request, version)).ConfigureAwait(false);
         return answer is FetchLogAnswer given ? QuorumWire.Write(given, version) : new FetchResponse { ErrorCode = error };
     }
 
-    /// <inheritdoc/>
+    /// <summary>A replica asks for a piece of a snapshot.</summary>
     public async ValueTask<FetchSnapshotResponse> FetchSnapshotAsync(Wire.Messages.FetchSnapshotRequest request, short version)
     {
         (QuorumAnswer? answer, ErrorCode error) = await AnswerAsync(request.ClusterId, QuorumWire.Read(request)).ConfigureAwait(false);
         return answer is FetchSnapshotAnswer given ? QuorumWire.Write(given, version) : new FetchSnapshotResponse { ErrorCode = error };
     }
 
-    /// <inheritdoc/>
+    /// <summary>A voter tells the leader where it listens and which levels of kraft.version it has.</summary>
     public async ValueTask<UpdateRaftVoterResponse> UpdateRaftVoterAsync(UpdateRaftVoterRequest request, short version)
     {
         (QuorumAnswer? answer, ErrorCode error) = await AnswerAsync(request.ClusterId, QuorumWire.Read(request)).ConfigureAwait(false);
         return answer is UpdateVoterAnswer given ? QuorumWire.Write(given) : new UpdateRaftVoterResponse { ErrorCode = error };
     }
 
-    /// <inheritdoc/>
+    /// <summary>An observer is to vote. The answer waits until that is committed, or only until it is in the log, as the request says.</summary>
     public async ValueTask<AddRaftVoterResponse> AddRaftVoterAsync(AddRaftVoterRequest request, short version)
     {
         (ErrorCode error, string? message) = await ChangeVotersAsync(request.ClusterId, QuorumWire.Read(request)).ConfigureAwait(false);
         return new AddRaftVoterResponse { ErrorCode = error, ErrorMessage = message };
     }
 
-    /// <inheritdoc/>
+    /// <summary>A voter is to vote no more. The answer waits until that is committed.</summary>
     public async ValueTask<RemoveRaftVoterResponse> RemoveRaftVoterAsync(RemoveRaftVoterRequest request, short version)
     {
         (ErrorCode error, string? message) = await ChangeVotersAsync(request.ClusterId, QuorumWire.Read(request)).ConfigureAwait(false);

@@ -150,7 +150,7 @@ internal sealed class KRaftCluster : IAsyncDisposable
 
     private static string Host(int id) => $"node{id}";
 
-    private void Serve(int id, IQuorumServer quorum) => _network.Serve(Host(id), Port)
+    private void Serve(int id, KRaftQuorum quorum) => _network.Serve(Host(id), Port)
         .On<VoteRequest, VoteResponse>(quorum.VoteAsync)
         .On<BeginQuorumEpochRequest, BeginQuorumEpochResponse>(quorum.BeginQuorumEpochAsync)
         .On<EndQuorumEpochRequest, EndQuorumEpochResponse>(quorum.EndQuorumEpochAsync)
