@@ -20,7 +20,7 @@ namespace Compat.Brokers.Handlers;
 /// <param name="creator">Creates topics that are asked for, or null if that is switched off.</param>
 /// <param name="vanished">The brokers that are gone and that the image does not know of; null for none ever.</param>
 /// <param name="quotas">How many topics a client may have created; null for any number.</param>
-internal sealed class MetadataHandler(ClusterView cluster, IAutoTopicCreator? creator, VanishedBrokers? vanished = null, ClientQuotas? quotas = null)
+internal sealed class MetadataHandler(ClusterView cluster, AutoTopicCreator? creator, VanishedBrokers? vanished = null, ClientQuotas? quotas = null)
     : ApiHandler<MetadataRequest, MetadataResponse>(MetadataRequest.UpToV13)
 {
     private const short FirstWithTopicIds = 12;

@@ -20,7 +20,7 @@ namespace Compat.Brokers.Handlers;
 /// <param name="topics">Creates their topics.</param>
 /// <param name="image">The metadata as of now.</param>
 /// <param name="addressOf">Where clients reach a broker.</param>
-internal sealed class FindCoordinatorHandler(CoordinatorList coordinators, IAutoTopicCreator topics, Func<MetadataImage> image, NodeAddress addressOf)
+internal sealed class FindCoordinatorHandler(CoordinatorList coordinators, AutoTopicCreator topics, Func<MetadataImage> image, NodeAddress addressOf)
     : ApiHandler<FindCoordinatorRequest, FindCoordinatorResponse>(FindCoordinatorRequest.UpToV6)
 {
     private const short BatchedVersion = 4;

@@ -12,7 +12,7 @@ namespace Compat.Brokers.Handlers;
 /// AddOffsetsToTxn: adds the partition that keeps a group's offsets to a transaction, before the first TxnOffsetCommit. v2 knows PRODUCER_FENCED.
 /// </summary>
 internal sealed class AddOffsetsToTxnHandler(
-    TransactionCoordinator transactions, GroupCoordinator groups, IAutoTopicCreator topics, Func<MetadataImage> image)
+    TransactionCoordinator transactions, GroupCoordinator groups, AutoTopicCreator topics, Func<MetadataImage> image)
     : ApiHandler<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse>(AddOffsetsToTxnRequest.UpToV4)
 {
     private const short FencedVersion = 2;

@@ -13,7 +13,7 @@ namespace Compat.Brokers.Handlers;
 /// missing. Advertised even when the cluster has the protocol off: the client ends with UNSUPPORTED_VERSION.
 /// </summary>
 internal sealed class StreamsGroupHeartbeatHandler(
-    GroupCoordinator groups, GroupProtocolSwitch protocol, IAutoTopicCreator topics, UnsupportedFeatures unsupported)
+    GroupCoordinator groups, GroupProtocolSwitch protocol, AutoTopicCreator topics, UnsupportedFeatures unsupported)
     : ApiHandler<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>(StreamsGroupHeartbeatRequest.UpToV1)
 {
     private const int MostFailuresTold = 3;

@@ -113,7 +113,7 @@ internal sealed class BrokerParts : IAsyncDisposable
     public CoordinatorList Coordinators => Coordination.Coordinators;
     public GroupCoordinator Groups => Coordination.Groups;
     public TransactionCoordinator Transactions => Coordination.Transactions;
-    public IAutoTopicCreator TopicCreator => Coordination.TopicCreator;
+    public AutoTopicCreator TopicCreator => Coordination.TopicCreator;
 
     /// <summary>Completes when the broker cannot go on, with the reason.</summary>
     public Task<Exception> Fatal => _node.Fatal;

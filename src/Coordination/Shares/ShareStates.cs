@@ -14,7 +14,7 @@ namespace Compat.Coordination.Shares;
 /// <param name="brokers">The other brokers.</param>
 /// <param name="timeout">How long a call is retried.</param>
 /// <param name="time">Paces the retries.</param>
-public sealed class ShareStates(int nodeId, ShareCoordinator coordinator, IAutoTopicCreator topics, BrokerChannels brokers, TimeSpan timeout, TimeProvider time) : IShareStates
+public sealed class ShareStates(int nodeId, ShareCoordinator coordinator, AutoTopicCreator topics, BrokerChannels brokers, TimeSpan timeout, TimeProvider time) : IShareStates
 {
     private const short NewestWrite = 1;
     private const short NewestSummary = 1;

@@ -6,27 +6,6 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Replication.Controller;
 
-/// <summary>Creates topics on demand, when a client asks for one that does not exist.</summary>
-public interface IAutoTopicCreator
-{
-    /// <summary>
-    /// Creates topics and waits until they are in this broker's image, but not for long. A topic that exists already, because
-    /// another request was faster, is a success.
-    /// </summary>
-    /// <param name="topics">Names; bad ones are answered as such.</param>
-    /// <param name="cancellation">Ends the wait, not the creation.</param>
-    /// <returns>The error of every topic: INVALID_TOPIC_EXCEPTION, or UNKNOWN_TOPIC_OR_PARTITION if it could not be created.</returns>
-    ValueTask<IReadOnlyDictionary<string, ErrorCode>> CreateAsync(
-        IReadOnlyCollection<string> topics, CancellationToken cancellation = default);
-
-    /// <summary>Creates topics with given settings, and waits for them in the same way.</summary>
-    /// <param name="topics">The topics.</param>
-    /// <param name="cancellation">Ends the wait, not the creation.</param>
-    /// <returns>Why topics could not be created, by their names.</returns>
-    ValueTask<IReadOnlyDictionary<string, string>> CreateAsync(
-        IReadOnlyCollection<CreateTopicsRequest.CreatableTopic> topics, CancellationToken cancellation = default);
-}
-
 /// <summary>How topics are created by themselves.</summary>
 public sealed record AutoTopicOptions
 {
@@ -49,14 +28,14 @@ public sealed record AutoTopicOptions
     public int Voters { get; init; }
 }
 
-/// <summary>Creates topics through the controller; those of coordinators with what their coordinators need.</summary>
+/// <summary>Creates topics on demand through the controller. The topics of coordinators get the settings that those need.</summary>
 /// <param name="controller">Creates them.</param>
 /// <param name="loader">Where they are waited for.</param>
 /// <param name="options">What the topics are like.</param>
 /// <param name="time">Limits the wait for a topic.</param>
 /// <param name="logger">Logs failures.</param>
 public sealed partial class AutoTopicCreator(
-    IControllerChannel controller, MetadataLoader loader, AutoTopicOptions options, TimeProvider time, ILogger<AutoTopicCreator> logger) : IAutoTopicCreator
+    IControllerChannel controller, MetadataLoader loader, AutoTopicOptions options, TimeProvider time, ILogger<AutoTopicCreator> logger)
 {
     // All that a client asks for over the same connection waits behind this. When it is over the client asks again, and finds the topic.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
@@ -67,7 +46,13 @@ public sealed partial class AutoTopicCreator(
     // Clients ask again several times a second; the same failure is said once in a row.
     private volatile string? _lastFailure;
 
-    /// <inheritdoc/>
+    /// <summary>
+    /// Creates topics and waits until they are in this broker's image, but not for long. A topic that exists already, because
+    /// another request was faster, is a success.
+    /// </summary>
+    /// <param name="topics">Names; bad ones are answered as such.</param>
+    /// <param name="cancellation">Ends the wait, not the creation.</param>
+    /// <returns>The error of every topic: INVALID_TOPIC_EXCEPTION, or UNKNOWN_TOPIC_OR_PARTITION if it could not be created.</returns>
     public async ValueTask<IReadOnlyDictionary<string, ErrorCode>> CreateAsync(
         IReadOnlyCollection<string> topics, CancellationToken cancellation = default)
     {
@@ -86,7 +71,10 @@ public sealed partial class AutoTopicCreator(
         return results;
     }
 
-    /// <inheritdoc/>
+    /// <summary>Creates topics with given settings, and waits for them in the same way.</summary>
+    /// <param name="topics">The topics.</param>
+    /// <param name="cancellation">Ends the wait, not the creation.</param>
+    /// <returns>Why topics could not be created, by their names.</returns>
     public async ValueTask<IReadOnlyDictionary<string, string>> CreateAsync(
         IReadOnlyCollection<CreateTopicsRequest.CreatableTopic> topics, CancellationToken cancellation = default)
     {

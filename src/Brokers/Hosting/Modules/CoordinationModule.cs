@@ -78,7 +78,7 @@ internal sealed class CoordinationModule
 
     public ProducerIdManager ProducerIds { get; }
 
-    public IAutoTopicCreator TopicCreator { get; }
+    public AutoTopicCreator TopicCreator { get; }
 
     public GroupConfigs GroupConfigs { get; }
 
