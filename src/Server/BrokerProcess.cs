@@ -31,25 +31,19 @@ internal static class BrokerProcess
     {
         try
         {
-            CommandLine line = CommandLine.Parse(arguments);
-            switch (line.Command)
+            // The first argument selects the command before anything is built, so that no command pays for another one's options.
+            Task<bool> running = arguments switch
             {
-                case Command.PrintVersion:
-                    output.WriteLine($"compat {Broker.Version}");
-                    return Success;
-                case Command.PrintHelp:
-                    output.WriteLine(CommandLine.Help);
-                    return Success;
-                case Command.CheckHealth:
-                    return await HealthCommand.RunAsync(LoadConfigs(line, temporary: null, SecureOf(line))[0], output, HostMachine.Time) ? Success : Failure;
-                case Command.Redrive when line.Redrive is null:
-                    output.WriteLine(RedriveArguments.Help);
-                    return Success;
-                case Command.Redrive:
-                    return await RedriveCommand.RunAsync(line.Redrive, Broker.Version, output, HostMachine.Time) ? Success : Failure;
-                default:
-                    return await RunBrokerAsync(line, output, onMachine ?? (options => options));
-            }
+                [] => RunBrokerAsync(new CommandLine(), output, onMachine),
+                ["redrive", ..] => RedriveArguments.RunAsync([.. arguments.Skip(1)], output),
+                _ => CommandLine.Parse(arguments, output) switch
+                {
+                    null => Task.FromResult(true),
+                    { ChecksHealth: true } line => HealthCommand.RunAsync(LoadConfigs(line, temporary: null, SecureOf(line))[0], output, HostMachine.Time),
+                    var line => RunBrokerAsync(line, output, onMachine),
+                },
+            };
+            return await running ? Success : Failure;
         }
         catch (Exception e) when (e is FormatException or BrokerStartException or RedriveException or IOException or UnauthorizedAccessException)
         {
@@ -70,7 +64,7 @@ internal static class BrokerProcess
         }
     }
 
-    private static async Task<int> RunBrokerAsync(CommandLine line, TextWriter output, Func<BrokerOptions, BrokerOptions> onMachine)
+    private static async Task<bool> RunBrokerAsync(CommandLine line, TextWriter output, Func<BrokerOptions, BrokerOptions>? onMachine)
     {
         ProcessMemory.KeepFlat();
         // Before anybody asks how many there may be.
@@ -90,7 +84,7 @@ internal static class BrokerProcess
         // The host does not dispose of a provider that it is given, and only disposal waits for the last lines.
         var levels = new LoggerLevels(LogLevel.Information);
         using var log = new LineLoggerProvider(output, HostMachine.Time, levels);
-        using IHost host = Build(configs, temporary is not null, log, levels, onMachine, secure);
+        using IHost host = Build(configs, temporary is not null, log, levels, onMachine ?? (options => options), secure);
         await configs;
         BrokerService service = host.Services.GetServices<IHostedService>().OfType<BrokerService>().Single();
         try
@@ -107,7 +101,7 @@ internal static class BrokerProcess
             throw new BrokerStartException($"{e.Message.TrimEnd('.')}. To run a second broker, use --port {other}: each port has its own data directory unless log.dirs is set", e);
         }
 
-        return service.Failure is null ? Success : Failure;
+        return service.Failure is null;
     }
 
     private static bool IsTakenByAnother(BrokerStartException failure) => failure.GetBaseException() switch

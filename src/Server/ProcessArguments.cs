@@ -21,8 +21,10 @@ internal static class ProcessArguments
         {
             Span<byte> argument = memory[range];
             string text = Encoding.Latin1.GetString(argument);
-            (string option, string? inline) = previous is "--user" or "--override" ? (previous, text) : CommandLine.Split(text);
-            argument[^SecretLength(option, inline ?? "")..].Fill((byte)'*');
+
+            // System.CommandLine accepts --name:value as well as --name=value.
+            string[] option = previous is "--user" or "--override" ? [previous, text] : text.Split(['=', ':'], 2);
+            argument[^(option is [var name, var value] ? SecretLength(name, value) : 0)..].Fill((byte)'*');
             previous = text;
         }
     }
@@ -31,7 +33,7 @@ internal static class ProcessArguments
     private static int SecretLength(string option, string value) => option switch
     {
         "--user" => value.Length - value.IndexOf(':', StringComparison.Ordinal) - 1,
-        "--override" when CommandLine.Split(value) is (var name, { } secret) && new ConfigAssignment(name.Trim(), secret, option).IsSecret => secret.Length,
+        "--override" when value.Split('=', 2) is [var name, var secret] && new ConfigAssignment(name.Trim(), secret, option).IsSecret => secret.Length,
         _ => 0,
     };
 

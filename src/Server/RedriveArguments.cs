@@ -1,83 +1,64 @@
+using System.CommandLine;
 using System.Globalization;
 using Compat.Brokers.Configuration.Sources;
+using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
 using Compat.Platform;
 using Compat.Tools.Redrive;
 
 namespace Compat.Server;
 
-/// <summary>The arguments behind <c>compat redrive</c>.</summary>
+/// <summary>The command line of <c>compat redrive</c>.</summary>
 internal static class RedriveArguments
 {
-    /// <summary>The word that begins them.</summary>
-    public const string Command = "redrive";
+    /// <summary>Runs the subcommand and returns whether it succeeded.</summary>
+    /// <exception cref="FormatException">An argument is wrong.</exception>
+    public static async Task<bool> RunAsync(IReadOnlyList<string> arguments, TextWriter output) =>
+        Parse(arguments, output) is not { } options || await RedriveCommand.RunAsync(options, Broker.Version, output, HostMachine.Time);
 
-    /// <summary>What --help prints behind it.</summary>
-    public const string Help = """
-        compat redrive TOPIC: sends the dead letters of share groups in TOPIC back to where they came from, each once
-
-          --bootstrap-server HOST:PORT  a broker of the cluster, or several with commas between them; localhost:9092 if it is not given
-          --command-config FILE         Kafka's client settings for TLS and logins
-          --dry-run                     list the dead letters and send nothing
-          --source TOPIC                only what came from this topic
-          --partition N                 only what came from this partition of it
-          --offsets FIRST-LAST          only what had these offsets there
-          --group GROUP                 only what this share group gave up
-          --reason TEXT                 only where the reason contains TEXT, such as "rejected"
-          --since TIME, --before TIME   only dead letters with timestamps from the one time on and before the other, such as 2026-05-01T12:00Z
-          --limit N                     at most N
-        """;
-
-    /// <summary>Reads them; null if they ask for help.</summary>
-    /// <exception cref="FormatException">The message says which is wrong.</exception>
-    public static RedriveOptions? Parse(IReadOnlyList<string> arguments)
+    private static RedriveOptions? Parse(IReadOnlyList<string> arguments, TextWriter output)
     {
-        var options = new RedriveOptions { Topic = "" };
-        for (int i = 0; i < arguments.Count; i++)
+        var topic = new Argument<string>("TOPIC") { Description = "the dead-letter topic", Arity = ArgumentArity.ZeroOrOne };
+        var command = new Command("redrive", "Sends the dead letters of share groups back to their topics, each once.") { topic };
+        Option<string[]> servers = command.AddValue("--bootstrap-server", "HOST:PORT", "a broker of the cluster, or several separated by commas; localhost:9092 by default");
+        Option<string[]> config = command.AddValue("--command-config", "FILE", "Kafka's client settings for TLS and logins");
+        Option<bool> dryRun = command.AddFlag("--dry-run", "list the dead letters and send nothing");
+        Option<string[]> source = command.AddValue("--source", "TOPIC", "only records from this topic");
+        Option<string[]> partition = command.AddValue("--partition", "N", "only records from this partition of it");
+        Option<string[]> offsets = command.AddValue("--offsets", "FIRST-LAST", "only records that had these offsets there");
+        Option<string[]> group = command.AddValue("--group", "GROUP", "only dead letters of this share group");
+        Option<string[]> reason = command.AddValue("--reason", "TEXT", "only dead letters whose reason contains TEXT, such as \"rejected\"");
+        Option<string[]> since = command.AddValue("--since", "TIME", "only dead letters with this timestamp or a later one, such as 2026-05-01T12:00Z");
+        Option<string[]> before = command.AddValue("--before", "TIME", "only dead letters with an earlier timestamp");
+        Option<string[]> limit = command.AddValue("--limit", "N", "at most N");
+        if (Arguments.Parse(command, arguments, output, unknown => $"{unknown} is not an argument of redrive; redrive --help lists them") is not { } result)
         {
-            (string name, string? value) = CommandLine.Split(arguments[i]);
-            switch (name)
-            {
-                case "--help" or "-h" when value is null:
-                    return null;
-                case "--dry-run" when value is null:
-                    options = options with { IsDryRun = true };
-                    break;
-                case "--bootstrap-server" or "--command-config" or "--source" or "--partition" or "--offsets" or "--group" or "--reason" or "--since" or "--before" or "--limit":
-                    options = With(options, name, value ?? CommandLine.Next(arguments, ref i));
-                    break;
-                case not "" when name[0] != '-' && value is null && options.Topic.Length == 0:
-                    options = options with { Topic = name };
-                    break;
-                default:
-                    throw new FormatException($"{arguments[i]} is not an argument of {Command}; {Command} --help lists them");
-            }
+            return null;
         }
 
-        return options.Topic.Length > 0 ? options : throw new FormatException($"{Command} needs the name of a dead-letter topic");
+        long[] range = result.Last(offsets) is not { } text ? [0, long.MaxValue]
+            : text.Split('-') is { Length: <= 2 } ends ? Array.ConvertAll(ends, end => ParseNumber(offsets.Name, end))
+            : throw new FormatException($"{offsets.Name} is in the form FIRST-LAST and not {text}");
+        return new RedriveOptions
+        {
+            Topic = result.GetValue(topic) is { Length: > 0 } name ? name : throw new FormatException("redrive needs the name of a dead-letter topic"),
+            BootstrapServers = Array.ConvertAll((result.Last(servers) ?? "localhost:9092").Split(','), ParseServer),
+            ClientSettings = result.Last(config) is { } file ? ReadSettings(file) : [],
+            IsDryRun = result.GetValue(dryRun),
+            SourceTopic = result.Last(source),
+            SourcePartition = result.Last(partition) is { } index ? (int)ParseNumber(partition.Name, index, int.MaxValue) : null,
+            FirstOffset = range[0],
+            LastOffset = range[^1],
+            Group = result.Last(group),
+            Reason = result.Last(reason),
+            SinceMs = result.Last(since) is { } from ? ParseTime(since.Name, from) : long.MinValue,
+            BeforeMs = result.Last(before) is { } until ? ParseTime(before.Name, until) : long.MaxValue,
+            Limit = result.Last(limit) is { } count ? ParseNumber(limit.Name, count) : long.MaxValue,
+        };
     }
 
-    private static RedriveOptions With(RedriveOptions options, string name, string value) => name switch
-    {
-        "--bootstrap-server" => options with { BootstrapServers = [.. value.Split(',').Select(ParseServer)] },
-        "--command-config" => options with
-        {
-            ClientSettings = PropertiesText.Parse(SavedText.Decode(HostMachine.ReadConfigFile(value)), value).ToDictionary(setting => setting.Name, setting => setting.Value),
-        },
-        "--source" => options with { SourceTopic = value },
-        "--partition" => options with { SourcePartition = (int)ParseNumber(name, value, int.MaxValue) },
-        "--offsets" => value.Split('-') switch
-        {
-            [var only] => options with { FirstOffset = ParseNumber(name, only), LastOffset = ParseNumber(name, only) },
-            [var first, var last] => options with { FirstOffset = ParseNumber(name, first), LastOffset = ParseNumber(name, last) },
-            _ => throw new FormatException($"{name} is in the form FIRST-LAST and not {value}"),
-        },
-        "--group" => options with { Group = value },
-        "--reason" => options with { Reason = value },
-        "--since" => options with { SinceMs = ParseTime(name, value) },
-        "--before" => options with { BeforeMs = ParseTime(name, value) },
-        _ => options with { Limit = ParseNumber(name, value) },
-    };
+    private static Dictionary<string, string> ReadSettings(string file) =>
+        PropertiesText.Parse(SavedText.Decode(HostMachine.ReadConfigFile(file)), file).ToDictionary(setting => setting.Name, setting => setting.Value);
 
     private static (string Host, int Port) ParseServer(string value)
     {

@@ -20,7 +20,7 @@ internal static class SecureUsers
         if (!line.IsSecure)
         {
             // A container's health check inherits the variable without the arguments.
-            return variable.Length == 0 || line.Command != Command.Run ? [] : throw new FormatException($"{Variable} is set, so the broker needs --secure");
+            return variable.Length == 0 || line.ChecksHealth ? [] : throw new FormatException($"{Variable} is set, so the broker needs --secure");
         }
 
         (string Name, string Password)[] users =

@@ -45,6 +45,35 @@ public sealed class CommandTests : IDisposable
     public Task An_argument_that_is_wrong_is_named(string argument, string expected) => AssertRefusedAsync(expected, argument);
 
     [Theory]
+    [InlineData("--override needs a value", "--override", "a=b", "--override")]
+    [InlineData("and not --ephemeral", "--port", "--ephemeral")]
+    [InlineData("--config needs a value", "--config=", "--health")]
+    [InlineData("and not 65536", "--port", "1", "--port", "65536")]
+    [InlineData("--config @file: there is no such file", "--config", "@file")]
+    [InlineData("second is not an argument", "--config", "first", "second")]
+    [InlineData("-- is not an argument", "--version", "--")]
+    [InlineData("compat is not an argument", "compat", "--version")]
+    [InlineData("--nothing is not an argument", "--help", "--nothing")]
+    public Task An_option_takes_exactly_the_next_argument(string expected, params string[] arguments) => AssertRefusedAsync(expected, arguments);
+
+    [Fact]
+    public void Values_keep_their_equals_signs_and_colons()
+    {
+        CommandLine line = CommandLine.Parse(["--override=a=b:c", "--override", "d=", "--override=e=", "--secure", "--user=f:g=:", "--users-file", "-"], TextWriter.Null)!;
+        Assert.Equal(["a=b:c", "d=", "e="], line.Overrides);
+        Assert.Equal([("f", "g=:")], line.Users);
+        Assert.Equal(["-"], line.UserFiles);
+    }
+
+    [Fact]
+    public async Task Redrive_has_its_own_help()
+    {
+        (int code, string output, string error) = await RunAsync("redrive", "--help");
+        Assert.Equal((0, ""), (code, error));
+        Assert.Contains("--bootstrap-server <HOST:PORT>", output, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("redrive needs the name of a dead-letter topic")]
     [InlineData("b is not an argument of redrive", "a", "b")]
     [InlineData("--config is not an argument of redrive", "--config", "a")]
