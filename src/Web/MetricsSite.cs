@@ -3,6 +3,7 @@ using Compat.Brokers.Health;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Http;
 using Compat.Brokers.Metrics;
+using Compat.Brokers.Views;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
@@ -21,6 +22,7 @@ public static class MetricsSite
             new("/metrics", context => WriteMetricsAsync(context, monitoring)),
             new("/health/live", context => context.Response.SendTextAsync(StatusCodes.Status200OK, "alive\n")),
             new("/health/ready", context => WriteHealthAsync(context, monitoring)),
+            new("/groups", context => WriteGroupsAsync(context, monitoring.View)),
         ];
         if (config.Metrics.TakesFaults)
         {
@@ -36,6 +38,10 @@ public static class MetricsSite
         context.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
         return monitoring.WriteMetricsAsync(context.Response.Body, context.RequestAborted);
     }
+
+    private static async Task WriteGroupsAsync(HttpContext context, BrokerView? view) => await (view is not null && await view.ReadClusterAsync() is var cluster
+        ? context.Response.SendJsonAsync(StatusCodes.Status200OK, writer => GroupsDocument.Write(writer, cluster))
+        : context.Response.SendErrorAsync(StatusCodes.Status503ServiceUnavailable, "the broker is starting; /health/ready says what it waits for"));
 
     private static async Task WriteHealthAsync(HttpContext context, Monitoring monitoring)
     {

@@ -14,8 +14,7 @@ internal static class Folders
         ["Configuration"] = ["Platform", "Transport"],
         ["Security"] = ["Platform", "Transport", "Configuration"],
         ["Http"] = ["Platform", "Transport"],
-        ["Views"] = [],
-        ["Health"] = ["Platform", "Transport", "Configuration", "Views"],
+        ["Health"] = ["Platform", "Transport", "Configuration"],
         ["Cluster"] = ["Transport"],
         ["Requests"] = ["Platform", "Transport"],
         ["Access"] = ["Transport", "Security", "Requests"],
@@ -25,8 +24,9 @@ internal static class Folders
         ["Faults"] = ["Transport", "Requests"],
         ["Producing"] = ["Transport", "Cluster", "Requests"],
         ["Sharing"] = ["Platform", "Configuration", "Cluster", "Requests", "Fetching"],
+        ["Views"] = ["Sharing"],
         ["Handlers"] = ["Platform", "Configuration", "Transport", "Security", "Cluster", "Requests", "Quotas", "Telemetry", "Fetching", "Producing", "Sharing"],
-        ["Metrics"] = ["Platform", "Configuration", "Transport", "Http", "Views", "Health", "Requests", "Quotas", "Telemetry", "Fetching", "Producing"],
+        ["Metrics"] = ["Platform", "Configuration", "Transport", "Views", "Health", "Requests", "Quotas", "Telemetry", "Fetching", "Producing"],
         ["Hosting"] =
         [
             "Platform", "Configuration", "Transport", "Security", "Http", "Views", "Health", "Cluster", "Requests", "Access", "Quotas", "Telemetry", "Faults",

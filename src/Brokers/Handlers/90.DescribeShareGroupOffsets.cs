@@ -23,7 +23,7 @@ internal sealed class DescribeShareGroupOffsetsHandler(GroupCoordinator groups, 
     public override async ValueTask<DescribeShareGroupOffsetsResponse?> HandleAsync(DescribeShareGroupOffsetsRequest request, RequestContext context) =>
         new() { Groups = [.. await Task.WhenAll(request.Groups.Select(group => DescribeAsync(group, context.ApiVersion >= LagVersion)))] };
 
-    private async Task<GroupResponse> DescribeAsync(GroupRequest group, bool withLag)
+    internal async Task<GroupResponse> DescribeAsync(GroupRequest group, bool withLag)
     {
         if (!ShareSupport.IsEnabled(image()))
         {

@@ -238,7 +238,7 @@ public sealed partial class Broker : IAsyncDisposable
         _server = Serve(handlers, _listeners, _options.ObserveRequests?.Invoke(parts), InterceptorOf(parts));
         ApplyLimits(parts.Config, _server.Connections);
         _monitoring?.Serve(
-            parts.View,
+            parts.Views.View,
             MonitoredParts.Sources(parts, _server, _connectionQuotas!, Listeners),
             MonitoredParts.Checks(parts, Listeners),
             () => DurabilityPromise.Of(parts.Config.Current.Topics.Log));

@@ -7,7 +7,6 @@ using Compat.Brokers.Platform;
 using Compat.Brokers.Quotas;
 using Compat.Brokers.Security;
 using Compat.Brokers.Telemetry;
-using Compat.Brokers.Views;
 using Compat.Coordination;
 using Compat.Coordination.Groups;
 using Compat.Coordination.Transactions;
@@ -46,8 +45,7 @@ internal sealed class BrokerParts : IAsyncDisposable
         Replication = new ReplicationModule(_node, Storage, Metadata, Lifecycle);
         Requests = new RequestModule(_node, Metadata, Partitions);
         Coordination = new CoordinationModule(_node, Storage, Metadata, Lifecycle, Lookup);
-        View = new BrokerView(NodeId, Loader, Partitions, Groups, Transactions);
-
+        Views = new ViewModule(_node, Metadata, Replication, Requests, Coordination);
         Sharing = new SharingModule(_node, Metadata, Requests, Coordination);
 
         Partitions.AddListener(Replication.Directories);
@@ -79,8 +77,7 @@ internal sealed class BrokerParts : IAsyncDisposable
 
     public CoordinationModule Coordination { get; }
 
-    /// <summary>What the node knows of its cluster, for all who show it.</summary>
-    public BrokerView View { get; }
+    public ViewModule Views { get; }
 
     public SharingModule Sharing { get; }
 
@@ -132,6 +129,7 @@ internal sealed class BrokerParts : IAsyncDisposable
     {
         try
         {
+            await Views.StopAsync();
             await Sharing.StopAsync();
             await Coordination.StopAsync();
             await Replication.StopAsync();

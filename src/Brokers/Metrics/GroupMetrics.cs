@@ -13,7 +13,7 @@ internal static class GroupMetrics
     {
         IReadOnlyList<CommittedOffsetSummary> offsets = cluster.Groups.Offsets;
         WriteWithSums(writer, "kafka_consumergroup_current_offset", "Offset the group has committed", offsets, offset => offset.Offset);
-        WriteWithSums(writer, "kafka_consumergroup_lag", "Records between the group's committed offset and the high watermark", offsets, offset => cluster.LagOf(offset));
+        WriteWithSums(writer, "kafka_consumergroup_lag", "Records between the group's committed offset and the high watermark", offsets, offset => cluster.Ends.LagOf(offset.TopicPartition, offset.Offset));
         writer.Gauge("kafka_consumergroup_members", "Members of the group.").Samples("consumergroup", cluster.Groups.Groups, group => group.GroupId, group => group.MemberCount);
     }
 

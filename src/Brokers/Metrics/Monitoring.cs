@@ -32,6 +32,9 @@ public sealed class Monitoring : IRequestObserver
         _content = new Content(View: null, Sources: [], [new HealthCheck("start", async cancellation => await describeStart(cancellation))], DescribeDurability: null);
     }
 
+    /// <summary>The read model; null until the broker has started.</summary>
+    public BrokerView? View => _content.View;
+
     /// <summary>Counts requests; null if there is no meter.</summary>
     internal IRequestObserver? Requests => _meter is null ? null : this;
 

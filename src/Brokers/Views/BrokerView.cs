@@ -1,13 +1,92 @@
+using Compat.Brokers.Sharing;
+using Compat.Client.Peers;
 using Compat.Coordination.Groups;
-using Compat.Coordination.Transactions;
+using Compat.Log;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
+using Compat.Wire;
 
 namespace Compat.Brokers.Views;
 
-/// <summary>What a node knows of its cluster, topics, partitions, groups and transactions.</summary>
-internal sealed class BrokerView(int nodeId, MetadataLoader metadata, PartitionRegistry partitions, GroupCoordinator groups, TransactionCoordinator transactions)
+/// <summary>The read model of a cluster. It answers from this node what the node owns, and asks the other brokers for the rest.</summary>
+public sealed class BrokerView
 {
-    /// <summary>Takes a snapshot.</summary>
-    public async ValueTask<ClusterState> ReadAsync() => new(nodeId, metadata.Image, partitions, await groups.SnapshotAsync(), await transactions.CountAsync());
+    /// <summary>How long the leaders of partitions have to report their ends. It is short, because a scrape waits for it if a leader hangs.</summary>
+    internal static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long the coordinators have to report their groups and transactions.</summary>
+    internal static readonly TimeSpan CoordinatorTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly MetadataLoader _metadata;
+    private readonly PartitionRegistry _partitions;
+    private readonly LocalCoordinators _local;
+    private readonly BrokerChannels _brokers;
+    private readonly LogEnds _ends;
+    private readonly TimeProvider _time;
+
+    internal BrokerView(MetadataLoader metadata, PartitionRegistry partitions, LocalCoordinators local, BrokerChannels brokers, LogEnds ends, TimeProvider time) =>
+        (_metadata, _partitions, _local, _brokers, _ends, _time) = (metadata, partitions, local, brokers, ends, time);
+
+    /// <summary>Asks all brokers in parallel. A broker that fails or misses the deadline is named in the result, which has everything else.</summary>
+    public async Task<ClusterOverview> ReadClusterAsync()
+    {
+        using var deadline = new CancellationTokenSource(CoordinatorTimeout, _time);
+        ClusterOverview[] parts = await Task.WhenAll(_metadata.Image.Cluster.Brokers.Values.OrderBy(broker => broker.Id).Select(broker => broker.Fenced
+            ? Task.FromResult(new ClusterOverview([], [], [new UnansweredBroker(broker.Id, "it is fenced")]))
+            : new CoordinatorReader(broker.Id, _local, _brokers, CoordinatorTimeout, deadline.Token).ReadAsync()));
+
+        // Two brokers may report a group or transaction that is moving between them.
+        GroupView[] groups = [.. parts.SelectMany(part => part.Groups).DistinctBy(group => group.Id).OrderBy(group => group.Id, StringComparer.Ordinal)];
+        PartitionEnds ends = await FindEndsAsync(groups.Where(HasCommits).SelectMany(group => group.Offsets).Select(offset => offset.Partition));
+        return new ClusterOverview(
+            [.. groups.Select(group => HasCommits(group) ? group with { Offsets = [.. group.Offsets.Select(WithLag)] } : group)],
+            [.. parts.SelectMany(part => part.Transactions).DistinctBy(transaction => transaction.Id).OrderBy(transaction => transaction.Id, StringComparer.Ordinal)],
+            [.. parts.SelectMany(part => part.Unanswered)]);
+
+        // A share group's lag also depends on its acknowledged records, so its coordinator computes it.
+        static bool HasCommits(GroupView group) => group.Type != CoordinatorReader.Share;
+
+        OffsetView WithLag(OffsetView offset) => offset with { Lag = ends.LagOf(offset.Partition, offset.Offset) };
+    }
+
+    /// <summary>Reads the metadata and what this node owns. It asks other brokers only for the ends of partitions that its groups read.</summary>
+    internal async Task<ClusterState> ReadAsync()
+    {
+        GroupCoordinatorSnapshot groups = await _local.Groups.SnapshotAsync();
+        PartitionEnds ends = await FindEndsAsync(groups.Offsets.Select(offset => offset.TopicPartition));
+        IReadOnlyDictionary<string, int> transactions = await _local.Transactions.CountAsync();
+        return new ClusterState(_local.NodeId, _metadata.Image, _partitions) { Groups = groups, Ends = ends, Transactions = transactions };
+    }
+
+    /// <summary>A local replica knows its partition's end, even as a follower. The leaders of the other partitions are asked.</summary>
+    private async Task<PartitionEnds> FindEndsAsync(IEnumerable<TopicPartition> partitions)
+    {
+        Dictionary<TopicPartition, long> ends = [];
+        List<(Uuid TopicId, int Partition)> remote = [];
+        foreach (TopicPartition partition in new HashSet<TopicPartition>(partitions))
+        {
+            if (_partitions.TryGet(partition, out Partition? replica))
+            {
+                ends[partition] = replica.Log.EndFor(FetchIsolation.HighWatermark);
+            }
+            else if (_metadata.Image.Topics.TryGet(partition.Topic, out TopicImage? topic))
+            {
+                remote.Add((topic.Id, partition.Partition));
+            }
+        }
+
+        foreach ((TopicPartition partition, long end) in await _ends.FindAsync(remote))
+        {
+            ends[partition] = end;
+        }
+
+        return new PartitionEnds(ends);
+    }
+}
+
+/// <summary>The ends of partitions as consumers see them.</summary>
+internal sealed class PartitionEnds(Dictionary<TopicPartition, long> ends)
+{
+    /// <summary>The records between an offset and the end; null if the partition is deleted or its leader did not answer.</summary>
+    public long? LagOf(TopicPartition partition, long offset) => ends.TryGetValue(partition, out long end) ? Math.Max(0, end - offset) : null;
 }

@@ -1,20 +1,14 @@
 using Compat.Coordination.Groups;
-using Compat.Log;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 
 namespace Compat.Brokers.Views;
 
-/// <summary>The cluster at one moment, as one of its nodes knows it. It is collected once, however many show it.</summary>
+/// <summary>The metadata, and the replicas, groups and transactions of one node. It is collected once for all metrics of a scrape.</summary>
 internal sealed class ClusterState
 {
-    private readonly PartitionRegistry _partitions;
-
-    public ClusterState(int nodeId, MetadataImage image, PartitionRegistry partitions, GroupCoordinatorSnapshot groups, IReadOnlyDictionary<string, int> transactions)
+    public ClusterState(int nodeId, MetadataImage image, PartitionRegistry partitions)
     {
-        _partitions = partitions;
-        Groups = groups;
-        Transactions = transactions;
         Features = image.Features;
         MetadataOffset = image.Provenance.LastContainedOffset;
         // First, because a topic may be deleted meanwhile: its counts are missing then, instead of in the sum twice.
@@ -54,23 +48,20 @@ internal sealed class ClusterState
     /// <summary>Replicas of this broker whose log cannot be used.</summary>
     public int OfflineReplicaCount { get; }
 
-    /// <summary>What was done to replicas that this broker has no more.</summary>
+    /// <summary>The counters of replicas that this broker no longer has.</summary>
     public PartitionCounters Retired { get; } = new();
 
     /// <summary>The groups that this broker coordinates, and their committed offsets.</summary>
-    public GroupCoordinatorSnapshot Groups { get; }
+    public required GroupCoordinatorSnapshot Groups { get; init; }
+
+    /// <summary>The ends of the partitions for which those groups have committed offsets.</summary>
+    public required PartitionEnds Ends { get; init; }
 
     /// <summary>How many transactional ids this broker coordinates, by the state of their transaction.</summary>
-    public IReadOnlyDictionary<string, int> Transactions { get; }
+    public required IReadOnlyDictionary<string, int> Transactions { get; init; }
 
     /// <summary>The features of the cluster and their levels.</summary>
     public FeaturesImage Features { get; }
-
-    /// <summary>
-    /// How many records a group is behind the end of a partition, as consumers see it; null for a partition that is deleted or has no replica here.
-    /// </summary>
-    public long? LagOf(in CommittedOffsetSummary committed) =>
-        _partitions.TryGet(committed.TopicPartition, out Partition? partition) ? Math.Max(0, partition.Log.EndFor(FetchIsolation.HighWatermark) - committed.Offset) : null;
 }
 
 /// <summary>A topic at one moment.</summary>

@@ -1,0 +1,35 @@
+using Compat.Brokers.Handlers;
+using Compat.Brokers.Sharing;
+using Compat.Brokers.Views;
+using Compat.Client.Peers;
+
+namespace Compat.Brokers.Hosting.Modules;
+
+/// <summary>The read model. It has its own connections to other brokers, so that its short deadlines never close one that carries writes.</summary>
+internal sealed class ViewModule
+{
+    private readonly BrokerChannels _leaders;
+    private readonly BrokerChannels _coordinators;
+
+    public ViewModule(NodeContext node, MetadataModule metadata, ReplicationModule replication, RequestModule requests, CoordinationModule coordination)
+    {
+        // A scrape must not wait behind a slow request to a coordinator.
+        _leaders = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
+        _coordinators = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
+        var ends = new LogEnds(requests.Lookup, _leaders, BrokerView.LeaderTimeout);
+        var local = new LocalCoordinators(
+            node.NodeId,
+            coordination.Groups,
+            coordination.Transactions,
+            group => new DescribeShareGroupOffsetsHandler(coordination.Groups, () => metadata.Image, ends).DescribeAsync(group, withLag: true));
+        View = new BrokerView(metadata.Loader, replication.Partitions, local, _coordinators, ends, node.Time);
+    }
+
+    public BrokerView View { get; }
+
+    public async Task StopAsync()
+    {
+        await _leaders.DisposeAsync();
+        await _coordinators.DisposeAsync();
+    }
+}

@@ -1,0 +1,144 @@
+using Compat.Client.Peers;
+using Compat.Coordination.Groups;
+using Compat.Coordination.Transactions;
+using Compat.Wire;
+using Compat.Wire.Messages;
+using ShareOffsetsRequest = Compat.Wire.Messages.DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup;
+using ShareOffsetsResponse = Compat.Wire.Messages.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup;
+
+namespace Compat.Brokers.Views;
+
+/// <summary>This broker's coordinators. It calls them directly, because its own advertised address may be unreachable from inside a container.</summary>
+internal sealed record LocalCoordinators(int NodeId, GroupCoordinator Groups, TransactionCoordinator Transactions, Func<ShareOffsetsRequest, Task<ShareOffsetsResponse>> DescribeShareOffsets);
+
+/// <summary>Reads the groups and transactions of one broker, once. A failed request leaves its part empty, and the other parts stay.</summary>
+internal sealed class CoordinatorReader(int brokerId, LocalCoordinators local, BrokerChannels brokers, TimeSpan timeout, CancellationToken deadline)
+{
+    public const string Share = "share";
+
+    // The versions that fetch several groups at once and name topics.
+    private const short FirstOffsetFetch = 8;
+    private const short LastOffsetFetch = 9;
+
+    private readonly Dictionary<string, IEnumerable<MemberView>> _members = [];
+    private readonly Dictionary<string, IEnumerable<OffsetView>> _offsets = [];
+    private string? _failure;
+
+    /// <summary>Returns the broker's part of the overview. Only share groups have their lag yet.</summary>
+    public async Task<ClusterOverview> ReadAsync()
+    {
+        ListGroupsResponse listed = await AskAsync(new ListGroupsRequest(), async () => await local.Groups.ListGroupsAsync(new()));
+        Note(listed.ErrorCode);
+        ListTransactionsResponse transactions = await AskAsync(new ListTransactionsRequest(), async () => await local.Transactions.ListAsync(new()));
+        Note(transactions.ErrorCode);
+
+        ILookup<string, string> byType = listed.Groups.ToLookup(group => group.GroupType, group => group.GroupId);
+        foreach (IGrouping<string, string> type in byType)
+        {
+            await ReadMembersAsync(type.Key, [.. type]);
+        }
+
+        await ReadOffsetsAsync(byType.Where(type => type.Key != Share).SelectMany(type => type));
+
+        // Last, because the broker asks other brokers for these and may miss the deadline.
+        await ReadShareOffsetsAsync(byType[Share]);
+        return new ClusterOverview(
+            listed.Groups.ConvertAll(group => new GroupView(
+                group.GroupId, group.GroupType, group.GroupState, brokerId, [.. _members.GetValueOrDefault(group.GroupId, [])], [.. _offsets.GetValueOrDefault(group.GroupId, [])])),
+            transactions.TransactionStates.ConvertAll(each => new TransactionView(each.TransactionalId, each.ProducerId, each.TransactionState, brokerId)),
+            _failure is null ? [] : [new UnansweredBroker(brokerId, _failure)]);
+    }
+
+    private async Task ReadMembersAsync(string type, List<string> ids)
+    {
+        GroupCoordinator groups = local.Groups;
+        switch (type)
+        {
+            case "consumer":
+                (await AskAsync(new ConsumerGroupDescribeRequest { GroupIds = ids }, async () => new ConsumerGroupDescribeResponse { Groups = await groups.DescribeConsumerGroupsAsync(ids) }))
+                    .Groups.ForEach(group => Add(group.GroupId, group.ErrorCode, group.Members.Select(member => new MemberView(member.MemberId, member.ClientId, member.ClientHost))));
+                break;
+            case Share:
+                (await AskAsync(new ShareGroupDescribeRequest { GroupIds = ids }, async () => new ShareGroupDescribeResponse { Groups = await groups.DescribeShareGroupsAsync(ids) }))
+                    .Groups.ForEach(group => Add(group.GroupId, group.ErrorCode, group.Members.Select(member => new MemberView(member.MemberId, member.ClientId, member.ClientHost))));
+                break;
+            case "streams":
+                (await AskAsync(new StreamsGroupDescribeRequest { GroupIds = ids }, async () => new StreamsGroupDescribeResponse { Groups = await groups.DescribeStreamsGroupsAsync(ids) }))
+                    .Groups.ForEach(group => Add(group.GroupId, group.ErrorCode, group.Members.Select(member => new MemberView(member.MemberId, member.ClientId, member.ClientHost))));
+                break;
+            default:
+                (await AskAsync(new DescribeGroupsRequest { Groups = ids }, async () => new DescribeGroupsResponse { Groups = await groups.DescribeGroupsAsync(ids, default) }))
+                    .Groups.ForEach(group => Add(group.GroupId, group.ErrorCode, group.Members.Select(member => new MemberView(member.MemberId, member.ClientId, member.ClientHost))));
+                break;
+        }
+
+        void Add(string groupId, ErrorCode error, IEnumerable<MemberView> members)
+        {
+            Note(error);
+            _members[groupId] = members;
+        }
+    }
+
+    private async Task ReadOffsetsAsync(IEnumerable<string> ids)
+    {
+        var request = new OffsetFetchRequest { Groups = [.. ids.Select(id => new OffsetFetchRequest.OffsetFetchRequestGroup { GroupId = id, Topics = null })] };
+        OffsetFetchResponse response = request.Groups.Count == 0 ? new() : await AskAsync(
+            new PeerRequest<OffsetFetchResponse>(ApiKey.OffsetFetch, FirstOffsetFetch, LastOffsetFetch, _ => request, timeout),
+            async () => new() { Groups = [.. await Task.WhenAll(request.Groups.Select(group => local.Groups.FetchOffsetsAsync(group, requireStable: false).AsTask()))] });
+        foreach (OffsetFetchResponse.OffsetFetchResponseGroup fetched in response.Groups)
+        {
+            Note(fetched.ErrorCode);
+            _offsets[fetched.GroupId] =
+                from topic in fetched.Topics
+                from partition in topic.Partitions
+                where partition.CommittedOffset >= 0
+                select new OffsetView(new TopicPartition(topic.Name, partition.PartitionIndex), partition.CommittedOffset, Lag: null);
+        }
+    }
+
+    private async Task ReadShareOffsetsAsync(IEnumerable<string> ids)
+    {
+        var request = new DescribeShareGroupOffsetsRequest { Groups = [.. ids.Select(id => new ShareOffsetsRequest { GroupId = id, Topics = null })] };
+        DescribeShareGroupOffsetsResponse response = request.Groups.Count == 0 ? new() : await AskAsync(
+            request, async () => new DescribeShareGroupOffsetsResponse { Groups = [.. await Task.WhenAll(request.Groups.Select(local.DescribeShareOffsets))] });
+        foreach (ShareOffsetsResponse fetched in response.Groups)
+        {
+            Note(fetched.ErrorCode);
+            fetched.Topics.ForEach(topic => topic.Partitions.ForEach(partition => Note(partition.ErrorCode)));
+            _offsets[fetched.GroupId] =
+                from topic in fetched.Topics
+                from partition in topic.Partitions
+                where partition.StartOffset >= 0
+                select new OffsetView(new TopicPartition(topic.TopicName, partition.PartitionIndex), partition.StartOffset, partition.Lag >= 0 ? partition.Lag : null);
+        }
+    }
+
+    private Task<TResponse> AskAsync<TResponse>(IRequest<TResponse> request, Func<Task<TResponse>> answerLocally)
+        where TResponse : class, IWireMessage<TResponse>, new() => AskAsync(PeerRequest.Of(request, timeout), answerLocally);
+
+    /// <summary>Returns the broker's response, or an empty one after a failure.</summary>
+    private async Task<TResponse> AskAsync<TResponse>(PeerRequest<TResponse> request, Func<Task<TResponse>> answerLocally)
+        where TResponse : class, IWireMessage<TResponse>, new()
+    {
+        try
+        {
+            deadline.ThrowIfCancellationRequested();
+            if (brokerId == local.NodeId)
+            {
+                return await answerLocally().WaitAsync(deadline);
+            }
+
+            using PeerAnswer<TResponse> answer = await brokers.SendAsync(brokerId, request, deadline);
+            _failure ??= answer.Reason;
+            return answer.IsAnswered ? answer.Response : new();
+        }
+        catch (OperationCanceledException)
+        {
+            _failure ??= $"no answer to {request.Key} within {timeout.TotalMilliseconds:F0} ms";
+            return new();
+        }
+    }
+
+    /// <summary>Records an error. A group that was deleted after it was listed is not a failure.</summary>
+    private void Note(ErrorCode error) => _failure ??= error is ErrorCode.None or ErrorCode.GroupIdNotFound ? null : error.KafkaName();
+}
