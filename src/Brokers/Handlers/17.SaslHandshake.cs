@@ -1,6 +1,5 @@
 using Compat.Brokers.Requests;
 using Compat.Brokers.Security;
-using Compat.Brokers.Transport;
 using Compat.Platform;
 using Compat.Wire;
 using Compat.Wire.Messages;

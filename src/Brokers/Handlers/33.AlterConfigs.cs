@@ -1,7 +1,6 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Resources;
 using Compat.Brokers.Requests;
-using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Wire.Messages;
 

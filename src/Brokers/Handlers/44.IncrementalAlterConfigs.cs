@@ -2,7 +2,6 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Resources;
 using Compat.Brokers.Platform;
 using Compat.Brokers.Requests;
-using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
