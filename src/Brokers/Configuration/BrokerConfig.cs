@@ -37,7 +37,8 @@ public sealed class BrokerConfig
         }
 
         var listeners = new ListenerSettings(Read);
-        Listeners = ListenerConfig.From(listeners, Values, Node);
+        Listeners = new ListenerConfig(listeners, Values);
+        ListenerRules.Check(Listeners, listeners, Values, Node);
         Quorum = new QuorumConfig(listeners, Node, server => isOwnAddress(this, server));
         Quorum.Check(Node, listeners, new QuorumSettings(Read).JoinsByItself);
         ListenerRules.CheckHosts(Listeners, Quorum.HasOthers);

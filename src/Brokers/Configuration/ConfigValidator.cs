@@ -1,4 +1,3 @@
-using System.Globalization;
 using Compat.Brokers.Configuration.Description;
 using Compat.Brokers.Configuration.Resources;
 using Compat.Log.Configuration;
@@ -41,20 +40,8 @@ public sealed class ConfigValidator(DynamicBrokerConfig broker) : IConfigValidat
     ];
 
     /// <summary>What is wrong with the name of a broker resource, which must be the id of the broker that is asked, or empty.</summary>
-    internal static ConfigProblem? CheckBrokerName(string name, int nodeId)
-    {
-        if (name.Length == 0)
-        {
-            return null;
-        }
-
-        if (!int.TryParse(name, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int id))
-        {
-            return ConfigProblem.Request($"Node id must be an integer, but it is: {name}");
-        }
-
-        return id == nodeId ? null : ConfigProblem.Request($"Unexpected broker id, expected {nodeId}, but received {name}");
-    }
+    internal static ConfigProblem? CheckBrokerName(string name, int nodeId) =>
+        name.Length == 0 ? null : ConfigProblem.OfNodeId(name, nodeId, _ => $"Unexpected broker id, expected {nodeId}, but received {name}");
 
     private static ConfigDefinition? DefinitionOf(ConfigResourceType type, string name)
     {

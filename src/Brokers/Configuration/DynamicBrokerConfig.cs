@@ -6,22 +6,14 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Brokers.Configuration;
 
 /// <summary>
-/// The configuration a running broker has now: what it started with and what the cluster has set since (KIP-226). Follows the metadata
-/// log, so a change is in force before its request is answered.
+/// The current settings of a running broker: its startup values and the cluster's dynamic values (KIP-226). It follows the metadata log, so a
+/// change takes effect before its request is answered.
 /// </summary>
-public sealed partial class DynamicBrokerConfig : IMetadataPublisher
+/// <param name="initial">The startup settings.</param>
+/// <param name="logger">Reports values in the metadata log that this broker cannot use.</param>
+public sealed partial class DynamicBrokerConfig(BrokerConfig initial, ILogger<DynamicBrokerConfig> logger) : IMetadataPublisher
 {
-    private readonly ILogger _logger;
-    private volatile BrokerConfig _current;
-
-    /// <summary>A broker that has just been started.</summary>
-    /// <param name="initial">What it started with.</param>
-    /// <param name="logger">Told of values in the metadata log that this broker cannot have.</param>
-    public DynamicBrokerConfig(BrokerConfig initial, ILogger<DynamicBrokerConfig> logger)
-    {
-        _current = initial;
-        _logger = logger;
-    }
+    private volatile BrokerConfig _current = initial;
 
     /// <summary>
     /// Raised after a change, with the configuration before and after it, in the order of the metadata log. A handler must neither block nor throw.
@@ -34,8 +26,6 @@ public sealed partial class DynamicBrokerConfig : IMetadataPublisher
     /// <inheritdoc/>
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
     {
-        ArgumentNullException.ThrowIfNull(delta);
-        ArgumentNullException.ThrowIfNull(image);
         BrokerConfig before = _current;
         ConfigResource own = ConfigResource.Broker(before.Node.NodeId);
         if (delta.Configs is { } changes && (changes.Changed.Contains(own) || changes.Changed.Contains(ConfigResource.BrokerDefault)))
@@ -49,7 +39,7 @@ public sealed partial class DynamicBrokerConfig : IMetadataPublisher
     {
         IReadOnlyDictionary<string, string> usableDefaults = Usable(isDefault: true, defaults);
         IReadOnlyDictionary<string, string> usableOwn = Usable(isDefault: false, own);
-        TellOverridden(before, usableDefaults);
+        ReportOverridden(before, usableDefaults);
         try
         {
             return before.WithDynamic(usableDefaults, usableOwn);
@@ -62,10 +52,10 @@ public sealed partial class DynamicBrokerConfig : IMetadataPublisher
     }
 
     /// <summary>
-    /// Whoever changes a setting where this broker starts wonders why nothing happens. One that every new cluster sets for all brokers is
-    /// min.insync.replicas (KIP-966).
+    /// A cluster-wide value hides a changed startup value, which would otherwise look like a fault. Every new cluster sets
+    /// min.insync.replicas for all brokers (KIP-966).
     /// </summary>
-    private void TellOverridden(BrokerConfig before, IReadOnlyDictionary<string, string> defaults)
+    private void ReportOverridden(BrokerConfig before, IReadOnlyDictionary<string, string> defaults)
     {
         foreach ((string name, string value) in defaults)
         {

@@ -2,41 +2,31 @@ using System.Globalization;
 
 namespace Compat.Brokers.Configuration;
 
-/// <summary>A host name or address and a port, as in <c>localhost:9093</c> or <c>[::1]:9093</c>.</summary>
-/// <param name="Host">The name or address, without brackets.</param>
-/// <param name="Port">0 to 65535.</param>
-internal readonly record struct HostAndPort(string Host, int Port)
+/// <summary>Reads and writes addresses such as <c>localhost:9093</c> and <c>[::1]:9093</c>.</summary>
+internal static class HostAndPort
 {
-    /// <summary>Reads a host and a port.</summary>
-    public static bool TryParse(string text, out HostAndPort result)
+    /// <summary>The host, without brackets, and the port; null if the text is malformed.</summary>
+    public static (string Host, int Port)? Parse(string text)
     {
-        result = default;
         int colon = text.LastIndexOf(':');
-        if (colon <= 0 || !ushort.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out ushort port))
-        {
-            return false;
-        }
-
-        string host = WithoutBrackets(text[..colon]);
-        result = new HostAndPort(host, port);
-        return host.Length > 0 && IsHost(host);
+        return colon > 0 && ushort.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out ushort port)
+            && WithoutBrackets(text[..colon]) is { Length: > 0 } host && IsHost(host)
+                ? (host, port)
+                : null;
     }
 
-    /// <summary>An IPv6 address without the brackets that keep its colons apart from the port's.</summary>
-    public static string WithoutBrackets(string host) =>
-        host.StartsWith('[') && host.EndsWith(']') ? host[1..^1] : host;
+    /// <summary>The parts of <c>id@host:port</c>; null if the text is malformed.</summary>
+    public static (int NodeId, string Host, int Port)? ParseVoter(string text) =>
+        text.Split('@', 2) is [var number, var address] && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out int id) && Parse(address) is var (host, port)
+            ? (id, host, port)
+            : null;
 
-    /// <summary>True for what a host name or address may consist of: letters, digits and <c>- . _ % :</c>.</summary>
-    public static bool IsHost(string host)
-    {
-        foreach (char c in host)
-        {
-            if (!char.IsAsciiLetterOrDigit(c) && c is not ('-' or '.' or '_' or '%' or ':'))
-            {
-                return false;
-            }
-        }
+    /// <summary>An IPv6 address gets brackets, which separate its colons from the port's.</summary>
+    public static string WithBrackets(string host) => host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host;
 
-        return true;
-    }
+    /// <summary>The reverse.</summary>
+    public static string WithoutBrackets(string host) => host.StartsWith('[') && host.EndsWith(']') ? host[1..^1] : host;
+
+    /// <summary>Whether a text has only the characters of a host name or address: letters, digits and <c>- . _ % :</c>.</summary>
+    public static bool IsHost(string host) => host.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.' or '_' or '%' or ':');
 }

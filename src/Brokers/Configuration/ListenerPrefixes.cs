@@ -7,8 +7,6 @@ namespace Compat.Brokers.Configuration;
 /// <summary>Finds settings whose <c>listener.name.</c> prefix has a misspelt listener or mechanism. They have no effect, and may leave a listener unprotected.</summary>
 internal static class ListenerPrefixes
 {
-    private const string Prefix = SettingNames.ListenerPrefix;
-
     /// <summary>One warning for each such setting.</summary>
     public static IEnumerable<string> FindUnused(StaticSettings settings, ListenerConfig listeners)
     {
@@ -18,15 +16,15 @@ internal static class ListenerPrefixes
         string[] known = settings.Origins.Find("listener.security.protocol.map") is not null
             ? [.. listeners.Protocols.Keys]
             : [.. own, listeners.InterBrokerListenerName, .. ConfigText.SplitLoosely(settings.Values.GetValueOrDefault("controller.listener.names", "").ToUpperInvariant())];
-        foreach (string name in settings.Values.Keys.Where(name => name.StartsWith(Prefix, StringComparison.Ordinal)))
+        foreach (string name in settings.Values.Keys.Where(name => name.StartsWith(SettingNames.ListenerPrefix, StringComparison.Ordinal)))
         {
             string setting = StaticSettings.BaseNameOf(name);
-            if (!BrokerConfigs.Catalog.Contains(setting) || name.Length <= Prefix.Length + setting.Length)
+            if (!BrokerConfigs.Catalog.Contains(setting) || name.Length <= SettingNames.ListenerPrefix.Length + setting.Length)
             {
                 continue;
             }
 
-            string[] parts = name[Prefix.Length..^(setting.Length + 1)].ToUpperInvariant().Split('.');
+            string[] parts = name[SettingNames.ListenerPrefix.Length..^(setting.Length + 1)].ToUpperInvariant().Split('.');
             string? problem = !known.Contains(parts[0]) ? $"there is no listener {parts[0]}, only {string.Join(", ", own)}"
                 : parts is [_, var mechanism] && !SaslConfig.Mechanisms.Contains(mechanism) ? $"there is no SASL mechanism {mechanism}, only {string.Join(", ", SaslConfig.Mechanisms)}"
                 : null;

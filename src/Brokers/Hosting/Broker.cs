@@ -317,6 +317,5 @@ public sealed partial class Broker : IAsyncDisposable
     [LoggerMessage(1, LogLevel.Warning, "{Warning}")]
     private static partial void LogWarning(ILogger logger, string warning);
 
-    private static string HostToDial(ListenerEndpoint endpoint) => endpoint.IsEveryAddress ? "localhost"
-        : endpoint.Host!.Contains(':', StringComparison.Ordinal) ? $"[{endpoint.Host}]" : endpoint.Host;
+    private static string HostToDial(ListenerEndpoint endpoint) => endpoint.IsEveryAddress ? "localhost" : HostAndPort.WithBrackets(endpoint.Host!);
 }

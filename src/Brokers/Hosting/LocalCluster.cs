@@ -80,7 +80,7 @@ public sealed class LocalCluster
         yield return ("node.id", Text(IdOf(index)));
         yield return ("process.roles", isVoter ? "broker,controller" : "broker");
         yield return ("controller.listener.names", ControllerName);
-        yield return ("controller.quorum.voters", string.Join(',', Enumerable.Range(0, Voters).Select(voter => $"{Text(IdOf(voter))}@{InBrackets(ControllerHost)}:{Text(_controllerPorts[voter])}")));
+        yield return ("controller.quorum.voters", string.Join(',', Enumerable.Range(0, Voters).Select(voter => $"{Text(IdOf(voter))}@{HostAndPort.WithBrackets(ControllerHost)}:{Text(_controllerPorts[voter])}")));
         IEnumerable<ListenerEndpoint> listeners = _first.Listeners.Listeners.Select(listener => Shift(listener, index));
         yield return ("listeners", string.Join(',', isVoter ? listeners.Append(Controller(index)) : listeners));
         yield return ("advertised.listeners", string.Join(',', Advertised.Select(listener => Shift(listener, index))));
@@ -147,8 +147,6 @@ public sealed class LocalCluster
         .SelectMany(index => _first.Storage.LogDirs.Select(directory => DirectoryOf(directory, index)))
         .Select(directory => MetaProperties.Read(storage, directory)?.ClusterId)
         .FirstOrDefault(id => id is not null);
-
-    private static string InBrackets(string host) => host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host;
 
     private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
 }

@@ -4,55 +4,50 @@ using Compat.Platform.Settings;
 namespace Compat.Brokers.Configuration.Listeners;
 
 /// <summary>Where clients connect and what they are told about it.</summary>
-public sealed record ListenerConfig
+public sealed class ListenerConfig
 {
+    /// <exception cref="ConfigException">A setting contradicts itself or another.</exception>
+    internal ListenerConfig(ListenerSettings settings, ConfigValues values)
+    {
+        Dictionary<string, SecurityProtocol> protocols = ProtocolMap.From(settings, values);
+        IReadOnlyList<ListenerEndpoint> all = new ListenerParser("listeners", protocols).Parse(settings.Listeners, distinctPorts: true);
+        IReadOnlyList<ListenerEndpoint> advertised = new ListenerParser("advertised.listeners", protocols).Parse(settings.Advertised, distinctPorts: false);
+        Listeners = [.. all.Where(endpoint => !IsController(endpoint))];
+        ControllerListeners = [.. all.Where(IsController)];
+        Advertised = advertised.Where(endpoint => !IsController(endpoint)).ToDictionary(endpoint => endpoint.Name);
+        AdvertisedControllers = advertised.Where(IsController).ToDictionary(endpoint => endpoint.Name);
+        InterBrokerListenerName = InterBrokerName(settings, values, protocols);
+        Protocols = protocols;
+        ControllerProtocol = protocols.GetValueOrDefault(settings.ControllerNames[0]);
+
+        bool IsController(ListenerEndpoint endpoint) => settings.ControllerNames.Contains(endpoint.Name);
+    }
+
     /// <summary>The listeners for clients and brokers.</summary>
-    public required IReadOnlyList<ListenerEndpoint> Listeners { get; init; }
+    public IReadOnlyList<ListenerEndpoint> Listeners { get; }
 
     /// <summary>
     /// The listeners of the controller role, for controllers and brokers. A quorum of one needs none.
     /// </summary>
-    public required IReadOnlyList<ListenerEndpoint> ControllerListeners { get; init; }
+    public IReadOnlyList<ListenerEndpoint> ControllerListeners { get; }
 
     /// <summary>
     /// The addresses that <c>advertised.listeners</c> gives, by listener name. A client of a listener that is not in here is told the address and
     /// port it dialled; where the host is null, the address it dialled and the port given here.
     /// </summary>
-    public required IReadOnlyDictionary<string, ListenerEndpoint> Advertised { get; init; }
+    public IReadOnlyDictionary<string, ListenerEndpoint> Advertised { get; }
 
     /// <summary>The same for the listeners of the controller role, which controllers and brokers connect to.</summary>
-    public required IReadOnlyDictionary<string, ListenerEndpoint> AdvertisedControllers { get; init; }
+    public IReadOnlyDictionary<string, ListenerEndpoint> AdvertisedControllers { get; }
 
     /// <summary>The listener that other brokers use.</summary>
-    public required string InterBrokerListenerName { get; init; }
+    public string InterBrokerListenerName { get; }
 
     /// <summary>listener.security.protocol.map: how connections to each listener are protected, by its name in upper case.</summary>
-    internal IReadOnlyDictionary<string, SecurityProtocol> Protocols { get; init; } = new Dictionary<string, SecurityProtocol>();
+    internal IReadOnlyDictionary<string, SecurityProtocol> Protocols { get; }
 
     /// <summary>How connections to controllers are protected.</summary>
-    public required SecurityProtocol ControllerProtocol { get; init; }
-
-    /// <summary>Reads and checks everything about listeners.</summary>
-    /// <exception cref="ConfigException">A setting contradicts itself or another.</exception>
-    internal static ListenerConfig From(ListenerSettings settings, ConfigValues values, NodeConfig node)
-    {
-        string[] controllerNames = settings.ControllerNames;
-        Dictionary<string, SecurityProtocol> protocols = ProtocolMap.From(settings, values);
-        IReadOnlyList<ListenerEndpoint> all = new ListenerParser("listeners", protocols).Parse(settings.Listeners, distinctPorts: true);
-        IReadOnlyList<ListenerEndpoint> advertised = new ListenerParser("advertised.listeners", protocols).Parse(settings.Advertised, distinctPorts: false);
-        ListenerConfig config = new()
-        {
-            Listeners = [.. all.Where(endpoint => !controllerNames.Contains(endpoint.Name))],
-            ControllerListeners = [.. all.Where(endpoint => controllerNames.Contains(endpoint.Name))],
-            Advertised = advertised.Where(endpoint => !controllerNames.Contains(endpoint.Name)).ToDictionary(endpoint => endpoint.Name),
-            AdvertisedControllers = advertised.Where(endpoint => controllerNames.Contains(endpoint.Name)).ToDictionary(endpoint => endpoint.Name),
-            InterBrokerListenerName = InterBrokerName(settings, values, protocols),
-            Protocols = protocols,
-            ControllerProtocol = protocols.GetValueOrDefault(controllerNames[0]),
-        };
-        ListenerRules.Check(config, settings, values, node);
-        return config;
-    }
+    public SecurityProtocol ControllerProtocol { get; }
 
     private static string InterBrokerName(ListenerSettings settings, ConfigValues values, Dictionary<string, SecurityProtocol> protocols)
     {

@@ -27,9 +27,5 @@ public sealed record ListenerEndpoint(string Name, SecurityProtocol Protocol, st
     };
 
     /// <summary>The endpoint as <c>listeners</c> writes it.</summary>
-    public override string ToString()
-    {
-        string host = Host is not null && Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]" : Host ?? string.Empty;
-        return string.Create(CultureInfo.InvariantCulture, $"{Name}://{host}:{Port}");
-    }
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Name}://{HostAndPort.WithBrackets(Host ?? "")}:{Port}");
 }

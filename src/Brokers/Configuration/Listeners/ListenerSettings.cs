@@ -1,4 +1,3 @@
-using System.Globalization;
 using Compat.Platform.Settings;
 using static Compat.Platform.Settings.ConfigRule;
 
@@ -35,7 +34,7 @@ internal sealed class ListenerSettings(SettingReader read)
     private static ConfigRule VotersRule => new("non-empty list", value => value is string[] voters ? ProblemWithVoters(voters) : "Value must be non-null");
 
     private static ConfigRule ServersRule => new("non-empty list", value => value is string[] servers
-        ? servers.Where(server => !HostAndPort.TryParse(server, out _)).Select(server => $"{server} is not in the form host:port").FirstOrDefault()
+        ? servers.Where(server => HostAndPort.Parse(server) is null).Select(server => $"{server} is not in the form host:port").FirstOrDefault()
         : "Value must be non-null");
 
     private static string? ProblemWithVoters(string[] voters)
@@ -43,9 +42,7 @@ internal sealed class ListenerSettings(SettingReader read)
         HashSet<int> ids = [];
         foreach (string voter in voters)
         {
-            int at = voter.IndexOf('@', StringComparison.Ordinal);
-            if (at < 0 || !int.TryParse(voter.AsSpan(0, at), NumberStyles.None, CultureInfo.InvariantCulture, out int id)
-                || !HostAndPort.TryParse(voter[(at + 1)..], out _))
+            if (HostAndPort.ParseVoter(voter) is not var (id, _, _))
             {
                 return $"{voter} is not in the form id@host:port";
             }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Compat.Wire;
 
 namespace Compat.Brokers.Configuration.Resources;
@@ -12,4 +13,9 @@ internal readonly record struct ConfigProblem(ErrorCode Code, string Message)
 
     /// <summary>A request that makes no sense.</summary>
     public static ConfigProblem Request(string message) => new(ErrorCode.InvalidRequest, message);
+
+    /// <summary>The problem with a resource name that must be this node's id, or null.</summary>
+    public static ConfigProblem? OfNodeId(string name, int nodeId, Func<int, string> describeOther) =>
+        !int.TryParse(name, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int id) ? Request($"Node id must be an integer, but it is: {name}")
+        : id == nodeId ? null : Request(describeOther(id));
 }

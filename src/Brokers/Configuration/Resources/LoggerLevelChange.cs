@@ -1,4 +1,3 @@
-using System.Globalization;
 using Compat.Brokers.Platform;
 using Compat.Wire.Messages;
 
@@ -26,15 +25,7 @@ internal sealed class LoggerLevelChange(LoggerLevels levels, int nodeId)
         return problem;
     }
 
-    private ConfigProblem? CheckName(string name)
-    {
-        if (!int.TryParse(name, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int id))
-        {
-            return ConfigProblem.Request($"Node id must be an integer, but it is: {name}");
-        }
-
-        return id == nodeId ? null : ConfigProblem.Request($"Unexpected node id. Expected {nodeId}, but received {id}");
-    }
+    private ConfigProblem? CheckName(string name) => ConfigProblem.OfNodeId(name, nodeId, id => $"Unexpected node id. Expected {nodeId}, but received {id}");
 
     private ConfigProblem? CheckConfigs(List<IncrementalAlterConfigsRequest.AlterableConfig> configs)
     {

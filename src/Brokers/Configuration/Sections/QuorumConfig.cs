@@ -1,4 +1,3 @@
-using System.Globalization;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Platform.Settings;
 
@@ -9,8 +8,9 @@ public sealed class QuorumConfig
 {
     internal QuorumConfig(ListenerSettings settings, NodeConfig node, Func<(string Host, int Port), bool> isOwnAddress)
     {
-        Voters = Array.ConvertAll(settings.Voters, ParseVoter);
-        BootstrapServers = Array.ConvertAll(settings.BootstrapServers, ParseServer);
+        // The settings' rules have checked both forms.
+        Voters = Array.ConvertAll(settings.Voters, voter => HostAndPort.ParseVoter(voter)!.Value);
+        BootstrapServers = Array.ConvertAll(settings.BootstrapServers, server => HostAndPort.Parse(server)!.Value);
         ListenerName = settings.ControllerNames[0];
         HasUnknownVoters = node.IsController && Voters.Count == 0 && BootstrapServers.Count > 0
             && (BootstrapServers.Distinct().Count() > 1 || !isOwnAddress(BootstrapServers[0]));
@@ -58,19 +58,5 @@ public sealed class QuorumConfig
             throw new ConfigException("process.roles", "broker",
                 "a node that is no controller needs controller.quorum.voters or controller.quorum.bootstrap.servers to find one");
         }
-    }
-
-    // Both forms were checked when the setting was read.
-    private static (int NodeId, string Host, int Port) ParseVoter(string text)
-    {
-        int at = text.IndexOf('@', StringComparison.Ordinal);
-        (string host, int port) = ParseServer(text[(at + 1)..]);
-        return (int.Parse(text.AsSpan(0, at), CultureInfo.InvariantCulture), host, port);
-    }
-
-    private static (string Host, int Port) ParseServer(string text)
-    {
-        HostAndPort.TryParse(text, out HostAndPort parsed);
-        return (parsed.Host, parsed.Port);
     }
 }
