@@ -1,10 +1,11 @@
 using Compat.Brokers.Configuration;
+using Compat.Platform.Settings;
 using Compat.Security.Configuration;
 using Compat.Server.Tests.Configuration;
 
 namespace Compat.Server.Tests.Security;
 
-/// <summary>The client cannot see the broker's definitions, so it has its own copy of a few defaults.</summary>
+/// <summary>A client and a listener read the same declarations from different sources.</summary>
 public class ClientDefaultsTests
 {
     [Fact]
@@ -20,9 +21,9 @@ public class ClientDefaultsTests
         ListenerSecurityConfig listener = TestConfig.Load(
             ["listeners=SASL_SSL://:9092", "inter.broker.listener.name=SASL_SSL", "sasl.enabled.mechanisms=OAUTHBEARER", .. settings.Select(each => $"{each.Key}={each.Value}")])
             .Security!.ByListener["SASL_SSL"];
-        SecurityValues client = SecurityValues.OfClient(settings);
+        SettingReader client = SettingReader.Of(settings);
 
-        Assert.Equal(listener.Tls, TlsConfig.From(client));
+        Assert.Equal(listener.Tls, new TlsConfig(client));
         Assert.Equal(listener.Sasl!.OAuth!.Renewal, OAuthConfig.From(client, isServed: false).Renewal);
         Assert.Equivalent(listener.Sasl.OAuth.Request!.Assertion, OAuthConfig.From(client, isServed: false).Request!.Assertion, strict: true);
         Assert.Equal(listener.Sasl.OAuth.Request.Backoff, OAuthConfig.From(client, isServed: false).Request!.Backoff);
