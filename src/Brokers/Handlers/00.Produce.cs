@@ -35,7 +35,6 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
     /// </summary>
     internal override bool MayRunBeside(RequestKind earlier) => earlier is ProduceHandler;
 
-    /// <inheritdoc/>
     public override ValueTask<ProduceResponse?> HandleAsync(ProduceRequest request, RequestContext context)
     {
         Task before = context.Connection.LastProduce;

@@ -34,10 +34,8 @@ internal sealed class FetchHandler(
 
     private readonly FetchReader _reader = new(partitions, preferred, throttle);
 
-    /// <inheritdoc/>
     internal override bool WaitsForOthers => true;
 
-    /// <inheritdoc/>
     public override ValueTask<FetchResponse?> HandleAsync(FetchRequest request, RequestContext context)
     {
         FetchingReplica? replica = ReplicaOf(request, context.ApiVersion, context.Connection.Id);
@@ -122,7 +120,6 @@ internal sealed class ControllerFetchHandler(KRaftQuorum quorum) : ApiHandler<Fe
 {
     private const short FirstWithEpochs = 12;
 
-    /// <inheritdoc/>
     public override async ValueTask<FetchResponse?> HandleAsync(FetchRequest request, RequestContext context) =>
         await quorum.FetchAsync(request, context.ApiVersion);
 }

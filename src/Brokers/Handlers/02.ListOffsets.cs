@@ -1,6 +1,7 @@
 using Compat.Brokers.Cluster;
 using Compat.Brokers.Requests;
 using Compat.Log;
+using Compat.Replication.Controller;
 using Compat.Replication.Partitions;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -27,11 +28,11 @@ internal sealed class ListOffsetsHandler(PartitionLookup partitions) : ApiHandle
     private const short FirstWithLeaderEpoch = 4;
     private const short FirstWithOffsetNotAvailable = 5;
 
-    /// <inheritdoc/>
     public override ValueTask<ListOffsetsResponse?> HandleAsync(ListOffsetsRequest request, RequestContext context)
     {
         var response = new ListOffsetsResponse();
-        HashSet<TopicPartition> duplicates = FindDuplicates(request);
+        HashSet<TopicPartition> duplicates = Duplicates.Of(
+            request.Topics.SelectMany(topic => topic.Partitions.Select(partition => new TopicPartition(topic.Name, partition.PartitionIndex))));
         foreach (ListOffsetsRequest.ListOffsetsTopic topic in request.Topics)
         {
             var results = new ListOffsetsResponse.ListOffsetsTopicResponse { Name = topic.Name };
@@ -103,25 +104,6 @@ internal sealed class ListOffsetsHandler(PartitionLookup partitions) : ApiHandle
         EarliestPendingUpload => 11,
         _ => int.MaxValue,
     };
-
-    private static HashSet<TopicPartition> FindDuplicates(ListOffsetsRequest request)
-    {
-        var seen = new HashSet<TopicPartition>();
-        var duplicates = new HashSet<TopicPartition>();
-        foreach (ListOffsetsRequest.ListOffsetsTopic topic in request.Topics)
-        {
-            foreach (ListOffsetsRequest.ListOffsetsPartition partition in topic.Partitions)
-            {
-                var topicPartition = new TopicPartition(topic.Name, partition.PartitionIndex);
-                if (!seen.Add(topicPartition))
-                {
-                    duplicates.Add(topicPartition);
-                }
-            }
-        }
-
-        return duplicates;
-    }
 
     private static ListOffsetsResponse.ListOffsetsPartitionResponse Describe(int index, ErrorCode code, OffsetByTimestamp? found, short version) => new()
     {

@@ -26,7 +26,6 @@ internal sealed class MetadataHandler(ClusterView cluster, AutoTopicCreator? cre
     private const short FirstWithTopicIds = 12;
     private const short FirstWithListenerNotFound = 6;
 
-    /// <inheritdoc/>
     public override ValueTask<MetadataResponse?> HandleAsync(MetadataRequest request, RequestContext context)
     {
         if (IsInvalid(request, context.ApiVersion))

@@ -15,7 +15,6 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
 {
     private const short TopicIdVersion = 10;
 
-    /// <inheritdoc/>
     public override async ValueTask<OffsetCommitResponse?> HandleAsync(OffsetCommitRequest request, RequestContext context)
     {
         var response = new OffsetCommitResponse();

@@ -26,7 +26,6 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
     private const short BatchedVersion = 8;
     private const short TopicIdVersion = 10;
 
-    /// <inheritdoc/>
     public override async ValueTask<OffsetFetchResponse?> HandleAsync(OffsetFetchRequest request, RequestContext context)
     {
         OffsetFetchResponse response = await FetchAllAsync(request, context).ConfigureAwait(false);

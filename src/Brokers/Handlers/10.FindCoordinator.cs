@@ -32,7 +32,6 @@ internal sealed class FindCoordinatorHandler(CoordinatorList coordinators, AutoT
     // What Kafka sends, without an error, where others send nothing.
     private const string NoErrorText = "NONE";
 
-    /// <inheritdoc/>
     public override async ValueTask<FindCoordinatorResponse?> HandleAsync(FindCoordinatorRequest request, RequestContext context)
     {
         var type = (CoordinatorType)request.KeyType;

@@ -15,7 +15,6 @@ internal sealed class LeaveGroupHandler(GroupCoordinator groups) : ApiHandler<Le
     /// </summary>
     internal override bool MayRunBeside(RequestKind earlier) => earlier is ApiHandler { Key: ApiKey.JoinGroup or ApiKey.SyncGroup };
 
-    /// <inheritdoc/>
     public override ValueTask<LeaveGroupResponse?> HandleAsync(LeaveGroupRequest request, RequestContext context) =>
         groups.LeaveGroupAsync(request, context.ForGroups())!;
 }

@@ -14,7 +14,6 @@ namespace Compat.Brokers.Handlers;
 internal sealed class SaslHandshakeHandler(UnsupportedFeatures unsupported)
     : ApiHandler<SaslHandshakeRequest, SaslHandshakeResponse>(SaslHandshakeRequest.UpToV1)
 {
-    /// <inheritdoc/>
     public override async ValueTask<SaslHandshakeResponse?> HandleAsync(SaslHandshakeRequest request, RequestContext context)
     {
         // In v0 the messages would follow without a header, among requests that have one.

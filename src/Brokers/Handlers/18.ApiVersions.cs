@@ -18,11 +18,9 @@ internal sealed partial class ApiVersionsHandler(Func<ApiHandlers> handlers, IBr
     /// <summary>Before this version, clients fail on a feature whose lowest level is 0 (KAFKA-17492).</summary>
     private const short FirstWithLevelZero = 4;
 
-    /// <inheritdoc/>
     public override ValueTask<ApiVersionsResponse?> HandleAsync(ApiVersionsRequest request, RequestContext context) =>
         new(Answer(request, context.ApiVersion, context.Connection));
 
-    /// <inheritdoc/>
     internal override object? AnswerUnknownVersion() =>
         new ApiVersionsResponse { ErrorCode = ErrorCode.UnsupportedVersion, ApiKeys = ListApis() };
 

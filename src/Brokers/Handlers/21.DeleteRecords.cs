@@ -16,7 +16,6 @@ namespace Compat.Brokers.Handlers;
 internal sealed class DeleteRecordsHandler(PartitionLookup partitions)
     : ApiHandler<DeleteRecordsRequest, DeleteRecordsResponse>(DeleteRecordsRequest.UpToV2)
 {
-    /// <inheritdoc/>
     public override async ValueTask<DeleteRecordsResponse?> HandleAsync(DeleteRecordsRequest request, RequestContext context)
     {
         TimeSpan timeout = TimeSpan.FromMilliseconds(Math.Max(request.TimeoutMs, 0));

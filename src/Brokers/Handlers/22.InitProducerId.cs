@@ -17,7 +17,6 @@ internal sealed class InitProducerIdHandler(ProducerIdManager producerIds, Trans
     private const long NoProducerId = -1;
     private const short NoProducerEpoch = -1;
 
-    /// <inheritdoc/>
     public override async ValueTask<InitProducerIdResponse?> HandleAsync(InitProducerIdRequest request, RequestContext context)
     {
         bool namesId = request.ProducerId != NoProducerId;

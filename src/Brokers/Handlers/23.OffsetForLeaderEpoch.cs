@@ -15,7 +15,6 @@ namespace Compat.Brokers.Handlers;
 internal sealed class OffsetForLeaderEpochHandler(PartitionLookup partitions)
     : ApiHandler<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>(OffsetForLeaderEpochRequest.UpToV4)
 {
-    /// <inheritdoc/>
     public override ValueTask<OffsetForLeaderEpochResponse?> HandleAsync(OffsetForLeaderEpochRequest request, RequestContext context)
     {
         var response = new OffsetForLeaderEpochResponse();

@@ -27,7 +27,6 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator transacti
     /// </summary>
     private const int MaxWaitOfBrokersMs = 10;
 
-    /// <inheritdoc/>
     public override async ValueTask<AddPartitionsToTxnResponse?> HandleAsync(AddPartitionsToTxnRequest request, RequestContext context)
     {
         if (context.ApiVersion < BatchedVersion)
@@ -79,19 +78,10 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator transacti
         return Results(topics, partition => TransactionCoordinator.ToClient(answer.Of(partition), context.ApiVersion >= FencedVersion));
     }
 
-    private static List<TopicResult> Results(List<Topic> topics, Func<TopicPartition, ErrorCode> errorOf) =>
-    [
-        .. topics.Select(topic => new TopicResult
-        {
-            Name = topic.Name,
-            ResultsByPartition =
-            [
-                .. topic.Partitions.Select(partition => new AddPartitionsToTxnResponse.AddPartitionsToTxnPartitionResult
-                {
-                    PartitionIndex = partition,
-                    PartitionErrorCode = errorOf(new TopicPartition(topic.Name, partition)),
-                }),
-            ],
-        }),
-    ];
+    private static List<TopicResult> Results(List<Topic> topics, Func<TopicPartition, ErrorCode> errorOf) => topics.ConvertAll(topic =>
+    {
+        var result = new TopicResult { Name = topic.Name };
+        topic.Partitions.ForEach(partition => result.AddError(partition, errorOf(new TopicPartition(topic.Name, partition))));
+        return result;
+    });
 }

@@ -17,7 +17,6 @@ internal sealed class AddOffsetsToTxnHandler(
 {
     private const short FencedVersion = 2;
 
-    /// <inheritdoc/>
     public override async ValueTask<AddOffsetsToTxnResponse?> HandleAsync(AddOffsetsToTxnRequest request, RequestContext context)
     {
         if (!image().Topics.TryGet(groups.Topic, out _))

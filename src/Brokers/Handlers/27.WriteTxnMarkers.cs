@@ -14,7 +14,6 @@ namespace Compat.Brokers.Handlers;
 internal sealed class WriteTxnMarkersHandler(TransactionEndings endings)
     : ApiHandler<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(WriteTxnMarkersRequest.UpToV2)
 {
-    /// <inheritdoc/>
     public override async ValueTask<WriteTxnMarkersResponse?> HandleAsync(WriteTxnMarkersRequest request, RequestContext context)
     {
         // All are appended before one is waited for: the time is that of the request.

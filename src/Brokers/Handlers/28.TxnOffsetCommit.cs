@@ -21,7 +21,6 @@ internal sealed class TxnOffsetCommitHandler(GroupCoordinator groups, PartitionL
     private const short AddingVersion = 5;
     private const short TopicIdVersion = 6;
 
-    /// <inheritdoc/>
     public override async ValueTask<TxnOffsetCommitResponse?> HandleAsync(TxnOffsetCommitRequest request, RequestContext context)
     {
         OffsetCommitRequest offsets = ToOffsetCommit(request);

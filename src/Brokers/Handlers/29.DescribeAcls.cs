@@ -14,7 +14,6 @@ internal sealed class DescribeAclsHandler(Func<AccessRulesImage>? rules)
 {
     internal const string NoAuthorizer = "This broker has no authorizer (authorizer.class.name), so there are no access rules.";
 
-    /// <inheritdoc/>
     public override ValueTask<DescribeAclsResponse?> HandleAsync(DescribeAclsRequest request, RequestContext context)
     {
         if (rules is null)

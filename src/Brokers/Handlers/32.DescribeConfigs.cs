@@ -17,7 +17,6 @@ namespace Compat.Brokers.Handlers;
 internal sealed class DescribeConfigsHandler(Func<MetadataImage> currentImage, DynamicBrokerConfig broker, LoggerLevels loggers)
     : ApiHandler<DescribeConfigsRequest, DescribeConfigsResponse>(DescribeConfigsRequest.UpToV4)
 {
-    /// <inheritdoc/>
     public override ValueTask<DescribeConfigsResponse?> HandleAsync(DescribeConfigsRequest request, RequestContext context)
     {
         MetadataImage image = currentImage();

@@ -20,7 +20,6 @@ internal sealed class AlterConfigsHandler(ApiHandler<AlterConfigsRequest, AlterC
     /// <summary>Checks changes of this node's listeners; null if all are PLAINTEXT.</summary>
     internal ListenerChangeCheck? Listeners { get; init; }
 
-    /// <inheritdoc/>
     public override async ValueTask<AlterConfigsResponse?> HandleAsync(AlterConfigsRequest request, RequestContext context)
     {
         List<AlterConfigsResponse.AlterConfigsResourceResponse>? responses = await SplitRequest.AnswerAsync(

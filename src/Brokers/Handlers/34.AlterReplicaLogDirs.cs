@@ -13,7 +13,6 @@ namespace Compat.Brokers.Handlers;
 internal sealed class AlterReplicaLogDirsHandler(LogManager logs, Func<MetadataImage> image, int nodeId)
     : ApiHandler<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>(AlterReplicaLogDirsRequest.UpToV2)
 {
-    /// <inheritdoc/>
     public override ValueTask<AlterReplicaLogDirsResponse?> HandleAsync(AlterReplicaLogDirsRequest request, RequestContext context)
     {
         // Of several directories for one replica the last counts.

@@ -15,7 +15,6 @@ namespace Compat.Brokers.Handlers;
 internal sealed class DescribeLogDirsHandler(LogManager logs)
     : ApiHandler<DescribeLogDirsRequest, DescribeLogDirsResponse>(DescribeLogDirsRequest.UpToV5)
 {
-    /// <inheritdoc/>
     public override ValueTask<DescribeLogDirsResponse?> HandleAsync(DescribeLogDirsRequest request, RequestContext context)
     {
         ILookup<LogDirectory?, PartitionLog> byDirectory = Wanted(request).ToLookup(log => logs.DirectoryOf(log.TopicPartition));

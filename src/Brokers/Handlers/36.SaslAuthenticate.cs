@@ -11,7 +11,6 @@ namespace Compat.Brokers.Handlers;
 /// </summary>
 internal sealed class SaslAuthenticateHandler() : ApiHandler<SaslAuthenticateRequest, SaslAuthenticateResponse>(SaslAuthenticateRequest.UpToV2)
 {
-    /// <inheritdoc/>
     public override async ValueTask<SaslAuthenticateResponse?> HandleAsync(SaslAuthenticateRequest request, RequestContext context)
     {
         if (context.Connection.Session is SaslSession session && await session.AnswerAsync(request) is var (response, refusal))

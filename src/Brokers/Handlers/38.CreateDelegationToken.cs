@@ -14,7 +14,6 @@ internal sealed class CreateDelegationTokenHandler(QuorumController controller)
 {
     private const short RequesterVersion = 3;
 
-    /// <inheritdoc/>
     public override async ValueTask<CreateDelegationTokenResponse?> HandleAsync(CreateDelegationTokenRequest request, RequestContext context)
     {
         CreateDelegationTokenResponse response = context.Connection.MayHaveTokens

@@ -15,7 +15,6 @@ internal sealed class DescribeDelegationTokenHandler(Func<MetadataImage> image, 
 {
     private const short RequesterVersion = 3;
 
-    /// <inheritdoc/>
     public override ValueTask<DescribeDelegationTokenResponse?> HandleAsync(DescribeDelegationTokenRequest request, RequestContext context)
     {
         DescribeDelegationTokenResponse response = new()

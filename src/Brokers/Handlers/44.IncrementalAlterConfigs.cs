@@ -34,7 +34,6 @@ internal sealed class IncrementalAlterConfigsHandler(
     /// <summary>Checks changes of this node's listeners; null if all are PLAINTEXT.</summary>
     internal ListenerChangeCheck? Listeners { get; init; }
 
-    /// <inheritdoc/>
     public override async ValueTask<IncrementalAlterConfigsResponse?> HandleAsync(IncrementalAlterConfigsRequest request, RequestContext context)
     {
         List<IncrementalAlterConfigsResponse.AlterConfigsResourceResponse>? responses = await SplitRequest.AnswerAsync(

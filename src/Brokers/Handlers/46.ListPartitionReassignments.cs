@@ -13,7 +13,6 @@ namespace Compat.Brokers.Handlers;
 internal sealed class ListPartitionReassignmentsHandler(ClusterView cluster)
     : ApiHandler<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>(ListPartitionReassignmentsRequest.UpToV0)
 {
-    /// <inheritdoc/>
     public override ValueTask<ListPartitionReassignmentsResponse?> HandleAsync(
         ListPartitionReassignmentsRequest request, RequestContext context)
     {

@@ -11,7 +11,6 @@ namespace Compat.Brokers.Handlers;
 internal sealed class OffsetDeleteHandler(GroupCoordinator groups, Func<MetadataImage> image)
     : ApiHandler<OffsetDeleteRequest, OffsetDeleteResponse>(OffsetDeleteRequest.UpToV0)
 {
-    /// <inheritdoc/>
     public override async ValueTask<OffsetDeleteResponse?> HandleAsync(OffsetDeleteRequest request, RequestContext context)
     {
         var response = new OffsetDeleteResponse();

@@ -19,7 +19,6 @@ internal sealed class DescribeClientQuotasHandler(Func<MetadataImage> image)
 
     private static readonly string[] EntityTypes = ["user", "client-id", Address];
 
-    /// <inheritdoc/>
     public override ValueTask<DescribeClientQuotasResponse?> HandleAsync(DescribeClientQuotasRequest request, RequestContext context)
     {
         (ErrorCode code, string? problem) = Check(request.Components);

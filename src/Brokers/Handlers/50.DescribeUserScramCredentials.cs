@@ -12,7 +12,6 @@ namespace Compat.Brokers.Handlers;
 internal sealed class DescribeUserScramCredentialsHandler(Func<MetadataImage> image)
     : ApiHandler<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>(DescribeUserScramCredentialsRequest.UpToV0)
 {
-    /// <inheritdoc/>
     public override ValueTask<DescribeUserScramCredentialsResponse?> HandleAsync(DescribeUserScramCredentialsRequest request, RequestContext context)
     {
         ILookup<string, UserScramCredentialRecord> stored = image().Retained.Of<UserScramCredentialRecord>().ToLookup(credential => credential.Name);

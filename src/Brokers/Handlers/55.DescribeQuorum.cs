@@ -15,7 +15,6 @@ internal sealed class DescribeQuorumHandler(IMetadataQuorum quorum)
 {
     private const short FirstWithDirectories = 2;
 
-    /// <inheritdoc/>
     public override ValueTask<DescribeQuorumResponse?> HandleAsync(DescribeQuorumRequest request, RequestContext context)
     {
         bool isTheOne = request.Topics is [{ TopicName: TopicName.ClusterMetadata, Partitions: [{ PartitionIndex: 0 }] }];

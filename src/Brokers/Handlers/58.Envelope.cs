@@ -24,7 +24,6 @@ internal sealed class EnvelopeHandler(QuorumController controller, Func<ApiHandl
     /// </summary>
     internal override bool MayRunBeside(RequestKind earlier) => earlier is EnvelopeHandler;
 
-    /// <inheritdoc/>
     public override async ValueTask<EnvelopeResponse?> HandleAsync(EnvelopeRequest request, RequestContext context)
     {
         if (!controller.IsActive)

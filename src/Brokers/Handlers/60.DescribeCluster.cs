@@ -18,7 +18,6 @@ internal sealed class DescribeClusterHandler(ClusterView cluster)
     private const sbyte Brokers = 1;
     private const sbyte Controllers = 2;
 
-    /// <inheritdoc/>
     public override ValueTask<DescribeClusterResponse?> HandleAsync(DescribeClusterRequest request, RequestContext context) =>
         new(request.EndpointType == Brokers ? Describe(request, context) : Refuse(request.EndpointType));
 
@@ -73,7 +72,6 @@ internal sealed class ControllerDescribeClusterHandler(ClusterView cluster, IMet
 {
     private const sbyte Controllers = 2;
 
-    /// <inheritdoc/>
     public override ValueTask<DescribeClusterResponse?> HandleAsync(DescribeClusterRequest request, RequestContext context) => new(request.EndpointType switch
     {
         _ when cluster.Image.Features.MetadataVersion is { HasControllerRegistration: false } version => new()

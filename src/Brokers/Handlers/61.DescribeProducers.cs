@@ -12,7 +12,6 @@ namespace Compat.Brokers.Handlers;
 internal sealed class DescribeProducersHandler(PartitionLookup partitions)
     : ApiHandler<DescribeProducersRequest, DescribeProducersResponse>(DescribeProducersRequest.UpToV0)
 {
-    /// <inheritdoc/>
     public override ValueTask<DescribeProducersResponse?> HandleAsync(DescribeProducersRequest request, RequestContext context)
     {
         var response = new DescribeProducersResponse();

@@ -15,7 +15,6 @@ internal sealed class BrokerHeartbeatHandler(QuorumController controller)
 {
     private readonly ConcurrentDictionary<long, (int BrokerId, long BrokerEpoch, bool IsAnswered)> _brokers = new();
 
-    /// <inheritdoc/>
     public override async ValueTask<BrokerHeartbeatResponse?> HandleAsync(BrokerHeartbeatRequest request, RequestContext context)
     {
         Watch(context, request.BrokerId, request.BrokerEpoch);

@@ -14,7 +14,6 @@ namespace Compat.Brokers.Handlers;
 internal sealed class ConsumerGroupHeartbeatHandler(GroupCoordinator groups, GroupProtocolSwitch protocol, UnsupportedFeatures unsupported)
     : ApiHandler<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>(ConsumerGroupHeartbeatRequest.UpToV1)
 {
-    /// <inheritdoc/>
     public override ValueTask<ConsumerGroupHeartbeatResponse?> HandleAsync(ConsumerGroupHeartbeatRequest request, RequestContext context)
     {
         if (protocol.Obstacle is not { } obstacle)

@@ -13,7 +13,6 @@ internal sealed class GetTelemetrySubscriptionsHandler(ClientTelemetry telemetry
 {
     internal override (short Min, short Max)? Advertised => telemetry.IsWanted ? base.Advertised : null;
 
-    /// <inheritdoc/>
     public override ValueTask<GetTelemetrySubscriptionsResponse?> HandleAsync(GetTelemetrySubscriptionsRequest request, RequestContext context) =>
         new(telemetry.Subscribe(request, context));
 }

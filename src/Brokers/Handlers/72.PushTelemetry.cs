@@ -10,7 +10,6 @@ internal sealed class PushTelemetryHandler(ClientTelemetry telemetry)
 {
     internal override (short Min, short Max)? Advertised => telemetry.IsWanted ? base.Advertised : null;
 
-    /// <inheritdoc/>
     public override ValueTask<PushTelemetryResponse?> HandleAsync(PushTelemetryRequest request, RequestContext context) =>
         ValueTask.FromResult<PushTelemetryResponse?>(new() { ErrorCode = telemetry.Push(request, context) });
 }

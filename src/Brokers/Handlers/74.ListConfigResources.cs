@@ -15,7 +15,6 @@ internal sealed class ListConfigResourcesHandler(Func<MetadataImage> currentImag
     private static readonly ConfigResourceType[] Types =
         [ConfigResourceType.Group, ConfigResourceType.ClientMetrics, ConfigResourceType.BrokerLogger, ConfigResourceType.Broker, ConfigResourceType.Topic];
 
-    /// <inheritdoc/>
     public override ValueTask<ListConfigResourcesResponse?> HandleAsync(ListConfigResourcesRequest request, RequestContext context)
     {
         ConfigResourceType[] asked = context.ApiVersion == 0 ? [ConfigResourceType.ClientMetrics]

@@ -15,7 +15,6 @@ namespace Compat.Brokers.Handlers;
 internal sealed class DescribeTopicPartitionsHandler(ClusterView cluster, int maxPartitions)
     : ApiHandler<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>(DescribeTopicPartitionsRequest.UpToV0)
 {
-    /// <inheritdoc/>
     public override ValueTask<DescribeTopicPartitionsResponse?> HandleAsync(
         DescribeTopicPartitionsRequest request, RequestContext context)
     {

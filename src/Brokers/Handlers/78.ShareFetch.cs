@@ -23,10 +23,8 @@ internal sealed class ShareFetchHandler(
 
     private readonly ShareReader _reader = new(support);
 
-    /// <inheritdoc/>
     internal override bool WaitsForOthers => true;
 
-    /// <inheritdoc/>
     public override async ValueTask<ShareFetchResponse?> HandleAsync(ShareFetchRequest request, RequestContext context)
     {
         ErrorCode error = Check(request);

@@ -11,10 +11,8 @@ namespace Compat.Brokers.Handlers;
 internal sealed class ShareAcknowledgeHandler(PartitionLookup lookup, ShareSupport support)
     : ApiHandler<ShareAcknowledgeRequest, ShareAcknowledgeResponse>(ShareAcknowledgeRequest.UpToV2)
 {
-    /// <inheritdoc/>
     internal override bool WaitsForOthers => true;
 
-    /// <inheritdoc/>
     public override async ValueTask<ShareAcknowledgeResponse?> HandleAsync(ShareAcknowledgeRequest request, RequestContext context)
     {
         ErrorCode error = support.Check(request.GroupId, request.MemberId);

@@ -18,7 +18,6 @@ internal sealed class StreamsGroupHeartbeatHandler(
 {
     private const int MostFailuresTold = 3;
 
-    /// <inheritdoc/>
     public override async ValueTask<StreamsGroupHeartbeatResponse?> HandleAsync(StreamsGroupHeartbeatRequest request, RequestContext context)
     {
         if (protocol.Obstacle is { } obstacle)

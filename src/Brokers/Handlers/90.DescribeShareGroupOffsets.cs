@@ -19,7 +19,6 @@ internal sealed class DescribeShareGroupOffsetsHandler(GroupCoordinator groups, 
 {
     private const short LagVersion = 1;
 
-    /// <inheritdoc/>
     public override async ValueTask<DescribeShareGroupOffsetsResponse?> HandleAsync(DescribeShareGroupOffsetsRequest request, RequestContext context) =>
         new() { Groups = [.. await Task.WhenAll(request.Groups.Select(group => DescribeAsync(group, context.ApiVersion >= LagVersion)))] };
 

@@ -6,8 +6,6 @@ using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
-using PartitionResponse = Compat.Wire.Messages.AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponsePartition;
-using TopicResponse = Compat.Wire.Messages.AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponseTopic;
 
 namespace Compat.Brokers.Handlers;
 
@@ -18,7 +16,6 @@ namespace Compat.Brokers.Handlers;
 internal sealed class AlterShareGroupOffsetsHandler(GroupCoordinator groups, Func<MetadataImage> image, LogEnds logEnds)
     : ApiHandler<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(AlterShareGroupOffsetsRequest.UpToV0)
 {
-    /// <inheritdoc/>
     public override async ValueTask<AlterShareGroupOffsetsResponse?> HandleAsync(AlterShareGroupOffsetsRequest request, RequestContext context)
     {
         if (!ShareSupport.IsEnabled(image()))
@@ -62,17 +59,13 @@ internal sealed class AlterShareGroupOffsetsHandler(GroupCoordinator groups, Fun
         foreach (AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic topic in request.Topics)
         {
             Uuid topicId = topics.TryGet(topic.TopicName, out TopicImage? known) ? known.Id : Uuid.Zero;
-            response.Responses.Add(new TopicResponse
+            response.Responses.Add(new() { TopicName = topic.TopicName, TopicId = topicId });
+            foreach (AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition partition in topic.Partitions)
             {
-                TopicName = topic.TopicName,
-                TopicId = topicId,
-                Partitions = topic.Partitions.ConvertAll(partition =>
-                {
-                    ErrorCode missing = partition.StartOffset < 0 ? ErrorCode.InvalidRequest : ErrorCode.UnknownTopicOrPartition;
-                    ErrorCode error = altered.TryGetValue((topicId, partition.PartitionIndex), out ShareStateAnswer? state) ? state.ErrorCode : missing;
-                    return new PartitionResponse { PartitionIndex = partition.PartitionIndex, ErrorCode = error, ErrorMessage = error == ErrorCode.None ? null : error.Message() };
-                }),
-            });
+                ErrorCode missing = partition.StartOffset < 0 ? ErrorCode.InvalidRequest : ErrorCode.UnknownTopicOrPartition;
+                ErrorCode error = altered.TryGetValue((topicId, partition.PartitionIndex), out ShareStateAnswer? state) ? state.ErrorCode : missing;
+                response.Responses[^1].AddError(partition, error, error == ErrorCode.None ? null : error.Message());
+            }
         }
 
         return response;

@@ -12,7 +12,6 @@ namespace Compat.Brokers.Handlers;
 internal sealed class DeleteShareGroupOffsetsHandler(GroupCoordinator groups, Func<MetadataImage> image)
     : ApiHandler<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>(DeleteShareGroupOffsetsRequest.UpToV0)
 {
-    /// <inheritdoc/>
     public override async ValueTask<DeleteShareGroupOffsetsResponse?> HandleAsync(DeleteShareGroupOffsetsRequest request, RequestContext context)
     {
         if (!ShareSupport.IsEnabled(image()))

@@ -99,7 +99,6 @@ internal static class ApiHandlerList
             new OffsetFetchHandler(parts.Groups, () => parts.Image),
             new FindCoordinatorHandler(parts.Coordinators, parts.TopicCreator, () => parts.Image, parts.Requests.AddressOf),
             new LeaveGroupHandler(parts.Groups),
-            new DescribeGroupsHandler(parts.Groups),
             new SaslHandshakeHandler(parts.Unsupported),
             new ApiVersionsHandler(handlers, parts.Metadata),
             new DeleteRecordsHandler(parts.Lookup),
@@ -125,17 +124,14 @@ internal static class ApiHandlerList
             new DescribeProducersHandler(parts.Lookup),
             new BrokerHeartbeatHandler(parts.Controller),
             new ConsumerGroupHeartbeatHandler(parts.Groups, consumerProtocol, parts.Unsupported),
-            new ConsumerGroupDescribeHandler(parts.Groups, consumerProtocol),
             new GetTelemetrySubscriptionsHandler(parts.Telemetry),
             new PushTelemetryHandler(parts.Telemetry),
             new ListConfigResourcesHandler(() => parts.Image),
             new DescribeTopicPartitionsHandler(cluster, config.Network.MaxPartitionsPerDescription),
-            new ShareGroupDescribeHandler(parts.Groups, () => parts.Image),
             new ShareFetchHandler(parts.Lookup, parts.Sharing.Support, parts.Requests.Deadlines, parts.DeferredWork, parts.Options.Time, config.Network.FetchMaxBytes)
                 .Metered(parts.Quotas),
             new ShareAcknowledgeHandler(parts.Lookup, parts.Sharing.Support),
             new StreamsGroupHeartbeatHandler(parts.Groups, streamsProtocol, parts.TopicCreator, parts.Unsupported),
-            new StreamsGroupDescribeHandler(parts.Groups, streamsProtocol),
             new DescribeShareGroupOffsetsHandler(parts.Groups, () => parts.Image, parts.Sharing.LogEnds),
             new AlterShareGroupOffsetsHandler(parts.Groups, () => parts.Image, parts.Sharing.LogEnds),
             new DeleteShareGroupOffsetsHandler(parts.Groups, () => parts.Image),
@@ -143,6 +139,7 @@ internal static class ApiHandlerList
             .. QuorumApis.Create(parts.Quorum),
             .. CoordinatorApis.OfGroups(parts.Groups, () => parts.Image, streamsProtocol),
             .. CoordinatorApis.OfTransactions(parts.Transactions),
+            .. GroupDescriptionApis.Create(parts.Groups, () => parts.Image, consumerProtocol, streamsProtocol),
             .. ShareStateApis.Create(parts.Coordination.Shares),
         ];
         return all.Where(handler => ApiCatalog.Get(handler.Key).Listeners.HasFlag(listeners));

@@ -28,7 +28,7 @@ internal static class AlterClientQuotas
                 records.AddRange(entry.Ops.Where(change => !change.Remove || IsStored(turn.Image, entry, change.Key)).Select(change => new MetadataRecord(RecordOf(entry, change), 0)));
             }
 
-            response.Entries.Add(Answer(entry, error));
+            response.AddError(entry, error.Code, error.Message);
         }
 
         return new Decision<AlterClientQuotasResponse>(records, response);
@@ -77,12 +77,5 @@ internal static class AlterClientQuotas
         Key = change.Key,
         Value = change.Remove ? 0 : change.Value,
         Remove = change.Remove,
-    };
-
-    private static AlterClientQuotasResponse.EntryData Answer(Entry entry, ApiError error) => new()
-    {
-        ErrorCode = error.Code,
-        ErrorMessage = error.IsError ? error.Message : null,
-        Entity = entry.Entity.ConvertAll(part => new AlterClientQuotasResponse.EntityData { EntityType = part.EntityType, EntityName = part.EntityName }),
     };
 }

@@ -22,11 +22,12 @@ internal sealed class AlterPartitionReassignments(ControllerTurn turn, bool allo
         AlterPartitionReassignmentsResponse response = new() { AllowReplicationFactorChange = request.AllowReplicationFactorChange, ErrorMessage = null };
         foreach (AlterPartitionReassignmentsRequest.ReassignableTopic topic in request.Topics)
         {
-            response.Responses.Add(new AlterPartitionReassignmentsResponse.ReassignableTopicResponse
+            response.Responses.Add(new() { Name = topic.Name });
+            foreach (AlterPartitionReassignmentsRequest.ReassignablePartition partition in topic.Partitions)
             {
-                Name = topic.Name,
-                Partitions = [.. topic.Partitions.Select(partition => Answer(partition.PartitionIndex, Alter(topic.Name, partition)))],
-            });
+                ApiError error = Alter(topic.Name, partition);
+                response.Responses[^1].AddError(partition, error.Code, error.Message);
+            }
         }
         return new Decision<AlterPartitionReassignmentsResponse>(_records, response);
     }
@@ -97,11 +98,4 @@ internal sealed class AlterPartitionReassignments(ControllerTurn turn, bool allo
         }.WithTopicElection().AddTo(_records);
         return ApiError.None;
     }
-
-    private static AlterPartitionReassignmentsResponse.ReassignablePartitionResponse Answer(int index, ApiError error) => new()
-    {
-        PartitionIndex = index,
-        ErrorCode = error.Code,
-        ErrorMessage = error.Message,
-    };
 }

@@ -20,7 +20,7 @@ internal sealed class CreatePartitions(ControllerTurn turn)
             ApiError error = topics.Count() > 1
                 ? new ApiError(ErrorCode.InvalidRequest, "Duplicate topic name.")
                 : Grow(topics.First());
-            response.Results.Add(Result(topics.Key, error));
+            response.AddError(topics.First(), error.Code, error.Message);
         }
         return new Decision<CreatePartitionsResponse>(request.ValidateOnly ? [] : _records, response);
     }
@@ -87,11 +87,4 @@ internal sealed class CreatePartitions(ControllerTurn turn)
         added = [.. planned.Values];
         return ApiError.None;
     }
-
-    private static CreatePartitionsResponse.CreatePartitionsTopicResult Result(string name, ApiError error) => new()
-    {
-        Name = name,
-        ErrorCode = error.Code,
-        ErrorMessage = error.Message,
-    };
 }

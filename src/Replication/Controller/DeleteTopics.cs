@@ -110,13 +110,6 @@ internal sealed class DeleteTopics(ControllerTurn turn)
         }
     }
 
-    private void Answer(string? name, Uuid id, ApiError error) => _response.Responses.Add(Result(name, id, error));
-
-    private static DeleteTopicsResponse.DeletableTopicResult Result(string? name, Uuid id, ApiError error) => new()
-    {
-        Name = name,
-        TopicId = id,
-        ErrorCode = error.Code,
-        ErrorMessage = error.Message,
-    };
+    private void Answer(string? name, Uuid id, ApiError error) =>
+        _response.Responses.Add(new() { Name = name, TopicId = id, ErrorCode = error.Code, ErrorMessage = error.Message });
 }

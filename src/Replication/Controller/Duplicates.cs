@@ -1,7 +1,7 @@
 namespace Compat.Replication.Controller;
 
 /// <summary>Finds what a request names more than once.</summary>
-internal static class Duplicates
+public static class Duplicates
 {
     /// <summary>The repeated items, in the order of their first repetition.</summary>
     public static HashSet<T> Of<T>(IEnumerable<T> items)

@@ -27,8 +27,8 @@ internal sealed class IncrementalAlterConfigs(ControllerTurn turn)
         foreach (IncrementalAlterConfigsRequest.AlterConfigsResource resource in request.Resources)
         {
             ConfigResource key = ResourceOf(resource);
-            response.Responses.Add(Result(
-                key, duplicates.Contains(key) ? AlterConfigs.DuplicateResource : Alter(key, resource)));
+            ApiError error = duplicates.Contains(key) ? AlterConfigs.DuplicateResource : Alter(key, resource);
+            response.AddError(resource, error.Code, error.Message);
         }
         return new Decision<IncrementalAlterConfigsResponse>(request.ValidateOnly ? [] : _records, response);
     }
@@ -122,14 +122,4 @@ internal sealed class IncrementalAlterConfigs(ControllerTurn turn)
 
     private static ConfigResource ResourceOf(IncrementalAlterConfigsRequest.AlterConfigsResource resource) =>
         new((ConfigResourceType)resource.ResourceType, resource.ResourceName);
-
-    private static IncrementalAlterConfigsResponse.AlterConfigsResourceResponse Result(
-        ConfigResource resource,
-        ApiError error) => new()
-        {
-            ErrorCode = error.Code,
-            ErrorMessage = error.Message,
-            ResourceType = (sbyte)resource.Type,
-            ResourceName = resource.Name,
-        };
 }

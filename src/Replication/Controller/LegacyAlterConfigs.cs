@@ -15,10 +15,13 @@ internal static class LegacyAlterConfigs
             ValidateOnly = request.ValidateOnly,
             Resources = request.Resources.ConvertAll(resource => ToIncremental(turn, resource)),
         });
-        return new Decision<AlterConfigsResponse>(decision.Records, new AlterConfigsResponse
+        var response = new AlterConfigsResponse();
+        foreach ((var resource, var result) in request.Resources.Zip(decision.Response.Responses))
         {
-            Responses = decision.Response.Responses.ConvertAll(result => Result(result.ResourceType, result.ResourceName, new ApiError(result.ErrorCode, result.ErrorMessage))),
-        });
+            response.AddError(resource, result.ErrorCode, result.ErrorMessage);
+        }
+
+        return new Decision<AlterConfigsResponse>(decision.Records, response);
     }
 
     private static IncrementalAlterConfigsRequest.AlterConfigsResource ToIncremental(ControllerTurn turn, AlterConfigsRequest.AlterConfigsResource resource)
@@ -41,12 +44,4 @@ internal static class LegacyAlterConfigs
             ],
         };
     }
-
-    private static AlterConfigsResponse.AlterConfigsResourceResponse Result(sbyte type, string name, ApiError error) => new()
-    {
-        ErrorCode = error.Code,
-        ErrorMessage = error.Message,
-        ResourceType = type,
-        ResourceName = name,
-    };
 }

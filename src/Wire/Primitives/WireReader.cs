@@ -95,30 +95,6 @@ public ref partial struct WireReader
         throw new WireFormatException("A varint is longer than five bytes.");
     }
 
-    /// <summary>Reads a zigzag varint of at most five bytes.</summary>
-    public int ReadVarint()
-    {
-        uint value = ReadUnsignedVarint();
-        return (int)(value >> 1) ^ -(int)(value & 1);
-    }
-
-    /// <summary>Reads a zigzag varlong of at most ten bytes.</summary>
-    public long ReadVarlong()
-    {
-        ulong value = 0;
-        for (int shift = 0; shift < 70; shift += 7)
-        {
-            byte next = Take(1)[0];
-            value |= (ulong)(next & 0x7f) << shift;
-            if (next < 0x80)
-            {
-                return (long)(value >> 1) ^ -(long)(value & 1);
-            }
-        }
-
-        throw new WireFormatException("A varlong is longer than ten bytes.");
-    }
-
     /// <summary>Takes the next <paramref name="count"/> bytes as a slice of the frame.</summary>
     public ReadOnlyMemory<byte> ReadSlice(int count)
     {

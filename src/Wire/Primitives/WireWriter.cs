@@ -67,22 +67,6 @@ public ref partial struct WireWriter
         Reserve(1)[0] = (byte)value;
     }
 
-    /// <summary>Writes a zigzag varint of one to five bytes.</summary>
-    public void WriteVarint(int value) => WriteUnsignedVarint((uint)((value << 1) ^ (value >> 31)));
-
-    /// <summary>Writes a zigzag varlong of one to ten bytes.</summary>
-    public void WriteVarlong(long value)
-    {
-        ulong rest = (ulong)((value << 1) ^ (value >> 63));
-        while (rest >= 0x80)
-        {
-            Reserve(1)[0] = (byte)(rest | 0x80);
-            rest >>= 7;
-        }
-
-        Reserve(1)[0] = (byte)rest;
-    }
-
     /// <summary>Writes bytes as they are.</summary>
     public void WriteRaw(ReadOnlySpan<byte> bytes) => bytes.CopyTo(Reserve(bytes.Length));
 

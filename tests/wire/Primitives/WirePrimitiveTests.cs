@@ -19,8 +19,6 @@ public class WirePrimitiveTests
         Gen.UInt.Sample(value => Survives(value, (ref WireWriter w) => w.WriteUInt32(value), (ref WireReader r) => r.ReadUInt32()));
         Gen.Long.Sample(value => Survives(value, (ref WireWriter w) => w.WriteInt64(value), (ref WireReader r) => r.ReadInt64()));
         Gen.Double.Sample(value => Survives(value, (ref WireWriter w) => w.WriteFloat64(value), (ref WireReader r) => r.ReadFloat64()));
-        Gen.Int.Sample(value => Survives(value, (ref WireWriter w) => w.WriteVarint(value), (ref WireReader r) => r.ReadVarint()));
-        Gen.Long.Sample(value => Survives(value, (ref WireWriter w) => w.WriteVarlong(value), (ref WireReader r) => r.ReadVarlong()));
         Gen.UInt.Sample(value => Survives(value, (ref WireWriter w) => w.WriteUnsignedVarint(value), (ref WireReader r) => r.ReadUnsignedVarint()));
     }
 
@@ -36,22 +34,12 @@ public class WirePrimitiveTests
         Assert.Equal(bytes.Length, WireWriter.UnsignedVarintSize(value));
     }
 
-    [Theory]
-    [InlineData(0, new byte[] { 0 })]
-    [InlineData(-1, new byte[] { 1 })]
-    [InlineData(1, new byte[] { 2 })]
-    [InlineData(-65, new byte[] { 0x81, 0x01 })]
-    [InlineData(int.MinValue, new byte[] { 0xff, 0xff, 0xff, 0xff, 0x0f })]
-    public void A_signed_varint_is_zigzagged(int value, byte[] bytes) =>
-        Assert.Equal(bytes, Write((ref WireWriter writer) => writer.WriteVarint(value)));
-
     [Fact]
     public void A_varint_that_does_not_end_is_refused()
     {
         byte[] endless = [.. Enumerable.Repeat((byte)0xff, 20)];
 
         Refuses(endless, (ref WireReader reader) => reader.ReadUnsignedVarint());
-        Refuses(endless, (ref WireReader reader) => reader.ReadVarlong());
     }
 
     [Theory]
