@@ -4,7 +4,6 @@ using Compat.Coordination.Groups.Consumer;
 using Compat.Coordination.Groups.Records;
 using Compat.Coordination.Groups.Streams;
 using Compat.Coordination.Runtime;
-using Compat.Replication.Controller;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

@@ -1,6 +1,5 @@
 using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
-using Compat.Replication.Controller;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

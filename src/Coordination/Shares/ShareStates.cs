@@ -20,19 +20,24 @@ public sealed class ShareStates(int nodeId, ShareCoordinator coordinator, AutoTo
     private const short NewestSummary = 1;
 
     private readonly RequestBatcher<ShareStateStart, ShareStateAnswer> _starts = Batcher<ShareStateStart, InitializeShareGroupStateResponse>(
-        brokers, call => call.Id, calls => PeerRequest.From(ApiKey.InitializeShareGroupState, 0, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.AnswersOf);
+        brokers, call => call.Id, calls => PeerRequest.From(ApiKey.InitializeShareGroupState, 0, timeout, _ => ShareStateMessages.ToRequest(calls)),
+        ShareStateMessages.AnswersOf);
 
     private readonly RequestBatcher<ShareStateRead, ShareStateAnswer> _reads = Batcher<ShareStateRead, ReadShareGroupStateResponse>(
-        brokers, call => call.Id, calls => PeerRequest.From(ApiKey.ReadShareGroupState, 0, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.AnswersOf);
+        brokers, call => call.Id, calls => PeerRequest.From(ApiKey.ReadShareGroupState, 0, timeout, _ => ShareStateMessages.ToRequest(calls)),
+        ShareStateMessages.AnswersOf);
 
     private readonly RequestBatcher<ShareStateWrite, ShareStateAnswer> _writes = Batcher<ShareStateWrite, WriteShareGroupStateResponse>(
-        brokers, call => call.Id, calls => PeerRequest.From(ApiKey.WriteShareGroupState, NewestWrite, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.AnswersOf);
+        brokers, call => call.Id, calls => PeerRequest.From(ApiKey.WriteShareGroupState, NewestWrite, timeout, _ => ShareStateMessages.ToRequest(calls)),
+        ShareStateMessages.AnswersOf);
 
     private readonly RequestBatcher<SharePartitionId, ShareStateAnswer> _summaries = Batcher<SharePartitionId, ReadShareGroupStateSummaryResponse>(
-        brokers, id => id, ids => PeerRequest.From(ApiKey.ReadShareGroupStateSummary, NewestSummary, timeout, _ => ShareStateMessages.ToSummaryRequest(ids)), ShareStateMessages.AnswersOf);
+        brokers, id => id, ids => PeerRequest.From(ApiKey.ReadShareGroupStateSummary, NewestSummary, timeout, _ => ShareStateMessages.ToSummaryRequest(ids)),
+        ShareStateMessages.AnswersOf);
 
     private readonly RequestBatcher<SharePartitionId, ShareStateAnswer> _deletions = Batcher<SharePartitionId, DeleteShareGroupStateResponse>(
-        brokers, id => id, ids => PeerRequest.From(ApiKey.DeleteShareGroupState, 0, timeout, _ => ShareStateMessages.ToDeleteRequest(ids)), ShareStateMessages.AnswersOf);
+        brokers, id => id, ids => PeerRequest.From(ApiKey.DeleteShareGroupState, 0, timeout, _ => ShareStateMessages.ToDeleteRequest(ids)),
+        ShareStateMessages.AnswersOf);
 
     /// <inheritdoc/>
     public Task<ShareStateAnswer> StartAsync(ShareStateStart call) => AskAsync(call.Id, call, coordinator.StartAsync, _starts);

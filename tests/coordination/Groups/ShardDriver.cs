@@ -4,7 +4,6 @@ using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Records;
 using Compat.Coordination.Patterns;
 using Compat.Coordination.Runtime;
-using Compat.Coordination.Tests.Runtime;
 using Compat.Coordination.Tests.Shares;
 using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging;

@@ -1,5 +1,4 @@
 using Compat.Coordination.Groups.Assigned;
-using Compat.Coordination.Groups.Assignors;
 using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Records;
 using Compat.Coordination.Runtime;

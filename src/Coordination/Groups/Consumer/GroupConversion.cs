@@ -1,4 +1,3 @@
-using Compat.Coordination.Groups.Assigned;
 using Compat.Coordination.Groups.Classic;
 using Compat.Replication.Controller;
 using Compat.Wire;

@@ -108,7 +108,8 @@ internal sealed class ResolvedPatterns(string groupId, GroupEnvironment environm
         }
 
         // Any member may get a partition, so all must see its topic. Until one has sent a heartbeat, the previous coordinator's result stays.
-        TopicSight[] sights = [.. members.Where(member => member.Subscription.Pattern == pattern).Select(member => member.Sight).OfType<TopicSight>().DistinctBy(sight => sight.User)];
+        TopicSight[] sights =
+            [.. members.Where(member => member.Subscription.Pattern == pattern).Select(member => member.Sight).OfType<TopicSight>().DistinctBy(sight => sight.User)];
         return sights.Length == 0 ? null : [.. topics.Where(topic => Array.TrueForAll(sights, sight => sight.Sees(topic)))];
     }
 

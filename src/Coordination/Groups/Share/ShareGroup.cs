@@ -4,7 +4,6 @@ using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Records;
 using Compat.Coordination.Runtime;
 using Compat.Replication.Controller;
-using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
