@@ -1,5 +1,4 @@
 using Compat.Client.Cluster;
-using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Client.Admin;

@@ -1,5 +1,4 @@
 using Compat.Client.Cluster;
-using Compat.Wire;
 using Compat.Wire.Records;
 
 namespace Compat.Client.Producing;
