@@ -1,1 +1,3 @@
-return await Compat.Server.BrokerProcess.RunAsync(args, System.Console.Out, System.Console.Error);
+using Compat.Server;
+
+return await (ToolProcess.Start(ProgramName.Read(), args) ?? BrokerProcess.RunAsync(args, Console.Out, Console.Error));

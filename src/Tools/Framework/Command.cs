@@ -1,0 +1,82 @@
+namespace Compat.Tools.Framework;
+
+/// <summary>The Java library whose syntax and error messages a tool follows.</summary>
+public enum Dialect
+{
+    /// <summary>jopt-simple: one or two dashes, any order, no abbreviations. Help goes to stderr with exit code 1.</summary>
+    Jopt,
+
+    /// <summary>argparse4j: subcommands and unique prefixes. Help goes to stdout.</summary>
+    Argparse,
+}
+
+/// <summary>The declaration of a tool or of one of its subcommands.</summary>
+public sealed class Command
+{
+    /// <summary>The Kafka release whose tools these follow. Scripts read it from <c>--version</c> to choose their options.</summary>
+    public const string KafkaVersion = "4.4.0";
+
+    /// <summary>Declares a tool. <paramref name="run"/> returns the exit code, and is null if there are subcommands.</summary>
+    public Command(Dialect dialect, string description, Func<ToolRun, Task<int>>? run = null)
+    {
+        (Dialect, Description, Run) = (dialect, description, run);
+        Version = dialect == Dialect.Jopt ? KafkaVersion : null;
+    }
+
+    /// <summary>Declares a subcommand.</summary>
+    public Command(string name, string description, Func<ToolRun, Task<int>> run)
+        : this(Dialect.Argparse, description, run) => Name = name;
+
+    /// <summary>The name of a subcommand. For a tool, it replaces the name in argparse4j's errors, as in "kafka-transactions.sh".</summary>
+    public string? Name { get; init; }
+
+    /// <summary>The description. Its first line appears in lists of tools.</summary>
+    public string Description { get; }
+
+    /// <summary>The options, without <c>--help</c>, <c>--version</c> and <c>--strict</c>.</summary>
+    public IReadOnlyList<Option> Options { get; init; } = [];
+
+    /// <summary>The subcommands.</summary>
+    public IReadOnlyList<Command> Subcommands { get; init; } = [];
+
+    /// <summary>The words that belong to no option, as the help shows them, such as "TOPIC". <see cref="ParsedArguments.Words"/> has their values.</summary>
+    public string? Words { get; init; }
+
+    /// <summary>What <c>--version</c> prints; null refuses that option.</summary>
+    public string? Version { get; init; }
+
+    /// <summary>The exit code of <c>--help</c>. With 0, the help goes to stdout in either dialect.</summary>
+    public int HelpExitCode { get; init; } = 1;
+
+    /// <summary>Whether a call without arguments runs the tool instead of printing its help.</summary>
+    public bool RunsWithoutArguments { get; init; }
+
+    /// <summary>Whether the tool has work to finish after Ctrl+C. Other tools are abandoned at once. The exit code is 130 either way.</summary>
+    public bool FinishesAfterInterrupt { get; init; }
+
+    /// <summary>Replaces the first line of an error of the parser itself, such as an unknown option. See <see cref="ToolException.Uncaught"/>.</summary>
+    public Func<ToolException, string>? DescribeParseError { get; init; }
+
+    /// <summary>Reports a failure of the run and returns the exit code. The default is <see cref="ToolRun.Fail"/>. A <see cref="UsageException"/> does not come here.</summary>
+    public Func<ToolRun, ToolException, int>? OnFailure { get; init; }
+
+    internal Dialect Dialect { get; }
+
+    internal Func<ToolRun, Task<int>>? Run { get; }
+
+    /// <summary>The options that a user can write, for this tool or for one of its subcommands.</summary>
+    internal List<Option> OptionsOf(Command? subcommand)
+    {
+        List<Option> options = subcommand is null ? [.. Options] : [.. subcommand.Options, .. Options.Where(option => option.IsAddition)];
+        options.Add(Option.Strict());
+        Option help = Option.Flag("help", "print this help");
+        options.Add(Dialect == Dialect.Argparse || HelpExitCode == 0 ? help.Short('h') : help);
+        if (Version is not null && subcommand is null)
+        {
+            Option version = Option.Flag("version", "print the Kafka version that this tool follows");
+            options.Add(Dialect == Dialect.Argparse ? version.Short('v') : version);
+        }
+
+        return options;
+    }
+}

@@ -1,0 +1,156 @@
+using System.Net;
+using Compat.Client.Cluster;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Tools.Framework;
+
+/// <summary>The options that name a cluster, and the client that follows from them.</summary>
+public static class Connection
+{
+    private const string Servers = "bootstrap.servers";
+    private const string Controllers = "bootstrap.controllers";
+    private const string JaasFile = "java.security.auth.login.config";
+    private const int MaxWarnings = 100;
+
+    /// <summary><c>--bootstrap-server</c>.</summary>
+    public static Option BootstrapServer() => Option.Value("bootstrap-server", "HOST:PORT", "brokers to connect to, separated by commas");
+
+    /// <summary><c>--bootstrap-controller</c>.</summary>
+    public static Option BootstrapController() => Option.Value("bootstrap-controller", "HOST:PORT", "controllers to connect to instead of brokers, separated by commas");
+
+    /// <summary><c>--command-config</c>.</summary>
+    public static Option CommandConfig() => Option.Value("command-config", "FILE", "properties file with client settings, such as those for TLS and SASL");
+
+    /// <summary><c>--command-property</c>.</summary>
+    public static Option CommandProperty() => Option.Value("command-property", "NAME=VALUE", "client setting; overrides --command-config").Repeated();
+
+    /// <summary>The removed <c>--zookeeper</c>.</summary>
+    public static Option ZooKeeper() => Option.Removed("zookeeper", "use --bootstrap-server with a broker's address, such as localhost:9092");
+
+    /// <summary>The removed <c>--broker-list</c>.</summary>
+    public static Option BrokerList() => Option.Removed("broker-list", "use --bootstrap-server with the same addresses");
+
+    /// <summary>The client settings from those of the options above that the tool declares. A tool may change them before it connects.</summary>
+    public static Dictionary<string, string> ClientProperties(this ToolRun run)
+    {
+        ParsedArguments arguments = run.Arguments;
+        Dictionary<string, string> properties = TextOf("command-config") is { } file ? run.Files.ReadProperties(file) : [];
+        foreach ((string name, string value) in arguments.Declares("command-property") ? arguments.Properties("command-property") : [])
+        {
+            properties[name] = value;
+        }
+
+        if (TextOf("bootstrap-controller") is { } controllers)
+        {
+            properties[Controllers] = controllers;
+            properties.Remove(Servers);
+        }
+        else if (TextOf("bootstrap-server") is { } servers)
+        {
+            properties[Servers] = servers;
+            properties.Remove(Controllers);
+        }
+
+        const string JaasOption = $"-D{JaasFile}=";
+        string[] jvmOptions = run.Context.Variable("KAFKA_OPTS")?.Split([' ', '\t', '\n', '\r']) ?? [];
+        if (Array.FindLast(jvmOptions, option => option.StartsWith(JaasOption, StringComparison.Ordinal)) is { } jaas)
+        {
+            properties[JaasFile] = run.Files.FullPath(jaas[JaasOption.Length..].Trim('"', '\'', '='));
+        }
+
+        return properties;
+
+        string? TextOf(string option) => arguments.Declares(option) ? arguments.Text(option) : null;
+    }
+
+    /// <summary>A client that the run disposes of. It contacts a broker at its first request, and reports each cause of a failed connection once on stderr.</summary>
+    /// <param name="run">The run.</param>
+    /// <param name="properties">The settings; null for <see cref="ClientProperties"/>.</param>
+    /// <param name="failure">Kafka's message for settings that cannot be used, such as "Failed to construct kafka consumer".</param>
+    public static async Task<KafkaClient> ConnectAsync(this ToolRun run, Dictionary<string, string>? properties = null, string failure = "Failed to create new KafkaAdminClient")
+    {
+        properties = new(properties ?? run.ClientProperties());
+        bool isController = properties.Remove(Controllers, out string? controllers);
+        string key = isController ? Controllers : Servers;
+        properties[Servers] = controllers ?? properties.GetValueOrDefault(Servers, "");
+        var settings = new ClientSettings(properties);
+        settings.Choice("security.protocol", "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
+        if (await FindAddressProblemAsync(run, key, properties[Servers]) is { } problem)
+        {
+            throw Unusable(problem);
+        }
+
+        HashSet<string> causes = [];
+        ClientOptions options = ClientOptions.From(settings) with { OnRetry = Report };
+        KafkaClient client = Create(options);
+        if (!isController)
+        {
+            return client;
+        }
+
+        // Controllers do not serve Metadata.
+        const sbyte ControllerEndpoints = 2;
+        DescribeClusterResponse cluster = await client.SendAsync(Destination.Any, client.Request(new DescribeClusterRequest { EndpointType = ControllerEndpoints }, minVersion: 1));
+        ToolException.ThrowIfError(cluster.ErrorCode, cluster.ErrorMessage);
+        var directory = new ControllerDirectory(cluster);
+        return Create(options with { Directory = directory, OnRetry = options.OnRetry + (_ => directory.TryNext()) });
+
+        ToolException Unusable(string cause) => new(failure, ToolException.Kafka) { Advice = $"Caused by: {ToolException.Config}: {cause}" };
+
+        KafkaClient Create(ClientOptions chosen)
+        {
+            try
+            {
+                run.Clients.Add(KafkaClient.Create(settings, chosen, run.Context.Dialer, run.Context.Version, run.Time, run.Context.CreateRandom()));
+                return run.Clients[^1];
+            }
+            catch (FormatException e)
+            {
+                throw Unusable(e.Message);
+            }
+        }
+
+        void Report(KafkaException error)
+        {
+            lock (causes)
+            {
+                if (error.Error == ErrorCode.NetworkException && causes.Count < MaxWarnings && causes.Add(error.Message))
+                {
+                    run.Warn($"Connection could not be established. Node may not be available: {error.Message}");
+                }
+            }
+        }
+    }
+
+    private static async Task<string?> FindAddressProblemAsync(ToolRun run, string key, string list)
+    {
+        string[] addresses = list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        if (addresses.Length == 0)
+        {
+            return $"You must set either {Servers} or {Controllers}";
+        }
+
+        if (Array.Find(addresses, address => HostOf(address) is null) is { } invalid)
+        {
+            return $"Invalid url in {key}: {invalid}";
+        }
+
+        foreach (string host in addresses.Select(address => HostOf(address)!))
+        {
+            if (host == "localhost" || IPAddress.TryParse(host, out _) || await run.Context.ResolvesAsync(host))
+            {
+                return null;
+            }
+        }
+
+        return $"No resolvable bootstrap urls given in {key}";
+    }
+
+    private static string? HostOf(string text)
+    {
+        string address = text.Split("://")[^1];
+        int colon = address.LastIndexOf(':');
+        return colon > 0 && !text.Any(char.IsWhiteSpace) && JavaText.TryParse(address[(colon + 1)..], 0, ushort.MaxValue) is not null ? address[..colon].Trim('[', ']') : null;
+    }
+}

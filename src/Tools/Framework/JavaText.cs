@@ -1,0 +1,96 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Compat.Wire;
+
+namespace Compat.Tools.Framework;
+
+/// <summary>Numbers, patterns and exception names as Java reads and prints them.</summary>
+public static class JavaText
+{
+    /// <summary><c>Double.toString</c>: 1024.0, 12.5, 2.0E7.</summary>
+    public static string Of(double number) => double.IsFinite(number) ? OfShortest(number.ToString("R", CultureInfo.InvariantCulture)) : OfSpecial(number);
+
+    /// <summary><c>Float.toString</c>.</summary>
+    public static string Of(float number) => float.IsFinite(number) ? OfShortest(number.ToString("R", CultureInfo.InvariantCulture)) : OfSpecial(number);
+
+    /// <summary><c>%.2f</c> and the like, which round a half up.</summary>
+    public static string Fixed(double number, int decimals) => !double.IsFinite(number) ? OfSpecial(number)
+        : Math.Abs(number) < 1e15 ? ((decimal)number).ToString($"F{decimals}", CultureInfo.InvariantCulture)
+        : number.ToString($"F{decimals}", CultureInfo.InvariantCulture);
+
+    /// <summary>A whole number within bounds; null for any other text.</summary>
+    public static long? TryParse(string text, long min = long.MinValue, long max = long.MaxValue) =>
+        long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number) && number >= min && number <= max ? number : null;
+
+    /// <summary><c>Integer.parseInt</c>, with its error.</summary>
+    public static int ParseInt(string text) => (int)(TryParse(text, int.MinValue, int.MaxValue) ?? throw NotANumber(text));
+
+    /// <summary><c>Long.parseLong</c>, with its error.</summary>
+    public static long ParseLong(string text) => TryParse(text) ?? throw NotANumber(text);
+
+    /// <summary>A pattern that must match a whole name; null if it is invalid.</summary>
+    public static Regex? WholeMatch(string pattern)
+    {
+        try
+        {
+            // The first check keeps a pattern such as "a)(b" from becoming valid inside the group.
+            _ = new Regex(pattern);
+            return new Regex($@"\A(?:{pattern})\z");
+        }
+        catch (ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Kafka's filter for topic names: a pattern in which a comma means "or", and blanks and outer quotes are dropped.</summary>
+    public static Regex TopicFilter(string text)
+    {
+        string pattern = text.Trim().Replace(',', '|').Replace(" ", "", StringComparison.Ordinal).Trim('"', '\'');
+        return WholeMatch(pattern) ?? throw new ToolException($"{pattern} is an invalid regex.", "java.lang.RuntimeException");
+    }
+
+    /// <summary>The class of Kafka's exception for an error code.</summary>
+    public static string ExceptionOf(ErrorCode error) => "org.apache.kafka.common.errors." + error switch
+    {
+        ErrorCode.UnknownServerError => "UnknownServerException",
+        ErrorCode.CorruptMessage => "CorruptRecordException",
+        ErrorCode.RequestTimedOut => "TimeoutException",
+        ErrorCode.MessageTooLarge => "RecordTooLargeException",
+        ErrorCode.StaleControllerEpoch => "ControllerMovedException",
+        ErrorCode.RecordListTooLarge => "RecordBatchTooLargeException",
+        ErrorCode.TopicAlreadyExists => "TopicExistsException",
+        ErrorCode.InvalidConfig => "InvalidConfigurationException",
+        ErrorCode.OutOfOrderSequenceNumber => "OutOfOrderSequenceException",
+        ErrorCode.DuplicateSequenceNumber => "DuplicateSequenceException",
+        ErrorCode.InvalidProducerIdMapping => "InvalidPidMappingException",
+        ErrorCode.InvalidTransactionTimeout => "InvalidTxnTimeoutException",
+        ErrorCode.KafkaStorageError => "KafkaStorageException",
+        ErrorCode.SaslAuthenticationFailed => "SaslAuthenticationException",
+        ErrorCode.DelegationTokenAuthDisabled => "DelegationTokenDisabledException",
+        ErrorCode.DelegationTokenRequestNotAllowed => "UnsupportedByAuthenticationException",
+        ErrorCode.NonEmptyGroup => "GroupNotEmptyException",
+        ErrorCode.OffsetMetadataTooLarge or ErrorCode.InvalidRegularExpression or ErrorCode.NetworkException or ErrorCode.InvalidTopicException => error.ToString(),
+        _ => $"{error.ToString().Replace("AuthorizationFailed", "Authorization", StringComparison.Ordinal)}Exception",
+    };
+
+    private static ToolException NotANumber(string text) => new($"For input string: \"{text}\"", "java.lang.NumberFormatException");
+
+    private static string OfSpecial(double number) => double.IsNaN(number) ? "NaN" : number > 0 ? "Infinity" : "-Infinity";
+
+    /// <summary>Rewrites .NET's shortest digits. Java uses an exponent below 0.001 and from ten million on.</summary>
+    private static string OfShortest(string text)
+    {
+        string sign = text[0] == '-' ? "-" : "";
+        string[] parts = text.TrimStart('-').Split('E');
+        string[] halves = parts[0].Split('.');
+        string all = string.Concat(halves), digits = all.Trim('0');
+        int exponent = (parts.Length > 1 ? ParseInt(parts[1]) : 0) + halves[0].Length - 1 - (all.Length - all.TrimStart('0').Length);
+        return digits.Length == 0 ? $"{sign}0.0" : exponent switch
+        {
+            < -3 or >= 7 => $"{sign}{digits[0]}.{digits[1..].PadRight(1, '0')}E{exponent}",
+            < 0 => $"{sign}0.{new string('0', -exponent - 1)}{digits}",
+            _ => sign + digits.PadRight(exponent + 2, '0').Insert(exponent + 1, "."),
+        };
+    }
+}

@@ -1,0 +1,49 @@
+using Compat.Platform;
+
+namespace Compat.Tools.Framework;
+
+/// <summary>Everything outside a tool. The program supplies the real machine, and a test its own.</summary>
+public sealed record ToolContext
+{
+    /// <summary>Standard input.</summary>
+    public required Stream Input { get; init; }
+
+    /// <summary>Standard output. It throws <see cref="IOException"/> when its reader is gone.</summary>
+    public required Stream Output { get; init; }
+
+    /// <summary>Standard error.</summary>
+    public required Stream Error { get; init; }
+
+    /// <summary>Whether a person types the input.</summary>
+    public bool InputIsTerminal { get; init; }
+
+    /// <summary>Whether standard output is a terminal.</summary>
+    public bool OutputIsTerminal { get; init; }
+
+    /// <summary>Whether standard error is a terminal.</summary>
+    public bool ErrorIsTerminal { get; init; }
+
+    /// <summary>The clock.</summary>
+    public required TimeProvider Time { get; init; }
+
+    /// <summary>Creates a source of randomness for one user.</summary>
+    public required Func<Random> CreateRandom { get; init; }
+
+    /// <summary>The files.</summary>
+    public required ToolFiles Files { get; init; }
+
+    /// <summary>Reads an environment variable.</summary>
+    public required Func<string, string?> Variable { get; init; }
+
+    /// <summary>Opens plain connections.</summary>
+    public required IChannelDialer Dialer { get; init; }
+
+    /// <summary>Whether a host name has an address.</summary>
+    public required Func<string, Task<bool>> ResolvesAsync { get; init; }
+
+    /// <summary>The version of this program.</summary>
+    public required string Version { get; init; }
+
+    /// <summary>Signals Ctrl+C.</summary>
+    public CancellationToken Interrupted { get; init; }
+}

@@ -1,0 +1,79 @@
+// This class replaces the banned names for tools.
+#pragma warning disable RS0030
+
+using System.Text;
+using Compat.Platform;
+
+namespace Compat.Tools.Framework;
+
+/// <summary>The files that a user names. A missing one is Kafka's NoSuchFileException, whose message is the name.</summary>
+/// <param name="workingDirectory">The base of relative paths; empty for that of the process.</param>
+public sealed class ToolFiles(string workingDirectory = "")
+{
+    private const int MaxTextBytes = 256 * 1024 * 1024;
+
+    /// <summary>The absolute path.</summary>
+    public string FullPath(string path) => Path.GetFullPath(Path.Combine(workingDirectory, path.Length == 0 ? "." : path));
+
+    /// <summary>Whether a file exists.</summary>
+    public bool Exists(string path) => File.Exists(FullPath(path));
+
+    /// <summary>Whether a directory exists.</summary>
+    public bool DirectoryExists(string path) => Directory.Exists(FullPath(path));
+
+    /// <summary>Opens a file or a pipe, even while a broker writes it.</summary>
+    public Stream OpenRead(string path)
+    {
+        try
+        {
+            return DirectoryExists(path)
+                ? throw new IOException($"{path}: Is a directory")
+                : new FileStream(FullPath(path), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        }
+        catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            throw new ToolException(path, "java.nio.file.NoSuchFileException") { Advice = $"The file {FullPath(path)} does not exist." };
+        }
+    }
+
+    /// <summary>The content of a file.</summary>
+    public byte[] ReadBytes(string path) => SettingFiles.Read(path, FullPath(path), () => OpenRead(path), MaxTextBytes);
+
+    /// <summary>The text of a file, in any encoding that an editor saves.</summary>
+    public string ReadText(string path) => SavedText.Decode(ReadBytes(path));
+
+    /// <summary>A Java properties file.</summary>
+    public Dictionary<string, string> ReadProperties(string path)
+    {
+        Dictionary<string, string> properties = [];
+        foreach ((_, string name, string value) in JavaProperties.Read(ReadText(path)))
+        {
+            properties[name] = value;
+        }
+
+        return properties;
+    }
+
+    /// <summary>Writes or replaces a file, and creates its directory.</summary>
+    public void WriteText(string path, string text) => File.WriteAllBytes(WithDirectory(path), Encoding.UTF8.GetBytes(text));
+
+    /// <summary>The target of a symbolic link; null for anything else.</summary>
+    public string? LinkTarget(string path) => new FileInfo(FullPath(path)).LinkTarget;
+
+    /// <summary>Creates a symbolic link and its directory. It replaces an existing link, but no other file.</summary>
+    public void Link(string path, string target)
+    {
+        if (LinkTarget(path) is not null)
+        {
+            File.Delete(FullPath(path));
+        }
+
+        File.CreateSymbolicLink(WithDirectory(path), target);
+    }
+
+    private string WithDirectory(string path)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(FullPath(path))!);
+        return FullPath(path);
+    }
+}

@@ -1,0 +1,144 @@
+using Compat.Client.Cluster;
+
+namespace Compat.Tools.Framework;
+
+/// <summary>Runs a tool, from its arguments to its exit code.</summary>
+public static class ToolRunner
+{
+    /// <summary>The exit code after Ctrl+C.</summary>
+    public const int InterruptedExitCode = 130;
+
+    private const int SecondsToFinish = 5;
+
+    /// <summary>Parses the arguments, runs the tool and reports its failure.</summary>
+    /// <param name="program">The tool's name in messages, such as "kafka-topics".</param>
+    /// <param name="tool">The declaration.</param>
+    /// <param name="arguments">The arguments after the name.</param>
+    /// <param name="context">The machine.</param>
+    public static async Task<int> RunAsync(string program, Command tool, IReadOnlyList<string> arguments, ToolContext context)
+    {
+        var run = new ToolRun(new ParsedArguments(tool, arguments), context);
+        try
+        {
+            if (Parse(program, tool, run) is { } answered)
+            {
+                return answered;
+            }
+        }
+        catch (UsageException e)
+        {
+            bool isFromParser = tool.Dialect == Dialect.Argparse || e.JavaClass != ToolException.IllegalArgument;
+            return ReportUsage(program, tool, run, e, isFromParser ? tool.DescribeParseError?.Invoke(e) : null);
+        }
+
+        // On its own thread, a tool that blocks in a read or write cannot delay Ctrl+C.
+        Task<int> running = Task.Run(() => ExecuteAsync(program, tool, run));
+        await ((Task)running).WaitAsync(context.Interrupted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!context.Interrupted.IsCancellationRequested)
+        {
+            return await running;
+        }
+
+        if (tool.FinishesAfterInterrupt)
+        {
+            await ((Task)running).WaitAsync(TimeSpan.FromSeconds(SecondsToFinish), context.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return InterruptedExitCode;
+    }
+
+    /// <summary>Returns the exit code if the arguments ask for the help or the version.</summary>
+    private static int? Parse(string program, Command tool, ToolRun run)
+    {
+        ParsedArguments arguments = run.Arguments;
+        bool isJopt = tool.Dialect == Dialect.Jopt;
+        if (isJopt)
+        {
+            JoptParser.Parse(arguments);
+        }
+        else
+        {
+            ArgparseParser.Parse(tool, arguments);
+        }
+
+        bool isEmpty = arguments.Raw.Count == 0 && !tool.RunsWithoutArguments && tool.Subcommands.Count == 0;
+        if (arguments.Has("help") || isEmpty)
+        {
+            int exitCode = !isEmpty ? tool.HelpExitCode : isJopt ? 1 : 0;
+            (isJopt && exitCode != 0 ? run.Error : run.Out).Print(HelpText.Of(program, tool, arguments.Subcommand));
+            return exitCode;
+        }
+
+        if (tool.Version is not null && arguments.Has("version"))
+        {
+            run.Out.WriteLine(tool.Version);
+            return 0;
+        }
+
+        arguments.Check().ForEach(run.Error.WriteLine);
+        if ((arguments.Subcommand ?? tool).Run is null)
+        {
+            throw new UsageException("too few arguments");
+        }
+
+        run.IsJson = arguments.Declared.Any(option => option is { Name: "output", IsAddition: true }) && arguments.All("output") switch
+        {
+            [] or [.., "text"] => false,
+            [.., "json"] => true,
+            [.., var other] => throw new UsageException($"--output is text or json, not {other}"),
+        };
+        return null;
+    }
+
+    private static async Task<int> ExecuteAsync(string program, Command tool, ToolRun run)
+    {
+        Command command = run.Arguments.Subcommand ?? tool;
+        ToolException? failure = null;
+        int exitCode;
+        try
+        {
+            exitCode = await command.Run!(run);
+        }
+        catch (Exception) when (run.Interrupted.IsCancellationRequested)
+        {
+            exitCode = InterruptedExitCode;
+        }
+        catch (UsageException e)
+        {
+            exitCode = ReportUsage(program, tool, run, failure = e, firstLine: null);
+        }
+        catch (Exception e)
+        {
+            failure = ToolException.From(e, run.Call) ?? new ToolException($"Unexpected error: {e.Message}", e.GetType().ToString());
+            run.StandardOutput.Flush();
+            exitCode = (command.OnFailure ?? tool.OnFailure) is { } report ? report(run, failure) : run.Fail(failure);
+            if (failure.Advice is not null)
+            {
+                run.Error.WriteLine(failure.Advice);
+            }
+        }
+
+        if (run.IsJson)
+        {
+            run.FinishJson(failure);
+        }
+
+        run.Error.Flush();
+        exitCode = run.StandardOutput.Flush() || exitCode != 0 ? exitCode : run.LenientExitCode;
+        foreach (KafkaClient client in run.Clients)
+        {
+            await client.DisposeAsync();
+        }
+
+        return exitCode;
+    }
+
+    private static int ReportUsage(string program, Command tool, ToolRun run, ToolException error, string? firstLine)
+    {
+        Command? subcommand = run.Arguments.Subcommand;
+        string name = tool.Name ?? program;
+        run.Error.WriteLine(firstLine ?? (tool.Dialect == Dialect.Jopt ? error.Message : $"{HelpText.Usage(name, tool, subcommand)}\n{name}: error: {error.Message}"));
+        run.Error.WriteLine(error.Advice ?? $"{program}{(subcommand is null ? "" : $" {subcommand.Name}")} --help lists the options.");
+        return 1;
+    }
+}

@@ -1,0 +1,41 @@
+using Compat.Tools.Framework;
+using Compat.Tools.Topics;
+
+namespace Compat.Tools;
+
+/// <summary>A tool in the list. Its declaration is built only when it is needed.</summary>
+/// <param name="Name">The name after <c>compat</c>, which is Kafka's without "kafka-".</param>
+/// <param name="Declare">Builds the declaration.</param>
+/// <param name="IsKafkaTool">Whether it can also be called as kafka-NAME.</param>
+public sealed record Tool(string Name, Func<Command> Declare, bool IsKafkaTool = true)
+{
+    /// <summary>The name in messages.</summary>
+    public string Program => IsKafkaTool ? $"kafka-{Name}" : $"compat {Name}";
+
+    /// <summary>Runs the tool and returns its exit code.</summary>
+    public Task<int> RunAsync(IReadOnlyList<string> arguments, ToolContext context) => ToolRunner.RunAsync(Program, Declare(), arguments, context);
+}
+
+/// <summary>The one list of tools. Dispatch, help, links and completion follow from it.</summary>
+public static class ToolList
+{
+    /// <summary>All tools.</summary>
+    public static Tool[] All() =>
+    [
+        // Topics
+        new("topics", TopicsTool.Declare),
+
+        // Consuming
+
+        // Producing
+
+        // Groups and transactions
+
+        // Administration
+
+        // Data directories
+    ];
+
+    /// <summary>The tool with a name such as "topics"; null if there is none.</summary>
+    public static Tool? Find(string name) => Array.Find(All(), tool => tool.Name == name);
+}

@@ -1,0 +1,29 @@
+using Compat.Testing;
+using Compat.Tools.Tests;
+
+[assembly: AssemblyFixture(typeof(SharedKafka))]
+
+namespace Compat.Tools.Tests;
+
+/// <summary>The broker that the tests share. A test that changes the whole cluster starts its own <see cref="TestKafka"/>.</summary>
+public sealed class SharedKafka : IAsyncLifetime
+{
+    public TestKafka Kafka { get; private set; } = null!;
+
+    public string Address => Kafka.BootstrapServers;
+
+    /// <summary>Runs a tool with <c>--bootstrap-server</c> before the other arguments.</summary>
+    public Task<ToolResult> RunAsync(string tool, params string[] arguments) => ToolCall.RunAsync(tool, ["--bootstrap-server", Address, .. arguments]);
+
+    /// <summary>Creates a topic with a name that no other test uses.</summary>
+    public async Task<string> CreateTopicAsync(int partitions = 1)
+    {
+        string name = Names.Unique("topic");
+        await Kafka.CreateTopicAsync(name, partitions);
+        return name;
+    }
+
+    public async ValueTask InitializeAsync() => Kafka = await TestKafka.StartAsync();
+
+    public ValueTask DisposeAsync() => Kafka.DisposeAsync();
+}

@@ -1,0 +1,127 @@
+using System.Text;
+using Compat.Platform;
+using Compat.Tools.Framework;
+
+namespace Compat.Tools.Tests;
+
+/// <summary>What a tool printed, and its exit code.</summary>
+public sealed record ToolResult(int ExitCode, string Out, string Error = "")
+{
+    public string FirstErrorLine => Error.Split('\n')[0];
+
+    /// <summary>Asserts exit code 0 and an empty stderr, and returns stdout.</summary>
+    public string Succeeded()
+    {
+        Assert.True(this is { ExitCode: 0, Error: "" }, ToString());
+        return Out;
+    }
+}
+
+/// <summary>One call of a tool in this process, with its own streams, variables and working directory. No host name resolves except localhost.</summary>
+public sealed class ToolCall : IDisposable
+{
+    private readonly Capture _out = new();
+    private readonly Capture _error = new();
+    private readonly CancellationTokenSource _interruption = new();
+    private readonly TemporaryDirectory _directory = new();
+    private readonly SocketChannelDialer _dialer = new(new SocketOptions(-1, -1, 0));
+
+    /// <summary>Standard input, unless <see cref="InputStream"/> is set.</summary>
+    public string Input { get; init; } = "";
+
+    public Stream? InputStream { get; init; }
+
+    public bool IsTerminal { get; init; }
+
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    public Dictionary<string, string> Variables { get; } = [];
+
+    /// <summary>Files to write into the working directory, by name.</summary>
+    public Dictionary<string, string> Files { get; } = [];
+
+    public string Directory => _directory.Path;
+
+    /// <summary>Standard output so far.</summary>
+    public string Out => Encoding.UTF8.GetString(_out.Bytes);
+
+    public byte[] OutBytes => _out.Bytes;
+
+    public string Error => Encoding.UTF8.GetString(_error.Bytes);
+
+    public static async Task<ToolResult> RunAsync(string tool, params string[] arguments)
+    {
+        using var call = new ToolCall();
+        return await call.StartAsync(tool, arguments);
+    }
+
+    /// <summary>Runs a tool of the list, such as "topics".</summary>
+    public Task<ToolResult> StartAsync(string tool, params string[] arguments) => StartAsync(context => ToolList.Find(tool)!.RunAsync(arguments, context));
+
+    public async Task<ToolResult> StartAsync(Func<ToolContext, Task<int>> run)
+    {
+        var files = new ToolFiles(Directory);
+        foreach ((string name, string text) in Files)
+        {
+            files.WriteText(name, text);
+        }
+
+        int exitCode = await run(new ToolContext
+        {
+            Input = InputStream ?? new MemoryStream(Encoding.UTF8.GetBytes(Input)),
+            Output = _out,
+            Error = _error,
+            InputIsTerminal = IsTerminal,
+            OutputIsTerminal = IsTerminal,
+            ErrorIsTerminal = IsTerminal,
+            Time = Time,
+            CreateRandom = () => new Random(),
+            Files = files,
+            Variable = Variables.GetValueOrDefault,
+            Dialer = _dialer,
+            ResolvesAsync = _ => Task.FromResult(false),
+            Version = "1.0.0",
+            Interrupted = _interruption.Token,
+        }).WaitAsync(Eventually.Patience);
+        return new ToolResult(exitCode, Out, Error);
+    }
+
+    /// <summary>Presses Ctrl+C.</summary>
+    public void Interrupt() => _interruption.Cancel();
+
+    /// <summary>Makes further writes to stdout fail, as after <c>| head</c>.</summary>
+    public void BreakPipe() => _out.IsBroken = true;
+
+    public void Dispose()
+    {
+        _interruption.Cancel();
+        _dialer.Dispose();
+        _directory.Dispose();
+    }
+
+    private sealed class Capture : MemoryStream
+    {
+        private readonly Lock _gate = new();
+
+        public bool IsBroken { get; set; }
+
+        public byte[] Bytes
+        {
+            get
+            {
+                lock (_gate)
+                {
+                    return ToArray();
+                }
+            }
+        }
+
+        public override void Write(ReadOnlySpan<byte> buffer)
+        {
+            lock (_gate)
+            {
+                base.Write(IsBroken ? throw new IOException("Broken pipe") : buffer);
+            }
+        }
+    }
+}
