@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using SocketOptions = Compat.Platform.SocketOptions;
 
 namespace Compat.Platform.Tests;
 

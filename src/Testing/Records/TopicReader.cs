@@ -1,7 +1,6 @@
 using Compat.Client.Peers;
 using Compat.Client.Reading;
 using Compat.Replication.Metadata;
-using Compat.Replication.Partitions;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Compat.Wire.Records;

@@ -2,7 +2,6 @@ using Compat.Brokers.Configuration;
 using Compat.Log.Configuration;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
-using Compat.Server.Tests.Transport;
 using Compat.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
 
