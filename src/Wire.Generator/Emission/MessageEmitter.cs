@@ -11,6 +11,7 @@ public static class MessageEmitter
         CodeWriter code = CodeWriter.Begin("Compat.Wire.Messages");
         List<MessageSchema> messages = [.. page.Messages.Where(message => message.Kind != MessageKind.Header)];
         messages.ForEach(message => EmitMessage(code, message));
+        FieldListEmitter.EmitReaders(code, page);
         if (page.Api is not null)
         {
             new RequestEmitter(code, page).Emit();
@@ -32,6 +33,7 @@ public static class MessageEmitter
         new ReadEmitter(code, context).Emit();
         code.Line();
         new WriteEmitter(code, context).Emit();
+        FieldListEmitter.Emit(code, context);
         foreach (StructSchema declared in message.Structs)
         {
             EmitStruct(code, message, declared);
@@ -51,6 +53,7 @@ public static class MessageEmitter
         new ReadEmitter(code, context).Emit();
         code.Line();
         new WriteEmitter(code, context).Emit();
+        FieldListEmitter.Emit(code, context);
         if (DefaultComparison.IsNeeded(message, declared))
         {
             code.Line();
@@ -137,8 +140,8 @@ public static class MessageEmitter
         {
             MessageKind.Request => $"{self}, IRequest, IRequest<{ResponseOf(message)}>",
             MessageKind.Response => $"{self}, IResponse",
-            MessageKind.Metadata => $"{self}, IMetadataRecord",
-            _ => self,
+            MessageKind.Metadata => $"{self}, IMetadataRecord, IStoredRecord",
+            _ => $"{self}, IStoredRecord",
         };
     }
 
