@@ -12,6 +12,7 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using System.Text.RegularExpressions;
 
 string root = Path.GetDirectoryName(Path.GetDirectoryName(ThisFile()))!;
 string output = Path.Combine(root, "artifacts", "release");
@@ -104,6 +105,10 @@ void Archive(string folder, string platform)
     string program = Path.Combine(folder, platform.StartsWith("win", StringComparison.Ordinal) ? "compat.exe" : "compat");
     string[] content = [program, Path.Combine(server, "THIRD-PARTY-NOTICES.txt"), Path.Combine(root, "LICENSE")];
     string path = Path.Combine(output, $"compat-{version}-{platform}");
+
+    // The program of another platform cannot run here, so the names of Kafka's tools come from the source.
+    string list = File.ReadAllText(Path.Combine(root, "src", "Tools", "ToolList.cs"));
+    string[] tools = [.. Regex.Matches(list, """(?m)^ +new\("([\w-]+)", (?!.*false)""").Select(match => match.Groups[1].Value)];
     if (platform.StartsWith("win", StringComparison.Ordinal))
     {
         File.Delete(path + ".zip");
@@ -115,6 +120,14 @@ void Archive(string folder, string platform)
             using Stream target = entry.Open();
             using FileStream source = File.OpenRead(file);
             source.CopyTo(target);
+        }
+
+        foreach (string tool in tools)
+        {
+            ZipArchiveEntry entry = zip.CreateEntry($"bin/kafka-{tool}.bat");
+            entry.LastWriteTime = time;
+            using StreamWriter script = new(entry.Open());
+            script.Write($"@\"%~dp0..\\compat.exe\" {tool} %*\r\n");
         }
 
         return;
@@ -132,5 +145,10 @@ void Archive(string folder, string platform)
             ModificationTime = time,
             Mode = (UnixFileMode)Convert.ToInt32(file == program ? "755" : "644", 8),
         });
+    }
+
+    foreach (string link in tools.SelectMany(tool => new[] { $"bin/kafka-{tool}", $"bin/kafka-{tool}.sh" }))
+    {
+        tar.WriteEntry(new UstarTarEntry(TarEntryType.SymbolicLink, link) { LinkName = "../compat", ModificationTime = time, Mode = (UnixFileMode)Convert.ToInt32("755", 8) });
     }
 }

@@ -10,8 +10,6 @@ internal sealed record CommandLine
     private const string Description = """
         A broker that speaks the Kafka protocol. Without options it is a single node on localhost:9092 that creates topics on demand.
         It keeps its data in $XDG_DATA_HOME/compat/data, or in ~/.local/share/compat/data if that variable is not set.
-
-        compat redrive TOPIC sends dead letters of share groups back to their topics; see compat redrive --help.
         """;
 
     public int? Port { get; private init; }
@@ -51,6 +49,7 @@ internal sealed record CommandLine
         Option<bool> version = command.AddFlag("--version", "print the version");
         if (Arguments.Parse(command, arguments, output, unknown => DescribeUnknown(unknown, arguments.Contains(secure.Name))) is not { } result)
         {
+            ToolProcess.ListTools(output);
             return null;
         }
 

@@ -5,6 +5,11 @@ namespace Compat.Server;
 /// <summary>The name that the program was called by.</summary>
 internal static class ProgramName
 {
+    /// <summary>The command that starts this program again.</summary>
+    public static string[] Command => Environment.ProcessPath is { } path && Path.GetFileNameWithoutExtension(path) == "dotnet"
+        ? [path, Path.Combine(AppContext.BaseDirectory, "compat.dll")]
+        : [Environment.ProcessPath ?? "compat"];
+
     /// <summary>The file name in argv[0]. .NET reports the target of a link instead, or compat.dll, so this asks the C library.</summary>
     public static string Read()
     {
@@ -13,13 +18,5 @@ internal static class ProgramName
             ? Marshal.PtrToStringUTF8(Marshal.ReadIntPtr(variable))
             : Environment.ProcessPath;
         return Path.GetFileName(path) ?? "";
-    }
-
-    /// <summary>"topics" for kafka-topics, kafka-topics.sh, kafka-topics.exe and kafka-topics.bat; null for a name without that prefix.</summary>
-    public static string? ToolOf(string fileName)
-    {
-        const string Prefix = "kafka-";
-        string name = fileName.ToLowerInvariant();
-        return name.StartsWith(Prefix, StringComparison.Ordinal) ? name[Prefix.Length..(Path.GetExtension(name) is ".sh" or ".exe" or ".bat" ? name.LastIndexOf('.') : name.Length)] : null;
     }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
@@ -17,18 +18,33 @@ internal static class ToolProcess
 
     /// <summary>Starts the tool that the program's name or its first argument selects; null if neither does.</summary>
     public static Task<int>? Start(string programName, string[] arguments) =>
-        (ProgramName.ToolOf(programName) is { } linked ? StartNamed(linked, arguments) : null)
-        ?? (arguments is [[not '-', ..] first, .. var rest] ? StartNamed(ProgramName.ToolOf(first) ?? first, rest) : null);
+        (programName.StartsWith("kafka-", StringComparison.OrdinalIgnoreCase) ? StartNamed(programName, arguments) : null)
+        ?? (arguments is [[not '-', ..] first, .. var rest] ? StartNamed(first, rest) : null);
+
+    /// <summary>Writes the tools' part of <c>compat --help</c>.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public static void ListTools(TextWriter output)
+    {
+        output.WriteLine("Tools (compat TOOL --help lists the options, and compat links DIRECTORY adds Kafka's names such as kafka-topics):");
+        IEnumerable<string[]> rows = ToolList.All().Select(tool => new[] { tool.Name, tool.Declare().Description.Split('\n')[0] })
+            .Append(["redrive", "Sends the dead letters of share groups back to their topics."]);
+        foreach (string[] row in rows.OrderBy(row => row[0], StringComparer.Ordinal))
+        {
+            output.WriteLine($"  {row[0],-26} {row[1]}");
+        }
+    }
 
     // Inlining would make every broker load the tools' assembly.
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static Task<int>? StartNamed(string name, string[] arguments) => ToolList.Find(name) is { } tool ? RunAsync(context => tool.RunAsync(arguments, context)) : null;
+    private static Task<int>? StartNamed(string name, string[] arguments) =>
+        ToolList.Find(ToolList.NameOfLink(name) ?? name) is { } tool ? RunAsync(context => tool.RunAsync(arguments, context)) : null;
 
     private static async Task<int> RunAsync(Func<ToolContext, Task<int>> run)
     {
         // Nothing here is disposed of, because an interrupted tool may still use it until the process ends.
         var interruption = new CancellationTokenSource();
         bool isTerminated = false;
+        string[]? brokerArguments = null;
         PosixSignalRegistration[] signals = [PosixSignalRegistration.Create(PosixSignal.SIGINT, Interrupt), PosixSignalRegistration.Create(PosixSignal.SIGTERM, Interrupt)];
         int exitCode = await run(new ToolContext
         {
@@ -45,10 +61,31 @@ internal static class ToolProcess
             Dialer = new SocketChannelDialer(new SocketOptions(-1, -1, 0)),
             ResolvesAsync = ResolvesAsync,
             Version = Broker.Version,
+            Program = ProgramName.Command,
+            StartBroker = StartBroker,
             Interrupted = interruption.Token,
         });
+        if (exitCode == 0 && brokerArguments is not null)
+        {
+            Array.ForEach(signals, signal => signal.Dispose());
+            return await BrokerProcess.RunAsync(brokerArguments, Console.Out, Console.Error);
+        }
+
         GC.KeepAlive(signals);
         return isTerminated ? TerminatedExitCode : exitCode;
+
+        void StartBroker(string[] arguments, string? log)
+        {
+            if (log is null)
+            {
+                brokerArguments = arguments;
+                return;
+            }
+
+            // The shell detaches the broker from this terminal and its signals.
+            using var shell = Process.Start("/bin/sh", ["-c", "nohup \"$@\" >\"$0\" 2>&1 </dev/null &", log, .. ProgramName.Command, .. arguments]);
+            shell.WaitForExit();
+        }
 
         void Interrupt(PosixSignalContext signal)
         {

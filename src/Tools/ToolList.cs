@@ -1,5 +1,7 @@
 using Compat.Tools.Framework;
+using Compat.Tools.Shell;
 using Compat.Tools.Topics;
+using Compat.Tools.Versions;
 
 namespace Compat.Tools;
 
@@ -16,7 +18,7 @@ public sealed record Tool(string Name, Func<Command> Declare, bool IsKafkaTool =
     public Task<int> RunAsync(IReadOnlyList<string> arguments, ToolContext context) => ToolRunner.RunAsync(Program, Declare(), arguments, context);
 }
 
-/// <summary>The one list of tools. Dispatch, help, links and completion follow from it.</summary>
+/// <summary>The one list of tools. Dispatch, help, links and completion follow from it. scripts/release.cs reads the names from its lines.</summary>
 public static class ToolList
 {
     /// <summary>All tools.</summary>
@@ -24,6 +26,14 @@ public static class ToolList
     [
         // Topics
         new("topics", TopicsTool.Declare),
+        new("get-offsets", GetOffsetsTool.Declare),
+
+        // Brokers, scripts and shells
+        new("broker-api-versions", BrokerApiVersionsTool.Declare),
+        new("server-start", ServerStartTool.Declare),
+        new("run-class", RunClassTool.Declare),
+        new("links", LinksTool.Declare, IsKafkaTool: false),
+        new("completion", CompletionTool.Declare, IsKafkaTool: false),
 
         // Consuming
 
@@ -38,4 +48,12 @@ public static class ToolList
 
     /// <summary>The tool with a name such as "topics"; null if there is none.</summary>
     public static Tool? Find(string name) => Array.Find(All(), tool => tool.Name == name);
+
+    /// <summary>"topics" for kafka-topics, kafka-topics.sh, kafka-topics.exe and kafka-topics.bat; null for a name without that prefix.</summary>
+    public static string? NameOfLink(string fileName)
+    {
+        const string Prefix = "kafka-";
+        string name = fileName.ToLowerInvariant();
+        return name.StartsWith(Prefix, StringComparison.Ordinal) ? name[Prefix.Length..(Path.GetExtension(name) is ".sh" or ".exe" or ".bat" ? name.LastIndexOf('.') : name.Length)] : null;
+    }
 }

@@ -35,6 +35,8 @@ public sealed class ToolCall : IDisposable
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    public IReadOnlyList<string> Program { get; init; } = ["compat"];
+
     public Dictionary<string, string> Variables { get; } = [];
 
     /// <summary>Files to write into the working directory, by name.</summary>
@@ -81,6 +83,7 @@ public sealed class ToolCall : IDisposable
             Dialer = _dialer,
             ResolvesAsync = _ => Task.FromResult(false),
             Version = "1.0.0",
+            Program = Program,
             Interrupted = _interruption.Token,
         }).WaitAsync(Eventually.Patience);
         return new ToolResult(exitCode, Out, Error);

@@ -42,6 +42,9 @@ public sealed class Command
     /// <summary>The words that belong to no option, as the help shows them, such as "TOPIC". <see cref="ParsedArguments.Words"/> has their values.</summary>
     public string? Words { get; init; }
 
+    /// <summary>Whether the first of <see cref="Words"/> ends the options, because the rest belongs to another tool.</summary>
+    public bool StopsAtFirstWord { get; init; }
+
     /// <summary>What <c>--version</c> prints; null refuses that option.</summary>
     public string? Version { get; init; }
 

@@ -67,16 +67,21 @@ public static class Connection
     /// <summary>A client that the run disposes of. It contacts a broker at its first request, and reports each cause of a failed connection once on stderr.</summary>
     /// <param name="run">The run.</param>
     /// <param name="properties">The settings; null for <see cref="ClientProperties"/>.</param>
-    /// <param name="failure">Kafka's message for settings that cannot be used, such as "Failed to construct kafka consumer".</param>
-    public static async Task<KafkaClient> ConnectAsync(this ToolRun run, Dictionary<string, string>? properties = null, string failure = "Failed to create new KafkaAdminClient")
+    /// <param name="failure">Kafka's message for settings that cannot be used, such as "Failed to construct kafka consumer"; null for the cause itself.</param>
+    public static async Task<KafkaClient> ConnectAsync(this ToolRun run, Dictionary<string, string>? properties = null, string? failure = "Failed to create new KafkaAdminClient")
     {
+        bool isFromUser = properties is null;
         properties = new(properties ?? run.ClientProperties());
         bool isController = properties.Remove(Controllers, out string? controllers);
         string key = isController ? Controllers : Servers;
         properties[Servers] = controllers ?? properties.GetValueOrDefault(Servers, "");
         var settings = new ClientSettings(properties);
-        settings.Choice("security.protocol", "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
-        if (await FindAddressProblemAsync(run, key, properties[Servers]) is { } problem)
+        if (settings.Text("security.protocol") is { } protocol && protocol.ToUpperInvariant() is not ("PLAINTEXT" or "SSL" or "SASL_PLAINTEXT" or "SASL_SSL"))
+        {
+            throw new FormatException($"Invalid value {protocol} for configuration security.protocol: String must be one of (case insensitive): PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL");
+        }
+
+        if (((isFromUser ? FindTimeoutProblem(settings) : null) ?? await FindAddressProblemAsync(run, key, properties[Servers])) is { } problem)
         {
             throw Unusable(problem);
         }
@@ -96,7 +101,7 @@ public static class Connection
         var directory = new ControllerDirectory(cluster);
         return Create(options with { Directory = directory, OnRetry = options.OnRetry + (_ => directory.TryNext()) });
 
-        ToolException Unusable(string cause) => new(failure, ToolException.Kafka) { Advice = $"Caused by: {ToolException.Config}: {cause}" };
+        ToolException Unusable(string cause) => failure is null ? new(cause, ToolException.Config) : new(failure, ToolException.Kafka) { Advice = $"Caused by: {ToolException.Config}: {cause}" };
 
         KafkaClient Create(ClientOptions chosen)
         {
@@ -107,7 +112,8 @@ public static class Connection
             }
             catch (FormatException e)
             {
-                throw Unusable(e.Message);
+                bool lacksLogin = e.Message.Contains("needs a login module", StringComparison.Ordinal) && !properties.ContainsKey("sasl.jaas.config");
+                throw Unusable(lacksLogin ? $"Could not find a 'KafkaClient' entry in the JAAS configuration. {e.Message}" : e.Message);
             }
         }
 
@@ -117,11 +123,17 @@ public static class Connection
             {
                 if (error.Error == ErrorCode.NetworkException && causes.Count < MaxWarnings && causes.Add(error.Message))
                 {
-                    run.Warn($"Connection could not be established. Node may not be available: {error.Message}");
+                    string node = error.Message.StartsWith("broker ", StringComparison.Ordinal) ? "a broker" : $"node -1 (/{properties[Servers]})";
+                    run.Warn($"Connection to {node} could not be established. Node may not be available. Cause: {error.Message}");
                 }
             }
         }
     }
+
+    private static string? FindTimeoutProblem(ClientSettings settings) =>
+        settings.Number("default.api.timeout.ms", int.MaxValue) < settings.Number("request.timeout.ms", (long)new ClientOptions().RequestTimeout.TotalMilliseconds)
+            ? "The specified value of default.api.timeout.ms must be no smaller than the value of request.timeout.ms."
+            : null;
 
     private static async Task<string?> FindAddressProblemAsync(ToolRun run, string key, string list)
     {

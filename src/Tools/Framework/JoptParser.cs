@@ -3,15 +3,15 @@ namespace Compat.Tools.Framework;
 /// <summary>Parses arguments with the syntax and the error messages of jopt-simple.</summary>
 internal static class JoptParser
 {
-    public static void Parse(ParsedArguments result)
+    public static void Parse(Command tool, ParsedArguments result)
     {
         IReadOnlyList<string> words = result.Raw;
         for (int i = 0; i < words.Count; i++)
         {
             string word = words[i];
-            if (word == "--")
+            if (word == "--" || (tool.StopsAtFirstWord && !IsOption(word)))
             {
-                result.Words.AddRange(words.Skip(i + 1));
+                result.Words.AddRange(words.Skip(word == "--" ? i + 1 : i));
                 return;
             }
 

@@ -44,6 +44,12 @@ public sealed record ToolContext
     /// <summary>The version of this program.</summary>
     public required string Version { get; init; }
 
+    /// <summary>The command that starts this program: its path, or that of <c>dotnet</c> and of its assembly.</summary>
+    public IReadOnlyList<string> Program { get; init; } = ["compat"];
+
+    /// <summary>Starts a broker with the given arguments: in the background with its log in the given file, or without a file in this process once the tool has ended.</summary>
+    public Action<string[], string?>? StartBroker { get; init; }
+
     /// <summary>Signals Ctrl+C.</summary>
     public CancellationToken Interrupted { get; init; }
 }

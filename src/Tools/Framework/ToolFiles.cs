@@ -57,18 +57,28 @@ public sealed class ToolFiles(string workingDirectory = "")
     /// <summary>Writes or replaces a file, and creates its directory.</summary>
     public void WriteText(string path, string text) => File.WriteAllBytes(WithDirectory(path), Encoding.UTF8.GetBytes(text));
 
+    /// <summary>Lets everybody run a file, where the system has such a permission.</summary>
+    public void MakeExecutable(string path)
+    {
+        if (!OperatingSystem.IsWindows())
+        {
+            File.SetUnixFileMode(FullPath(path), File.GetUnixFileMode(FullPath(path)) | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute);
+        }
+    }
+
     /// <summary>The target of a symbolic link; null for anything else.</summary>
     public string? LinkTarget(string path) => new FileInfo(FullPath(path)).LinkTarget;
 
-    /// <summary>Creates a symbolic link and its directory. It replaces an existing link, but no other file.</summary>
-    public void Link(string path, string target)
+    /// <summary>Creates a symbolic link and its directory.</summary>
+    public void Link(string path, string target) => File.CreateSymbolicLink(WithDirectory(path), target);
+
+    /// <summary>Deletes a file or a link, if it exists.</summary>
+    public void Delete(string path)
     {
-        if (LinkTarget(path) is not null)
+        if (Exists(path) || LinkTarget(path) is not null)
         {
             File.Delete(FullPath(path));
         }
-
-        File.CreateSymbolicLink(WithDirectory(path), target);
     }
 
     private string WithDirectory(string path)

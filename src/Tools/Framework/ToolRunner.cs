@@ -54,7 +54,7 @@ public static class ToolRunner
         bool isJopt = tool.Dialect == Dialect.Jopt;
         if (isJopt)
         {
-            JoptParser.Parse(arguments);
+            JoptParser.Parse(tool, arguments);
         }
         else
         {
@@ -125,7 +125,7 @@ public static class ToolRunner
 
         run.Error.Flush();
         exitCode = run.StandardOutput.Flush() || exitCode != 0 ? exitCode : run.LenientExitCode;
-        foreach (KafkaClient client in run.Clients)
+        foreach (KafkaClient client in run.Clients.ToArray())
         {
             await client.DisposeAsync();
         }

@@ -42,6 +42,7 @@ internal static class TopicsTool
             Option.Removed("force", "leave it out"),
             Option.Removed("disable-rack-aware", "leave it out"),
         ],
+        OnFailure = Report,
     };
 
     private static async Task<int> RunAsync(ToolRun run)
@@ -49,21 +50,26 @@ internal static class TopicsTool
         ParsedArguments arguments = run.Arguments;
         Check(run);
         KafkaClient client = await run.ConnectAsync();
-        try
+        run.Call = arguments.Has("create") ? "createTopics" : "listTopics";
+        await (arguments.Has("create") ? CreateAsync(run, client)
+            : arguments.Has("list") ? ListAsync(run, client)
+            : arguments.Has("describe") ? TopicDescriptions.PrintAsync(run, client, await SelectAsync(run, client))
+            : arguments.Has("alter") ? AlterAsync(run, client)
+            : DeleteAsync(run, client));
+        return 0;
+    }
+
+    private static int Report(ToolRun run, ToolException failure)
+    {
+        // Kafka prints its line on stdout only once it has a client.
+        if (run.Call is null)
         {
-            await (arguments.Has("create") ? CreateAsync(run, client)
-                : arguments.Has("list") ? ListAsync(run, client)
-                : arguments.Has("describe") ? TopicDescriptions.PrintAsync(run, client, await SelectAsync(run, client))
-                : arguments.Has("alter") ? AlterAsync(run, client)
-                : DeleteAsync(run, client));
-            return 0;
+            return run.Fail(failure);
         }
-        catch (Exception e) when (ToolException.From(e, run.Call) is { } failure)
-        {
-            // Only failures after this point have Kafka's line on stdout.
-            run.Out.WriteLine($"Error while executing topic command : {failure.Message}");
-            throw;
-        }
+
+        run.Out.WriteLine($"Error while executing topic command : {failure.Message}");
+        run.LogError(failure.WithClass);
+        return 1;
     }
 
     private static void Check(ToolRun run)
@@ -153,11 +159,11 @@ internal static class TopicsTool
             Assignments = [.. assignment.Select((brokers, index) => new CreateTopicsRequest.CreatableReplicaAssignment { PartitionIndex = index, BrokerIds = brokers })],
             Configs = [.. settings.Select(setting => new CreateTopicsRequest.CreatableTopicConfig { Name = setting.Key, Value = setting.Value })],
         };
-        run.Call = "createTopics";
         CreateTopicsResponse response = await client.SendAsync(Destination.Controller, new CreateTopicsRequest { Topics = [topic], TimeoutMs = TimeoutMsOf(client) });
         foreach (CreateTopicsResponse.CreatableTopicResult result in response.Topics.Where(each => each.ErrorCode != ErrorCode.TopicAlreadyExists || !arguments.Has("if-not-exists")))
         {
             ToolException.ThrowIfError(result.ErrorCode, result.ErrorMessage);
+            await WaitUntilVisibleAsync(client, [name], created => created.Error != ErrorCode.UnknownTopicOrPartition);
             run.Print($"Created topic {name}.", new() { ["topic"] = name });
         }
     }
@@ -194,6 +200,7 @@ internal static class TopicsTool
         if (request.Topics.Count > 0)
         {
             (await client.SendAsync(Destination.Controller, request)).Results.ForEach(result => ToolException.ThrowIfError(result.ErrorCode, result.ErrorMessage));
+            await WaitUntilVisibleAsync(client, request.Topics.ConvertAll(topic => topic.Name), topic => topic.Partitions.Count >= count);
         }
     }
 
@@ -204,6 +211,24 @@ internal static class TopicsTool
         if (names.Count > 0)
         {
             (await client.DeleteTopicsAsync(names)).ForEach(result => ToolException.ThrowIfError(result.ErrorCode, result.ErrorMessage));
+            await WaitUntilVisibleAsync(client, names, topic => topic.Error != ErrorCode.None);
+        }
+    }
+
+    /// <summary>Brokers learn of a change after the controller. A script's next command starts within milliseconds, and should see the change.</summary>
+    private static async Task WaitUntilVisibleAsync(KafkaClient client, List<string> names, Predicate<TopicMetadata> isChanged)
+    {
+        const int Attempts = 50, PauseMs = 10;
+        try
+        {
+            for (int attempt = 0; attempt < Attempts && !(await client.RefreshOnceAsync(names, create: false)).TrueForAll(isChanged); attempt++)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(PauseMs), client.Time);
+            }
+        }
+        catch (KafkaException)
+        {
+            // The change itself has succeeded.
         }
     }
 
@@ -214,7 +239,6 @@ internal static class TopicsTool
         Uuid id = arguments.Has("describe") && arguments.Text("topic-id") is { } text ? ParseId(text) : Uuid.Zero;
         string? name = id == Uuid.Zero ? arguments.Text("topic") : null;
         Regex? filter = name is null ? null : JavaText.TopicFilter(name);
-        run.Call = "listTopics";
         List<TopicMetadata> topics = await client.DescribeTopicsAsync(null);
         topics.RemoveAll(topic => (id != Uuid.Zero && topic.Id != id) || filter?.IsMatch(topic.Name) == false || (topic.IsInternal && arguments.Has("exclude-internal")));
         topics.Sort((one, other) => string.CompareOrdinal(one.Name, other.Name));
