@@ -1,3 +1,4 @@
+using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -113,7 +114,11 @@ internal sealed class AssignedMember
     private void Follow(ConsumerGroupHeartbeatResponse response, TimeSpan sent)
     {
         (_epoch, _tellsAll) = (response.MemberEpoch, false);
-        IsMemberUntil = sent + TimeSpan.FromMilliseconds(TimeoutMs);
+        if (!HasUnderReplicatedCoordinator())
+        {
+            IsMemberUntil = sent + TimeSpan.FromMilliseconds(TimeoutMs);
+        }
+
         int[]? assigned = response.Assignment?.TopicPartitions.SelectMany(topic => topic.Partitions).ToArray();
         if (assigned is null)
         {
@@ -134,6 +139,11 @@ internal sealed class AssignedMember
             _tellsAll = true;
         }
     }
+
+    // Below min.insync.replicas a coordinator still answers heartbeats, but its answer does not extend the session for certain. An earlier
+    // leader stays eligible, and may return with a log in which it has already removed the member.
+    private bool HasUnderReplicatedCoordinator() => _context.Brokers.SelectMany(broker => broker.Ready?.Parts.Partitions.All ?? [])
+        .Any(partition => partition is { TopicPartition.Topic: TopicName.ConsumerOffsets, IsLeader: true, HasEnoughInSync: false });
 
     private void GiveUp(int partition)
     {
