@@ -8,10 +8,10 @@ namespace Compat.Tools.Framework;
 public static class JavaText
 {
     /// <summary><c>Double.toString</c>: 1024.0, 12.5, 2.0E7.</summary>
-    public static string Of(double number) => double.IsFinite(number) ? OfShortest(number.ToString("R", CultureInfo.InvariantCulture)) : OfSpecial(number);
+    public static string Of(double number) => double.IsFinite(number) ? OfShortest(DigitsOf(number)) : OfSpecial(number);
 
     /// <summary><c>Float.toString</c>.</summary>
-    public static string Of(float number) => float.IsFinite(number) ? OfShortest(number.ToString("R", CultureInfo.InvariantCulture)) : OfSpecial(number);
+    public static string Of(float number) => float.IsFinite(number) ? OfShortest(DigitsOf(number)) : OfSpecial(number);
 
     /// <summary><c>%.2f</c> and the like, which round a half up.</summary>
     public static string Fixed(double number, int decimals) => !double.IsFinite(number) ? OfSpecial(number)
@@ -77,6 +77,10 @@ public static class JavaText
     private static ToolException NotANumber(string text) => new($"For input string: \"{text}\"", "java.lang.NumberFormatException");
 
     private static string OfSpecial(double number) => double.IsNaN(number) ? "NaN" : number > 0 ? "Infinity" : "-Infinity";
+
+    /// <summary>Java chooses the closest of at least two digits, which matters for the smallest numbers: 1.4E-45 instead of 1.0E-45.</summary>
+    private static string DigitsOf(IFormattable number) =>
+        number.ToString("R", CultureInfo.InvariantCulture) is var text && text.TrimStart('-') is [_, 'E', ..] ? number.ToString("E1", CultureInfo.InvariantCulture) : text;
 
     /// <summary>Rewrites .NET's shortest digits. Java uses an exponent below 0.001 and from ten million on.</summary>
     private static string OfShortest(string text)
