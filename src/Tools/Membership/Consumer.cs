@@ -1,0 +1,198 @@
+using Compat.Client.Admin;
+using Compat.Client.Cluster;
+using Compat.Client.Reading;
+using Compat.Tools.Framework;
+using Compat.Wire;
+
+namespace Compat.Tools.Membership;
+
+/// <summary>Reads the partitions that a <see cref="Member"/> owns. It commits only the offsets that its caller has passed to <see cref="Advance"/>.</summary>
+internal sealed class Consumer(KafkaClient client, ConsumerOptions options, Member member)
+{
+    private readonly PartitionReader _reader = new(client, options.Reader);
+    private readonly Dictionary<TopicPartition, long> _uncommitted = [];
+    private HashSet<TopicPartition> _owned = [];
+    private long _committedAt = client.Time.GetTimestamp();
+
+    /// <summary>Replaces the committed offsets and <c>auto.offset.reset</c> as the start of each partition.</summary>
+    public Func<TopicPartition, long>? StartOf { get; init; }
+
+    /// <summary>Receives the partitions that each rebalance has added.</summary>
+    public Action<List<TopicPartition>>? OnAssigned { get; set; }
+
+    public Action<List<TopicPartition>>? OnRevoked { get; set; }
+
+    public static Member MemberFor(KafkaClient client, ConsumerOptions options, Subscription subscription, Random random) =>
+        options.GroupId is null ? new SoleMember(client, options, subscription)
+        : options.UsesConsumerProtocol ? new HeartbeatMember(client, options, subscription, Uuid.Create(random), isShare: false)
+        : new ClassicMember(client, options, subscription);
+
+    /// <summary>Waits for the next records, which are valid until the next call.</summary>
+    /// <exception cref="KafkaException">A fatal error. Temporary errors are retried without a limit.</exception>
+    public async Task<FetchedRecords> ReadAsync(CancellationToken cancellation)
+    {
+        while (true)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            try
+            {
+                await member.ApplyChangeAsync(assignment => ApplyAsync(assignment, cancellation));
+                if (client.Time.GetElapsedTime(_committedAt) >= options.AutoCommitInterval)
+                {
+                    await AutoCommitAsync(cancellation);
+                }
+
+                using var wake = CancellationTokenSource.CreateLinkedTokenSource(cancellation, member.Changed);
+                if (_owned.Count == 0)
+                {
+                    await Task.Delay(Timeout.InfiniteTimeSpan, client.Time, wake.Token);
+                }
+
+                FetchedRecords records = await _reader.ReadAsync(wake.Token);
+                if (records.Batches.Count > 0)
+                {
+                    return records;
+                }
+
+                Advance(records.Partition, records.NextOffset);
+            }
+            catch (Exception e) when (e is OperationCanceledException || (e is KafkaException failure && failure.Error.IsRetriable()))
+            {
+                // The assignment has changed, or an outage has outlasted the client's deadline.
+            }
+        }
+    }
+
+    /// <summary>Notes that everything before an offset has been processed.</summary>
+    public void Advance(TopicPartition partition, long nextOffset) => _uncommitted[partition] = nextOffset;
+
+    public async Task CommitAsync(IReadOnlyDictionary<TopicPartition, long> offsets, CancellationToken cancellation)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                await client.CommitOffsetsAsync(options.GroupId!, offsets, member.Id, member.Epoch, cancellation);
+                return;
+            }
+            catch (KafkaException e) when (e.Error == ErrorCode.StaleMemberEpoch && attempt < 5)
+            {
+                // A heartbeat that raises the epoch is under way.
+                await Task.Delay(client.Options.Backoff.After(attempt), client.Time, cancellation);
+            }
+        }
+    }
+
+    /// <summary>Commits and leaves the group, or gives up after a time.</summary>
+    public async Task CloseAsync(TimeSpan limit)
+    {
+        using var deadline = new CancellationTokenSource(limit, client.Time);
+        try
+        {
+            try
+            {
+                await ApplyAsync(new Assignment([], IsInterim: true), deadline.Token);
+            }
+            finally
+            {
+                await member.CloseAsync(deadline.Token);
+            }
+        }
+        catch (Exception e) when (e is KafkaException or OperationCanceledException)
+        {
+            options.Warn($"Leaving group {options.GroupId} failed, so the last offsets may not be committed: {(e is KafkaException ? e.Message : "timed out")}");
+        }
+
+        await _reader.DisposeAsync();
+    }
+
+    private static List<TopicPartition> Sorted(IEnumerable<TopicPartition> partitions)
+    {
+        List<TopicPartition> sorted = [.. partitions];
+        sorted.Sort((a, b) => a.Topic == b.Topic ? a.Partition.CompareTo(b.Partition) : string.CompareOrdinal(a.Topic, b.Topic));
+        return sorted;
+    }
+
+    private async Task AutoCommitAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            if (options is { GroupId: not null, AutoCommit: true } && _uncommitted.Count > 0)
+            {
+                await CommitAsync(_uncommitted, cancellation);
+                _uncommitted.Clear();
+            }
+        }
+        catch (KafkaException e)
+        {
+            options.Warn($"The offsets were not committed: {e.Message}");
+        }
+
+        _committedAt = client.Time.GetTimestamp();
+    }
+
+    /// <summary>Can be repeated after a failure.</summary>
+    private async Task ApplyAsync(Assignment assignment, CancellationToken cancellation)
+    {
+        if (Sorted(_owned.Where(partition => !assignment.Partitions.Contains(partition))) is { Count: > 0 } revoked)
+        {
+            if (!assignment.IsLost)
+            {
+                await AutoCommitAsync(cancellation);
+            }
+
+            foreach (TopicPartition partition in revoked)
+            {
+                _owned.Remove(partition);
+                _uncommitted.Remove(partition);
+                _reader.Unassign(partition);
+            }
+
+            OnRevoked?.Invoke(revoked);
+        }
+
+        if (assignment.IsInterim)
+        {
+            return;
+        }
+
+        List<TopicPartition> added = Sorted(assignment.Partitions.Where(partition => !_owned.Contains(partition)));
+        Dictionary<TopicPartition, long> starts = await StartsAsync(added, cancellation);
+        _owned = [.. assignment.Partitions];
+        OnAssigned?.Invoke(added);
+        if (added.FindAll(partition => !starts.ContainsKey(partition)) is { Count: > 0 } undefined)
+        {
+            throw new ToolException(
+                $"Undefined offset with no reset policy for partitions: [{string.Join(", ", undefined)}]", "org.apache.kafka.clients.consumer.NoOffsetForPartitionException");
+        }
+
+        added.ForEach(partition => _reader.Assign(partition, starts[partition]));
+    }
+
+    private async Task<Dictionary<TopicPartition, long>> StartsAsync(List<TopicPartition> partitions, CancellationToken cancellation)
+    {
+        if (StartOf is not null)
+        {
+            return partitions.ToDictionary(partition => partition, StartOf);
+        }
+
+        Dictionary<TopicPartition, long> starts = options.GroupId is null || partitions.Count == 0 ? [] : await client.CommittedOffsetsAsync(options.GroupId, cancellation);
+        List<TopicPartition> open = partitions.FindAll(partition => !starts.ContainsKey(partition));
+        if (open.Count == 0 || options.Reader.ResetTo is not { } start)
+        {
+            return starts;
+        }
+
+        open.ForEach(partition => starts[partition] = start);
+        if (options.GroupId is not null)
+        {
+            // The start is committed even if no record follows. Otherwise the group's next member would skip what arrives in between.
+            foreach (var result in (await client.ListOffsetsAsync(open, start, options.Reader.ReadCommitted, cancellation)).Values.Where(result => result.Error == ErrorCode.None))
+            {
+                Advance(result.Partition, starts[result.Partition] = result.Value!.Offset);
+            }
+        }
+
+        return starts;
+    }
+}
