@@ -1,4 +1,6 @@
+using Compat.Tools.Consuming;
 using Compat.Tools.Framework;
+using Compat.Tools.Reading;
 using Compat.Tools.Shell;
 using Compat.Tools.Topics;
 using Compat.Tools.Versions;
@@ -36,6 +38,14 @@ public static class ToolList
         new("completion", CompletionTool.Declare, IsKafkaTool: false),
 
         // Consuming
+        new("console-consumer", ConsoleConsumerTool.Declare),
+        new("read", ReadTool.Declare, IsKafkaTool: false),
+        new("console-share-consumer", ConsoleShareConsumerTool.Declare),
+        new("consumer-perf-test", ConsumerPerfTestTool.Declare),
+        new("share-consumer-perf-test", ShareConsumerPerfTestTool.Declare),
+        new("verifiable-consumer", VerifiableConsumerTool.Declare),
+        new("verifiable-share-consumer", VerifiableShareConsumerTool.Declare),
+        new("e2e-latency", EndToEndLatencyTool.Declare),
 
         // Producing
 

@@ -1,0 +1,45 @@
+using Compat.Tools.Framework;
+using Compat.Wire.Records;
+
+namespace Compat.Tools.Formatting;
+
+/// <summary>The console consumers' formatters, by the names of Kafka's classes.</summary>
+internal static class Formatters
+{
+    public const string Default = Package + "DefaultMessageFormatter";
+
+    private const string Package = "org.apache.kafka.tools.consumer.";
+
+    /// <summary>The names without their package.</summary>
+    public static string[] Names() =>
+    [
+        "DefaultMessageFormatter", "LoggingMessageFormatter", "NoOpMessageFormatter", "OffsetsMessageFormatter", "GroupMetadataMessageFormatter",
+        "TransactionLogMessageFormatter", "ShareGroupMessageFormatter", "group.share.ShareGroupStateMessageFormatter",
+    ];
+
+    /// <summary>Null for an unknown class.</summary>
+    public static RecordFormatter? Create(string className, IReadOnlyDictionary<string, string> properties, Action<string> warn) => className switch
+    {
+        // The second one also logs each record, at a level that Kafka's tools do not show.
+        Default or Package + "LoggingMessageFormatter" => new ColumnFormatter(properties, warn),
+        Package + "NoOpMessageFormatter" => new SilentFormatter(),
+        Package + "OffsetsMessageFormatter" => new CoordinatorFormatter(CoordinatorFormatter.Offsets),
+        Package + "GroupMetadataMessageFormatter" => new CoordinatorFormatter(CoordinatorFormatter.ClassicGroups),
+        Package + "TransactionLogMessageFormatter" => new CoordinatorFormatter(CoordinatorFormatter.Transactions),
+        Package + "ShareGroupMessageFormatter" => new CoordinatorFormatter(CoordinatorFormatter.ShareGroups),
+        Package + "group.share.ShareGroupStateMessageFormatter" => new CoordinatorFormatter(CoordinatorFormatter.ShareState),
+        _ => null,
+    };
+
+    /// <summary>What to write instead of an unknown class, which is often a name from before Kafka 4.0.</summary>
+    public static string AdviceFor(string className) => Array.Find(Names(), name => name.Split('.')[^1] == className.Split('.', '$')[^1]) is { } current
+        ? $"Use --formatter {Package}{current} instead."
+        : $"Java classes cannot be loaded. The formatters in {Package[..^1]} are built in: {string.Join(", ", Names())}.";
+
+    private sealed class SilentFormatter : RecordFormatter
+    {
+        public override void Write(in Record record, RecordOrigin origin, OutputWriter output)
+        {
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Unicode;
+using Compat.Tools.Framework;
+using Compat.Wire.Records;
+
+namespace Compat.Tools.Formatting;
+
+/// <summary>One line per record with time, position, key, value and headers. Control characters are escaped in a pipe too, so a record stays one line.</summary>
+/// <param name="isColoured">Whether to write ANSI colours.</param>
+internal sealed class ReadableFormatter(bool isColoured) : RecordFormatter
+{
+    private const long LastMillisecond = 253_402_300_799_999;
+
+    private static ReadOnlySpan<byte> Dim => "\e[2m"u8;
+
+    private static ReadOnlySpan<byte> Plain => "\e[0m"u8;
+
+    /// <summary>Writes ISO 8601 in UTC, or the number if it is no time.</summary>
+    public static void WriteTime(long timestamp, OutputWriter output)
+    {
+        if (timestamp is < 0 or > LastMillisecond)
+        {
+            output.Write(timestamp);
+            return;
+        }
+
+        // The round-trip format has a fast path, and starts with the wanted digits.
+        DateTime.UnixEpoch.AddTicks(timestamp * TimeSpan.TicksPerMillisecond).TryFormat(output.GetSpan(40), out _, "O", CultureInfo.InvariantCulture);
+        output.Advance("2026-01-01T00:00:00.000".Length);
+        output.WriteRaw("Z"u8);
+    }
+
+    public override void Write(in Record record, RecordOrigin origin, OutputWriter output)
+    {
+        Colour(Dim, output);
+        WriteTime(record.Timestamp, output);
+        output.WriteRaw("\t"u8);
+        output.Write(origin.Partition.Partition);
+        output.WriteRaw("@"u8);
+        output.Write(record.Offset);
+        Colour(Plain, output);
+        output.WriteRaw("\t"u8);
+        WriteField(record.Key, record.IsKeyNull, "\e[36m"u8, output);
+        output.WriteRaw("\t"u8);
+        WriteField(record.Value, record.IsValueNull, default, output);
+        ReadOnlySpan<byte> separator = "\t"u8;
+        foreach (RecordHeaderView header in record.Headers)
+        {
+            output.WriteRaw(separator);
+            WriteField(header.Key, isNull: false, "\e[33m"u8, output);
+            output.WriteRaw("="u8);
+            WriteField(header.Value, header.IsValueNull, default, output);
+            separator = ", "u8;
+        }
+
+        output.WriteRaw("\n"u8);
+    }
+
+    private void WriteField(ReadOnlySpan<byte> bytes, bool isNull, ReadOnlySpan<byte> colour, OutputWriter output)
+    {
+        Colour(isNull ? Dim : colour, output);
+        if (!bytes.ContainsAnyExceptInRange((byte)' ', (byte)'~'))
+        {
+            output.WriteRaw(isNull ? "null"u8 : bytes);
+        }
+        else if (Utf8.IsValid(bytes))
+        {
+            output.Write(OutputWriter.Escape(Encoding.UTF8.GetString(bytes)));
+        }
+        else
+        {
+            Deserializers.WriteBytes(bytes, output);
+        }
+
+        Colour(isNull || !colour.IsEmpty ? Plain : default, output);
+    }
+
+    private void Colour(ReadOnlySpan<byte> code, OutputWriter output) => output.WriteRaw(isColoured ? code : default);
+}

@@ -1,0 +1,153 @@
+using System.Globalization;
+using Compat.Client.Admin;
+using Compat.Client.Cluster;
+using Compat.Client.Reading;
+using Compat.Tools.Formatting;
+using Compat.Tools.Framework;
+using Compat.Tools.Membership;
+using Compat.Wire;
+using Compat.Wire.Records;
+
+namespace Compat.Tools.Reading;
+
+/// <summary>compat read: prints a topic without a group, and never changes the cluster.</summary>
+internal static class ReadTool
+{
+    public static Command Declare() => new(
+        Dialect.Jopt,
+        "Prints the records of a topic, up to its current end.\nEach line has the time in UTC, PARTITION@OFFSET, the key, the value and the headers, separated by tabs.",
+        RunAsync)
+    {
+        Words = "TOPIC",
+        HelpExitCode = 0,
+        Version = null,
+        OnFailure = ReportFailure,
+        Options =
+        [
+            Option.Value("last", "N", "only the newest N records").Short('n'),
+            Option.Flag("follow", "wait for new records at the end").Short('f'),
+            Option.Value("since", "TIME", "start at a time: an age such as 90s, 15m, 2h or 7d, 2026-01-31T12:00 (UTC unless it has an offset), or milliseconds since 1970"),
+            Option.Value("until", "TIME", "end before a time").Excludes("follow"),
+            Option.Value("partition", "N", "only this partition").Short('p'),
+            Option.Value("offset", "N", "start at this offset").Short('o').Excludes("since"),
+            Option.Value("max-messages", "N", "exit after this many records"),
+            Option.Value(
+                "format",
+                "TEXT",
+                @"a format such as '%k %s\n': %t topic, %p partition, %o offset, %k key, %s value, %K and %S their sizes, %h headers, %T timestamp, %d time").Excludes("output"),
+            Option.Value("output", "FORMAT", "text (default), or json for one object per line").Suggests("text", "json"),
+            Option.Value("isolation-level", "LEVEL", "read_committed hides open and aborted transactions; default: read_uncommitted").Suggests("read_committed", "read_uncommitted"),
+            Option.Value("bootstrap-server", "HOST:PORT", "brokers to connect to, separated by commas; default: localhost:9092").Short('b'),
+            Connection.CommandConfig(),
+            Connection.CommandProperty(),
+        ],
+    };
+
+    private static int ReportFailure(ToolRun run, ToolException error)
+    {
+        run.Error.WriteLine($"compat read: {error.Message}");
+        return 1;
+    }
+
+    private static async Task<int> RunAsync(ToolRun run)
+    {
+        ParsedArguments arguments = run.Arguments;
+        string name = arguments.Words is [var word] ? word : throw new UsageException("Name exactly one topic, as in: compat read orders");
+        var printer = new ReadPrinter(run.Out, FormatterOf(run), CountOf(arguments, "max-messages") ?? long.MaxValue);
+        (long? since, long? until) = (TimeOf(run, "since"), TimeOf(run, "until"));
+        (long? last, long? offset, int? partition) = (CountOf(arguments, "last"), CountOf(arguments, "offset"), arguments.Int("partition"));
+
+        Dictionary<string, string> properties = PropertiesOf(run);
+        var options = new ConsumerOptions(new ClientSettings(properties), run.Warn);
+        KafkaClient client = await run.ConnectAsync(properties, "the client settings cannot be used");
+        await client.ConnectAsync(run.Interrupted);
+        var ranges = new TopicRanges(client, options.Reader, run.Interrupted);
+        await ranges.SelectAsync(await PartitionsAsync(client, name, partition), since, until, offset);
+        if (last is { } count)
+        {
+            await ranges.KeepLastAsync(count);
+        }
+
+        printer.SortsByTime = ranges.AreFewAndMixed;
+        await ranges.ScanAsync(printer.Print);
+        printer.Flush();
+        printer.SortsByTime = false;
+        if (arguments.Has("follow"))
+        {
+            var consumer = new Consumer(client, options, new SoleMember(client, options, new Subscription(name), partition)) { StartOf = ranges.EndOf };
+            await FollowAsync(run, consumer, printer);
+        }
+
+        return 0;
+    }
+
+    private static async Task FollowAsync(ToolRun run, Consumer consumer, ReadPrinter printer)
+    {
+        try
+        {
+            while (!printer.IsDone)
+            {
+                FetchedRecords records = await consumer.ReadAsync(run.Interrupted);
+                foreach (Record record in records)
+                {
+                    printer.Print(record, records);
+                }
+
+                printer.Flush();
+            }
+        }
+        finally
+        {
+            await consumer.CloseAsync(TimeSpan.FromSeconds(1));
+        }
+    }
+
+    private static Dictionary<string, string> PropertiesOf(ToolRun run)
+    {
+        Dictionary<string, string> properties = run.ClientProperties();
+        properties.TryAdd("bootstrap.servers", "localhost:9092");
+        properties.TryAdd("client.id", "compat-read");
+        properties["isolation.level"] = run.Arguments.Text("isolation-level") ?? properties.GetValueOrDefault("isolation.level", "read_uncommitted");
+
+        // A settings file may belong to an application, whose group this command must not touch.
+        properties.Remove("group.id");
+        (properties["auto.offset.reset"], properties["allow.auto.create.topics"]) = ("earliest", "false");
+        return properties;
+    }
+
+    private static async Task<List<TopicPartition>> PartitionsAsync(KafkaClient client, string name, int? partition)
+    {
+        TopicMetadata topic = await client.FindTopicAsync(name) ?? throw new ToolException($"topic {name} does not exist") { Advice = "compat look lists the topics." };
+        return partition is not { } only ? [.. Subscription.PartitionsOf(topic)]
+            : topic.Has(only) ? [new TopicPartition(name, only)]
+            : throw new ToolException($"topic {name} has no partition {only}; its last one is {topic.Partitions.Count - 1}");
+    }
+
+    private static RecordFormatter FormatterOf(ToolRun run) => (run.Arguments.Text("format"), run.Arguments.Text("output")) switch
+    {
+        ({ } format, _) => new TemplateFormatter(format),
+        (_, "json") => new JsonFormatter(),
+        (_, null or "text") => new ReadableFormatter(run.Out.IsTerminal && string.IsNullOrEmpty(run.Context.Variable("NO_COLOR")) && run.Context.Variable("TERM") != "dumb"),
+        (_, var other) => throw new UsageException($"--output is text or json, not {other}"),
+    };
+
+    private static long? CountOf(ParsedArguments arguments, string option) =>
+        arguments.Text(option) is not { } text ? null : JavaText.TryParse(text, min: 0) ?? throw new UsageException($"--{option} needs a whole number from 0 on, not {text}");
+
+    private static long? TimeOf(ToolRun run, string option)
+    {
+        if (run.Arguments.Text(option) is not { } text)
+        {
+            return null;
+        }
+
+        long unit = text is [.., var suffix] ? suffix switch { 's' => 1_000, 'm' => 60_000, 'h' => 3_600_000, 'd' => 86_400_000, _ => 0 } : 0;
+        long time = JavaText.TryParse(text, min: 0) ?? (
+            unit > 0 && JavaText.TryParse(text[..^1], 0, int.MaxValue) is { } age ? run.Time.GetUtcNow().ToUnixTimeMilliseconds() - (age * unit)
+            : text is [_, _, _, _, '-', ..] && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset date) ? date.ToUnixTimeMilliseconds()
+            : throw new UsageException($"--{option} needs an age such as 15m, a time such as 2026-01-31T12:00, or milliseconds since 1970, not {text}"));
+
+        // Negative timestamps have special meanings in ListOffsets.
+        return Math.Max(time, 0);
+    }
+}

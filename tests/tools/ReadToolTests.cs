@@ -1,0 +1,90 @@
+namespace Compat.Tools.Tests;
+
+public sealed class ReadToolTests(SharedKafka shared)
+{
+    [Theory]
+    [InlineData("", "abcde")]
+    [InlineData("--last 3", "cde")]
+    [InlineData("--last 0", "")]
+    [InlineData("--last 99 --max-messages 2", "ab")]
+    [InlineData("-p 0 -n 2", "de")]
+    [InlineData("--partition 0 --offset 1", "de")]
+    [InlineData("--offset 99", "")]
+    [InlineData("--since 2000 --until 1970-01-01T00:00:04", "bc")]
+    [InlineData("--until 4000 --last 1", "c")]
+    [InlineData("--since 1h", "")]
+    public async Task Records_are_selected_and_merged_by_time(string arguments, string expected)
+    {
+        string topic = await CreateTopicAsync(partitions: 3);
+        foreach ((int index, char partition) in "01100".Index())
+        {
+            await shared.Kafka.Topic(topic).ProduceAsync(null, $"{(char)('a' + index)}", headers: null, DateTimeOffset.FromUnixTimeSeconds(index + 1), partition - '0');
+        }
+
+        ToolResult result = await shared.RunAsync("read", [topic, "--format", "%s", .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
+
+        Assert.Equal(expected, result.Succeeded());
+    }
+
+    [Theory]
+    [InlineData(false, null, "--output=text", "1970-01-01T00:00:01.000Z\t0@0\tk\\xFF\ta\\n\\x1B\th=1, n=null\n")]
+    [InlineData(true, "1", "--output=text", "1970-01-01T00:00:01.000Z\t0@0\tk\\xFF\ta\\n\\x1B\th=1, n=null\n")]
+    [InlineData(true, null, "--output=text", "\e[2m1970-01-01T00:00:01.000Z\t0@0\e[0m\t\e[36mk\\xFF\e[0m\ta\\n\\x1B\t\e[33mh\e[0m=1, \e[33mn\e[0m=\e[2mnull\e[0m\n")]
+    [InlineData(false, null, @"--format=%t %p %o %K %S %T %d %h %%\t%s", "TOPIC 0 0 2 3 1000 1970-01-01T00:00:01.000Z h=1,n=NULL %\ta\n\e")]
+    [InlineData(true, null, "--format=%s", "a\n\\x1B")]
+    [InlineData(
+        false,
+        null,
+        "--output=json",
+        """{"topic":"TOPIC","partition":0,"offset":0,"timestamp":1000,"keyBase64":"a/8=","value":"a\n\u001B","headers":[{"key":"h","value":"1"},{"key":"n","value":null}]}""" + "\n")]
+    public async Task A_record_is_printed_in_each_form(bool isTerminal, string? noColor, string option, string expected)
+    {
+        string topic = await CreateTopicAsync(partitions: 1);
+        await shared.Kafka.Topic(topic).ProduceBytesAsync([(byte)'k', 0xFF], "a\n\e"u8.ToArray(), [new("h", "1"), new("n", null)], DateTimeOffset.FromUnixTimeSeconds(1));
+        using var call = new ToolCall { IsTerminal = isTerminal, Variables = { ["NO_COLOR"] = noColor ?? "" } };
+
+        Assert.Equal(expected.Replace("TOPIC", topic), (await call.StartAsync("read", topic, "-b", shared.Address, option)).Succeeded());
+    }
+
+    [Fact]
+    public async Task Follow_continues_after_the_last_records()
+    {
+        string topic = await CreateTopicAsync(partitions: 2);
+        await shared.Kafka.Topic(topic).ProduceAsync(null, "a", 0);
+        await shared.Kafka.Topic(topic).ProduceAsync(null, "b", 0);
+        using var call = new ToolCall();
+        Task<ToolResult> running = call.StartAsync("read", topic, "-b", shared.Address, "--last", "1", "--follow", "--format", "%s");
+        await Eventually.True(() => call.Out == "b");
+
+        await shared.Kafka.Topic(topic).ProduceAsync(null, "c", 1);
+        await Eventually.True(() => call.Out == "bc");
+        call.Interrupt();
+
+        Assert.Equal(new ToolResult(130, "bc"), await running);
+    }
+
+    [Theory]
+    [InlineData("--follow", "Name exactly one topic, as in: compat read orders")]
+    [InlineData("never-created", "compat read: topic never-created does not exist")]
+    [InlineData("TOPIC -p 1", "compat read: topic TOPIC has no partition 1; its last one is 0")]
+    [InlineData("TOPIC --last -1", "--last needs a whole number from 0 on, not -1")]
+    [InlineData("TOPIC --since noon", "--since needs an age such as 15m")]
+    [InlineData("TOPIC --format %x", "compat read: The format has the unknown sequence %x.")]
+    [InlineData("TOPIC --output xml", "--output is text or json, not xml")]
+    public async Task Wrong_use_fails(string arguments, string message)
+    {
+        string topic = await shared.CreateTopicAsync();
+
+        ToolResult result = await shared.RunAsync("read", arguments.Replace("TOPIC", topic).Split(' '));
+
+        Assert.Equal((1, ""), (result.ExitCode, result.Out));
+        Assert.StartsWith(message.Replace("TOPIC", topic), result.Error);
+    }
+
+    private async Task<string> CreateTopicAsync(int partitions)
+    {
+        string topic = Names.Unique("topic");
+        await shared.Kafka.CreateTopicAsync(topic, partitions, settings: new Dictionary<string, string> { ["retention.ms"] = "-1" });
+        return topic;
+    }
+}
