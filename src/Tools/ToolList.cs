@@ -1,5 +1,6 @@
 using Compat.Tools.Consuming;
 using Compat.Tools.Framework;
+using Compat.Tools.Producing;
 using Compat.Tools.Reading;
 using Compat.Tools.Shell;
 using Compat.Tools.Topics;
@@ -48,6 +49,10 @@ public static class ToolList
         new("e2e-latency", EndToEndLatencyTool.Declare),
 
         // Producing
+        new("console-producer", ConsoleProducerTool.Declare),
+        new("producer-perf-test", ProducerPerfTool.Declare),
+        new("verifiable-producer", VerifiableProducerTool.Declare),
+        new("send", SendTool.Declare, IsKafkaTool: false),
 
         // Groups and transactions
 

@@ -1,0 +1,191 @@
+using System.Text;
+using Compat.Client.Producing;
+using Compat.Tools.Framework;
+using Compat.Wire;
+using Compat.Wire.Records;
+
+namespace Compat.Tools.Producing;
+
+/// <summary>compat send: sends values, and stops with exit code 1 at the first record that fails.</summary>
+internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord template, LineFormat? format, CancellationTokenSource stop)
+{
+    private readonly bool _isTyped = run.Context.InputIsTerminal && run.Arguments.Words.Count == 1;
+    private readonly bool _reports = run.Out.IsTerminal || run.IsJson;
+    private Action<Delivery>? _onDelivered;
+    private long _read;
+    private long _delivered;
+    private ToolException? _failure;
+
+    public static Command Declare() => new(
+        Dialect.Jopt,
+        "Sends records to a topic.\nEach VALUE is one record. Without a VALUE, each line of standard input is one. Put -- before a value that begins with a dash.",
+        RunAsync)
+    {
+        Words = "TOPIC [VALUE...]",
+        HelpExitCode = 0,
+        Version = null,
+        FinishesAfterInterrupt = true,
+        OnFailure = ReportFailure,
+        Options =
+        [
+            Option.Value("key", "KEY", "the key of every record").Short('k').Excludes("key-separator"),
+            Option.Value("key-separator", "TEXT", @"each value begins with its key and this text; \t is a tab").Short('K'),
+            Option.Value("header", "NAME=VALUE", "a header for every record").Short('H').Repeated(),
+            Option.Value("partition", "N", "the partition; by default the key chooses it").Short('p'),
+            Option.Flag("tombstone", "send null values, which delete keys in a compacted topic: one for --key, or else one for each VALUE or line as the key")
+                .Excludes("key-separator"),
+            Option.Value("bootstrap-server", "HOST:PORT", "brokers to connect to, separated by commas; default: localhost:9092").Short('b'),
+            Connection.CommandConfig(),
+            Connection.CommandProperty(),
+            Option.Output(),
+        ],
+    };
+
+    private static int ReportFailure(ToolRun run, ToolException error)
+    {
+        run.Error.WriteLine($"compat send: {error.Message}");
+        return 1;
+    }
+
+    private static async Task<int> RunAsync(ToolRun run)
+    {
+        ParsedArguments arguments = run.Arguments;
+        ProducerRecord template = TemplateOf(arguments);
+        LineFormat? format = arguments.Text("key-separator") switch
+        {
+            null => null,
+            "" => throw new UsageException("--key-separator must not be empty"),
+            var separator => new(new Dictionary<string, string> { ["parse.key"] = "true", ["key.separator"] = separator == @"\t" ? "\t" : separator }),
+        };
+
+        // A person waits for this command, so it gives up sooner than Kafka's tools.
+        Dictionary<string, string> properties = run.ClientProperties();
+        properties.TryAdd("bootstrap.servers", "localhost:9092");
+        properties.TryAdd("client.id", "compat-send");
+        properties.TryAdd("max.block.ms", "10000");
+        properties.TryAdd("delivery.timeout.ms", "30000");
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(run.Interrupted);
+        return await new SendTool(run, await RecordSender.CreateAsync(run, properties, template.Topic), template, format, stop).SendAllAsync();
+    }
+
+    private static ProducerRecord TemplateOf(ParsedArguments arguments)
+    {
+        string topic = arguments.Words.FirstOrDefault() ?? throw new UsageException("Name a topic, as in: compat send orders hello");
+        if (arguments.Has("tombstone") && arguments.Has("key") && arguments.Words.Count > 1)
+        {
+            throw new UsageException("A tombstone has no value. Leave out --key to use the words after the topic as keys.");
+        }
+
+        IReadOnlyList<string> given = arguments.All("header");
+        var headers = new RecordHeader[given.Count];
+        for (int i = 0; i < headers.Length; i++)
+        {
+            headers[i] = given[i].Split('=', 2) is [var name, var value]
+                ? new RecordHeader(name, BytesOf(value))
+                : throw new UsageException($"--header is NAME=VALUE, not {given[i]}");
+        }
+
+        int? partition = arguments.Int("partition");
+        return partition < 0
+            ? throw new UsageException($"--partition is 0 or more, not {partition}")
+            : new ProducerRecord(topic, BytesOf(arguments.Text("key")), null) { Partition = partition, Headers = headers.Length > 0 ? headers : null };
+    }
+
+    private static ReadOnlyMemory<byte>? BytesOf(string? text) => ProducerRecord.BytesOf(text is null ? null : Encoding.UTF8.GetBytes(text));
+
+    private async Task<int> SendAllAsync()
+    {
+        _onDelivered = OnDelivered;
+        try
+        {
+            await sender.Client.ConnectAsync(run.Interrupted);
+            await SendValuesAsync();
+        }
+        catch (OperationCanceledException)
+        {
+            // A record has failed, or Ctrl+C was pressed. The count below reports both.
+        }
+        finally
+        {
+            await sender.DisposeAsync();
+        }
+
+        if (_delivered == _read)
+        {
+            return 0;
+        }
+
+        var failure = new ToolException(_failure?.Message ?? "interrupted", _failure?.JavaClass ?? ToolException.Kafka) { Advice = $"Sent {_delivered} of {_read} record(s)." };
+        return run.Interrupted.IsCancellationRequested ? ReportFailure(run, new ToolException($"interrupted. {failure.Advice}")) : throw failure;
+    }
+
+    private async Task SendValuesAsync()
+    {
+        bool isTombstone = run.Arguments.Has("tombstone");
+        if (isTombstone && template.Key is not null)
+        {
+            await SendAsync(template);
+            return;
+        }
+
+        if (run.Arguments.Words.Count > 1)
+        {
+            // All arguments are checked before the first is sent.
+            var records = new ProducerRecord[run.Arguments.Words.Count - 1];
+            for (int i = 0; i < records.Length; i++)
+            {
+                records[i] = RecordOf(Encoding.UTF8.GetBytes(run.Arguments.Words[i + 1]), i + 1);
+            }
+
+            foreach (ProducerRecord record in records)
+            {
+                await SendAsync(record);
+            }
+
+            return;
+        }
+
+        if (_isTyped)
+        {
+            run.Error.WriteLine($"Type one {(isTombstone ? "key" : "value")} per line. {(OperatingSystem.IsWindows() ? "Ctrl+Z" : "Ctrl+D")} ends the input.");
+        }
+
+        await new LineReader(run.Context.Input, sender.MaxLineBytes, line => SendAsync(RecordOf(line, _read + 1)).GetAwaiter().GetResult(), Refuse).ReadAsync(stop.Token);
+
+        ProducerRecord RecordOf(ReadOnlyMemory<byte> text, long number) => isTombstone ? template with { Key = text }
+            : format?.Parse(template.Topic, text, number) is { } split ? template with { Key = split.Key, Value = split.Value }
+            : template with { Value = text };
+    }
+
+    private Task SendAsync(in ProducerRecord record)
+    {
+        _read++;
+        return _failure is null ? sender.SendAsync(record, _onDelivered!) : Task.CompletedTask;
+    }
+
+    private void Refuse(long length)
+    {
+        _read++;
+        sender.Refuse(length, OnDelivered);
+    }
+
+    private void OnDelivered(Delivery delivery)
+    {
+        if (delivery.Error is { } error)
+        {
+            bool lacksPartition = error is { Error: ErrorCode.UnknownTopicOrPartition, Partition: null };
+            _failure ??= lacksPartition ? new ToolException($"topic {template.Topic} has no partition {template.Partition}") : sender.Describe(error);
+            _ = stop.CancelAsync();
+            return;
+        }
+
+        _delivered++;
+        if (_reports)
+        {
+            (string topic, int partition) = (delivery.Partition.Topic, delivery.Partition.Partition);
+            run.Print(
+                $"Sent to {topic}, partition {partition}{(delivery.Offset < 0 ? "" : $", offset {delivery.Offset}")}",
+                new() { ["topic"] = topic, ["partition"] = partition, ["offset"] = delivery.Offset });
+        }
+    }
+}
