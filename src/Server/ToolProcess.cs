@@ -57,6 +57,8 @@ internal static class ToolProcess
             Time = HostMachine.Time,
             CreateRandom = HostMachine.CreateRandom,
             Files = new ToolFiles(),
+            CreateStorage = HostMachine.CreateStorage,
+            ReadNodeSettings = (file, text) => NodeSettingsReader.Read(file, text, HostMachine.ReadEnvironment()),
             Variable = Environment.GetEnvironmentVariable,
             Dialer = new SocketChannelDialer(new SocketOptions(-1, -1, 0)),
             ResolvesAsync = ResolvesAsync,

@@ -1,8 +1,10 @@
 using Compat.Tools.Consuming;
+using Compat.Tools.Dumping;
 using Compat.Tools.Framework;
 using Compat.Tools.Producing;
 using Compat.Tools.Reading;
 using Compat.Tools.Shell;
+using Compat.Tools.Storage;
 using Compat.Tools.Topics;
 using Compat.Tools.Versions;
 
@@ -59,6 +61,8 @@ public static class ToolList
         // Administration
 
         // Data directories
+        new("storage", StorageTool.Declare),
+        new("dump-log", DumpLogTool.Declare),
     ];
 
     /// <summary>The tool with a name such as "topics"; null if there is none.</summary>

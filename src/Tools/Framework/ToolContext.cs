@@ -1,3 +1,4 @@
+using Compat.Log.Storage;
 using Compat.Platform;
 
 namespace Compat.Tools.Framework;
@@ -31,6 +32,12 @@ public sealed record ToolContext
 
     /// <summary>The files.</summary>
     public required ToolFiles Files { get; init; }
+
+    /// <summary>Creates the broker's access to data directories.</summary>
+    public Func<IStorage>? CreateStorage { get; init; }
+
+    /// <summary>Reads a broker's settings from the name and the text of a file.</summary>
+    public Func<string, string, NodeSettings>? ReadNodeSettings { get; init; }
 
     /// <summary>Reads an environment variable.</summary>
     public required Func<string, string?> Variable { get; init; }
