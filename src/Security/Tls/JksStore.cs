@@ -166,7 +166,7 @@ internal sealed class JksStore
     private void ReadEntry(ref WireReader reader, int version)
     {
         int kind = reader.ReadInt32();
-        
+
         // The alias and the date.
         reader.Skip(reader.ReadUInt16() + sizeof(long));
         if (kind == TrustedEntry)
