@@ -17,7 +17,14 @@ internal static class CommittedTopics
             bool exists = byId ? topics.TryGet(topic.TopicId, out TopicImage? found) : topics.TryGet(topic.Name, out found);
             (topic.Name, topic.TopicId) = (found?.Name ?? topic.Name, found?.Id ?? topic.TopicId);
             response.AddError(topic, byId && !exists ? ErrorCode.UnknownTopicId : ErrorCode.UnknownTopicOrPartition);
-            pending.AddRange(response.Topics[^1].Partitions.Where(partition => found?.Partition(partition.PartitionIndex) is not null));
+            foreach (AnsweredPartition partition in response.Topics[^1].Partitions)
+            {
+                if (found?.Partition(partition.PartitionIndex) is not null)
+                {
+                    pending.Add(partition);
+                }
+            }
+
             topic.Partitions.RemoveAll(partition => found?.Partition(partition.PartitionIndex) is null);
         }
 
