@@ -105,6 +105,60 @@ public sealed class ConsoleConsumerToolTests(SharedKafka shared)
         Task ProduceAsync(string value) => Task.WhenAll(kafka.Topic("orders").ProduceAsync(null, value, 0), kafka.Topic("orders").ProduceAsync(null, value, 1));
     }
 
+    [Theory]
+    [InlineData("classic", KafkaRelease.V2_8)]
+    [InlineData("consumer", KafkaRelease.V4_0)]
+    public async Task A_member_outlasts_its_coordinator_and_its_leader(string protocol, KafkaRelease release)
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Brokers = 3, Release = release });
+        await kafka.CreateTopicAsync("orders", replicas: 3);
+        KafkaBroker coordinator = await kafka.FindCoordinatorAsync("g");
+        await kafka.MoveLeaderAsync("orders", 0, coordinator);
+        await kafka.Topic("orders").ProduceAsync(null, "a");
+        using var call = new ToolCall();
+        Task<ToolResult> running = call.StartAsync(
+            Tool, "--bootstrap-server", kafka.BootstrapServers, "--topic", "orders", "--group", "g", "--from-beginning", "--max-messages", "2",
+            "--command-property", $"group.protocol={protocol}");
+        await Eventually.True(() => call.Out == "a\n");
+
+        await coordinator.StopAsync();
+        await kafka.Topic("orders").ProduceAsync(null, "b");
+
+        Assert.Equal((0, "a\nb\n"), ((await running).ExitCode, call.Out));
+        Assert.Equal(2, await kafka.Group("g").CommittedAsync("orders"));
+    }
+
+    [Theory]
+    [InlineData("admin", "secret", "Processed a total of 1 messages")]
+    [InlineData("alice", "secret", "TopicAuthorizationException: Not authorized to access topics: [orders]")]
+    [InlineData("admin", "wrong", "SaslAuthenticationException: Authentication failed")]
+    public async Task A_refused_user_ends_the_tool_with_0(string user, string password, string message)
+    {
+        const string Module = "org.apache.kafka.common.security.plain.PlainLoginModule required";
+        using var ports = new HeldPorts(2);
+        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions
+        {
+            Settings = new Dictionary<string, string>
+            {
+                ["listeners"] = $"PLAINTEXT://127.0.0.1:{ports[0]},SASL_PLAINTEXT://127.0.0.1:{ports[1]}",
+                ["sasl.enabled.mechanisms"] = "PLAIN",
+                ["listener.name.sasl_plaintext.plain.sasl.jaas.config"] = $"{Module} user_admin=\"secret\" user_alice=\"secret\";",
+                ["authorizer.class.name"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                ["super.users"] = "User:ANONYMOUS;User:admin",
+            },
+        });
+        await kafka.Topic("orders").ProduceAsync(null, "a");
+        using var call = new ToolCall
+        {
+            Files = { ["c"] = $"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config={Module} username=\"{user}\" password=\"{password}\";\ngroup.id=g" },
+        };
+
+        ToolResult result = await call.StartAsync(Tool, "--bootstrap-server", $"127.0.0.1:{ports[1]}", "--topic", "orders", "--from-beginning", "--max-messages", "1", "--consumer.config", "c");
+
+        Assert.Equal(0, result.ExitCode);
+        Assert.Contains(message, result.Error);
+    }
+
     [Fact]
     public async Task A_pattern_picks_up_a_topic_that_is_created_later()
     {

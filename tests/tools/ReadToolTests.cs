@@ -47,6 +47,21 @@ public sealed class ReadToolTests(SharedKafka shared)
     }
 
     [Fact]
+    public async Task Last_counts_records_and_not_offsets()
+    {
+        string topic = Names.Unique("topic");
+        await shared.Kafka.CreateTopicAsync(topic, settings: new Dictionary<string, string> { ["cleanup.policy"] = "compact" });
+        foreach (char key in "abcccccccc")
+        {
+            await shared.Kafka.Topic(topic).ProduceAsync($"{key}", "v");
+        }
+
+        await shared.Kafka.Topic(topic).CompactAsync();
+
+        Assert.Equal("b1 c9 ", (await shared.RunAsync("read", topic, "--last", "2", "--format", "%k%o ")).Succeeded());
+    }
+
+    [Fact]
     public async Task Follow_continues_after_the_last_records()
     {
         string topic = await CreateTopicAsync(partitions: 2);

@@ -56,9 +56,13 @@ internal sealed class Consumer(KafkaClient client, ConsumerOptions options, Memb
 
                 Advance(records.Partition, records.NextOffset);
             }
-            catch (Exception e) when (e is OperationCanceledException || (e is KafkaException failure && failure.Error.IsRetriable()))
+            catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
             {
-                // The assignment has changed, or an outage has outlasted the client's deadline.
+                // The assignment has changed.
+            }
+            catch (KafkaException e) when (e.Error.IsRetriable())
+            {
+                await Task.Delay(client.Options.Backoff.First, client.Time, cancellation);
             }
         }
     }

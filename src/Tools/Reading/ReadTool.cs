@@ -1,5 +1,4 @@
 using System.Globalization;
-using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Reading;
 using Compat.Tools.Formatting;
