@@ -15,6 +15,7 @@ namespace Compat.Server;
 internal static class ToolProcess
 {
     private const int TerminatedExitCode = 143;
+    private const int SameSignalMs = 500;
 
     /// <summary>Starts the tool that the program's name or its first argument selects; null if neither does.</summary>
     public static Task<int>? Start(string programName, string[] arguments) =>
@@ -44,6 +45,7 @@ internal static class ToolProcess
         // Nothing here is disposed of, because an interrupted tool may still use it until the process ends.
         var interruption = new CancellationTokenSource();
         bool isTerminated = false;
+        long firstSignalAt = 0;
         string[]? brokerArguments = null;
         PosixSignalRegistration[] signals = [PosixSignalRegistration.Create(PosixSignal.SIGINT, Interrupt), PosixSignalRegistration.Create(PosixSignal.SIGTERM, Interrupt)];
         int exitCode = await run(new ToolContext
@@ -91,8 +93,9 @@ internal static class ToolProcess
 
         void Interrupt(PosixSignalContext signal)
         {
-            // A second signal ends the process at once.
-            signal.Cancel = !interruption.IsCancellationRequested;
+            // A later signal ends the process at once. timeout(1) sends one to the process and one to its group, which count as one.
+            Interlocked.CompareExchange(ref firstSignalAt, HostMachine.Time.GetTimestamp(), 0);
+            signal.Cancel = HostMachine.Time.GetElapsedTime(firstSignalAt).TotalMilliseconds < SameSignalMs;
             isTerminated = signal.Signal == PosixSignal.SIGTERM;
             _ = interruption.CancelAsync();
         }
