@@ -115,6 +115,20 @@ public sealed class ConsoleProducerToolTests(SharedKafka shared)
     }
 
     [Fact]
+    public async Task Ctrl_C_without_a_broker_counts_the_lines_that_were_read()
+    {
+        using var ports = new HeldPorts(1);
+        using var call = new ToolCall { Input = "a\nb\nc\n" };
+        Task<ToolResult> running = call.StartAsync("console-producer", "--bootstrap-server", $"127.0.0.1:{ports[0]}", "--topic", "t");
+        await Eventually.True(() => call.Error.Contains("could not be established", StringComparison.Ordinal));
+
+        call.Interrupt();
+
+        Assert.Equal(130, (await running).ExitCode);
+        Assert.EndsWith("ERROR Interrupted: 3 record(s) that were read may not have reached the topic t.\n", call.Error);
+    }
+
+    [Fact]
     public async Task Many_lines_keep_their_order_in_a_small_buffer_and_rotate_over_partitions()
     {
         string topic = await shared.CreateTopicAsync(partitions: 2);

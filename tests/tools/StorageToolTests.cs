@@ -93,6 +93,7 @@ public sealed class StorageToolTests : IDisposable
     [Theory]
     [InlineData("version-mapping -r 3.9", "metadata.version=21 (3.9) kraft.version=1 transaction.version=0 group.version=0 eligible.leader.replicas.version=0 share.version=0 ")]
     [InlineData("version-mapping", "metadata.version=33 (4.4-IV2) kraft.version=1 transaction.version=2 group.version=1 eligible.leader.replicas.version=1 share.version=2 ")]
+    [InlineData("version-mapping -r 4.0 --output json", """[ {"feature":"metadata.version","level":25}, {"feature":"kraft.version","level":1},""")]
     [InlineData(
         "feature-dependencies -f share.version=1 -f eligible.leader.replicas.version=1",
         "share.version=1 has no dependencies. eligible.leader.replicas.version=1 requires:     metadata.version=23 (4.0-IV1) ")]

@@ -33,9 +33,9 @@ internal static class StorageTool
                     Option.Value("initial-controllers", "LIST", "start a dynamic quorum of ID@HOST:PORT:DIRECTORY-ID, separated by commas").Short('I').InGroup("quorum"),
                 ],
             },
-            new("version-mapping", "Prints the feature levels of a release.", run => Print(run, FeatureVersions.VersionMapping(run.Arguments.Text("release-version"))))
+            new("version-mapping", "Prints the feature levels of a release.", PrintVersionMapping)
             {
-                Options = [Release()],
+                Options = [Release(), Option.Output()],
             },
             new("feature-dependencies", "Prints what feature levels depend on.", run => Print(run, run.Arguments.All("feature").SelectMany(FeatureVersions.Dependencies)))
             {
@@ -60,6 +60,17 @@ internal static class StorageTool
     private static Task<int> Format(ToolRun run)
     {
         new StorageFormatter(run, SettingsOf(run), StorageOf(run)).Format();
+        return Task.FromResult(0);
+    }
+
+    private static Task<int> PrintVersionMapping(ToolRun run)
+    {
+        foreach (string line in FeatureVersions.VersionMapping(run.Arguments.Text("release-version")))
+        {
+            (string feature, short level) = FeatureVersions.ParseFeature(line.Split(' ')[0]);
+            run.Print(line, new() { ["feature"] = feature, ["level"] = level });
+        }
+
         return Task.FromResult(0);
     }
 
