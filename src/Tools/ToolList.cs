@@ -1,6 +1,11 @@
+using Compat.Tools.Access;
+using Compat.Tools.Configs;
 using Compat.Tools.Consuming;
 using Compat.Tools.Dumping;
+using Compat.Tools.Features;
 using Compat.Tools.Framework;
+using Compat.Tools.Nodes;
+using Compat.Tools.Partitions;
 using Compat.Tools.Producing;
 using Compat.Tools.Reading;
 using Compat.Tools.Shell;
@@ -59,6 +64,17 @@ public static class ToolList
         // Groups and transactions
 
         // Administration
+        new("configs", ConfigsTool.Declare),
+        new("acls", AclsTool.Declare),
+        new("log-dirs", LogDirsTool.Declare),
+        new("reassign-partitions", ReassignPartitionsTool.Declare),
+        new("features", FeaturesTool.Declare),
+        new("cluster", ClusterTool.Declare),
+        new("delete-records", DeleteRecordsTool.Declare),
+        new("leader-election", LeaderElectionTool.Declare),
+        new("metadata-quorum", MetadataQuorumTool.Declare),
+        new("delegation-tokens", DelegationTokensTool.Declare),
+        new("client-metrics", ClientMetricsTool.Declare),
 
         // Data directories
         new("storage", StorageTool.Declare),

@@ -17,6 +17,9 @@ public sealed class ParsedArguments
     /// <summary>The words that belong to no option.</summary>
     public List<string> Words { get; } = [];
 
+    /// <summary>The names of the given options, in their order and with repetitions.</summary>
+    public List<string> Sequence { get; } = [];
+
     /// <summary>The chosen subcommand.</summary>
     public Command? Subcommand { get; private set; }
 
@@ -88,6 +91,7 @@ public sealed class ParsedArguments
 
     internal void Add(Option option, params string[] values)
     {
+        Sequence.Add(option.Name);
         if (!_given.TryAdd(option.Name, [.. values]))
         {
             _given[option.Name].AddRange(values);

@@ -1,0 +1,220 @@
+using Compat.Client.Cluster;
+using Compat.Tools.Framework;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Tools.Access;
+
+/// <summary>kafka-acls.</summary>
+internal static class AclsTool
+{
+    public static Command Declare() => new(Dialect.Jopt, "Lists, adds and removes access rules.", RunAsync)
+    {
+        Options =
+        [
+            Connection.BootstrapServer(),
+            Connection.BootstrapController(),
+            Connection.CommandConfig(),
+            Option.Flag("list", "print the rules of the given resources, or all rules"),
+            Option.Flag("add", "add rules"),
+            Option.Flag("remove", "remove rules; without a principal, all rules of the resources"),
+            Option.Value("topic", "TOPIC", "a topic, or * for all").Repeated(),
+            Option.Value("group", "GROUP", "a group, or * for all").Repeated(),
+            Option.Value("transactional-id", "ID", "a transactional id, or * for all").Repeated(),
+            Option.Value("delegation-token", "ID", "a delegation token, or * for all").Repeated(),
+            Option.Value("user-principal", "PRINCIPAL", "a user as the owner of delegation tokens").Repeated(),
+            Option.Flag("cluster", "the cluster"),
+            Option.Value("resource-pattern-type", "TYPE", "literal or prefixed; --list and --remove also take any, and match for all rules that apply to a name")
+                .Default("literal").Suggests("literal", "prefixed", "any", "match"),
+            Option.Value("allow-principal", "PRINCIPAL", "a principal to allow, such as User:ann or User:*").Repeated(),
+            Option.Value("deny-principal", "PRINCIPAL", "a principal to deny").Repeated(),
+            Option.Value("allow-host", "ADDRESS", "the client address for --allow-principal").Repeated().Default("*"),
+            Option.Value("deny-host", "ADDRESS", "the client address for --deny-principal").Repeated().Default("*"),
+            Option.Value("operation", "NAME", "an operation, such as Read, Write or DescribeConfigs").Repeated().Default("All")
+                .Suggests("All", "Read", "Write", "Create", "Delete", "Alter", "Describe", "ClusterAction", "DescribeConfigs", "AlterConfigs", "IdempotentWrite"),
+            Option.Flag("producer", "the operations that a producer needs on its topics and transactional ids"),
+            Option.Flag("idempotent", "with --producer, also IdempotentWrite on the cluster"),
+            Option.Flag("consumer", "the operations that a consumer needs on its topics and groups"),
+            Option.OptionalValue("principal", "PRINCIPAL", "with --list, only the rules of this principal").Repeated(),
+            Option.Flag("force", "remove without asking"),
+            Option.Output(),
+            Connection.ZooKeeper(),
+            Option.Removed("authorizer", "use --bootstrap-server with a broker's address, such as localhost:9092"),
+            Option.Removed("authorizer-properties", "use --bootstrap-server with a broker's address, such as localhost:9092"),
+            Option.Removed("zk-tls-config-file", "use --bootstrap-server, and put TLS settings in the file of --command-config"),
+        ],
+        OnFailure = (run, error) =>
+        {
+            run.Out.WriteLine($"Error while executing ACL command: {error.Summary()}");
+            return 1;
+        },
+    };
+
+    private static async Task<int> RunAsync(ToolRun run)
+    {
+        ParsedArguments arguments = run.Arguments;
+        Check(arguments);
+        if (arguments.Has("list"))
+        {
+            await ListAsync(run);
+            return 0;
+        }
+
+        Dictionary<AclResource, List<Acl>> rules = AclSelection.Rules(arguments);
+        if (arguments.Has("add") && arguments.Count("allow-principal", "deny-principal") == 0)
+        {
+            throw new UsageException("You must specify one of: --allow-principal, --deny-principal when trying to add ACLs.");
+        }
+
+        KafkaClient client = await run.ConnectAsync();
+        foreach ((AclResource resource, List<Acl> entries) in rules)
+        {
+            await (arguments.Has("add") ? AddAsync(run, client, resource, entries) : RemoveAsync(run, client, resource, entries));
+        }
+
+        return 0;
+    }
+
+    private static void Check(ParsedArguments arguments)
+    {
+        int servers = arguments.Count("bootstrap-server", "bootstrap-controller");
+        Refuse(servers == 2, "Only one of --bootstrap-server or --bootstrap-controller must be specified");
+        Refuse(servers == 0, "One of --bootstrap-server or --bootstrap-controller must be specified");
+        Refuse(arguments.Count("list", "add", "remove") != 1, "Command must include exactly one action: --list, --add, --remove. ");
+        arguments.Exclude("list", "producer", "consumer", "allow-host", "allow-principal", "deny-host", "deny-principal");
+        arguments.Exclude("producer", "operation", "deny-principal", "deny-host");
+        arguments.Exclude("consumer", "operation", "deny-principal", "deny-host");
+        Refuse(arguments.Has("principal") && !arguments.Has("list"), "The --principal option is only available if --list is set");
+        Refuse(arguments.Has("producer") && !arguments.Has("topic"), "With --producer you must specify a --topic");
+        Refuse(arguments.Has("idempotent") && !arguments.Has("producer"), "The --idempotent option is only available if --producer is set");
+        Refuse(
+            arguments.Has("consumer") && (arguments.Count("topic", "group") < 2 || (!arguments.Has("producer") && arguments.Count("cluster", "transactional-id") > 0)),
+            "With --consumer you must specify a --topic and a --group and no --cluster or --transactional-id option should be specified.");
+
+        static void Refuse(bool isWrong, string message)
+        {
+            if (isWrong)
+            {
+                throw new UsageException(message);
+            }
+        }
+    }
+
+    private static async Task ListAsync(ToolRun run)
+    {
+        List<AclResource> filters = AclSelection.Resources(run.Arguments);
+        List<Principal> principals = Principal.Read(run.Arguments, "principal");
+        KafkaClient client = await run.ConnectAsync();
+        List<Acl> found = [];
+        foreach (AclResource filter in filters.DefaultIfEmpty(new AclResource((AclResourceType)AclResource.Any, null, AclResource.Any)))
+        {
+            found.AddRange(await FindAsync(run, client, filter));
+        }
+
+        foreach (string? principal in principals.Select(each => each.ToString()).DefaultIfEmpty())
+        {
+            Heading(principal is null ? "" : $"ACLs for principal `{principal}`\n");
+            foreach (IGrouping<string, Acl> resource in found.Distinct().Where(rule => principal is null || rule.Principal == principal)
+                .GroupBy(rule => rule.Resource.ToString()).OrderBy(group => group.Key, StringComparer.Ordinal))
+            {
+                Heading($"Current ACLs for resource `{resource.Key}`:\n");
+                foreach (Acl rule in resource.OrderBy(rule => rule.ToString(), StringComparer.Ordinal))
+                {
+                    run.Print($"\t{rule}", rule.ToJson());
+                }
+
+                Heading("\n");
+            }
+        }
+
+        void Heading(string text) => run.Out.Print(run.IsJson ? "" : text);
+    }
+
+    private static async Task AddAsync(ToolRun run, KafkaClient client, AclResource resource, List<Acl> rules)
+    {
+        foreach (Acl existing in (await FindAsync(run, client, resource)).Where(rules.Remove))
+        {
+            run.Out.WriteLine($"Acl (pattern={resource}, entry={existing}) already exists.");
+        }
+
+        if (rules.Count == 0)
+        {
+            return;
+        }
+
+        run.Out.WriteLine($"Adding ACLs for resource `{resource}`: \n {Lines(rules)}\n");
+        var request = new CreateAclsRequest();
+        rules.ForEach(rule => request.Creations.Add(new()
+        {
+            ResourceType = (sbyte)resource.Type,
+            ResourceName = resource.Name!,
+            ResourcePatternType = resource.PatternType,
+            Principal = rule.Principal,
+            Host = rule.Host,
+            Operation = rule.Operation,
+            PermissionType = rule.Permission,
+        }));
+        run.Call = "createAcls";
+        (await client.SendAsync(Destination.Controller, request)).Results.ForEach(result => ToolException.ThrowIfError(result.ErrorCode, result.ErrorMessage));
+        rules.ForEach(rule => run.Print(text: null, rule.ToJson()));
+    }
+
+    private static async Task RemoveAsync(ToolRun run, KafkaClient client, AclResource resource, List<Acl> rules)
+    {
+        if (!run.Arguments.Has("force"))
+        {
+            run.Out.WriteLine(rules.Count == 0
+                ? $"Are you sure you want to delete all ACLs for resource filter `{resource}`? (y/n)"
+                : $"Are you sure you want to remove ACLs: \n {Lines(rules)} \n from resource filter `{resource}`? (y/n)");
+            string? answer = run.Context.InputIsTerminal ? await run.ReadLineAsync() : throw new ToolException("The question needs a terminal. Add --force to remove without it.");
+            if (answer is not ("y" or "Y"))
+            {
+                return;
+            }
+        }
+
+        var request = new DeleteAclsRequest();
+        request.Filters.AddRange(rules.DefaultIfEmpty().Select(rule => new DeleteAclsRequest.DeleteAclsFilter
+        {
+            ResourceTypeFilter = (sbyte)resource.Type,
+            ResourceNameFilter = resource.Name,
+            PatternTypeFilter = resource.PatternType,
+            PrincipalFilter = rule?.Principal,
+            HostFilter = rule?.Host,
+            Operation = rule?.Operation ?? AclResource.Any,
+            PermissionType = rule?.Permission ?? AclResource.Any,
+        }));
+        run.Call = "deleteAcls";
+        foreach (DeleteAclsResponse.DeleteAclsFilterResult result in (await client.SendAsync(Destination.Controller, request)).FilterResults)
+        {
+            ToolException.ThrowIfError(result.ErrorCode, result.ErrorMessage);
+            foreach (DeleteAclsResponse.DeleteAclsMatchingAcl match in result.MatchingAcls)
+            {
+                ToolException.ThrowIfError(match.ErrorCode, match.ErrorMessage);
+                var removed = new Acl(new((AclResourceType)match.ResourceType, match.ResourceName, match.PatternType), match.Principal, match.Host, match.Operation, match.PermissionType);
+                run.Print(text: null, removed.ToJson());
+            }
+        }
+    }
+
+    private static async Task<IEnumerable<Acl>> FindAsync(ToolRun run, KafkaClient client, AclResource filter)
+    {
+        run.Call = "describeAcls";
+        DescribeAclsResponse response = await client.SendAsync(Destination.Any, new DescribeAclsRequest
+        {
+            ResourceTypeFilter = (sbyte)filter.Type,
+            ResourceNameFilter = filter.Name,
+            PatternTypeFilter = filter.PatternType,
+            PrincipalFilter = null,
+            HostFilter = null,
+            Operation = AclResource.Any,
+            PermissionType = AclResource.Any,
+        });
+        ToolException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
+        return from resource in response.Resources
+               from rule in resource.Acls
+               select new Acl(new((AclResourceType)resource.ResourceType, resource.ResourceName, resource.PatternType), rule.Principal, rule.Host, rule.Operation, rule.PermissionType);
+    }
+
+    private static string Lines(List<Acl> rules) => string.Join('\n', rules.Select(rule => $"\t{rule}").Sorted());
+}

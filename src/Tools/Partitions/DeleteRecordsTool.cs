@@ -1,0 +1,79 @@
+using System.Text.Json;
+using Compat.Client.Cluster;
+using Compat.Client.Peers;
+using Compat.Tools.Framework;
+using Compat.Wire;
+using Compat.Wire.Messages;
+using Result = Compat.Client.Cluster.PartitionResult<Compat.Wire.Messages.DeleteRecordsResponse.DeleteRecordsPartitionResult>;
+
+namespace Compat.Tools.Partitions;
+
+/// <summary>kafka-delete-records.</summary>
+internal static class DeleteRecordsTool
+{
+    public static Command Declare() => new(Dialect.Jopt, "Deletes the records of partitions up to an offset.", RunAsync)
+    {
+        Options =
+        [
+            Connection.BootstrapServer().Required(),
+            Connection.CommandConfig(),
+            Option.Value("offset-json-file", "FILE", """the first offsets to keep, as {"partitions":[{"topic":"orders","partition":0,"offset":5}]}; -1 deletes all records""").Required(),
+            Option.Output(),
+        ],
+        OnFailure = AdminCalls.Report,
+    };
+
+    private static async Task<int> RunAsync(ToolRun run)
+    {
+        List<JsonElement> entries = JsonFile.ReadList(run, "offset-json-file", "partitions") ?? throw new ToolException("Missing partitions field");
+        Dictionary<TopicPartition, long> offsets = [];
+        entries.ForEach(entry => offsets[entry.AsPartition()] = entry.Get("offset").AsLong());
+        JsonFile.RefuseDuplicates(entries.Select(entry => entry.AsPartition().ToString()), "Offset json file contains duplicate topic partitions: {0}");
+        KafkaClient client = await run.ConnectAsync();
+        run.Out.WriteLine("Executing records delete operation");
+        Dictionary<TopicPartition, Result> results = [];
+        ToolException? failure = null;
+        try
+        {
+            results = await client.SendToLeadersAsync(offsets.Keys, Build, Split);
+        }
+        catch (KafkaException e)
+        {
+            failure = ToolException.From(e, "deleteRecords");
+        }
+
+        run.Out.WriteLine("Records delete operation completed:");
+        int exitCode = 0;
+        foreach (TopicPartition partition in offsets.Keys.Sorted())
+        {
+            ToolException? error = failure ?? (results[partition].Error is not ErrorCode.None and var code ? ToolException.Of(code) : null);
+            long? start = error is null ? results[partition].Value!.LowWatermark : null;
+            run.Print(
+                $"partition: {partition}\t{(error is null ? $"low_watermark: {start}" : $"error: {error.WithClass}")}",
+                new() { ["topic"] = partition.Topic, ["partition"] = partition.Partition, ["lowWatermark"] = start, ["error"] = error?.Message });
+            if (error is not null)
+            {
+                run.LogError($"DeleteRecords request for topic partition {partition} failed due to an unexpected error {error.Error.KafkaName()}");
+                exitCode = run.LenientExitCode;
+            }
+        }
+
+        return exitCode;
+
+        PeerRequest<DeleteRecordsResponse> Build(ILookup<string, TopicPartition> topics)
+        {
+            var request = new DeleteRecordsRequest { TimeoutMs = client.RequestTimeoutMs() };
+            request.Topics.AddRange(topics.Select(topic => new DeleteRecordsRequest.DeleteRecordsTopic
+            {
+                Name = topic.Key,
+                Partitions = [.. topic.Select(each => new DeleteRecordsRequest.DeleteRecordsPartition { PartitionIndex = each.Partition, Offset = offsets[each] })],
+            }));
+            return client.Request(request);
+        }
+
+        static IEnumerable<Result> Split(DeleteRecordsResponse response) =>
+            from topic in response.Topics
+            from partition in topic.Partitions
+            select new Result(new(topic.Name, partition.PartitionIndex), partition.ErrorCode, partition);
+    }
+}
