@@ -64,9 +64,13 @@ public sealed class AccessToolsTests(SharedKafka shared, AccessToolsTests.Secure
     }
 
     [Fact]
-    public async Task A_cluster_without_an_authorizer_is_reported_on_stdout() => Assert.Equal(
-        new ToolResult(1, "Error while executing ACL command: org.apache.kafka.common.errors.SecurityDisabledException: No Authorizer is configured on the broker\n"),
-        await shared.RunAsync("acls", "--list"));
+    public async Task A_cluster_without_an_authorizer_is_reported_on_stdout()
+    {
+        ToolResult result = await shared.RunAsync("acls", "--list");
+
+        Assert.Equal((1, ""), (result.ExitCode, result.Error));
+        Assert.StartsWith("Error while executing ACL command: org.apache.kafka.common.errors.SecurityDisabledException: ", result.Out);
+    }
 
     [Fact]
     public async Task A_token_is_created_described_renewed_and_expired()

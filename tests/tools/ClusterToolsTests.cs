@@ -28,9 +28,9 @@ public sealed class ClusterToolsTests(SharedKafka shared)
         Assert.Equal("streams.version was downgraded to 0.\n", (await Features("downgrade --feature streams.version=0")).Succeeded());
         Assert.Matches("streams.version .*FinalizedVersionLevel: 0 ", (await Features("describe --node-id 1")).Succeeded());
         Assert.Equal("group.version was upgraded to 1.\nstreams.version was upgraded to 1.\n", (await Features("upgrade --feature streams.version=1 --feature group.version=1")).Succeeded());
-        ToolResult refused = await Features("upgrade --release-version 4.0 --dry-run");
-        Assert.Equal((1, "4 out of 4 operation(s) failed.\n"), (refused.ExitCode, refused.Error));
-        Assert.StartsWith("Can not upgrade group.version to 1. The update failed", refused.Out);
+        ToolResult refused = await Features("upgrade --release-version 3.9 --dry-run");
+        Assert.Equal((1, "2 out of 2 operation(s) failed.\n"), (refused.ExitCode, refused.Error));
+        Assert.StartsWith("Can not upgrade kraft.version to 1. The update failed", refused.Out);
 
         Task<ToolResult> Features(string arguments) => ToolCall.RunAsync("features", ["--bootstrap-server", kafka.BootstrapServers, .. arguments.Split(' ')]);
     }

@@ -34,7 +34,7 @@ public sealed class PartitionToolsTests(SharedKafka shared)
         Assert.Equal(exitCode, result.ExitCode);
         Assert.StartsWith(
             $"Executing records delete operation\nRecords delete operation completed:\npartition: {topic}-0\tlow_watermark: 0\n"
-                + $"partition: {topic}-1\terror: org.apache.kafka.common.errors.OffsetOutOfRangeException: ",
+                + $"partition: {topic}-1\terror: org.apache.kafka.common.errors.OffsetOutOfRangeException: The requested offset is not within the range",
             result.Out);
     }
 

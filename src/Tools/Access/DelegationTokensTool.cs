@@ -21,9 +21,9 @@ internal static class DelegationTokensTool
             Option.Flag("describe", "print the tokens that the user may see").Excludes("renew-time-period", "max-life-time-period", "hmac", "expiry-time-period"),
             Option.OptionalValue("owner-principal", "PRINCIPAL", "the owner of the new token, or of the tokens to describe, such as User:ann").Repeated(),
             Option.OptionalValue("renewer-principal", "PRINCIPAL", "a principal that may renew the new token").Repeated(),
-            Option.OptionalValue("max-life-time-period", "MS", "the longest life of the new token; -1 for the broker's limit"),
-            Option.OptionalValue("renew-time-period", "MS", "the time from now until the token expires; -1 for the broker's default"),
-            Option.OptionalValue("expiry-time-period", "MS", "the time from now until the token expires; -1 ends it at once"),
+            Option.OptionalValue("max-life-time-period", "MS", "the longest life of the new token; -1 for the broker's limit").Long(),
+            Option.OptionalValue("renew-time-period", "MS", "the time from now until the token expires; -1 for the broker's default").Long(),
+            Option.OptionalValue("expiry-time-period", "MS", "the time from now until the token expires; -1 ends it at once").Long(),
             Option.OptionalValue("hmac", "BASE64", "the HMAC of the token to renew or expire"),
             Option.Output(),
         ],
@@ -44,7 +44,7 @@ internal static class DelegationTokensTool
 
     private static async Task CreateAsync(ToolRun run)
     {
-        long lifetime = JavaText.ParseLong(ValueOf(run, "max-life-time-period"));
+        long lifetime = PeriodOf(run, "max-life-time-period");
         List<Principal> renewers = Principal.Read(run.Arguments, "renewer-principal");
         var request = new CreateDelegationTokenRequest { MaxLifetimeMs = lifetime };
         renewers.ForEach(renewer => request.Renewers.Add(new() { PrincipalType = renewer.Type, PrincipalName = renewer.Name }));
@@ -94,7 +94,7 @@ internal static class DelegationTokensTool
     private static async Task ChangeExpiryAsync(ToolRun run, bool isRenewal)
     {
         string text = ValueOf(run, "hmac"), verb = isRenewal ? "renew" : "expire";
-        long period = JavaText.ParseLong(ValueOf(run, isRenewal ? "renew-time-period" : "expiry-time-period")), expiry;
+        long period = PeriodOf(run, isRenewal ? "renew-time-period" : "expiry-time-period"), expiry;
         byte[] hmac = Convert.FromBase64String(text);
         KafkaClient client = await run.ConnectAsync();
         run.Out.WriteLine($"Calling {verb} token operation with hmac :{text} , {verb}-time-period :{period}");
@@ -141,6 +141,8 @@ internal static class DelegationTokensTool
 
         static string Row(params string[] cells) => "\n" + string.Join(' ', cells.Select((cell, index) => cell.PadRight(index switch { 1 => 30, 4 => 25, _ => 15 })));
     }
+
+    private static long PeriodOf(ToolRun run, string option) => run.Arguments.Long(option) ?? JavaText.ParseLong(ValueOf(run, option));
 
     private static string ValueOf(ToolRun run, string option)
     {

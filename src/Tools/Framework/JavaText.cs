@@ -74,6 +74,27 @@ public static class JavaText
         _ => $"{error.ToString().Replace("AuthorizationFailed", "Authorization", StringComparison.Ordinal)}Exception",
     };
 
+    /// <summary>The text that Kafka's tools print for an error code without a message, where scripts match it.</summary>
+    public static string MessageOf(ErrorCode error) => error switch
+    {
+        ErrorCode.OffsetOutOfRange => "The requested offset is not within the range of offsets maintained by the server.",
+        ErrorCode.UnknownTopicOrPartition => "This server does not host this topic-partition.",
+        ErrorCode.PolicyViolation => "Request parameters do not satisfy the configured policy.",
+        ErrorCode.TopicAuthorizationFailed => "Topic authorization failed.",
+        ErrorCode.GroupAuthorizationFailed => "Group authorization failed.",
+        ErrorCode.ClusterAuthorizationFailed => "Cluster authorization failed.",
+        ErrorCode.TransactionalIdAuthorizationFailed => "Transactional Id authorization failed.",
+        ErrorCode.NonEmptyGroup => "The group is not empty.",
+        ErrorCode.GroupIdNotFound => "The group id does not exist.",
+        ErrorCode.LogDirNotFound => "The user-specified log directory is not found in the broker config.",
+        ErrorCode.DelegationTokenAuthorizationFailed => "Delegation Token authorization failed.",
+        ErrorCode.DelegationTokenAuthDisabled => "Delegation Token feature is not enabled.",
+        ErrorCode.DelegationTokenNotFound => "Delegation Token is not found on server.",
+        ErrorCode.DelegationTokenRequestNotAllowed =>
+            "Delegation Token requests are not allowed on PLAINTEXT/1-way SSL channels and on delegation token authenticated channels.",
+        _ => error.Message(),
+    };
+
     private static ToolException NotANumber(string text) => new($"For input string: \"{text}\"", "java.lang.NumberFormatException");
 
     private static string OfSpecial(double number) => double.IsNaN(number) ? "NaN" : number > 0 ? "Infinity" : "-Infinity";

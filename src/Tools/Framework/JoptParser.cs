@@ -37,7 +37,8 @@ internal static class JoptParser
             }
             else if (option.Arity == Arity.Optional)
             {
-                result.Add(option, i + 1 < words.Count && !IsOption(words[i + 1]) ? [words[++i]] : []);
+                bool hasValue = i + 1 < words.Count && (!IsOption(words[i + 1]) || (option.NumberType is not null && JavaText.TryParse(words[i + 1]) is not null));
+                result.Add(option, hasValue ? [words[++i]] : []);
             }
             else
             {

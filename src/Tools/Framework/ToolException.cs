@@ -34,7 +34,7 @@ public class ToolException(string message, string javaClass = ToolException.Ille
 
     /// <summary>A broker's error, with its message if it sent one.</summary>
     public static ToolException Of(ErrorCode error, string? message = null) =>
-        new(string.IsNullOrEmpty(message) ? error.Message() : message, JavaText.ExceptionOf(error)) { Error = error };
+        new(string.IsNullOrEmpty(message) ? JavaText.MessageOf(error) : message, JavaText.ExceptionOf(error)) { Error = error };
 
     /// <summary>Throws unless the code is NONE.</summary>
     public static void ThrowIfError(ErrorCode error, string? message = null)
@@ -65,7 +65,7 @@ public class ToolException(string message, string javaClass = ToolException.Ille
             ErrorCode.RequestTimedOut => (failure.Error, $"Timed out waiting for a node assignment.{(call is null ? "" : $" Call: {call}")}"),
             ErrorCode.SaslAuthenticationFailed when cause.IndexOf("Authentication failed", StringComparison.Ordinal) is >= 0 and var start => (failure.Error, cause[start..].TrimEnd(')')),
             ErrorCode.InvalidConfig when cause.Contains("check ssl.truststore", StringComparison.Ordinal) => (ErrorCode.None, "SSL handshake failed"),
-            _ => (failure.Error, cause.EndsWith($": {failure.Error.Message()}", StringComparison.Ordinal) ? failure.Error.Message() : cause),
+            _ => (failure.Error, cause.EndsWith($": {failure.Error.Message()}", StringComparison.Ordinal) ? JavaText.MessageOf(failure.Error) : cause),
         };
         string javaClass = error == ErrorCode.None ? "org.apache.kafka.common.errors.SslAuthenticationException" : JavaText.ExceptionOf(error);
         return new(message, javaClass) { Error = failure.Error, Advice = message == cause ? null : $"Cause: {cause}" };
