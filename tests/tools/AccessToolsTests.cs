@@ -23,6 +23,14 @@ public sealed class AccessToolsTests(SharedKafka shared, AccessToolsTests.Secure
     }
 
     [Fact]
+    public async Task A_name_cannot_control_the_terminal()
+    {
+        (await Acls("--add --allow-principal User:a\nb\u001b[2J --delegation-token odd")).Succeeded();
+
+        Assert.Contains("\t(principal=User:a\\nb\\x1B[2J, host", (await secured.RunAsync("acls", "--list --delegation-token odd", isTerminal: true)).Succeeded());
+    }
+
+    [Fact]
     public async Task The_roles_expand_to_their_operations()
     {
         (await Acls("--add --allow-principal User:ben --producer --idempotent --consumer --topic t --group g --transactional-id x")).Succeeded();

@@ -27,15 +27,17 @@ public sealed class PartitionToolsTests(SharedKafka shared)
     public async Task Deleting_records_reports_each_partition(string mode, int exitCode)
     {
         string topic = await shared.CreateTopicAsync(2);
-        string offsets = $$"""{"partitions":[{"topic":"{{topic}}","partition":1,"offset":9},{"topic":"{{topic}}","partition":0,"offset":-1}]}""";
+        using var producer = new ToolCall { Input = "a\nb\n" };
+        await producer.StartAsync("console-producer", "--bootstrap-server", shared.Address, "--topic", topic);
+        int full = shared.Kafka.EndOf(topic, 0) > 0 ? 0 : 1;
+        string offsets = $$"""{"partitions":[{"topic":"{{topic}}","partition":{{1 - full}},"offset":9},{"topic":"{{topic}}","partition":{{full}},"offset":-1}]}""";
 
         ToolResult result = await RunAsync(shared.Address, "delete-records", "--offset-json-file file" + mode, offsets);
 
         Assert.Equal(exitCode, result.ExitCode);
-        Assert.StartsWith(
-            $"Executing records delete operation\nRecords delete operation completed:\npartition: {topic}-0\tlow_watermark: 0\n"
-                + $"partition: {topic}-1\terror: org.apache.kafka.common.errors.OffsetOutOfRangeException: The requested offset is not within the range",
-            result.Out);
+        Assert.StartsWith($"Executing records delete operation\nRecords delete operation completed:\npartition: {topic}-0\t", result.Out);
+        Assert.Contains($"partition: {topic}-{full}\tlow_watermark: {shared.Kafka.EndOf(topic, full)}\n", result.Out);
+        Assert.Contains($"partition: {topic}-{1 - full}\terror: org.apache.kafka.common.errors.OffsetOutOfRangeException: The requested offset is not within the range", result.Out);
     }
 
     [Theory]
@@ -93,6 +95,29 @@ public sealed class PartitionToolsTests(SharedKafka shared)
             (await Run("leader-election", "--election-type preferred --topic moving --partition 0")).Succeeded());
 
         Task<ToolResult> Run(string tool, string arguments) => RunAsync(kafka.Controller.Address, tool, arguments, Plan);
+
+        Task<ToolResult> Reassign(string arguments) => Run("reassign-partitions", $"--reassignment-json-file file {arguments}");
+    }
+
+    [Fact]
+    public async Task A_reassignment_in_progress_is_listed_protected_and_cancelled()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(2);
+        (await Run("topics", "--create --topic slow --replica-assignment 1")).Succeeded();
+        using (var producer = new ToolCall { Input = string.Concat(Enumerable.Repeat(new string('x', 500_000) + "\n", 10)) })
+        {
+            Assert.Equal(0, (await producer.StartAsync("console-producer", "--bootstrap-server", kafka.BootstrapServers, "--topic", "slow")).ExitCode);
+        }
+
+        (await Reassign("--execute --throttle 1")).Succeeded();
+
+        Assert.Equal("Current partition reassignments:\nslow-0: replicas: 2,1. adding: 2. removing: 1.\n", (await Run("reassign-partitions", "--list")).Succeeded());
+        Assert.Equal("Status of partition reassignment:\nReassignment of partition slow-0 is still in progress.\n\n", (await Reassign("--verify")).Succeeded());
+        Assert.StartsWith("Cannot execute because there is an existing partition assignment.", (await Reassign("--execute")).Out);
+        Assert.StartsWith("Successfully cancelled partition reassignment for: slow-0\n", (await Reassign("--cancel")).Succeeded());
+        Assert.Equal("No partition reassignments found.\n", (await Run("reassign-partitions", "--list")).Succeeded());
+
+        Task<ToolResult> Run(string tool, string arguments) => RunAsync(kafka.Controller.Address, tool, arguments, """{"partitions":[{"topic":"slow","partition":0,"replicas":[2]}]}""");
 
         Task<ToolResult> Reassign(string arguments) => Run("reassign-partitions", $"--reassignment-json-file file {arguments}");
     }

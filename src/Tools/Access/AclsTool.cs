@@ -117,10 +117,10 @@ internal static class AclsTool
             foreach (IGrouping<string, Acl> resource in found.Distinct().Where(rule => principal is null || rule.Principal == principal)
                 .GroupBy(rule => rule.Resource.ToString()).OrderBy(group => group.Key, StringComparer.Ordinal))
             {
-                Heading($"Current ACLs for resource `{resource.Key}`:\n");
+                Heading($"Current ACLs for resource `{run.OneLine(resource.Key)}`:\n");
                 foreach (Acl rule in resource.OrderBy(rule => rule.ToString(), StringComparer.Ordinal))
                 {
-                    run.Print($"\t{rule}", rule.ToJson());
+                    run.Print($"\t{run.OneLine(rule.ToString())}", rule.ToJson());
                 }
 
                 Heading("\n");

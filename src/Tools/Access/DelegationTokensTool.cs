@@ -125,7 +125,8 @@ internal static class DelegationTokensTool
             string requester = token.TokenRequesterPrincipalType.Length == 0 ? owner : $"{token.TokenRequesterPrincipalType}:{token.TokenRequesterPrincipalName}";
             List<string> renewers = token.Renewers.ConvertAll(renewer => $"{renewer.PrincipalType}:{renewer.PrincipalName}");
             string row = Row(
-                token.TokenId, hmac, owner, requester, $"[{string.Join(", ", renewers)}]", DateOf(run, token.IssueTimestamp), DateOf(run, token.ExpiryTimestamp), DateOf(run, token.MaxTimestamp));
+                token.TokenId, hmac, owner, requester, $"[{string.Join(", ", renewers)}]",
+                DateOf(run, token.IssueTimestamp), DateOf(run, token.ExpiryTimestamp), DateOf(run, token.MaxTimestamp));
             run.Print(row, new()
             {
                 ["tokenId"] = token.TokenId,
@@ -139,7 +140,7 @@ internal static class DelegationTokensTool
             });
         }
 
-        static string Row(params string[] cells) => "\n" + string.Join(' ', cells.Select((cell, index) => cell.PadRight(index switch { 1 => 30, 4 => 25, _ => 15 })));
+        string Row(params string[] cells) => "\n" + string.Join(' ', cells.Select((cell, index) => run.OneLine(cell).PadRight(index switch { 1 => 30, 4 => 25, _ => 15 })));
     }
 
     private static long PeriodOf(ToolRun run, string option) => run.Arguments.Long(option) ?? JavaText.ParseLong(ValueOf(run, option));

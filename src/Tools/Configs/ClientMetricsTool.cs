@@ -71,13 +71,13 @@ internal static class ClientMetricsTool
         {
             if (isList)
             {
-                run.Print(name, new() { ["name"] = name });
+                run.Print(run.OneLine(name), new() { ["name"] = name });
                 continue;
             }
 
             List<Setting> settings = await ConfigRequests.DescribeAsync(run, client, Subscription(name));
             run.Print(
-                $"Client metrics configs for {name} are:{string.Concat(settings.Select(setting => $"\n  {setting.Name}={setting.Value}"))}",
+                $"Client metrics configs for {run.OneLine(name)} are:{string.Concat(settings.Select(setting => $"\n  {setting.Name}={run.OneLine(setting.Value ?? "")}"))}",
                 new() { ["name"] = name, ["configs"] = settings.ToDictionary(setting => setting.Name, setting => setting.Value) });
         }
     }

@@ -17,7 +17,8 @@ internal static class ConfigRequests
     public static async Task<List<Setting>> DescribeAsync(ToolRun run, KafkaClient client, ConfigResource resource)
     {
         run.Call = "describeConfigs";
-        var request = new DescribeConfigsRequest { Resources = [new() { ResourceType = (sbyte)resource.Type, ResourceName = resource.Name, ConfigurationKeys = null }], IncludeSynonyms = true };
+        var request = new DescribeConfigsRequest { IncludeSynonyms = true };
+        request.Resources.Add(new() { ResourceType = (sbyte)resource.Type, ResourceName = resource.Name, ConfigurationKeys = null });
         DescribeConfigsResponse response = await client.SendAsync(NodeOf(resource) ?? Destination.Any, request);
         response.Results.ForEach(result => ToolException.ThrowIfError(result.ErrorCode, result.ErrorMessage));
         return [.. response.Results.SelectMany(result => result.Configs).OrderBy(setting => setting.Name, StringComparer.Ordinal)];

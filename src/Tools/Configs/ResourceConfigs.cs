@@ -30,7 +30,7 @@ internal static class ResourceConfigs
             {
                 run.Out.WriteLine(name.Length == 0 && entity.Type == "brokers"
                     ? "Default configs for brokers in the cluster are:"
-                    : $"{(isAll ? "All" : "Dynamic")} configs for {entity.Singular} {name} are:");
+                    : $"{(isAll ? "All" : "Dynamic")} configs for {entity.Singular} {run.OneLine(name)} are:");
             }
 
             var resource = new ConfigResource(TypeOf(entity), name);
@@ -59,7 +59,8 @@ internal static class ResourceConfigs
     private static void Print(ToolRun run, string type, string name, Setting setting)
     {
         IEnumerable<string> synonyms = setting.Synonyms.Select(each => $"{ConfigRequests.SourceName(each.Source)}:{each.Name}={each.Value ?? "null"}");
-        run.Print($"  {setting.Name}={setting.Value ?? "null"} sensitive={(setting.IsSensitive ? "true" : "false")} synonyms={{{string.Join(", ", synonyms)}}}", new()
+        string line = $"  {setting.Name}={setting.Value ?? "null"} sensitive={(setting.IsSensitive ? "true" : "false")} synonyms={{{string.Join(", ", synonyms)}}}";
+        run.Print(run.OneLine(line), new()
         {
             ["entityType"] = type,
             ["entityName"] = name,
@@ -67,7 +68,8 @@ internal static class ResourceConfigs
             ["value"] = setting.Value,
             ["source"] = ConfigRequests.SourceName(setting.ConfigSource),
             ["sensitive"] = setting.IsSensitive,
-            ["synonyms"] = setting.Synonyms.Select(each => new Dictionary<string, object?> { ["name"] = each.Name, ["value"] = each.Value, ["source"] = ConfigRequests.SourceName(each.Source) }),
+            ["synonyms"] = setting.Synonyms.Select(
+                each => new Dictionary<string, object?> { ["name"] = each.Name, ["value"] = each.Value, ["source"] = ConfigRequests.SourceName(each.Source) }),
         });
     }
 

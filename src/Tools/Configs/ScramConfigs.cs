@@ -27,7 +27,7 @@ internal static class ScramConfigs
         {
             ToolException.ThrowIfError(result.ErrorCode, result.ErrorMessage);
             IEnumerable<string> credentials = result.CredentialInfos.Select(each => $"{NameOf(each.Mechanism)}=iterations={each.Iterations}").Sorted();
-            run.Print($"SCRAM credential configs for user-principal '{result.User}' are {string.Join(", ", credentials)}", new()
+            run.Print($"SCRAM credential configs for user-principal '{run.OneLine(result.User)}' are {string.Join(", ", credentials)}", new()
             {
                 ["entity"] = new Dictionary<string, object?> { ["user"] = result.User },
                 ["credentials"] = result.CredentialInfos.Select(each => new Dictionary<string, object?> { ["mechanism"] = NameOf(each.Mechanism), ["iterations"] = each.Iterations }),

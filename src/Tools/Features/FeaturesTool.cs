@@ -18,7 +18,8 @@ internal static class FeaturesTool
     {
         Option release = Option.Value("release-version", "RELEASE", "a Kafka release, such as 4.1 or 4.1-IV1");
         Option dryRun = Option.Flag("dry-run", "check the change without making it"), lossy = Option.Flag("unsafe", "allow the loss of metadata");
-        Option[] levels = [release, Option.Value("feature", "NAME=LEVEL", "a feature and its new level").Repeated(), Option.Value("metadata", "RELEASE", "deprecated: sets only metadata.version")];
+        Option[] levels =
+            [release, Option.Value("feature", "NAME=LEVEL", "a feature and its new level").Repeated(), Option.Value("metadata", "RELEASE", "deprecated: sets only metadata.version")];
         return new(Dialect.Argparse, "Describes and changes the feature levels of a cluster.")
         {
             Options = [Connection.BootstrapServer(), Connection.BootstrapController(), Connection.CommandConfig(), Option.Output()],

@@ -50,6 +50,9 @@ internal static class AdminCalls
         return 1;
     }
 
+    /// <summary>Escapes a line for a terminal, including tabs and line feeds, so that a name in it cannot imitate further lines.</summary>
+    public static string OneLine(this ToolRun run, string text) => run.Out.IsTerminal ? OutputWriter.Escape(text) : text;
+
     /// <summary>Sorts texts by their characters.</summary>
     public static List<string> Sorted(this IEnumerable<string> texts) => [.. texts.Order(StringComparer.Ordinal)];
 }

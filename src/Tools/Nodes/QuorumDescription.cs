@@ -24,7 +24,8 @@ internal static class QuorumDescription
         string? clusterId = arguments.Has("status") ? (await run.DescribeNodesAsync(client)).ClusterId : null;
         run.Call = "describeMetadataQuorum";
         var request = new DescribeQuorumRequest { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new() { PartitionIndex = 0 }] }] };
-        DescribeQuorumResponse response = await client.SendAsync(Destination.Any, client.Request(request), each => each.Topics is [{ Partitions: [var only] }] ? only.ErrorCode : each.ErrorCode);
+        DescribeQuorumResponse response = await client.SendAsync(
+            Destination.Any, client.Request(request), each => each.Topics is [{ Partitions: [var only] }] ? only.ErrorCode : each.ErrorCode);
         ToolException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
         Quorum quorum = response.Topics[0].Partitions[0];
         ToolException.ThrowIfError(quorum.ErrorCode, quorum.ErrorMessage);
@@ -89,7 +90,8 @@ internal static class QuorumDescription
         foreach (Replica each in quorum.CurrentVoters.Concat(quorum.Observers).OrderBy(each => each == leader ? 0 : 1))
         {
             string status = each == leader ? "Leader" : quorum.Observers.Contains(each) ? "Observer" : "Follower";
-            table.Add(each.ReplicaId, each.ReplicaDirectoryId, each.LogEndOffset, leader.LogEndOffset - each.LogEndOffset, Time(each.LastFetchTimestamp), Time(each.LastCaughtUpTimestamp), status);
+            table.Add(
+                each.ReplicaId, each.ReplicaDirectoryId, each.LogEndOffset, leader.LogEndOffset - each.LogEndOffset, Time(each.LastFetchTimestamp), Time(each.LastCaughtUpTimestamp), status);
         }
 
         run.Print(table);

@@ -23,7 +23,14 @@ internal sealed class Reassignment(ToolRun run, KafkaClient client)
             Ongoing state = ongoing[partition];
             run.Print(
                 $"{partition}:{Part("replicas", state.Replicas)}{Part("adding", state.AddingReplicas)}{Part("removing", state.RemovingReplicas)}",
-                new() { ["topic"] = partition.Topic, ["partition"] = partition.Partition, ["replicas"] = state.Replicas, ["adding"] = state.AddingReplicas, ["removing"] = state.RemovingReplicas });
+                new()
+                {
+                    ["topic"] = partition.Topic,
+                    ["partition"] = partition.Partition,
+                    ["replicas"] = state.Replicas,
+                    ["adding"] = state.AddingReplicas,
+                    ["removing"] = state.RemovingReplicas,
+                });
         }
 
         static string Part(string name, List<int> brokers) => brokers.Count == 0 ? "" : $" {name}: {string.Join(',', brokers)}.";

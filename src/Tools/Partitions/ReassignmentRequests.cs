@@ -64,11 +64,11 @@ internal sealed class ReassignmentRequests(ToolRun run, KafkaClient client)
         var request = new AlterPartitionReassignmentsRequest { TimeoutMs = client.RequestTimeoutMs(), AllowReplicationFactorChange = mayChangeFactor };
         foreach (IGrouping<string, Assignment> topic in plan.GroupBy(each => each.Partition.Topic))
         {
-            request.Topics.Add(new()
+            request.Topics.Add(new() { Name = topic.Key });
+            foreach (Assignment each in topic)
             {
-                Name = topic.Key,
-                Partitions = [.. topic.Select(each => new AlterPartitionReassignmentsRequest.ReassignablePartition { PartitionIndex = each.Partition.Partition, Replicas = cancel ? null : each.Replicas })],
-            });
+                request.Topics[^1].Partitions.Add(new() { PartitionIndex = each.Partition.Partition, Replicas = cancel ? null : each.Replicas });
+            }
         }
 
         run.Call = "alterPartitionReassignments";
@@ -79,7 +79,7 @@ internal sealed class ReassignmentRequests(ToolRun run, KafkaClient client)
             .. from topic in response.Responses
                from each in topic.Partitions
                where each.ErrorCode != ErrorCode.None
-               select $"{topic.Name}-{each.PartitionIndex}: {each.ErrorMessage ?? each.ErrorCode.Message()}",
+               select $"{topic.Name}-{each.PartitionIndex}: {each.ErrorMessage ?? JavaText.MessageOf(each.ErrorCode)}",
         ];
     }
 
@@ -92,7 +92,8 @@ internal sealed class ReassignmentRequests(ToolRun run, KafkaClient client)
         {
             foreach (ReplicaMove move in moves.ToList())
             {
-                var request = new AlterReplicaLogDirsRequest { Dirs = [new() { Path = move.Directory, Topics = [new() { Name = move.Partition.Topic, Partitions = [move.Partition.Partition] }] }] };
+                var request = new AlterReplicaLogDirsRequest();
+                request.Dirs.Add(new() { Path = move.Directory, Topics = [new() { Name = move.Partition.Topic, Partitions = [move.Partition.Partition] }] });
                 AlterReplicaLogDirsResponse response = await client.SendAsync(new Destination.Broker(move.Broker), request);
                 ErrorCode error = response.Results is [{ Partitions: [var result] }] ? result.ErrorCode : ErrorCode.UnknownServerError;
                 if (error == ErrorCode.None)
