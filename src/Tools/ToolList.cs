@@ -4,6 +4,7 @@ using Compat.Tools.Consuming;
 using Compat.Tools.Dumping;
 using Compat.Tools.Features;
 using Compat.Tools.Framework;
+using Compat.Tools.Groups;
 using Compat.Tools.Nodes;
 using Compat.Tools.Partitions;
 using Compat.Tools.Producing;
@@ -62,6 +63,7 @@ public static class ToolList
         new("send", SendTool.Declare, IsKafkaTool: false),
 
         // Groups and transactions
+        new("consumer-groups", ConsumerGroupsTool.Declare),
 
         // Administration
         new("configs", ConfigsTool.Declare),

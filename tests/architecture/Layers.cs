@@ -17,7 +17,7 @@ internal static class Layers
         ["Replication"] = ["Wire", "Platform", "Security", "Client", "Log"],
         ["Coordination"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication"],
         ["Brokers"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination"],
-        ["Tools"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication"],
+        ["Tools"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination"],
         ["Web"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination", "Brokers"],
         ["Server"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination", "Brokers", "Tools", "Web"],
         // It starts the program and knows nothing of what is in it.

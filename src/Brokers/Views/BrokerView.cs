@@ -1,4 +1,5 @@
 using Compat.Brokers.Sharing;
+using Compat.Client.Admin;
 using Compat.Client.Peers;
 using Compat.Coordination.Groups;
 using Compat.Log;
@@ -44,7 +45,7 @@ public sealed class BrokerView
             [.. parts.SelectMany(part => part.Unanswered)]);
 
         // A share group's lag also depends on its acknowledged records, so its coordinator computes it.
-        static bool HasCommits(GroupView group) => group.Type != CoordinatorReader.Share;
+        static bool HasCommits(GroupView group) => group.Type != GroupView.Share;
 
         OffsetView WithLag(OffsetView offset) => offset with { Lag = ends.LagOf(offset.Partition, offset.Offset) };
     }

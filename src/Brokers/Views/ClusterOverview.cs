@@ -1,4 +1,4 @@
-using Compat.Wire;
+using Compat.Client.Admin;
 
 namespace Compat.Brokers.Views;
 
@@ -14,15 +14,6 @@ public sealed record ClusterOverview(IReadOnlyList<GroupView> Groups, IReadOnlyL
         .GroupBy(each => (each.member.ClientId, each.member.Host), each => each.Id)
         .Select(client => new ClientView(client.Key.ClientId, client.Key.Host, [.. client.Distinct()]));
 }
-
-/// <summary>A group. Its type (classic, consumer, share or streams) and state have the names that ListGroups gives them.</summary>
-public sealed record GroupView(string Id, string Type, string State, int Coordinator, IReadOnlyList<MemberView> Members, IReadOnlyList<OffsetView> Offsets);
-
-/// <summary>A member of a group.</summary>
-public sealed record MemberView(string MemberId, string ClientId, string Host);
-
-/// <summary>A group's committed offset, or a share group's start offset. The lag is null if the end of the partition is not known.</summary>
-public sealed record OffsetView(TopicPartition Partition, long Offset, long? Lag);
 
 /// <summary>A transactional id and the state of its transaction.</summary>
 public sealed record TransactionView(string Id, long ProducerId, string State, int Coordinator);

@@ -1,3 +1,4 @@
+using Compat.Client.Admin;
 using Compat.Client.Peers;
 using Compat.Coordination.Groups;
 using Compat.Coordination.Transactions;
@@ -14,8 +15,6 @@ internal sealed record LocalCoordinators(int NodeId, GroupCoordinator Groups, Tr
 /// <summary>Reads the groups and transactions of one broker, once. A failed request leaves its part empty, and the other parts stay.</summary>
 internal sealed class CoordinatorReader(int brokerId, LocalCoordinators local, BrokerChannels brokers, TimeSpan timeout, CancellationToken deadline)
 {
-    public const string Share = "share";
-
     // The versions that fetch several groups at once and name topics.
     private const short FirstOffsetFetch = 8;
     private const short LastOffsetFetch = 9;
@@ -38,10 +37,10 @@ internal sealed class CoordinatorReader(int brokerId, LocalCoordinators local, B
             await ReadMembersAsync(type.Key, [.. type]);
         }
 
-        await ReadOffsetsAsync(byType.Where(type => type.Key != Share).SelectMany(type => type));
+        await ReadOffsetsAsync(byType.Where(type => type.Key != GroupView.Share).SelectMany(type => type));
 
         // Last, because the broker asks other brokers for these and may miss the deadline.
-        await ReadShareOffsetsAsync(byType[Share]);
+        await ReadShareOffsetsAsync(byType[GroupView.Share]);
         return new ClusterOverview(
             listed.Groups.ConvertAll(group => new GroupView(
                 group.GroupId, group.GroupType, group.GroupState, brokerId, [.. _members.GetValueOrDefault(group.GroupId, [])], [.. _offsets.GetValueOrDefault(group.GroupId, [])])),
@@ -54,28 +53,28 @@ internal sealed class CoordinatorReader(int brokerId, LocalCoordinators local, B
         GroupCoordinator groups = local.Groups;
         switch (type)
         {
-            case "consumer":
+            case GroupView.Consumer:
                 (await AskAsync(new ConsumerGroupDescribeRequest { GroupIds = ids }, async () => new ConsumerGroupDescribeResponse { Groups = await groups.DescribeConsumerGroupsAsync(ids) }))
-                    .Groups.ForEach(group => Add(group.GroupId, group.ErrorCode, group.Members.Select(member => new MemberView(member.MemberId, member.ClientId, member.ClientHost))));
+                    .Groups.ForEach(group => Add(GroupResponses.ToView(group)));
                 break;
-            case Share:
+            case GroupView.Share:
                 (await AskAsync(new ShareGroupDescribeRequest { GroupIds = ids }, async () => new ShareGroupDescribeResponse { Groups = await groups.DescribeShareGroupsAsync(ids) }))
-                    .Groups.ForEach(group => Add(group.GroupId, group.ErrorCode, group.Members.Select(member => new MemberView(member.MemberId, member.ClientId, member.ClientHost))));
+                    .Groups.ForEach(group => Add(GroupResponses.ToView(group)));
                 break;
-            case "streams":
+            case GroupView.Streams:
                 (await AskAsync(new StreamsGroupDescribeRequest { GroupIds = ids }, async () => new StreamsGroupDescribeResponse { Groups = await groups.DescribeStreamsGroupsAsync(ids) }))
-                    .Groups.ForEach(group => Add(group.GroupId, group.ErrorCode, group.Members.Select(member => new MemberView(member.MemberId, member.ClientId, member.ClientHost))));
+                    .Groups.ForEach(group => Add(GroupResponses.ToView(group)));
                 break;
             default:
                 (await AskAsync(new DescribeGroupsRequest { Groups = ids }, async () => new DescribeGroupsResponse { Groups = await groups.DescribeGroupsAsync(ids, default) }))
-                    .Groups.ForEach(group => Add(group.GroupId, group.ErrorCode, group.Members.Select(member => new MemberView(member.MemberId, member.ClientId, member.ClientHost))));
+                    .Groups.ForEach(group => Add(GroupResponses.ToView(group)));
                 break;
         }
 
-        void Add(string groupId, ErrorCode error, IEnumerable<MemberView> members)
+        void Add(GroupView group)
         {
-            Note(error);
-            _members[groupId] = members;
+            Note(group.Error);
+            _members[group.Id] = group.Members;
         }
     }
 
@@ -85,15 +84,7 @@ internal sealed class CoordinatorReader(int brokerId, LocalCoordinators local, B
         OffsetFetchResponse response = request.Groups.Count == 0 ? new() : await AskAsync(
             new PeerRequest<OffsetFetchResponse>(ApiKey.OffsetFetch, FirstOffsetFetch, LastOffsetFetch, _ => request, timeout),
             async () => new() { Groups = [.. await Task.WhenAll(request.Groups.Select(group => local.Groups.FetchOffsetsAsync(group, requireStable: false).AsTask()))] });
-        foreach (OffsetFetchResponse.OffsetFetchResponseGroup fetched in response.Groups)
-        {
-            Note(fetched.ErrorCode);
-            _offsets[fetched.GroupId] =
-                from topic in fetched.Topics
-                from partition in topic.Partitions
-                where partition.CommittedOffset >= 0
-                select new OffsetView(new TopicPartition(topic.Name, partition.PartitionIndex), partition.CommittedOffset, Lag: null);
-        }
+        response.Groups.ForEach(group => AddOffsets(GroupResponses.ToView(group)));
     }
 
     private async Task ReadShareOffsetsAsync(IEnumerable<string> ids)
@@ -101,16 +92,13 @@ internal sealed class CoordinatorReader(int brokerId, LocalCoordinators local, B
         var request = new DescribeShareGroupOffsetsRequest { Groups = [.. ids.Select(id => new ShareOffsetsRequest { GroupId = id, Topics = null })] };
         DescribeShareGroupOffsetsResponse response = request.Groups.Count == 0 ? new() : await AskAsync(
             request, async () => new DescribeShareGroupOffsetsResponse { Groups = [.. await Task.WhenAll(request.Groups.Select(local.DescribeShareOffsets))] });
-        foreach (ShareOffsetsResponse fetched in response.Groups)
-        {
-            Note(fetched.ErrorCode);
-            fetched.Topics.ForEach(topic => topic.Partitions.ForEach(partition => Note(partition.ErrorCode)));
-            _offsets[fetched.GroupId] =
-                from topic in fetched.Topics
-                from partition in topic.Partitions
-                where partition.StartOffset >= 0
-                select new OffsetView(new TopicPartition(topic.TopicName, partition.PartitionIndex), partition.StartOffset, partition.Lag >= 0 ? partition.Lag : null);
-        }
+        response.Groups.ForEach(group => AddOffsets(GroupResponses.ToView(group)));
+    }
+
+    private void AddOffsets(GroupView group)
+    {
+        Note(group.Error);
+        _offsets[group.Id] = group.Offsets.Where(offset => offset.Offset >= 0);
     }
 
     private Task<TResponse> AskAsync<TResponse>(IRequest<TResponse> request, Func<Task<TResponse>> answerLocally)

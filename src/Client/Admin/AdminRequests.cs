@@ -46,6 +46,12 @@ public static class AdminRequests
         {
             KafkaException.ThrowIfError(response.ErrorCode, $"the groups of broker {broker}");
             groups.AddRange(response.Groups);
+
+            // A later request for one of these groups needs no FindCoordinator.
+            if (client.Metadata.Brokers.GetValueOrDefault(broker) is { } endpoint)
+            {
+                response.Groups.ForEach(group => client.Metadata.Update(Destination.Group(group.GroupId), broker, endpoint));
+            }
         }
 
         // Two brokers may list a group that is moving.

@@ -80,7 +80,7 @@ public sealed class ClusterViewTests : IAsyncLifetime
             {
                 Assert.Equal(await _client.LocateAsync(Destination.Group(group.Id)), group.Coordinator);
                 Assert.Equal("app", Assert.Single(group.Members).ClientId);
-                Assert.Equal([new OffsetView(Partition, 1, 2)], group.Offsets);
+                Assert.Equal([new OffsetView(Partition, 1, 2)], group.Offsets.Select(offset => offset with { LeaderEpoch = null }));
             }
 
             Assert.Equal(("payments", "Empty"), (Assert.Single(cluster.Transactions).Id, cluster.Transactions[0].State));

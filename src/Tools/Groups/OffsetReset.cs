@@ -1,0 +1,158 @@
+using Compat.Client.Admin;
+using Compat.Client.Cluster;
+using Compat.Tools.Framework;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Tools.Groups;
+
+/// <summary><c>--reset-offsets</c> for consumer, share and streams groups.</summary>
+internal static class OffsetReset
+{
+    /// <summary>Resets the selected groups and prints their new offsets. Returns the groups that were not refused.</summary>
+    public static async Task<List<GroupView>> RunAsync(GroupSession session)
+    {
+        ParsedArguments arguments = session.Arguments;
+        bool hasSeveralGroups = arguments.All("group").Count != 1;
+        var scenario = new ResetScenario(session.Run, hasSeveralGroups);
+        List<GroupView> groups = (await session.DescribeAsync(allowMissing: true)).FindAll(group => IsInactive(session, group));
+
+        // All offsets are computed first, so that a mistake concerning one group changes no other.
+        List<GroupView> planned = [];
+        foreach (GroupView group in await session.WithOffsetsAsync(groups))
+        {
+            if (await SelectAsync(session, scenario, group) is { } selection)
+            {
+                await selection.CheckAsync(session.Client);
+                List<NewOffset> offsets = await scenario.ResolveAsync(session.Client, group.Id, selection.Partitions, OffsetsOf(group));
+                offsets.ForEach(offset => Explain(session.Run, offset));
+                planned.Add(group with { Offsets = offsets.ConvertAll(offset => new OffsetView(offset.Partition, offset.Offset, Lag: null)) });
+            }
+        }
+
+        foreach (GroupView group in planned.Where(group => arguments.Has("execute") && group.Offsets.Count > 0))
+        {
+            await ApplyAsync(session.Client, group);
+        }
+
+        Print(session, planned, hasSeveralGroups);
+        return planned;
+    }
+
+    private static Dictionary<TopicPartition, long> OffsetsOf(GroupView group) =>
+        group.Offsets.Where(offset => offset.Offset >= 0).ToDictionary(offset => offset.Partition, offset => offset.Offset);
+
+    private static bool IsInactive(GroupSession session, GroupView group)
+    {
+        if (group.State is "" or "Empty" or "Dead")
+        {
+            return true;
+        }
+
+        if (group.Type == GroupView.Share)
+        {
+            throw new UsageException($"Share group '{group.Id}' is not empty.") { Advice = GroupSession.MembersOf(group) };
+        }
+
+        session.PrintError($"Assignments can only be reset if the group '{group.Id}' is inactive, but the current state is {group.State}.");
+        session.Run.Error.WriteLine(GroupSession.MembersOf(group));
+        return false;
+    }
+
+    /// <summary>The partitions to reset; null after an error has been printed.</summary>
+    private static async Task<TopicSelection?> SelectAsync(GroupSession session, ResetScenario scenario, GroupView group)
+    {
+        if (scenario.IsFromFile)
+        {
+            List<TopicPartition> partitions = GroupColumns.Sorted(scenario.PlanOf(group.Id).Keys);
+            return partitions.Count > 0 ? new TopicSelection(partitions, []) : Refuse($"No reset plan for group {group.Id} found");
+        }
+
+        if (session.Arguments.Has(session.Kind.AllTopicsOption))
+        {
+            return new TopicSelection(GroupColumns.Sorted(StreamsTopics.InputOffsetsOf(group).Select(offset => offset.Partition)), []);
+        }
+
+        TopicSelection selection = await TopicSelection.ReadAsync(session.Client, session.Arguments.All(session.Kind.TopicOption));
+        return group.Type == GroupView.Streams && selection.Partitions.Select(each => each.Topic).Except(group.Offsets.Select(offset => offset.Partition.Topic)).Any()
+            ? Refuse($"One or more topics are not part of the group '{group.Id}'.")
+            : selection;
+
+        TopicSelection? Refuse(string message)
+        {
+            session.PrintError(message);
+            return null;
+        }
+    }
+
+    private static void Explain(ToolRun run, NewOffset offset)
+    {
+        if (offset.HasNoLaterRecord)
+        {
+            // An export must stay a valid input of --from-file.
+            (run.Arguments.Has("export") ? run.Error : run.Out).WriteLine(
+                $"\nWarn: Partition {offset.Partition.Partition} from topic {offset.Partition.Topic} is empty. Falling back to latest known offset.");
+        }
+        else if (offset.Requested is { } requested && requested != offset.Offset)
+        {
+            string problem = requested > offset.Offset ? "higher than latest" : "lower than earliest";
+            run.Warn($"New offset ({requested}) is {problem} offset for topic partition {offset.Partition}. Value will be set to {offset.Offset}.");
+        }
+    }
+
+    private static async Task ApplyAsync(KafkaClient client, GroupView group)
+    {
+        string failure = $"Failed altering group offsets for the following partitions: [{string.Join(", ", group.Offsets.Select(offset => offset.Partition.ToString()))}]";
+        if (group.Type != GroupView.Share)
+        {
+            try
+            {
+                await client.CommitOffsetsAsync(group.Id, OffsetsOf(group));
+                return;
+            }
+            catch (KafkaException e) when (e.Error != ErrorCode.RequestTimedOut)
+            {
+                throw new ToolException(failure, JavaText.ExceptionOf(e.Error)) { Advice = $"Cause: {e.Message}" };
+            }
+        }
+
+        var request = new AlterShareGroupOffsetsRequest { GroupId = group.Id };
+        foreach (IGrouping<string, OffsetView> topic in group.Offsets.GroupBy(offset => offset.Partition.Topic))
+        {
+            request.Topics.Add(new() { TopicName = topic.Key });
+            topic.ToList().ForEach(offset => request.Topics[^1].Partitions.Add(new() { PartitionIndex = offset.Partition.Partition, StartOffset = offset.Offset }));
+        }
+
+        AlterShareGroupOffsetsResponse response = await client.SendAsync(Destination.Group(group.Id), request);
+        Check(response.ErrorCode, response.ErrorMessage);
+        response.Responses.ForEach(topic => topic.Partitions.ForEach(partition => Check(partition.ErrorCode, partition.ErrorMessage)));
+
+        void Check(ErrorCode error, string? message)
+        {
+            if (error != ErrorCode.None)
+            {
+                throw new ToolException($"{message ?? error.Message()} {failure}", JavaText.ExceptionOf(error));
+            }
+        }
+    }
+
+    private static void Print(GroupSession session, List<GroupView> groups, bool hasSeveralGroups)
+    {
+        if (session.Arguments.Has("export") && !session.Run.IsJson)
+        {
+            session.Run.Out.WriteLine(string.Concat(
+                groups.SelectMany(group => group.Offsets.Select(offset => $"{new PlannedOffset(hasSeveralGroups ? group.Id : null, offset.Partition, offset.Offset)}\n"))));
+            return;
+        }
+
+        bool isStreams = session.Kind.Type == GroupView.Streams;
+        var table = new Table(isStreams ? TableLayout.FullyPadded : TableLayout.Padded, NameColumn("GROUP"), NameColumn("TOPIC"), GroupColumns.Partition, GroupColumns.Number("NEW-OFFSET"))
+        {
+            StartsWithEmptyLine = true,
+        };
+        groups.ForEach(group => group.Offsets.ToList().ForEach(offset => table.Add(group.Id, offset.Partition.Topic, offset.Partition.Partition, offset.Offset)));
+        session.Run.Print(table);
+
+        Column NameColumn(string header) => isStreams ? Column.Fixed(header, 30) : GroupColumns.Name(header);
+    }
+}
