@@ -31,7 +31,33 @@ public sealed record Column(string Header, int Width = 0)
 /// <summary>A cell that looks different in text and in JSON.</summary>
 /// <param name="Text">The text.</param>
 /// <param name="Json">The value in JSON.</param>
-public sealed record Cell(string Text, object? Json);
+public sealed record Cell(string Text, object? Json)
+{
+    /// <summary>The colour in a table with <see cref="Table.HasColors"/>.</summary>
+    public Color Color { get; init; }
+}
+
+/// <summary>The style of a cell. The values are a terminal's codes.</summary>
+public enum Color
+{
+    /// <summary>Plain.</summary>
+    None = 0,
+
+    /// <summary>A heading.</summary>
+    Bold = 1,
+
+    /// <summary>A failure.</summary>
+    Red = 31,
+
+    /// <summary>A healthy value.</summary>
+    Green = 32,
+
+    /// <summary>A value that may need attention.</summary>
+    Yellow = 33,
+
+    /// <summary>A name.</summary>
+    Cyan = 36,
+}
 
 /// <summary>The layouts of Kafka's tables.</summary>
 public enum TableLayout
@@ -62,6 +88,12 @@ public sealed class Table(TableLayout layout, params IReadOnlyList<Column> colum
 
     /// <summary>Whether an empty line precedes the header.</summary>
     public bool StartsWithEmptyLine { get; init; }
+
+    /// <summary>Whether a terminal shows a bold header and the colours of cells. Kafka's tables are plain.</summary>
+    public bool HasColors { get; init; }
+
+    /// <summary>The member "kind" of each row in JSON, for a tool that prints different tables.</summary>
+    public string? Kind { get; init; }
 
     /// <summary>The number of rows.</summary>
     public int Count => _rows.Count;
@@ -117,10 +149,12 @@ public sealed class Table(TableLayout layout, params IReadOnlyList<Column> colum
     internal IEnumerable<Dictionary<string, object?>> Objects()
     {
         string[] names = [.. columns.Select(column => column.JsonName)];
-        return _rows.Select(row => Enumerable.Range(0, names.Length).ToDictionary(i => names[i], i => row[i]));
+        return _rows.Select(row => Kind is null ? Members(names, row) : Members(["kind", .. names], [Kind, .. row]));
+
+        static Dictionary<string, object?> Members(string[] keys, object?[] values) => Enumerable.Range(0, keys.Length).ToDictionary(i => keys[i], i => values[i]);
     }
 
-    internal string ToText(bool escape)
+    internal string ToText(bool escape, bool paint = false)
     {
         List<string[]> rows = _rows.ConvertAll(row => Array.ConvertAll(row, cell => escape ? OutputWriter.Escape(TextOf(cell)) : TextOf(cell)));
         var text = new StringBuilder(StartsWithEmptyLine ? "\n" : "");
@@ -137,12 +171,15 @@ public sealed class Table(TableLayout layout, params IReadOnlyList<Column> colum
                 : Math.Max(Math.Max(column.Width, column.Header.Length), rows.Count == 0 ? 0 : rows.Max(row => row[i].Length) + column.Margin)),
         ];
         rows.Insert(0, [.. columns.Select(column => column.Header)]);
-        foreach (string[] row in rows)
+        for (int line = 0; line < rows.Count; line++)
         {
+            string[] row = rows[line];
             for (int i = 0; i < row.Length; i++)
             {
                 bool isLast = i == row.Length - 1;
-                text.Append(isLast && layout == TableLayout.Padded ? row[i] : row[i].PadRight(widths[i])).Append(layout == TableLayout.Tabbed ? "\t" : isLast ? "" : " ");
+                Color color = !paint ? Color.None : line == 0 ? Color.Bold : (_rows[line - 1][i] as Cell)?.Color ?? Color.None;
+                text.Append(color == Color.None ? row[i] : $"\e[{(int)color}m{row[i]}\e[0m");
+                text.Append(' ', isLast && layout == TableLayout.Padded ? 0 : Math.Max(0, widths[i] - row[i].Length)).Append(layout == TableLayout.Tabbed ? "\t" : isLast ? "" : " ");
             }
 
             text.Append('\n');

@@ -43,6 +43,9 @@ public sealed class ToolRun
     /// <summary>Whether <see cref="Option.Output"/> asks for JSON.</summary>
     public bool IsJson { get; internal set; }
 
+    /// <summary>Whether stdout may be coloured.</summary>
+    public bool UsesColor => !IsJson && Out.IsTerminal && string.IsNullOrEmpty(Context.Variable("NO_COLOR")) && Context.Variable("TERM") != "dumb";
+
     /// <summary>The exit code after an error for which Kafka's tool exits with 0: 1 in strict mode.</summary>
     public int LenientExitCode => Arguments.Has("strict") || Context.Variable("COMPAT_STRICT") is not (null or "" or "0" or "false") ? 1 : 0;
 
@@ -73,6 +76,13 @@ public sealed class ToolRun
     /// <summary>Prints a table. In JSON, the rows of all tables of a run form one array.</summary>
     public void Print(Table table)
     {
+        if (table.HasColors && UsesColor)
+        {
+            Out.WriteRaw(Encoding.UTF8.GetBytes(table.ToText(escape: true, paint: true)));
+            Out.Flush();
+            return;
+        }
+
         if (!IsJson)
         {
             Out.Print(table.ToText(escape: Out.IsTerminal));
