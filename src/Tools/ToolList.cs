@@ -5,6 +5,7 @@ using Compat.Tools.Dumping;
 using Compat.Tools.Features;
 using Compat.Tools.Framework;
 using Compat.Tools.Groups;
+using Compat.Tools.Looking;
 using Compat.Tools.Nodes;
 using Compat.Tools.Partitions;
 using Compat.Tools.Producing;
@@ -12,6 +13,7 @@ using Compat.Tools.Reading;
 using Compat.Tools.Shell;
 using Compat.Tools.Storage;
 using Compat.Tools.Topics;
+using Compat.Tools.Transactions;
 using Compat.Tools.Versions;
 
 namespace Compat.Tools;
@@ -64,6 +66,12 @@ public static class ToolList
 
         // Groups and transactions
         new("consumer-groups", ConsumerGroupsTool.Declare),
+        new("look", LookTool.Declare, IsKafkaTool: false),
+        new("groups", GroupsTool.Declare),
+        new("share-groups", ShareGroupsTool.Declare),
+        new("streams-groups", StreamsGroupsTool.Declare),
+        new("streams-application-reset", StreamsResetTool.Declare),
+        new("transactions", TransactionsTool.Declare),
 
         // Administration
         new("configs", ConfigsTool.Declare),

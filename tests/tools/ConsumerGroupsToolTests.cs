@@ -43,7 +43,7 @@ public sealed class ConsumerGroupsToolTests(SharedKafka shared) : IAsyncDisposab
 
         Assert.Equal([$"{classic} {topic} 1 3 4 1 {member} /127.0.0.1 app", $"{classic} {topic} 0 1 4 3 - - -"], await Describe(classic));
         Assert.Equal([$"{classic} {member} one /127.0.0.1 app 1 - {topic}:1 - -"], await Describe(classic, "--members", "--verbose"));
-        Assert.Equal([$"{classic} {shared.Address} (1) range Stable 1"], await Describe(classic, "--state"));
+        Assert.Equal([$"{classic} {shared.Address.Replace("localhost", "127.0.0.1")} (1) range Stable 1"], await Describe(classic, "--state"));
         Assert.Equal([$"{modern} {topic} 0 - - 4 - m /127.0.0.1 app", $"{modern} {topic} 1 - - 4 - m /127.0.0.1 app"], await Describe(modern, "--verbose"));
         Assert.Matches($@"^{modern} m /127.0.0.1 app 2 (\d+) {topic}:0,1 \1 {topic}:0,1$", Assert.Single(await Describe(modern, "--members", "--verbose")));
 

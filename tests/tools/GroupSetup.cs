@@ -48,7 +48,7 @@ internal sealed class GroupSetup : IAsyncDisposable
         return group;
     }
 
-    public async Task<long[]> OffsetsAsync(string group) => [.. (await Client.CommittedOffsetsAsync(group)).OrderBy(each => each.Key.Partition).Select(each => each.Value)];
+    public async Task<List<long>> OffsetsAsync(string group) => [.. (await Client.CommittedOffsetsAsync(group)).OrderBy(each => each.Key.Partition).Select(each => each.Value)];
 
     /// <summary>Adds the static member "one" with the classic protocol, which reads partition 1. Returns its member id.</summary>
     public async Task<string> JoinClassicAsync(string group, string topic, string protocol = "consumer")
@@ -67,6 +67,8 @@ internal sealed class GroupSetup : IAsyncDisposable
         {
             GroupId = group,
             GroupInstanceId = "one",
+            ProtocolType = protocol,
+            ProtocolName = "range",
             GenerationId = joined.GenerationId,
             MemberId = joined.MemberId,
             Assignments = [new() { MemberId = joined.MemberId, Assignment = (byte[])[.. topics, .. Int(1), .. Int(1), .. Int(-1)] }],

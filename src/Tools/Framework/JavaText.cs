@@ -86,6 +86,7 @@ public static class JavaText
         ErrorCode.TransactionalIdAuthorizationFailed => "Transactional Id authorization failed.",
         ErrorCode.NonEmptyGroup => "The group is not empty.",
         ErrorCode.GroupIdNotFound => "The group id does not exist.",
+        ErrorCode.GroupSubscribedToTopic => "Deleting offsets of a topic is forbidden while the consumer group is actively subscribed to it.",
         ErrorCode.LogDirNotFound => "The user-specified log directory is not found in the broker config.",
         ErrorCode.DelegationTokenAuthorizationFailed => "Delegation Token authorization failed.",
         ErrorCode.DelegationTokenAuthDisabled => "Delegation Token feature is not enabled.",

@@ -38,7 +38,7 @@ internal static class OffsetDeletion
             : [.. response.Topics.SelectMany(topic => topic.Partitions.Select(each => new Row(topic.Name, each.PartitionIndex, each.ErrorCode)))];
         if (response.ErrorCode != ErrorCode.None || rows.Exists(row => row.Error != ErrorCode.None))
         {
-            session.PrintError(response.ErrorCode != ErrorCode.None ? response.ErrorCode.Message() : "Encountered some partition-level error, see the follow-up details.");
+            session.PrintError(response.ErrorCode != ErrorCode.None ? JavaText.MessageOf(response.ErrorCode) : "Encountered some partition-level error, see the follow-up details.");
         }
         else
         {

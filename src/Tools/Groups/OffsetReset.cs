@@ -131,7 +131,7 @@ internal static class OffsetReset
         {
             if (error != ErrorCode.None)
             {
-                throw new ToolException($"{message ?? error.Message()} {failure}", JavaText.ExceptionOf(error));
+                throw new ToolException($"{message ?? JavaText.MessageOf(error)} {failure}", JavaText.ExceptionOf(error));
             }
         }
     }

@@ -108,6 +108,7 @@ internal sealed class ResetScenario
         };
     }
 
-    private static async Task<Dictionary<TopicPartition, long>> ListAsync(KafkaClient client, List<TopicPartition> partitions, long timestamp) =>
+    /// <summary>The offset for a timestamp in every partition. The error of any partition is thrown.</summary>
+    public static async Task<Dictionary<TopicPartition, long>> ListAsync(KafkaClient client, List<TopicPartition> partitions, long timestamp) =>
         (await client.ListOffsetsAsync(partitions, timestamp)).Values.ToDictionary(result => result.Partition, result => result.OrThrow().Offset);
 }

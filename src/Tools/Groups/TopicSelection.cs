@@ -26,7 +26,7 @@ internal sealed record TopicSelection(List<TopicPartition> Partitions, List<Topi
         List<TopicMetadata> topics = [.. Failed, .. Partitions.Count == 0 ? [] : await client.DescribeTopicsAsync([.. Partitions.Select(each => each.Topic).Distinct()])];
         if (topics.Find(topic => topic.Error != ErrorCode.None) is { } failed)
         {
-            throw new ToolException(failed.Error.Message(), JavaText.ExceptionOf(failed.Error)) { Advice = $"The error concerns the topic {failed.Name}." };
+            throw new ToolException(JavaText.MessageOf(failed.Error), JavaText.ExceptionOf(failed.Error)) { Advice = $"The error concerns the topic {failed.Name}." };
         }
 
         Dictionary<string, TopicMetadata> byName = topics.ToDictionary(topic => topic.Name);

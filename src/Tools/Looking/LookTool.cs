@@ -1,0 +1,103 @@
+using Compat.Client.Admin;
+using Compat.Client.Cluster;
+using Compat.Tools.Framework;
+using Compat.Tools.Groups;
+using Compat.Wire;
+
+namespace Compat.Tools.Looking;
+
+/// <summary>compat look.</summary>
+internal static class LookTool
+{
+    private const int MaxSuggestions = 5;
+
+    public static Command Declare() => new(Dialect.Jopt, "Shows brokers, topics, groups and their lag, or the details of one topic or group.", RunAsync)
+    {
+        Words = "[NAME]",
+        HelpExitCode = 0,
+        RunsWithoutArguments = true,
+        Options =
+        [
+            Option.Value("bootstrap-server", "HOST:PORT", "brokers to connect to, separated by commas; default: localhost:9092").Short('b'),
+            Connection.CommandConfig(),
+            Connection.CommandProperty(),
+            Option.Flag("internal", "also show internal topics such as __consumer_offsets"),
+            Option.Output(),
+        ],
+        OnFailure = (run, error) =>
+        {
+            run.Error.WriteLine($"compat look: {error.Message}");
+            return 1;
+        },
+    };
+
+    private static async Task<int> RunAsync(ToolRun run)
+    {
+        string? name = run.Arguments.Words switch { [] => null, [var only] => only, _ => throw new UsageException("compat look takes at most one name of a topic or group") };
+        Dictionary<string, string> properties = run.ClientProperties();
+        properties.TryAdd("bootstrap.servers", "localhost:9092");
+        properties.TryAdd("default.api.timeout.ms", "10000");
+        KafkaClient client = await run.ConnectAsync(properties);
+        await client.ConnectAsync();
+
+        List<string> problems = [];
+        List<TopicMetadata> all = [.. (await client.DescribeTopicsAsync(null)).OrderBy(topic => topic.Name, StringComparer.Ordinal)];
+        List<TopicMetadata> topics = all.FindAll(topic => name is null ? !topic.IsInternal || run.Arguments.Has("internal") : topic.Name == name);
+        List<GroupView> listed = await OrAsync(client.ListGroupViewsAsync(), [], "groups");
+        List<GroupView> asked = listed.FindAll(group => name is null || topics.Count > 0 || group.Id == name);
+        List<GroupView> groups = await OrAsync(ReadGroupsAsync(client, asked), asked, "members and offsets of groups");
+        groups.RemoveAll(group => name is not null && group.Id != name && !LookView.TopicsOf(group).Contains(name));
+        problems.AddRange(groups.Where(group => group.Error != ErrorCode.None).Select(group => $"group {group.Id} is incomplete: {group.Error.Message()}"));
+
+        List<TopicPartition> shown = [.. topics.SelectMany(TopicSelection.PartitionsOf)];
+        var view = new LookView(
+            run,
+            groups,
+            await OrAsync(client.FindOffsetsAsync(shown, OffsetRequests.Earliest), [], "start offsets"),
+            await OrAsync(client.FindOffsetsAsync([.. shown, .. groups.SelectMany(LookView.PartitionsOf)], OffsetRequests.Latest), [], "end offsets"));
+        GroupView? named = groups.Find(group => group.Id == name);
+        if (name is null)
+        {
+            view.PrintBrokers(client.Metadata, all);
+            view.PrintTopics(topics);
+            view.PrintGroups(groups);
+        }
+
+        topics.FindAll(topic => topic.Name == name).ForEach(view.PrintTopic);
+        if (named is not null)
+        {
+            view.PrintGroup(named);
+        }
+
+        problems.ForEach(problem => run.Error.WriteLine($"compat look: {OutputWriter.Escape(problem)}"));
+        if (name is not null && topics.Count == 0 && named is null)
+        {
+            string[] similar = [.. all.Select(topic => topic.Name).Union(listed.Select(group => group.Id)).Where(each => each.Contains(name, StringComparison.OrdinalIgnoreCase)).Take(MaxSuggestions)];
+            throw new ToolException($"no topic or group is named {name}") { Advice = similar.Length == 0 ? null : OutputWriter.Escape($"Similar names: {string.Join(", ", similar)}") };
+        }
+
+        return problems.Count == 0 ? 0 : 1;
+
+        // A cluster with a failed broker is the one that people most need to see.
+        async Task<T> OrAsync<T>(Task<T> part, T fallback, string subject)
+        {
+            try
+            {
+                return await part;
+            }
+            catch (KafkaException e)
+            {
+                problems.Add($"the {subject} are missing: {e.Message}");
+                return fallback;
+            }
+        }
+    }
+
+    private static async Task<List<GroupView>> ReadGroupsAsync(KafkaClient client, List<GroupView> listed)
+    {
+        // A group may be deleted after it was listed. One that cannot be described keeps its listed state.
+        List<GroupView> described = await client.DescribeGroupsAsync(listed);
+        return await client.WithOffsetsAsync(
+            [.. described.Select((group, i) => group.Error == ErrorCode.None ? group : listed[i] with { Error = group.Error }).Where(group => group.Error != ErrorCode.GroupIdNotFound)]);
+    }
+}

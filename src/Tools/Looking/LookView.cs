@@ -1,0 +1,134 @@
+using Compat.Client.Admin;
+using Compat.Client.Cluster;
+using Compat.Tools.Framework;
+using Compat.Tools.Groups;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Tools.Looking;
+
+/// <summary>The tables of <c>compat look</c>. In JSON, the member "kind" names the table of each row.</summary>
+internal sealed class LookView(ToolRun run, List<GroupView> groups, Dictionary<TopicPartition, long> starts, Dictionary<TopicPartition, long> ends)
+{
+    private bool _hasPrinted;
+
+    /// <summary>The partitions that a group has offsets for or is assigned.</summary>
+    public static List<TopicPartition> PartitionsOf(GroupView group) =>
+        GroupColumns.Sorted(group.Offsets.Select(offset => offset.Partition).Concat(group.Members.SelectMany(member => member.Assignment)));
+
+    public static List<string> TopicsOf(GroupView group) => [.. PartitionsOf(group).Select(partition => partition.Topic).Distinct()];
+
+    public void PrintBrokers(MetadataCache metadata, List<TopicMetadata> topics)
+    {
+        Table table = Create("broker", "BROKER", "ADDRESS", "LEADERS", "REPLICAS");
+        List<MetadataResponse.MetadataResponsePartition> partitions = [.. topics.SelectMany(topic => topic.Partitions)];
+        foreach (int id in metadata.Brokers.Keys.Order())
+        {
+            table.Add(id, $"{metadata.Brokers[id].Host}:{metadata.Brokers[id].Port}", partitions.Count(each => each.LeaderId == id), partitions.Count(each => each.ReplicaNodes.Contains(id)));
+        }
+
+        Print(table);
+    }
+
+    public void PrintTopics(List<TopicMetadata> topics)
+    {
+        Table table = Create("topic", "TOPIC", "PARTITIONS", "REPLICAS", "RECORDS", "STATUS");
+        foreach (TopicMetadata topic in topics)
+        {
+            List<TopicPartition> partitions = TopicSelection.PartitionsOf(topic);
+            long? records = partitions.Exists(each => RecordsOf(each) is null) ? null : partitions.Sum(RecordsOf);
+            table.Add(Named(topic.Name), partitions.Count, partitions.Count == 0 ? 0 : topic.Partitions[0].ReplicaNodes.Count, records, StatusOf(topic.Partitions));
+        }
+
+        Print(table, "No topics.");
+    }
+
+    /// <summary>With a <paramref name="topic"/>, the lag is that in this topic.</summary>
+    public void PrintGroups(List<GroupView> shown, string? topic = null)
+    {
+        Table table = Create("group", "GROUP", "TYPE", "STATE", "MEMBERS", "LAG", "TOPICS");
+        foreach (GroupView group in shown)
+        {
+            List<OffsetView> offsets = [.. group.Offsets.Where(offset => offset.Offset >= 0 && (topic ?? offset.Partition.Topic) == offset.Partition.Topic)];
+            long? lag = offsets.Count == 0 || offsets.Exists(offset => LagOf(group, offset) is null) ? null : offsets.Sum(offset => LagOf(group, offset));
+            Color color = group.State switch { "Stable" => Color.Green, "Empty" => Color.None, _ => Color.Yellow };
+            List<string> topics = TopicsOf(group);
+            table.Add(
+                Named(group.Id),
+                group.Type,
+                new Cell(group.State, group.State) { Color = color },
+                group.Members.Count,
+                LagCell(lag),
+                new Cell(topics.Count == 0 ? "-" : string.Join(',', topics), topics));
+        }
+
+        Print(table, topic is null ? "No groups." : "No group reads this topic.");
+    }
+
+    public void PrintTopic(TopicMetadata topic)
+    {
+        PrintTopics([topic]);
+        Table table = Create("partition", "TOPIC", "PARTITION", "LEADER", "REPLICAS", "IN-SYNC", "START", "END", "RECORDS", "STATUS");
+        foreach (MetadataResponse.MetadataResponsePartition partition in topic.Partitions)
+        {
+            var each = new TopicPartition(topic.Name, partition.PartitionIndex);
+            table.Add(topic.Name, each.Partition, topic.LeaderOf(each.Partition), partition.ReplicaNodes, partition.IsrNodes, starts.Find(each), ends.Find(each), RecordsOf(each), StatusOf([partition]));
+        }
+
+        Print(table);
+        PrintGroups(groups.FindAll(group => TopicsOf(group).Contains(topic.Name)), topic.Name);
+    }
+
+    public void PrintGroup(GroupView group)
+    {
+        PrintGroups([group]);
+        Table members = Create("member", "MEMBER", "CLIENT-ID", "HOST", "ASSIGNMENT");
+        foreach (MemberView member in group.Members.OrderBy(member => member.MemberId, StringComparer.Ordinal))
+        {
+            members.Add(member.MemberId, member.ClientId, member.Host.TrimStart('/'), GroupColumns.Assignment(member.Assignment));
+        }
+
+        Print(members, "No members.");
+        Table table = Create("offset", "TOPIC", "PARTITION", "OFFSET", "END", "LAG");
+        Dictionary<TopicPartition, OffsetView> offsets = group.Offsets.Where(offset => offset.Offset >= 0).ToDictionary(offset => offset.Partition);
+        foreach (TopicPartition each in PartitionsOf(group))
+        {
+            OffsetView? offset = offsets.GetValueOrDefault(each);
+            table.Add(each.Topic, each.Partition, offset?.Offset, ends.Find(each), LagCell(offset is null ? null : LagOf(group, offset)));
+        }
+
+        Print(table, "No offsets.");
+    }
+
+    private static Cell Named(string name) => new(name, name) { Color = Color.Cyan };
+
+    private static Cell? LagCell(long? lag) => lag is null ? null : new Cell($"{lag}", lag) { Color = lag == 0 ? Color.Green : Color.Yellow };
+
+    private static Cell StatusOf(IReadOnlyList<MetadataResponse.MetadataResponsePartition> partitions) =>
+        partitions.Count == 0 || partitions.Any(each => each.LeaderId < 0) ? new Cell("offline", "offline") { Color = Color.Red }
+        : partitions.Any(each => each.IsrNodes.Count < each.ReplicaNodes.Count) ? new Cell("under-replicated", "under-replicated") { Color = Color.Yellow }
+        : new Cell("ok", "ok") { Color = Color.Green };
+
+    /// <summary>The span of offsets, which also counts transaction markers and records that compaction has removed.</summary>
+    private long? RecordsOf(TopicPartition partition) => ends.Find(partition) - starts.Find(partition);
+
+    /// <summary>A share group's lag also depends on its acknowledged records, so its coordinator computes it.</summary>
+    private long? LagOf(GroupView group, OffsetView offset) =>
+        group.Type == GroupView.Share ? offset.Lag : ends.Find(offset.Partition) is { } end ? Math.Max(0, end - offset.Offset) : null;
+
+    private Table Create(string kind, params string[] headers) =>
+        new(TableLayout.Padded, Array.ConvertAll(headers, header => new Column(header, header.Length + 1) { Margin = 1 })) { Kind = kind, HasColors = true, StartsWithEmptyLine = _hasPrinted };
+
+    private void Print(Table table, string? none = null)
+    {
+        _hasPrinted = true;
+        if (table.Count > 0 || none is null || run.IsJson)
+        {
+            run.Print(table);
+        }
+        else
+        {
+            run.Out.WriteLine($"\n{none}");
+        }
+    }
+}
