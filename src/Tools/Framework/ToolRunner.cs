@@ -123,8 +123,18 @@ public static class ToolRunner
             run.FinishJson(failure);
         }
 
+        if (!run.StandardOutput.Flush())
+        {
+            exitCode = exitCode != 0 ? exitCode : run.LenientExitCode;
+
+            // A reader such as head leaves on purpose, but a full disk must not go unnoticed.
+            if (run.StandardOutput.Failure!.Message is not "Broken pipe" and var cause)
+            {
+                run.Error.WriteLine($"The output is incomplete: {cause}");
+            }
+        }
+
         run.Error.Flush();
-        exitCode = run.StandardOutput.Flush() || exitCode != 0 ? exitCode : run.LenientExitCode;
         foreach (KafkaClient client in run.Clients.ToArray())
         {
             await client.DisposeAsync();

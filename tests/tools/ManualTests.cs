@@ -1,0 +1,115 @@
+using System.Text.RegularExpressions;
+using Compat.Testing;
+
+namespace Compat.Tools.Tests;
+
+/// <summary>Runs the tool examples of each page in order, against a cluster of the page's own.</summary>
+public sealed class ManualTests
+{
+    private const string ClustersPage = "docs/CLUSTERS.md";
+    private const string Module = "org.apache.kafka.common.security.plain.PlainLoginModule required";
+
+    public static TheoryData<string> Pages =>
+    [
+        .. Directory.GetFiles(Path.Combine(Paths.Repository, "docs"), "*.md").Select(path => $"docs/{Path.GetFileName(path)}").Append("README.md")
+            .Where(page => page != ClustersPage && ManualExample.Of(page).Exists(example => example.Text.StartsWith("kafka-") || example.Tool is not null)),
+    ];
+
+    [Theory]
+    [MemberData(nameof(Pages))]
+    public async Task The_examples_of_a_page_work(string page)
+    {
+        using var ports = new HeldPorts(2);
+        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions
+        {
+            Settings = new Dictionary<string, string>
+            {
+                ["listeners"] = $"PLAINTEXT://127.0.0.1:{ports[0]},SASL_PLAINTEXT://127.0.0.1:{ports[1]}",
+                ["sasl.enabled.mechanisms"] = "PLAIN",
+                ["listener.name.sasl_plaintext.plain.sasl.jaas.config"] = $"{Module} user_alice=\"secret\" user_admin=\"secret\";",
+                ["authorizer.class.name"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                ["super.users"] = "User:admin;User:ANONYMOUS",
+                ["delegation.token.secret.key"] = "secret",
+            },
+        });
+        Dictionary<string, string> files = new[] { "alice", "admin" }.ToDictionary(
+            user => $"{user}.properties", user => $"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config={Module} username=\"{user}\" password=\"secret\";");
+
+        foreach (ManualExample example in ManualExample.Of(page).Where(example => example.Tool is not null))
+        {
+            ToolResult result = await RunAsync(example, ports[example.Words.Contains("--command-config") ? 1 : 0], files);
+
+            Assert.True(result.ExitCode == 0, $"{example.Text}\n{result}");
+            Assert.Matches(example.Output is null ? "" : $@"\A\s*{Regex.Escape(Trimmed(example.Output)).Replace(@"\.\.\.", ".*")}\z", Trimmed(result.Out));
+        }
+    }
+
+    [Fact]
+    public async Task The_examples_of_the_cluster_page_add_a_controller()
+    {
+        const int FirstPort = 9092, Ports = 8;
+        using var ports = new HeldPorts(Ports);
+        using var directory = new TemporaryDirectory();
+        Dictionary<string, string> files = Enumerable.Range(1, 4).Select(node => $"docs/three/{node}.properties").ToDictionary(path => path, path => Regex
+            .Replace(File.ReadAllText(Path.Combine(Paths.Repository, path)), @"(?<=localhost:)\d+", port => $"{ports[int.Parse(port.Value) - FirstPort]}")
+            .Replace("log.dirs=", $"log.dirs={directory.Path}/"));
+        List<ChildProcess> nodes = [];
+        int ready = 0;
+        try
+        {
+            foreach (ManualExample example in ManualExample.Of(ClustersPage))
+            {
+                if (example.Words is ["dotnet", _, "--config", var path])
+                {
+                    string copy = Path.Combine(directory.Path, Path.GetFileName(path));
+                    File.WriteAllText(copy, files[path]);
+                    nodes.Add(ChildProcess.Start(ToolProcessTests.Built, ["--config", copy], line => Interlocked.Add(ref ready, line.Contains(" is ready on ") ? 1 : 0)));
+                }
+                else if (example.Tool is not null)
+                {
+                    await Wait.UntilAsync(() => Volatile.Read(ref ready) == nodes.Count, () => $"{nodes.Count} ready nodes\n{string.Concat(nodes.Select(node => node.ErrorText))}");
+
+                    // A ready node may not have caught up with the quorum yet.
+                    ToolResult? result = null;
+                    await Eventually.True(async () => (result = await RunAsync(example, ports[0], files)).ExitCode == 0, () => Task.FromResult($"{example.Text}\n{result}"), Wait.Limit, TimeSpan.FromSeconds(0.2));
+                }
+            }
+
+            ToolResult status = await ToolCall.RunAsync("metadata-quorum", "--bootstrap-server", $"localhost:{ports[0]}", "describe", "--status");
+            Assert.Matches("CurrentVoters:.*\"id\": 4", status.Out);
+        }
+        finally
+        {
+            nodes.ForEach(node => node.Dispose());
+        }
+    }
+
+    [Fact]
+    public void The_table_of_tools_names_every_tool_and_no_other()
+    {
+        string table = File.ReadAllText(Path.Combine(Paths.Repository, "docs", "TOOLS.md")).Split("\n## ").Single(section => section.StartsWith("Tools\n"));
+
+        Assert.Equal(ToolList.All().Select(tool => tool.Program).Order(), Regex.Matches(table, "`(.+?)`").Select(name => name.Groups[1].Value).Order());
+    }
+
+    private static string Trimmed(string text) => Regex.Replace(text.Trim(), " +\n", "\n");
+
+    private static async Task<ToolResult> RunAsync(ManualExample example, int port, Dictionary<string, string> files)
+    {
+        string[] arguments = [.. example.Arguments.Select(word => Regex.Replace(word, @"^localhost:\d+$", $"127.0.0.1:{port}"))];
+
+        // A short command would otherwise use its default, where another broker may run.
+        if (arguments.SequenceEqual(example.Arguments) && example.Tool!.Declare().Options.Any(option => option.Name == "bootstrap-server"))
+        {
+            arguments = [.. arguments, "--bootstrap-server", $"127.0.0.1:{port}"];
+        }
+
+        using var call = new ToolCall { Input = example.Input, Variables = { ["COMPAT_STRICT"] = "1" } };
+        foreach ((string name, string text) in files)
+        {
+            call.Files[name] = text;
+        }
+
+        return await call.StartAsync(example.Tool!.Name, arguments);
+    }
+}

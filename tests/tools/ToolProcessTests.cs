@@ -1,0 +1,94 @@
+using System.Formats.Tar;
+using System.IO.Compression;
+
+namespace Compat.Tools.Tests;
+
+/// <summary>What only a process shows: names, signals, pipes and shells.</summary>
+public sealed class ToolProcessTests(SharedKafka shared) : IDisposable
+{
+    private readonly TemporaryDirectory _directory = new();
+
+    /// <summary>The program of this build.</summary>
+    internal static string Built =>
+        Path.Combine(Paths.Repository, "src", "Server", Path.GetRelativePath(Paths.SourceFolder(), Paths.Output), OperatingSystem.IsWindows() ? "compat.exe" : "compat");
+
+    [Fact]
+    public async Task A_link_selects_its_tool_and_bash_completes_it() => Assert.Equal("4.4.0\nmax-timestamp", await BashAsync(Built, """
+        "$0" links bin >/dev/null
+        bin/kafka-topics.sh --version
+        source <("$0" completion bash)
+        COMP_LINE='kafka-get-offsets --time=max' COMP_POINT=28
+        _compat kafka-get-offsets max
+        echo "${COMPREPLY[@]}"
+        """));
+
+    [Fact]
+    public async Task A_reader_that_leaves_ends_the_consumer()
+    {
+        string topic = await shared.CreateTopicAsync();
+        await shared.Kafka.Topic(topic).ProduceAsync(null, new string('a', 500_000), partition: 0);
+
+        Assert.Equal("aaa", await BashAsync(Built, $"\"$0\" console-consumer --bootstrap-server {shared.Address} --topic {topic} --partition 0 --offset 0 | head -c 3"));
+    }
+
+    [Fact]
+    public async Task Ctrl_C_ends_a_waiting_tool_with_130()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "it sends a Unix signal");
+        using var ports = new HeldPorts(1);
+
+        // A test runner in the background ignores SIGINT, and its children would inherit that.
+        string[] command = [Built, "topics", "--list", "--bootstrap-server", $"127.0.0.1:{ports[0]}"];
+        using ChildProcess tool = OperatingSystem.IsLinux() ? ChildProcess.Start("env", ["--default-signal=INT", .. command]) : ChildProcess.Start(Built, command[1..]);
+        await Wait.UntilAsync(() => tool.ErrorText.Contains("nothing listens"), () => tool.Evidence);
+
+        tool.Interrupt();
+
+        Assert.True(await tool.ExitsWithinAsync(Wait.Limit), tool.Evidence);
+        Assert.Equal(130, tool.ExitCode);
+    }
+
+    [Fact]
+    public async Task Server_start_runs_a_broker_until_it_is_terminated()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "it sends a Unix signal");
+        string file = Path.Combine(_directory.Path, "server.properties"), startLine = "";
+        File.WriteAllText(file, "listeners=PLAINTEXT://127.0.0.1:0\n");
+        using ChildProcess broker = ChildProcess.Start(Built, ["server-start", file, "--override", $"log.dirs={_directory.Path}/data"], line => startLine += line);
+        await Wait.UntilAsync(() => startLine.Contains($"data in {_directory.Path}/data"), () => broker.Evidence);
+
+        broker.Terminate();
+
+        Assert.True(await broker.ExitsWithinAsync(Wait.Limit), broker.Evidence);
+        Assert.Equal(0, broker.ExitCode);
+    }
+
+    [Fact]
+    [Trait("Needs", "Release")]
+    public async Task The_archives_have_every_tool_under_Kafkas_names()
+    {
+        string folder = Environment.GetEnvironmentVariable("COMPAT_PACKAGES") ?? "";
+        Assert.SkipWhen(folder.Length == 0, "COMPAT_PACKAGES does not name a folder that release.cs filled");
+        string[] names = [.. ToolList.All().Where(tool => tool.IsKafkaTool).Select(tool => tool.Program)];
+        using (var archive = new GZipStream(File.OpenRead(Directory.GetFiles(folder, "compat-*-linux-x64.tar.gz").MaxBy(File.GetLastWriteTimeUtc)!), CompressionMode.Decompress))
+        {
+            TarFile.ExtractToDirectory(archive, _directory.Path, overwriteFiles: false);
+        }
+
+        using ZipArchive windows = ZipFile.OpenRead(Directory.GetFiles(folder, "compat-*-win-x64.zip").MaxBy(File.GetLastWriteTimeUtc)!);
+
+        Assert.Equivalent(names.Select(name => $"bin/{name}.bat"), windows.Entries.Select(entry => entry.FullName).Where(name => name.StartsWith("bin/")), strict: true);
+        Assert.Equivalent(names.SelectMany(name => new[] { name, $"{name}.sh" }), Directory.GetFiles(Path.Combine(_directory.Path, "bin")).Select(Path.GetFileName), strict: true);
+        Assert.Equal("4.4.0\n4.4.0", await BashAsync("./compat", "bin/kafka-topics.sh --version; ln \"$0\" kafka-topics; ./kafka-topics --version"));
+    }
+
+    public void Dispose() => _directory.Dispose();
+
+    private async Task<string> BashAsync(string program, string script)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "it needs bash");
+        (int exitCode, string output, string error) = (await ChildProcess.RunAsync("bash", ["-ec", $"cd '{_directory.Path}'\n{script}", program]))!.Value;
+        Assert.True(exitCode == 0, error);
+        return output;
+    }
+}
