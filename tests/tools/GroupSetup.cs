@@ -59,7 +59,7 @@ internal sealed class GroupSetup : IAsyncDisposable
             GroupId = group,
             GroupInstanceId = "one",
             SessionTimeoutMs = 300_000,
-            RebalanceTimeoutMs = 1,
+            RebalanceTimeoutMs = 300_000,
             ProtocolType = protocol,
             Protocols = [new() { Name = "range", Metadata = (byte[])[.. topics, .. Int(-1)] }],
         });
