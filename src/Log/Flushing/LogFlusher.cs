@@ -166,7 +166,14 @@ internal sealed class LogFlusher(
     private void FlushSegments(SegmentList segments, long from, long to)
     {
         long newest = -1;
-        for (int index = Math.Max(0, segments.FloorIndex(from)); index < segments.Count; index++)
+        int first = Math.Max(0, segments.FloorIndex(from));
+        if (!isReadWhole && segments[first].BaseOffset > Math.Max(0, _namesFlushedUpTo))
+        {
+            // A deletion may have moved the recovery point past the previous segment. Only this snapshot then knows that segment's producers.
+            snapshots.Flush(segments[first].BaseOffset);
+        }
+
+        for (int index = first; index < segments.Count; index++)
         {
             Segment segment = segments[index];
             if (segment.Size > 0 && segment.BaseOffset < to)

@@ -33,6 +33,10 @@ public class CrashModelTests
         }
     }
 
+    // This seed deletes the records of an unflushed segment, flushes the next segment and loses power.
+    [Fact]
+    public void A_flush_after_a_deletion_keeps_the_producers_of_the_deleted_records() => Assert.Null(Failure(518, Ending.PowerLoss, LogMutant.None));
+
     [Theory]
     [InlineData(Ending.PowerLoss, LogMutant.LyingFlush)]
     [InlineData(Ending.Kill, LogMutant.RecoveryKeepsTooMuch)]
