@@ -18,7 +18,7 @@ public class CrashWhileMovingTests
     private static readonly TopicPartition Partition = new("t", 0);
     private static readonly LogConfig Config = LogConfig.Default with { SegmentBytes = 500, FileDeleteDelayMs = 0, FlushMessages = 1 };
 
-    private readonly FakeTimeProvider _time = new(DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_000));
+    private FakeTimeProvider _time = null!;
 
     [Theory]
     [InlineData(false)]
@@ -38,6 +38,8 @@ public class CrashWhileMovingTests
 
     private long Run(long change, bool isPowerLost, int seed)
     {
+        // A shared clock would keep running the timers of the managers that earlier runs killed.
+        _time = new(DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_000));
         SimulatedDisk disk = new(_time);
         FaultyStorage storage = new(disk);
         QueuedFlushes flushes = new();
@@ -81,16 +83,26 @@ public class CrashWhileMovingTests
     private void Move(LogManager manager, PartitionLog log, FaultyStorage storage)
     {
         manager.Mover.Move(Partition, "/b");
-        for (int step = 0; step < 200 && manager.Mover.Moves.Any() && !storage.IsKilled; step++)
+        bool IsOver() => storage.IsKilled || !manager.Mover.Moves.Any();
+        for (int step = 0; step < 5 && !IsOver(); step++)
         {
             _time.Advance(TimeSpan.FromMilliseconds(1));
-            if (step < 5)
-            {
-                log.AppendAsLeader(Batches.FromProducer(7, 0, Flushed + step), 0);
-            }
+            log.AppendAsLeader(Batches.FromProducer(7, 0, Flushed + step), 0);
         }
 
-        Assert.True(storage.IsKilled || log.DirectoryPath == "/b/t-0");
+        SpinWait.SpinUntil(
+            () =>
+            {
+                if (!IsOver())
+                {
+                    _time.Advance(TimeSpan.FromMilliseconds(1));
+                }
+
+                return IsOver();
+            },
+            TimeSpan.FromSeconds(30));
+
+        Assert.True(storage.IsKilled || log.DirectoryPath == "/b/t-0", $"The log is in {log.DirectoryPath}, and {manager.Mover.Moves.Count()} moves remain.");
     }
 
     private LogManager Open(FaultyStorage storage, QueuedFlushes flushes, int seed) => LogManager.Open(
