@@ -7,9 +7,8 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// InitProducerId: gives an idempotent producer an id that nobody else has, and one with a transactional id also the epoch that fences whoever
-/// had the transactional id before. From v3 on a producer may name the id and epoch it has, to go on after an error; without transactions it gets a new
-/// id all the same (KIP-360). v4 knows PRODUCER_FENCED.
+/// InitProducerId: gives a producer a unique id. With a transactional id, the new epoch fences the previous producer. From v3 on, a producer
+/// may send its id and epoch to continue after an error; without transactions it still gets a new id (KIP-360). v4 adds PRODUCER_FENCED.
 /// </summary>
 internal sealed class InitProducerIdHandler(ProducerIdManager producerIds, TransactionCoordinator transactions)
     : ApiHandler<InitProducerIdRequest, InitProducerIdResponse>(InitProducerIdRequest.UpToV5)

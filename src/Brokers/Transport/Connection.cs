@@ -30,7 +30,7 @@ internal sealed partial class Connection(
     /// <summary>Who lets the client in; null for whoever comes.</summary>
     public IListenerSecurity? Protection { get; init; }
 
-    /// <summary>Where the connection is counted until its client is let in; null for nowhere.</summary>
+    /// <summary>Counts the connection until its client has authenticated. Optional.</summary>
     public PendingLogins? Logins { get; init; }
 
     /// <summary>The largest request that is taken, in bytes.</summary>

@@ -17,7 +17,7 @@ public sealed record PeerOptions
     /// <summary>This node's software version.</summary>
     public required string SoftwareVersion { get; init; }
 
-    /// <summary>Where requests and answers are counted; null for nowhere.</summary>
+    /// <summary>Counts requests and responses. Optional.</summary>
     public PeerTraffic? Traffic { get; init; }
 
     /// <summary>The most that connecting and the exchange of versions may take.</summary>

@@ -37,7 +37,7 @@ public sealed partial class TransactionCoordinator(
     private const short FencedErrorOfEndTxn = 2;
     private const short EpochBumpOfEndTxn = 5;
 
-    /// <summary>InitProducerId with a transactional id: fences whoever had it, and gives the producer its id and epoch.</summary>
+    /// <summary>InitProducerId with a transactional id: fences the previous producer, and gives the new one its id and epoch.</summary>
     public async Task<InitProducerIdResponse> InitProducerIdAsync(InitProducerIdRequest request, short version, CancellationToken cancellation)
     {
         if (string.IsNullOrEmpty(request.TransactionalId))

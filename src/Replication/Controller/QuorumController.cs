@@ -37,7 +37,7 @@ public sealed partial class QuorumController : IDisposable
     /// <param name="configs">Knows configurations.</param>
     /// <param name="time">For the time limits of requests and the sessions of brokers.</param>
     /// <param name="random">For topic ids and placements; used under a lock.</param>
-    /// <param name="logger">Where it says what administrators should know; null for nowhere.</param>
+    /// <param name="logger">Logs events for administrators. Optional.</param>
     public QuorumController(
         ControllerOptions options,
         IMetadataQuorum quorum,

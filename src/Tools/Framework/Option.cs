@@ -50,7 +50,7 @@ public sealed class Option
 
     internal string Help { get; }
 
-    internal Completion Completion { get; private set; }
+    internal Completion Completion { get; }
 
     internal string? ShortName { get; private set; }
 
@@ -131,9 +131,6 @@ public sealed class Option
 
     /// <summary>Offers values in a shell without refusing others.</summary>
     public Option Suggests(params string[] values) => With(SuggestedValues = values);
-
-    /// <summary>Selects what a shell offers.</summary>
-    public Option Completes(Completion completion) => With(Completion = completion);
 
     /// <summary>Refuses the option together with any of the others.</summary>
     public Option Excludes(params string[] others) => With(Excluded = others);

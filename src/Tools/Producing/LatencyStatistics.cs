@@ -20,8 +20,6 @@ internal sealed class LatencyStatistics(long startMs)
 
     public double AverageLatency => _totalLatency / (double)Count;
 
-    public int MaxLatency => _maxLatency;
-
     public void Add(int latencyMs, int bytes)
     {
         int index = Math.Clamp(latencyMs, 0, MaxExactLatencyMs);

@@ -126,7 +126,7 @@ internal static class ReadTool
     {
         ({ } format, _) => new TemplateFormatter(format),
         (_, "json") => new JsonFormatter(),
-        (_, null or "text") => new ReadableFormatter(run.Out.IsTerminal && string.IsNullOrEmpty(run.Context.Variable("NO_COLOR")) && run.Context.Variable("TERM") != "dumb"),
+        (_, null or "text") => new ReadableFormatter(run.UsesColor),
         (_, var other) => throw new UsageException($"--output is text or json, not {other}"),
     };
 
