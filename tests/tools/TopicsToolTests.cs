@@ -53,11 +53,14 @@ public sealed class TopicsToolTests(SharedKafka shared)
         await Filter("--create", "--topic", "t", "--replica-assignment", "1:2,1:3", "--config", "min.insync.replicas=2");
         await kafka.Broker(3).StopAsync();
 
-        await Eventually.True(async () => (await Filter("--describe", "--under-replicated-partitions", "--topic", "t")).Length > 0);
-
-        Assert.Matches("^\tTopic: t\tPartition: 1\tLeader: 1\tReplicas: 1,3\tIsr: 1\t.*\n$", await Filter("--describe", "--under-min-isr-partitions", "--topic", "t"));
-        Assert.Matches("^\tTopic: t\tPartition: 0\t.*\n$", await Filter("--describe", "--at-min-isr-partitions", "--topic", "t"));
+        const string Shrunk = "^\tTopic: t\tPartition: 1\tLeader: 1\tReplicas: 1,3\tIsr: 1\t.*\n$";
+        await Shows("--under-replicated-partitions", Shrunk);
+        await Shows("--under-min-isr-partitions", Shrunk);
+        await Shows("--at-min-isr-partitions", "^\tTopic: t\tPartition: 0\t.*\n$");
         Assert.Equal("", await Filter("--describe", "--unavailable-partitions", "--topic", "t"));
+
+        // Each call may ask another broker, whose metadata can be behind.
+        Task Shows(string filter, string pattern) => Eventually.True(async () => Regex.IsMatch(await Filter("--describe", filter, "--topic", "t"), pattern));
 
         async Task<string> Filter(params string[] arguments) => (await ToolCall.RunAsync("topics", ["--bootstrap-server", kafka.Broker(1).Address, .. arguments])).Out;
     }
