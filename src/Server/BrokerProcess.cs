@@ -4,6 +4,7 @@ using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Health;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
+using Compat.Images;
 using Compat.Log;
 using Compat.Platform;
 using Compat.Platform.Settings;

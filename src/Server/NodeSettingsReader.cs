@@ -3,6 +3,7 @@ using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Platform;
 using Compat.Client.Peers;
+using Compat.Images;
 using Compat.Platform;
 using Compat.Tools.Framework;
 

@@ -17,9 +17,10 @@ internal static class Layers
         ["Replication"] = ["Wire", "Platform", "Security", "Client", "Log"],
         ["Coordination"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication"],
         ["Brokers"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination"],
+        ["Images"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination", "Brokers"],
         ["Tools"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination"],
         ["Web"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination", "Brokers"],
-        ["Server"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination", "Brokers", "Tools", "Web"],
+        ["Server"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination", "Brokers", "Images", "Tools", "Web"],
         // It starts the program and knows nothing of what is in it.
         ["Aspire"] = [],
         ["Testing"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination", "Brokers", "Web"],

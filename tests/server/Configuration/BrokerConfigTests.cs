@@ -2,6 +2,7 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Platform;
 using Compat.Brokers.Transport;
+using Compat.Images;
 using Compat.Platform.Settings;
 using Compat.Replication.Quorum.Core;
 

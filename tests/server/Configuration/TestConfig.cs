@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Platform;
+using Compat.Images;
 
 namespace Compat.Server.Tests.Configuration;
 

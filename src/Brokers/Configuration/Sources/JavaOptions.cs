@@ -1,7 +1,7 @@
 namespace Compat.Brokers.Configuration.Sources;
 
 /// <summary>Reads the options of a Java process, as in <c>KAFKA_OPTS</c>.</summary>
-internal static class JavaOptions
+public static class JavaOptions
 {
     /// <summary>The setting that keeps Java's options for the JAAS file.</summary>
     public const string SystemPropertiesSetting = "java.system.properties";

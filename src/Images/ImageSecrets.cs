@@ -1,7 +1,7 @@
 using Compat.Brokers.Platform;
 using Compat.Platform;
 
-namespace Compat.Brokers.Configuration.Sources;
+namespace Compat.Images;
 
 /// <summary>
 /// Does what the start script of Apache Kafka's image does, so that compose files work as they are: variables that name a store and the files with its

@@ -1,8 +1,7 @@
-using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Platform;
 using Compat.Platform;
 
-namespace Compat.Brokers.Tests.Configuration;
+namespace Compat.Images.Tests;
 
 public class ImageSecretsTests
 {

@@ -1,6 +1,7 @@
+using Compat.Brokers.Configuration.Sources;
 using Compat.Security.Configuration;
 
-namespace Compat.Brokers.Configuration.Sources;
+namespace Compat.Images;
 
 /// <summary>
 /// Reads settings from environment variables as Apache Kafka's image does: <c>KAFKA_</c> goes, the rest is lower case,

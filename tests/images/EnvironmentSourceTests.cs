@@ -1,6 +1,6 @@
 using Compat.Brokers.Configuration.Sources;
 
-namespace Compat.Brokers.Tests.Configuration;
+namespace Compat.Images.Tests;
 
 public class EnvironmentSourceTests
 {
