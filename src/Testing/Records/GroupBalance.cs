@@ -13,7 +13,7 @@ internal static class GroupBalance
     /// Looks at what the leader of the group has assigned. Cooperative consumers are stable for a moment while partitions that one of them has to give up
     /// are nobody's.
     /// </summary>
-    public static async Task<bool> IsCompleteAsync(TestKafka kafka, string group)
+    public static async Task<bool> IsCompleteAsync(TestKafka kafka, string group, int members)
     {
         KafkaClient client = kafka.Client.Requests;
         foreach (KafkaBroker broker in kafka.Brokers.Where(broker => broker.Awake is not null))
@@ -21,7 +21,8 @@ internal static class GroupBalance
             using PeerAnswer<DescribeGroupsResponse> answer = await client.TrySendAsync(broker.Id, client.Request(new DescribeGroupsRequest { Groups = [group] }));
             if (answer.IsAnswered && answer.Response.Groups is [{ ErrorCode: ErrorCode.None, Members.Count: > 0 } described] && kafka.Client.LatestImage is { } metadata)
             {
-                return IsComplete(metadata.Topics, described.Members);
+                // During a rebalance the members are described without subscriptions, which would look complete.
+                return described.GroupState == "Stable" && described.Members.Count == members && IsComplete(metadata.Topics, described.Members);
             }
         }
 

@@ -46,7 +46,7 @@ public sealed class KafkaGroup
     public Task ShouldBeBalancedAsync(int members, TimeSpan? within = null) =>
         WaitAsync(
             async state => state.Members == members && state.Groups is [{ State: "Stable" } group]
-                && (group is not { GroupType: "classic", ProtocolType: "consumer" } || await GroupBalance.IsCompleteAsync(_kafka, Name)),
+                && (group is not { GroupType: "classic", ProtocolType: "consumer" } || await GroupBalance.IsCompleteAsync(_kafka, Name, members)),
             () => $"Group {Name} should be balanced among {Report.Count(members, "member")}",
             within);
 
