@@ -10,7 +10,6 @@ using Compat.Platform;
 using Compat.Platform.Settings;
 using Compat.Tools.Redrive;
 using Compat.Web;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -73,21 +72,17 @@ internal static class BrokerProcess
         using var idleMemory = new IdleMemory(HostMachine.Time);
         using EphemeralDirectory? temporary = line.IsEphemeral ? EphemeralDirectory.Create(HostMachine.CreateStorage(), HostMachine.NewTemporaryDirectory) : null;
 
-        // Neither needs the other, and most of a cold start is the runtime's work on code that runs for the first time.
         SecureStart? secure = SecureOf(line);
-        Task<IReadOnlyList<BrokerConfig>> configs = Task.Run(async () =>
-        {
-            IReadOnlyList<BrokerConfig> loaded = LoadConfigs(line, temporary?.Path, secure);
-            await (secure?.PrepareAsync(loaded) ?? Task.CompletedTask);
-            return loaded;
-        });
+        IReadOnlyList<BrokerConfig> configs = LoadConfigs(line, temporary?.Path, secure);
+        await (secure?.PrepareAsync(configs) ?? Task.CompletedTask);
 
-        // The host does not dispose of a provider that it is given, and only disposal waits for the last lines.
+        // Only disposal waits for the last lines.
         var levels = new LoggerLevels(LogLevel.Information);
         using var log = new LineLoggerProvider(output, HostMachine.Time, levels);
-        using IHost host = Build(configs, temporary is not null, log, levels, onMachine ?? (options => options), secure);
-        await configs;
-        BrokerService service = host.Services.GetServices<IHostedService>().OfType<BrokerService>().Single();
+        IReadOnlyList<Broker> brokers = CreateBrokers(configs, temporary is not null, log, levels, onMachine ?? (options => options));
+        using var host = new ProcessHost();
+        var service = new BrokerService(brokers, host.Lifetime, host.Signals, log.CreateLogger<BrokerService>(), log, secure);
+        host.Add(service);
         try
         {
             await host.RunAsync();
@@ -142,45 +137,22 @@ internal static class BrokerProcess
     private static SecureStart? SecureOf(CommandLine line) =>
         SecureUsers.Read(line, HostMachine.ReadEnvironment()) is { Count: > 0 } users ? new SecureStart(users, new SettingFiles(), HostMachine.Time) : null;
 
-    private static IHost Build(
-        Task<IReadOnlyList<BrokerConfig>> loading, bool isEphemeral, LineLoggerProvider log, LoggerLevels levels, Func<BrokerOptions, BrokerOptions> onMachine, SecureStart? secure)
-    {
-        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
-        builder.Logging.SetMinimumLevel(LogLevel.Trace);
-        // A failed start is one line of the process's own; the host would add its stack.
-        builder.Logging.AddFilter("Microsoft.Extensions.Hosting", LogLevel.None);
-        builder.Logging.AddProvider(log);
-        builder.Services.AddSingleton(log);
-        builder.Services.AddSingleton<SignalLifetime>();
-        builder.Services.AddSingleton<IHostLifetime>(services => services.GetRequiredService<SignalLifetime>());
-        builder.Services.AddSingleton<IReadOnlyList<Broker>>(services =>
+    private static IReadOnlyList<Broker> CreateBrokers(
+        IReadOnlyList<BrokerConfig> configs, bool isEphemeral, ILoggerFactory loggers, LoggerLevels levels, Func<BrokerOptions, BrokerOptions> onMachine) =>
+    [
+        .. configs.Select(config => new Broker(onMachine(new BrokerOptions
         {
-            ILoggerFactory loggers = services.GetRequiredService<ILoggerFactory>();
-            IReadOnlyList<BrokerConfig> configs = loading.Result;
-            return
-            [
-                .. configs.Select(config => new Broker(onMachine(new BrokerOptions
-                {
-                    Config = config,
-                    Storage = HostMachine.CreateStorage(),
-                    Time = HostMachine.Time,
-                    CreateRandom = HostMachine.CreateRandom,
-                    Loggers = configs.Count == 1 ? loggers : new NodeLoggers(loggers, config.Node.NodeId),
-                    LoggerLevels = levels,
-                    CreateRequestMeter = static () => new PrometheusMeter(),
-                    // A lambda, because a method group would load the assembly now.
-                    CreateHttpServer = static broker => MetricsSite.Create(broker),
-                    IsEphemeral = isEphemeral,
-                    MaxOpenFiles = OpenFiles.Limit / configs.Count,
-                }))),
-            ];
-        });
-        if (secure is not null)
-        {
-            builder.Services.AddSingleton(secure);
-        }
-
-        builder.Services.AddHostedService<BrokerService>();
-        return builder.Build();
-    }
+            Config = config,
+            Storage = HostMachine.CreateStorage(),
+            Time = HostMachine.Time,
+            CreateRandom = HostMachine.CreateRandom,
+            Loggers = configs.Count == 1 ? loggers : new NodeLoggers(loggers, config.Node.NodeId),
+            LoggerLevels = levels,
+            CreateRequestMeter = static () => new PrometheusMeter(),
+            // A lambda, because a method group would load the assembly now.
+            CreateHttpServer = static broker => MetricsSite.Create(broker),
+            IsEphemeral = isEphemeral,
+            MaxOpenFiles = OpenFiles.Limit / configs.Count,
+        }))),
+    ];
 }

@@ -8,7 +8,7 @@ namespace Compat.Server;
 /// Writes one line for each event: time, level and message. An exception follows on further lines. <see cref="LogText"/> keeps
 /// the text of a message from forging a line.
 /// </summary>
-internal sealed class LineLoggerProvider : ILoggerProvider
+internal sealed class LineLoggerProvider : ILoggerProvider, ILoggerFactory
 {
     private readonly LineWriter _output;
     private readonly TimeProvider _time;
@@ -27,6 +27,9 @@ internal sealed class LineLoggerProvider : ILoggerProvider
         _levels.Register(categoryName);
         return new LineLogger(this, categoryName);
     }
+
+    /// <summary>The process has one log, so it needs no factory that combines several.</summary>
+    public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
 
     public void Dispose() => _output.Dispose();
 
