@@ -20,7 +20,9 @@ internal sealed class AuthorizerConfig(SettingReader read = default)
     /// <summary>The principals in super.users.</summary>
     public IReadOnlySet<string> SuperUsers { get => field ??= Names.ToHashSet(StringComparer.Ordinal); init; }
 
-    private static ConfigRule ClassRule => new("empty or StandardAuthorizer", value => value is "" or StandardAuthorizer
+    // The classes for ZooKeeper mode have the same rules.
+    private static ConfigRule ClassRule => new("empty or StandardAuthorizer", value => value
+        is "" or StandardAuthorizer or "kafka.security.authorizer.AclAuthorizer" or "kafka.security.auth.SimpleAclAuthorizer"
         ? null : $"it must be empty or {StandardAuthorizer}, whose rules are built in; Java classes are not loaded");
 
     private string[] Names => _superUsers.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
