@@ -39,7 +39,7 @@ internal static class BrokerProcess
                 _ => CommandLine.Parse(arguments, output) switch
                 {
                     null => Task.FromResult(true),
-                    { ChecksHealth: true } line => HealthCommand.RunAsync(LoadConfigs(line, temporary: null, SecureOf(line))[0], output, HostMachine.Time),
+                    { ChecksHealth: true } line => HealthCommand.RunAsync(LoadConfigs(line, NodeSettingsReader.Read(line).Inputs, temporary: null, SecureOf(line))[0], output, HostMachine.Time),
                     var line => RunBrokerAsync(line, output, onMachine),
                 },
             };
@@ -73,15 +73,16 @@ internal static class BrokerProcess
         using EphemeralDirectory? temporary = line.IsEphemeral ? EphemeralDirectory.Create(HostMachine.CreateStorage(), HostMachine.NewTemporaryDirectory) : null;
 
         SecureStart? secure = SecureOf(line);
-        IReadOnlyList<BrokerConfig> configs = LoadConfigs(line, temporary?.Path, secure);
+        ImageSettings image = NodeSettingsReader.Read(line);
+        IReadOnlyList<BrokerConfig> configs = LoadConfigs(line, image.Inputs, temporary?.Path, secure);
         await (secure?.PrepareAsync(configs) ?? Task.CompletedTask);
 
         // Only disposal waits for the last lines.
         var levels = new LoggerLevels(LogLevel.Information);
         using var log = new LineLoggerProvider(output, HostMachine.Time, levels);
-        IReadOnlyList<Broker> brokers = CreateBrokers(configs, temporary is not null, log, levels, onMachine ?? (options => options));
+        IReadOnlyList<Broker> brokers = CreateBrokers(configs, image, temporary is not null, log, levels, onMachine ?? (options => options));
         using var host = new ProcessHost();
-        var service = new BrokerService(brokers, host.Lifetime, host.Signals, log.CreateLogger<BrokerService>(), log, secure);
+        var service = new BrokerService(brokers, host.Lifetime, host.Signals, log.CreateLogger<BrokerService>(), log, image, secure);
         host.Add(service);
         try
         {
@@ -108,21 +109,9 @@ internal static class BrokerProcess
     };
 
     /// <summary>The configurations of the brokers of this process, one in most.</summary>
-    private static IReadOnlyList<BrokerConfig> LoadConfigs(CommandLine line, string? temporary, SecureStart? secure)
+    private static IReadOnlyList<BrokerConfig> LoadConfigs(CommandLine line, ConfigInputs inputs, string? temporary, SecureStart? secure)
     {
-        IReadOnlyList<ConfigAssignment> overrides = OverrideSource.Parse(line.Overrides);
-        if (line.Users.Count > 0 || overrides.Any(assignment => assignment.IsSecret))
-        {
-            ProcessArguments.HideSecrets();
-        }
-
-        IReadOnlyDictionary<string, string> environment = HostMachine.ReadEnvironment();
-        HostProfile host = HostMachine.DetectProfile(environment);
-        string? file = line.ConfigFile ?? ImageSecrets.FindSettings(host, new SettingFiles());
-        IReadOnlyList<ConfigAssignment> inFile = file is null ? [] : PropertiesText.Parse(SavedText.Decode(HostMachine.ReadConfigFile(file)), file);
-        IReadOnlyList<ConfigAssignment> variables = EnvironmentSource.Read(ImageSecrets.Resolve(environment, new SettingFiles().ReadText));
         IEnumerable<string> directories = temporary is null ? [] : ["log.dirs", "metadata.log.dir"];
-        var inputs = new ConfigInputs { Host = host, Paths = HostMachine.Paths, File = inFile, Environment = variables, Overrides = overrides };
         inputs = secure?.Protect(inputs) ?? inputs;
         inputs = inputs with { Overrides = [.. inputs.Overrides, .. directories.Select(name => new ConfigAssignment(name, temporary!, "--ephemeral"))] };
         inputs = line.Port is { } port ? PortOption.Apply(inputs, port) : inputs;
@@ -138,7 +127,7 @@ internal static class BrokerProcess
         SecureUsers.Read(line, HostMachine.ReadEnvironment()) is { Count: > 0 } users ? new SecureStart(users, new SettingFiles(), HostMachine.Time) : null;
 
     private static IReadOnlyList<Broker> CreateBrokers(
-        IReadOnlyList<BrokerConfig> configs, bool isEphemeral, ILoggerFactory loggers, LoggerLevels levels, Func<BrokerOptions, BrokerOptions> onMachine) =>
+        IReadOnlyList<BrokerConfig> configs, ImageSettings image, bool isEphemeral, ILoggerFactory loggers, LoggerLevels levels, Func<BrokerOptions, BrokerOptions> onMachine) =>
     [
         .. configs.Select(config => new Broker(onMachine(new BrokerOptions
         {
@@ -152,6 +141,7 @@ internal static class BrokerProcess
             // A lambda, because a method group would load the assembly now.
             CreateHttpServer = static broker => MetricsSite.Create(broker),
             IsEphemeral = isEphemeral,
+            NewClusterId = image.NewClusterId,
             MaxOpenFiles = OpenFiles.Limit / configs.Count,
         }))),
     ];

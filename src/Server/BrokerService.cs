@@ -1,5 +1,6 @@
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
+using Compat.Images;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -15,6 +16,7 @@ internal sealed partial class BrokerService : IHostedService
     private readonly IHostApplicationLifetime _lifetime;
     private readonly ILogger<BrokerService> _logger;
     private readonly LineLoggerProvider _log;
+    private readonly ImageSettings _image;
     private readonly SecureStart? _secure;
 
     public BrokerService(
@@ -23,9 +25,11 @@ internal sealed partial class BrokerService : IHostedService
         SignalLifetime signals,
         ILogger<BrokerService> logger,
         LineLoggerProvider log,
+        ImageSettings image,
         SecureStart? secure = null)
     {
         _log = log;
+        _image = image;
         _secure = secure;
         _brokers = brokers;
         _lifetime = lifetime;
@@ -38,6 +42,7 @@ internal sealed partial class BrokerService : IHostedService
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        _image.Prepare(_logger);
         _brokers[0].WarnOfUnknownSettings();
         if (_secure?.Warning is { } warning)
         {
@@ -58,6 +63,8 @@ internal sealed partial class BrokerService : IHostedService
             {
                 await start;
             }
+
+            await DeclaredTopics.CreateAsync(_brokers[0], _image.Topics, _lifetime.ApplicationStopping);
         }
         catch
         {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Compat.Brokers.Hosting;
+using Compat.Images.Commands;
 
 namespace Compat.Server;
 
@@ -30,6 +31,9 @@ internal sealed record CommandLine
 
     public bool ChecksHealth { get; private init; }
 
+    /// <summary>The start command of another image, which follows the options.</summary>
+    public IReadOnlyList<string> ImageCommand { get; private init; } = [];
+
     /// <summary>Reads the arguments. Returns null if they ask for help or the version, which it then writes to <paramref name="output"/>.</summary>
     /// <exception cref="FormatException">An argument is wrong.</exception>
     public static CommandLine? Parse(IReadOnlyList<string> arguments, TextWriter output)
@@ -47,7 +51,8 @@ internal sealed record CommandLine
         Option<string[]> users = command.AddValue("--user", "NAME:PASSWORD", "a user for --secure; may be repeated, and may show in the process list");
         Option<bool> health = command.AddFlag("--health", "exit with 0 if the broker of this configuration is ready, with 1 if not");
         Option<bool> version = command.AddFlag("--version", "print the version");
-        if (Arguments.Parse(command, arguments, output, unknown => DescribeUnknown(unknown, arguments.Contains(secure.Name))) is not { } result)
+        int own = StartCommand.IndexIn(arguments, name => command.Options.Any(option => option is Option<string[]> && option.Name == name));
+        if (Arguments.Parse(command, [.. arguments.Take(own)], output, unknown => DescribeUnknown(unknown, arguments.Contains(secure.Name))) is not { } result)
         {
             ToolProcess.ListTools(output);
             return null;
@@ -64,6 +69,7 @@ internal sealed record CommandLine
             UserFiles = Array.ConvertAll(result.GetValue(userFiles) ?? [], name => ParseFile(userFiles.Name, name)),
             Users = Array.ConvertAll(result.GetValue(users) ?? [], user => SecureUsers.Parse(user, users.Name)),
             ChecksHealth = result.GetValue(health),
+            ImageCommand = [.. arguments.Skip(own)],
         };
         if (!line.IsSecure && line.Users.Count + line.UserFiles.Count > 0)
         {

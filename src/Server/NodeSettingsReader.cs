@@ -9,19 +9,33 @@ using Compat.Tools.Framework;
 
 namespace Compat.Server;
 
-/// <summary>Reads a settings file for kafka-storage as a broker in the same environment would.</summary>
+/// <summary>Collects a node's settings from the command line, the environment and the files of this machine.</summary>
 internal static class NodeSettingsReader
 {
+    /// <summary>The settings of a broker.</summary>
+    /// <exception cref="FormatException">A source is malformed.</exception>
+    public static ImageSettings Read(CommandLine line)
+    {
+        IReadOnlyList<ConfigAssignment> overrides = OverrideSource.Parse(line.Overrides);
+        if (line.Users.Count > 0 || overrides.Any(assignment => assignment.IsSecret) || line.ImageCommand.Contains("--override"))
+        {
+            ProcessArguments.HideSecrets();
+        }
+
+        IReadOnlyDictionary<string, string> environment = HostMachine.ReadEnvironment();
+        IReadOnlyList<ConfigAssignment> inFile = line.ConfigFile is { } file ? PropertiesText.Parse(SavedText.Decode(HostMachine.ReadConfigFile(file)), file) : [];
+        return new ImageSettings(new ImageInputs(InputsOf(inFile, environment) with { Overrides = overrides }, environment)
+        {
+            Command = line.ImageCommand,
+            HasOwnFile = line.ConfigFile is not null,
+        });
+    }
+
+    /// <summary>Reads a settings file for kafka-storage as a broker in the same environment would.</summary>
     /// <exception cref="FormatException">The settings are invalid.</exception>
     public static NodeSettings Read(string file, string text, IReadOnlyDictionary<string, string> environment)
     {
-        var inputs = new ConfigInputs
-        {
-            Host = HostMachine.DetectProfile(environment),
-            Paths = HostMachine.Paths,
-            File = PropertiesText.Parse(text, file),
-            Environment = EnvironmentSource.Read(ImageSecrets.Resolve(environment, new SettingFiles().ReadText)),
-        };
+        ConfigInputs inputs = new ImageSettings(new ImageInputs(InputsOf(PropertiesText.Parse(text, file), environment), environment) { HasOwnFile = true }).Inputs;
 
         // A broker has a default for it. But a file without it is more likely the wrong file, such as one for ZooKeeper mode.
         if (inputs.Find("process.roles") is null)
@@ -44,6 +58,9 @@ internal static class NodeSettingsReader
             ControllerEndpoints = [.. config.Listeners.ControllerListeners.Select(listener => EndpointOf(listener, config.Listeners.AdvertisedControllers.GetValueOrDefault(listener.Name)))],
         };
     }
+
+    private static ConfigInputs InputsOf(IReadOnlyList<ConfigAssignment> file, IReadOnlyDictionary<string, string> environment) =>
+        new() { Host = HostMachine.DetectProfile(environment), Paths = HostMachine.Paths, File = file };
 
     // A running voter publishes its real address, so localhost is only a placeholder, as in Kafka.
     private static BrokerEndpoint EndpointOf(ListenerEndpoint bound, ListenerEndpoint? advertised) => new(

@@ -1,3 +1,4 @@
 using Compat.Server;
 
-return await (ToolProcess.Start(ProgramName.Read(), args) ?? BrokerProcess.RunAsync(args, Console.Out, Console.Error));
+string name = ProgramName.Read();
+return await (ToolProcess.Start(name, args) ?? BrokerProcess.RunAsync(ProgramName.WithCommand(name, args), Console.Out, Console.Error));

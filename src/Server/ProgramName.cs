@@ -10,6 +10,9 @@ internal static class ProgramName
         ? [path, Path.Combine(AppContext.BaseDirectory, "compat.dll")]
         : [Environment.ProcessPath ?? "compat"];
 
+    /// <summary>Puts the name of a link before the arguments if it is one of Redpanda's programs.</summary>
+    public static string[] WithCommand(string name, string[] arguments) => name is "redpanda" or "rpk" ? [name, .. arguments] : arguments;
+
     /// <summary>The file name in argv[0]. .NET reports the target of a link instead, or compat.dll, so this asks the C library.</summary>
     public static string Read()
     {

@@ -26,6 +26,7 @@ internal static class ClusterIds
                 : throw new BrokerStartException($"cluster.id: {directory} belongs to the cluster {remembered}, not to {configured}");
         }
 
+        configured ??= options.NewClusterId;
         if (configured is null && options.Config.Quorum.HasOthers)
         {
             throw new BrokerStartException("cluster.id (CLUSTER_ID) has to be set to the same value on every node of the cluster: only a node without others can choose one itself, and "

@@ -2,7 +2,6 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Platform;
 using Compat.Brokers.Transport;
-using Compat.Images;
 using Compat.Platform.Settings;
 using Compat.Replication.Quorum.Core;
 
@@ -35,10 +34,9 @@ public class BrokerConfigTests
         {
             Host = TestConfig.Machine,
             File = PropertiesText.Parse("num.partitions=2\nfetch.max.bytes=2048\nlog.retention.bytes=5", "f"),
-            Environment = EnvironmentSource.Read(new Dictionary<string, string> { ["KAFKA_NUM_PARTITIONS"] = "3", ["KAFKA_FETCH_MAX_BYTES"] = "4096" }),
             Overrides = OverrideSource.Parse(["num.partitions=4"]),
         };
-        BrokerConfig config = BrokerConfig.Load(inputs);
+        BrokerConfig config = BrokerConfig.Load(TestConfig.WithEnvironment(inputs, ("KAFKA_NUM_PARTITIONS", "3"), ("KAFKA_FETCH_MAX_BYTES", "4096")));
         Assert.Equal(4, config.Topics.DefaultPartitions);
         Assert.Equal(4096, config.Network.FetchMaxBytes);
         Assert.Equal(5, config.Topics.Log.RetentionBytes);

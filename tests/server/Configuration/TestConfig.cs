@@ -27,9 +27,8 @@ internal static class TestConfig
     }
 
     public static BrokerConfig LoadEnvironment(params (string Name, string Value)[] variables) =>
-        BrokerConfig.Load(new ConfigInputs
-        {
-            Host = Container,
-            Environment = EnvironmentSource.Read(variables.ToDictionary(variable => variable.Name, variable => variable.Value)),
-        });
+        BrokerConfig.Load(WithEnvironment(new ConfigInputs { Host = Container }, variables));
+
+    public static ConfigInputs WithEnvironment(ConfigInputs inputs, params (string Name, string Value)[] variables) =>
+        new ImageSettings(new ImageInputs(inputs, variables.ToDictionary(variable => variable.Name, variable => variable.Value)) { HasOwnFile = true }).Inputs;
 }

@@ -28,7 +28,7 @@ public sealed class CommandTests : IDisposable
 
     [Theory]
     [InlineData("--nothing", "--nothing is not an argument")]
-    [InlineData("start", "start is not an argument")]
+    [InlineData("serve", "serve is not an argument")]
     [InlineData("--ephemeral=yes", "--ephemeral=yes is not an argument")]
     [InlineData("--config", "--config needs a value")]
     [InlineData("--override", "--override needs a value")]

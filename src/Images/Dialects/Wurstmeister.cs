@@ -1,0 +1,112 @@
+using System.Globalization;
+using Compat.Brokers.Hosting;
+using Compat.Images.Commands;
+using Compat.Platform.Settings;
+using Compat.Replication.Metadata;
+
+namespace Compat.Images.Dialects;
+
+/// <summary>The rules of wurstmeister/kafka: values from shell commands, and topics to create.</summary>
+internal static class Wurstmeister
+{
+    private const string HostCommand = "HOSTNAME_COMMAND";
+
+    /// <summary>Replaces <c>_{HOSTNAME_COMMAND}</c> and <c>_{PORT_COMMAND}</c> in variables.</summary>
+    public static void ReplacePlaceholders(Translation translation, ImageShell shell)
+    {
+        foreach (string command in (string[])[HostCommand, "PORT_COMMAND"])
+        {
+            string placeholder = $"_{{{command}}}";
+            string[] variables = [.. translation.Variables.Keys.Where(
+                name => name.StartsWith(SettingVariables.Prefix, StringComparison.Ordinal) && translation.Variables[name].Contains(placeholder, StringComparison.Ordinal))];
+            if (variables.Length > 0 && translation.Peek(command) is not null)
+            {
+                string value = Run(translation, shell, command, isRequired: command != HostCommand) ?? "";
+                Array.ForEach(variables, name => translation.Variables[name] = translation.Variables[name].Replace(placeholder, value, StringComparison.Ordinal));
+            }
+        }
+    }
+
+    public static void Apply(Translation translation, ImageShell shell)
+    {
+        // -1 asked ZooKeeper for an id.
+        if (translation.ValueOf("broker.id") == "-1")
+        {
+            translation.Remove("broker.id");
+        }
+
+        if (translation.Find("node.id") is null)
+        {
+            DefaultFrom("BROKER_ID_COMMAND", "broker.id", isRequired: true);
+        }
+
+        DefaultFrom("RACK_COMMAND", "broker.rack", isRequired: false);
+
+        // The machine's name does not lead to a listener on the loopback interface.
+        if (!translation.IsFromVariable("listeners") && translation.Find("advertised.listeners") is null && !Address.ListenersOf(translation)[0].IsLoopback)
+        {
+            DefaultFrom(HostCommand, "advertised.host.name", isRequired: false);
+        }
+
+        string separator = translation.Take("KAFKA_CREATE_TOPICS_SEPARATOR") ?? ",";
+        if (!Bitnami.HasSettings(translation))
+        {
+            ReadTopics(translation, "KAFKA_CREATE_TOPICS", separator);
+        }
+        else if (translation.Take("KAFKA_CREATE_TOPICS") is not null)
+        {
+            translation.Warnings.Add("KAFKA_CREATE_TOPICS is ignored beside KAFKA_CFG_* variables, as in Bitnami's image");
+        }
+
+        void DefaultFrom(string command, string setting, bool isRequired)
+        {
+            if (translation.Find(setting) is null && Run(translation, shell, command, isRequired) is { } value)
+            {
+                translation.Default(setting, value, $"output of {command}");
+            }
+        }
+    }
+
+    /// <summary>Reads entries of the form <c>name:partitions:replicas:cleanup.policy</c>.</summary>
+    /// <param name="translation">Gets the topics.</param>
+    /// <param name="variable">The variable with the entries.</param>
+    /// <param name="separator">The characters between entries. The image's documentation writes a line break as <c>$'\n'</c>.</param>
+    public static void ReadTopics(Translation translation, string variable, string separator)
+    {
+        char[] separators = separator.Contains(@"\n", StringComparison.Ordinal) || separator.Contains("$'", StringComparison.Ordinal) ? ['\n'] : [.. separator, '\n'];
+        foreach (string entry in (translation.Take(variable) ?? "").Trim().Trim('"', '\'').Split(separators, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+        {
+            string[] parts = [.. entry.Split(':', StringSplitOptions.TrimEntries), "", "", ""];
+            if (TopicName.IsValid(parts[0]) && TryCount(parts[1], out short partitions) && TryCount(parts[2], out short replicas))
+            {
+                translation.Topics.Add(new DeclaredTopic(parts[0], partitions, replicas, parts[3].Length > 0 ? new() { ["cleanup.policy"] = parts[3] } : new Dictionary<string, string>()));
+            }
+            else
+            {
+                // The image's broker also starts without such a topic.
+                translation.Warnings.Add($"{entry} in {variable} is ignored: write name:partitions:replicas with a valid topic name and positive numbers");
+            }
+        }
+    }
+
+    private static bool TryCount(string text, out short count)
+    {
+        count = -1;
+        return text.Length == 0 || (short.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out count) && count > 0);
+    }
+
+    /// <summary>The output of the command in a variable; null if the variable is not set, or if an optional command fails.</summary>
+    private static string? Run(Translation translation, ImageShell shell, string variable, bool isRequired)
+    {
+        try
+        {
+            return translation.Take(variable) is not { } command ? null : shell.Read(command) is { Length: > 0 } output ? output : throw new IOException("it printed nothing");
+        }
+        catch (IOException e)
+        {
+            string problem = $"{variable} failed: {e.Message}. Set the value in a KAFKA_* variable instead";
+            translation.Warnings.Add(isRequired ? throw new ConfigException(problem) : problem);
+            return null;
+        }
+    }
+}

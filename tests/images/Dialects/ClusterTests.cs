@@ -1,0 +1,61 @@
+using Compat.Brokers.Hosting;
+using Compat.Brokers.Platform;
+using Compat.Log.Storage;
+using Compat.Replication.Metadata;
+
+namespace Compat.Images.Tests.Dialects;
+
+/// <summary>Whole brokers with the settings of a dialect.</summary>
+public class ClusterTests
+{
+    [Fact]
+    public async Task Declared_topics_are_created_once_and_when_a_seeded_cluster_has_enough_brokers()
+    {
+        using var ports = new HeldPorts(4);
+        using var stopping = new CancellationTokenSource();
+        var logger = new ListLogger();
+        await using Broker first = await StartAsync("one:2:1,two:3:2,bad:1:1:none", $"--kafka-addr 127.0.0.1:{ports[0]} --rpc-addr 127.0.0.1:{ports[1]}");
+        Assert.Equal(2, PartitionsOf(first, "one"));
+        Assert.Single(logger.Lines, line => line.Contains("two will be created when the cluster has 2 brokers", StringComparison.Ordinal));
+        Assert.Single(logger.Lines, line => line.Contains("bad cannot be created", StringComparison.Ordinal));
+
+        await using Broker second = await StartAsync("one:9:1", $"--kafka-addr 127.0.0.1:{ports[2]} --rpc-addr 127.0.0.1:{ports[3]} --seeds 127.0.0.1:{ports[1]}");
+        await Eventually.True(() => PartitionsOf(second, "two") == 3);
+        Assert.Equal(2, PartitionsOf(second, "one"));
+        await stopping.CancelAsync();
+        await Task.WhenAll(first.EndAsync(isWholeCluster: true).AsTask(), second.EndAsync(isWholeCluster: true).AsTask());
+
+        async Task<Broker> StartAsync(string topics, string flags)
+        {
+            var service = new Service($"KAFKA_CREATE_TOPICS={topics}") { Command = ["redpanda start", flags] };
+            var broker = new Broker(OptionsOf(service, new MemoryStorage(TimeProvider.System), logger));
+            await broker.StartAsync(stopping.Token).WaitAsync(Eventually.Patience, stopping.Token);
+            await DeclaredTopics.CreateAsync(broker, service.Image.Topics, stopping.Token);
+            return broker;
+        }
+    }
+
+    [Fact]
+    public async Task The_cluster_id_of_a_variable_is_for_new_data_only()
+    {
+        var storage = new MemoryStorage(TimeProvider.System);
+        foreach (string id in (string[])["first", "second"])
+        {
+            await using var broker = new Broker(OptionsOf(new Service($"KAFKA_KRAFT_CLUSTER_ID={id}", "KAFKA_CFG_LISTENERS=PLAINTEXT://127.0.0.1:0"), storage, new ListLogger()));
+            await broker.StartAsync(TestContext.Current.CancellationToken);
+            Assert.Equal("first", broker.ClusterId);
+        }
+    }
+
+    private static BrokerOptions OptionsOf(Service service, MemoryStorage storage, ListLogger logger) => new()
+    {
+        Config = service.Config,
+        NewClusterId = service.Image.NewClusterId,
+        Storage = storage,
+        Time = TimeProvider.System,
+        CreateRandom = HostMachine.CreateRandom,
+        Loggers = logger,
+    };
+
+    private static int PartitionsOf(Broker broker, string name) => broker.Parts.Image.Topics.TryGet(name, out TopicImage? topic) ? topic.Partitions.Length : 0;
+}
