@@ -59,7 +59,9 @@ internal sealed class PartitionLookup(PartitionRegistry partitions, Func<Metadat
     {
         // A replica here hears of an election before the image is shown to anybody.
         PartitionRegistration? partition = Replica(topic, topicId, index)?.Registration ?? Registration(topic, topicId, index);
-        return partition is null ? null : (partition.Leader, partition.LeaderEpoch);
+
+        // Kafka sends an epoch without a leader. librdkafka then reads uninitialized memory and may crash.
+        return partition is null or { Leader: PartitionRegistration.NoLeader } ? null : (partition.Leader, partition.LeaderEpoch);
     }
 
     /// <summary>

@@ -151,6 +151,8 @@ internal sealed class DataFixture : IAsyncDisposable
         });
     }
 
+    public void RemoveLeader(int partition) => Replay(new PartitionChangeRecord { TopicId = TopicId, PartitionId = partition, Leader = PartitionRegistration.NoLeader });
+
     public void RemoveTopic(Uuid topicId) => Replay(new RemoveTopicRecord { TopicId = topicId });
 
     /// <summary>A batch of values with the current time.</summary>

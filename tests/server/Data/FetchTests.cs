@@ -355,6 +355,23 @@ public class FetchTests
     }
 
     [Fact]
+    public async Task A_partition_without_a_leader_has_no_leader_hint()
+    {
+        await using var fixture = new DataFixture();
+        using TestClient client = await fixture.ConnectAsync();
+        fixture.MoveLeader(0, 2);
+        fixture.RemoveLeader(1);
+        FetchRequest request = Request(16, (0, 0), (1, 0));
+        request.Topics[0].Partitions.ForEach(partition => partition.CurrentLeaderEpoch = DataFixture.LeaderEpoch);
+
+        FetchResponse response = await client.AskAsync<FetchRequest, FetchResponse>(request, 16);
+
+        Assert.Equal(
+            [(ErrorCode.FencedLeaderEpoch, 2, DataFixture.LeaderEpoch + 1), (ErrorCode.FencedLeaderEpoch, -1, -1)],
+            response.Responses.Single().Partitions.Select(partition => (partition.ErrorCode, partition.CurrentLeader.LeaderId, partition.CurrentLeader.LeaderEpoch)));
+    }
+
+    [Fact]
     public async Task Large_answers_arrive_whole_while_the_client_reads_slowly()
     {
         await using var fixture = new DataFixture(config: LogConfig.Default with { MaxMessageBytes = 10_000_000 });
