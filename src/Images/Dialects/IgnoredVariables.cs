@@ -22,10 +22,9 @@ internal static class IgnoredVariables
 
         void Ignore(List<string> lines, string reason, params string[] patterns)
         {
-            List<string> names = [.. translation.Variables.Keys.Where(name => Array.Exists(patterns, pattern => Matches(name, pattern)))];
+            List<string> names = [.. translation.Variables.Keys.Where(name => Array.Exists(patterns, pattern => Matches(name, pattern))).Order(StringComparer.Ordinal)];
             if (names.Count > 0)
             {
-                names.Sort(StringComparer.Ordinal);
                 names.ForEach(name => translation.Take(name));
                 lines.Add($"{string.Join(", ", names)} {(names.Count > 1 ? "are" : "is")} ignored: {reason}");
             }

@@ -20,7 +20,7 @@ internal static class GroupColumns
     public static List<TopicPartition> Sorted(IEnumerable<TopicPartition> partitions)
     {
         List<TopicPartition> sorted = [.. partitions.Distinct()];
-        sorted.Sort(Compare);
+        sorted.SortInPlace(Compare);
         return sorted;
     }
 

@@ -113,7 +113,7 @@ internal sealed class Consumer(KafkaClient client, ConsumerOptions options, Memb
     private static List<TopicPartition> Sorted(IEnumerable<TopicPartition> partitions)
     {
         List<TopicPartition> sorted = [.. partitions];
-        sorted.Sort((a, b) => a.Topic == b.Topic ? a.Partition.CompareTo(b.Partition) : string.CompareOrdinal(a.Topic, b.Topic));
+        sorted.SortInPlace((a, b) => a.Topic == b.Topic ? a.Partition.CompareTo(b.Partition) : string.CompareOrdinal(a.Topic, b.Topic));
         return sorted;
     }
 

@@ -1,4 +1,5 @@
 using Compat.Client.Cluster;
+using Compat.Tools.Framework;
 using Compat.Wire;
 
 namespace Compat.Tools.Membership;
@@ -56,7 +57,7 @@ internal sealed class Subscription
         }
 
         topics.RemoveAll(topic => topic.Error != ErrorCode.None || (_matches is not null && ((topic.IsInternal && options.ExcludesInternalTopics) || !_matches(topic.Name))));
-        topics.Sort((a, b) => string.CompareOrdinal(a.Name, b.Name));
+        topics.SortInPlace((a, b) => string.CompareOrdinal(a.Name, b.Name));
         (Topics, _refreshedAt) = (topics, client.Time.GetTimestamp());
         return true;
     }

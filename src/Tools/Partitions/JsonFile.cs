@@ -61,7 +61,7 @@ internal static class JsonFile
     public static List<TopicPartition> Sorted(this IEnumerable<TopicPartition> partitions)
     {
         List<TopicPartition> sorted = [.. partitions];
-        sorted.Sort((one, other) => one.Topic == other.Topic ? one.Partition.CompareTo(other.Partition) : string.CompareOrdinal(one.Topic, other.Topic));
+        sorted.SortInPlace((one, other) => one.Topic == other.Topic ? one.Partition.CompareTo(other.Partition) : string.CompareOrdinal(one.Topic, other.Topic));
         return sorted;
     }
 

@@ -241,7 +241,7 @@ internal static class TopicsTool
         Regex? filter = name is null ? null : JavaText.TopicFilter(name);
         List<TopicMetadata> topics = await client.DescribeTopicsAsync(null);
         topics.RemoveAll(topic => (id != Uuid.Zero && topic.Id != id) || filter?.IsMatch(topic.Name) == false || (topic.IsInternal && arguments.Has("exclude-internal")));
-        topics.Sort((one, other) => string.CompareOrdinal(one.Name, other.Name));
+        topics.SortInPlace((one, other) => string.CompareOrdinal(one.Name, other.Name));
         return topics.Count > 0 || arguments.Count("list", "if-exists") > 0 || (id == Uuid.Zero && string.IsNullOrEmpty(name))
             ? topics
             : throw new ToolException($"{(name is null ? $"TopicId '{id}'" : $"Topic '{name}'")} does not exist as expected");
