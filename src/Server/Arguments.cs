@@ -29,8 +29,12 @@ internal static class Arguments
     /// <summary>Parses the arguments that follow a command's name. Returns null if they ask for help, which it then writes to <paramref name="output"/>.</summary>
     public static ParseResult? Parse(Command command, IReadOnlyList<string> arguments, TextWriter output, Func<string, string> describeUnknown)
     {
-        var help = new HelpOption("--help", "-h") { Description = "print this" };
-        command.Add(help);
+        // The help option loads the library's resources, which costs more than the parsing.
+        HelpOption? help = null;
+        if (arguments.Any(argument => argument.StartsWith("--help", StringComparison.Ordinal) || argument.StartsWith("-h", StringComparison.Ordinal)))
+        {
+            command.Add(help = new HelpOption("--help", "-h") { Description = "print this" });
+        }
 
         // The library would read a value that begins with @ as a file of arguments.
         ParseResult result = command.Parse([command.Name, .. arguments.SelectMany(SplitEmptyValue)], new ParserConfiguration { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
@@ -52,7 +56,7 @@ internal static class Arguments
             }
         }
 
-        if (result.GetResult(help) is null)
+        if (help is null || result.GetResult(help) is null)
         {
             return result.Errors is [var error, ..] ? throw new FormatException(error.Message) : result;
         }

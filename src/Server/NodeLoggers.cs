@@ -24,7 +24,15 @@ internal sealed class NodeLoggers(ILoggerFactory loggers, int nodeId) : ILoggerF
 
         public bool IsEnabled(LogLevel logLevel) => logger.IsEnabled(logLevel);
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            logger.Log(logLevel, eventId, state, exception, (its, failure) => prefix + formatter(its, failure));
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        {
+            if (logger.IsEnabled(logLevel))
+            {
+                Write(logLevel, eventId, formatter(state, exception), exception);
+            }
+        }
+
+        // A lambda in the generic method would be one more type for each kind of message.
+        private void Write(LogLevel level, EventId id, string text, Exception? exception) => logger.Log(level, id, prefix + text, exception, static (line, _) => line);
     }
 }

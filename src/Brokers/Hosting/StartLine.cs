@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Reflection;
 using Compat.Replication.Metadata;
 
 namespace Compat.Brokers.Hosting;
@@ -8,8 +7,7 @@ namespace Compat.Brokers.Hosting;
 internal static class StartLine
 {
     /// <summary>The version of this build, without the mark of the commit.</summary>
-    public static string Version =>
-        typeof(StartLine).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "unknown";
+    public static string Version => BuildVersion.Text;
 
     /// <summary>Describes a broker that has started.</summary>
     public static string Describe(Broker broker, TimeSpan age)
