@@ -50,7 +50,7 @@ public sealed record StartCommand
         }
 
         // Redpanda's entrypoint splits its arguments at white space, so files write "--smp 1" as one.
-        string[] words = IsServerStart(arguments[0]) ? [.. arguments] : string.Join(' ', arguments).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+        string[] words = IsServerStart(arguments[0]) ? [.. arguments] : Split(string.Join(' ', arguments));
         return words.SkipWhile(word => IsScript(word) || NameOf(word) == "rpk").ToArray() switch
         {
             [] or ["start"] when NameOf(words[0]) != "rpk" => new StartCommand(),
@@ -83,6 +83,9 @@ public sealed record StartCommand
 
         return null;
     }
+
+    // A backslash by itself continues a line of the compose file.
+    private static string[] Split(string text) => Array.FindAll(text.Split((char[]?)null), word => word is not ("" or "\\"));
 
     private static StartCommand OfServerStart(string[] words) => new()
     {

@@ -17,6 +17,15 @@ internal static class SettingVariables
     /// <summary>Adds the settings, ordered by variable so that messages have a fixed order. A plain variable wins over Bitnami's form, as in that image.</summary>
     public static void Read(Translation translation)
     {
+        // Start scripts give these their defaults if they are empty, as after a compose file's ${UNSET}.
+        foreach (string variable in (string[])["KAFKA_BROKER_ID", "KAFKA_LISTENERS", "KAFKA_ADVERTISED_LISTENERS", "KAFKA_LOG_DIRS"])
+        {
+            if (translation.Peek(variable) is null)
+            {
+                translation.Variables.Remove(variable);
+            }
+        }
+
         string[] names = [.. translation.Variables.Keys.Where(name => name.StartsWith(Prefix, StringComparison.Ordinal) && name is not (Prefix or Bitnami.Prefix or "KAFKA_OPTS"))];
         Array.Sort(names, StringComparer.Ordinal);
         if (translation.Peek("CLUSTER_ID") is { } id)

@@ -3,7 +3,7 @@ namespace Compat.Images.Tests.Dialects;
 public class RedpandaTests
 {
     [Theory]
-    [InlineData("redpanda start|--smp 1|--overprovisioned|--kafka-addr in://0.0.0.0:1,out://0.0.0.0:2|--advertise-kafka-addr in://r:1,out://localhost:3")]
+    [InlineData("redpanda start \\|--smp 1|--overprovisioned|--kafka-addr in://0.0.0.0:1,out://0.0.0.0:2|--advertise-kafka-addr in://r:1,out://localhost:3")]
     [InlineData("start|--kafka-addr|in://0.0.0.0:1|--kafka-addr=out://0.0.0.0:2|--advertise-kafka-addr|out://0.0.0.0:3,in://r:1")]
     [InlineData("/usr/bin/rpk|redpanda|start|--kafka-addr 'in://0.0.0.0:1,out://0.0.0.0:2' --advertise-kafka-addr in://r:1,out://localhost:3")]
     [InlineData("sh|-c|exec /entrypoint.sh redpanda start \\\n --kafka-addr in://0.0.0.0:1,out://0.0.0.0:2 --advertise-kafka-addr in://${HOST:-r}:1,out://localhost:3 &\nwait")]

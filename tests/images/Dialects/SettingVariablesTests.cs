@@ -33,6 +33,7 @@ public class SettingVariablesTests
     [InlineData("KAFKA_=v")]
     [InlineData("KAFKA_OPTS=-Xmx1g")]
     [InlineData("kafka_log_retention_ms=1")]
+    [InlineData("KAFKA_BROKER_ID=")]
     [InlineData("NODE_ID=7")]
     [InlineData("KAFKA_SERVICE_HOST=192.0.2.1")]
     [InlineData("KAFKA_UI_SERVICE_PORT_HTTP=80")]
