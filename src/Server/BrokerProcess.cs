@@ -5,6 +5,7 @@ using Compat.Brokers.Health;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
 using Compat.Images;
+using Compat.Images.Containers;
 using Compat.Log;
 using Compat.Platform;
 using Compat.Platform.Settings;
@@ -74,7 +75,9 @@ internal static class BrokerProcess
 
         SecureStart? secure = SecureOf(line);
         ImageSettings image = NodeSettingsReader.Read(line);
-        IReadOnlyList<BrokerConfig> configs = LoadConfigs(line, image.Inputs, temporary?.Path, secure);
+        using var container = ContainerStart.Detect(HostMachine.ReadEnvironment());
+        IReadOnlyList<BrokerConfig> configs = LoadConfigs(line, container?.ReserveMetricsPort(container.AddDataDirectory(image.Inputs)) ?? image.Inputs, temporary?.Path, secure);
+        container?.LeaveRoot(configs);
         await (secure?.PrepareAsync(configs) ?? Task.CompletedTask);
 
         // Only disposal waits for the last lines.
@@ -82,7 +85,7 @@ internal static class BrokerProcess
         using var log = new LineLoggerProvider(output, HostMachine.Time, levels);
         IReadOnlyList<Broker> brokers = CreateBrokers(configs, image, temporary is not null, log, levels, onMachine ?? (options => options));
         using var host = new ProcessHost();
-        var service = new BrokerService(brokers, host.Lifetime, host.Signals, log.CreateLogger<BrokerService>(), log, image, secure);
+        var service = new BrokerService(brokers, host.Lifetime, host.Signals, log.CreateLogger<BrokerService>(), log, image, secure, container);
         host.Add(service);
         try
         {

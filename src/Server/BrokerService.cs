@@ -1,6 +1,7 @@
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
 using Compat.Images;
+using Compat.Images.Containers;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -18,6 +19,7 @@ internal sealed partial class BrokerService : IHostedService
     private readonly LineLoggerProvider _log;
     private readonly ImageSettings _image;
     private readonly SecureStart? _secure;
+    private readonly ContainerStart? _container;
 
     public BrokerService(
         IReadOnlyList<Broker> brokers,
@@ -26,11 +28,13 @@ internal sealed partial class BrokerService : IHostedService
         ILogger<BrokerService> logger,
         LineLoggerProvider log,
         ImageSettings image,
-        SecureStart? secure = null)
+        SecureStart? secure = null,
+        ContainerStart? container = null)
     {
         _log = log;
         _image = image;
         _secure = secure;
+        _container = container;
         _brokers = brokers;
         _lifetime = lifetime;
         _logger = logger;
@@ -47,6 +51,11 @@ internal sealed partial class BrokerService : IHostedService
         if (_secure?.Warning is { } warning)
         {
             LogWarning(warning);
+        }
+
+        foreach (string line in _container?.Warnings ?? [])
+        {
+            LogWarning(line);
         }
 
         if (OpenFiles.Limit is < FewOpenFiles and var limit)
@@ -78,6 +87,11 @@ internal sealed partial class BrokerService : IHostedService
         foreach (Broker broker in _brokers)
         {
             LogReady(broker.DescribeStart(HostMachine.ProcessAge));
+        }
+
+        if (_container is not null)
+        {
+            LogReady(ContainerStart.DescribeReady(_brokers[0].Options.Config.Node.NodeId));
         }
 
         foreach (string client in _secure?.Describe(_brokers[0].BootstrapServers) ?? [])

@@ -4,6 +4,7 @@ using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Platform;
 using Compat.Client.Peers;
 using Compat.Images;
+using Compat.Images.Containers;
 using Compat.Platform;
 using Compat.Tools.Framework;
 
@@ -36,9 +37,11 @@ internal static class NodeSettingsReader
     public static NodeSettings Read(string file, string text, IReadOnlyDictionary<string, string> environment)
     {
         ConfigInputs inputs = new ImageSettings(new ImageInputs(InputsOf(PropertiesText.Parse(text, file), environment), environment) { HasOwnFile = true }).Inputs;
+        using var container = ContainerStart.Detect(environment);
+        inputs = container?.AddDataDirectory(inputs) ?? inputs;
 
-        // A broker has a default for it. But a file without it is more likely the wrong file, such as one for ZooKeeper mode.
-        if (inputs.Find("process.roles") is null)
+        // A broker has a default for it. But a file without it is more likely the wrong file, such as one for ZooKeeper mode. The image's own file has no settings.
+        if (container is null && inputs.Find("process.roles") is null)
         {
             throw new FormatException("Missing required configuration \"process.roles\" which has no default value.");
         }

@@ -24,12 +24,19 @@ internal static class MountedSettings
         {
             foreach (string path in UsualPaths(translation))
             {
-                if (translation.Files.Exists(path) && Add(translation, path))
+                if (translation.Files.Exists(path) && !IsOriginal(translation, path) && Add(translation, path))
                 {
                     return;
                 }
             }
         }
+    }
+
+    // This broker's image has a copy of that file at a usual path, for commands that name it.
+    private static bool IsOriginal(Translation translation, string path)
+    {
+        const string Original = "/usr/lib/compat/kraft.properties";
+        return translation.Files.Exists(Original) && translation.Files.ReadText(Original) == translation.Files.ReadText(path);
     }
 
     private static bool Add(Translation translation, string path)
