@@ -22,6 +22,8 @@ public static class MetricsSite
             new("/metrics", context => WriteMetricsAsync(context, monitoring)),
             new("/health/live", context => context.Response.SendTextAsync(StatusCodes.Status200OK, "alive\n")),
             new("/health/ready", context => WriteHealthAsync(context, monitoring)),
+            // Redpanda's name for it, which the health checks of its compose files request.
+            new("/v1/status/ready", context => WriteHealthAsync(context, monitoring)),
             new("/groups", context => WriteGroupsAsync(context, monitoring.View)),
         ];
         if (config.Metrics.TakesFaults)
