@@ -1,7 +1,13 @@
 # syntax=docker/dockerfile:1
 
-# Compiled on the machine's own architecture for the image's: `docker build --platform linux/arm64` needs no emulation for it.
-FROM --platform=$BUILDPLATFORM mcr.microsoft.com/dotnet/sdk:10.0-noble AS build
+# Debian or Ubuntu, with the C library and OpenSSL.
+ARG BASE=mcr.microsoft.com/dotnet/runtime-deps:10.0-noble
+ARG MINIMAL_BASE=mcr.microsoft.com/dotnet/runtime-deps:10.0-noble-chiseled
+# `compiled` builds the binary from the sources. `released` takes it from the folder in `--build-context release=FOLDER`.
+ARG BINARY=compiled
+
+# Compiled on the machine's own architecture for the image's, so this stage needs no emulation.
+FROM --platform=$BUILDPLATFORM mcr.microsoft.com/dotnet/sdk:10.0-noble AS compiled
 ARG BUILDARCH
 ARG TARGETARCH
 # The native binary needs the platform's linker, and a C library for it.
@@ -19,36 +25,53 @@ COPY src/ src/
 RUN dotnet publish src/Server --configuration Release --output /app --runtime "linux-$(echo "$TARGETARCH" | sed s/amd64/x64/)" \
     && mkdir /data
 # Kafka's names for the tools. The binary may be for another architecture, so a build for this machine creates the links.
-RUN dotnet run --project src/Server --configuration Release --property:Precompile=false -- links /links --target /usr/local/bin/compat \
-    && mkdir /program && ln -s /app/compat /program/compat
+RUN dotnet run --project src/Server --configuration Release --property:Precompile=false -- links /links --target /app/compat \
+    && ln -s /app/compat /links/compat
 
-# For Testcontainers, whose Kafka modules start a script in the container: `docker build --target testcontainers`.
-FROM mcr.microsoft.com/dotnet/runtime-deps:10.0-noble AS testcontainers
-COPY --from=build /app/compat /usr/local/bin/compat
-COPY --from=build /links/ /usr/local/bin/
-COPY --from=build /links/ /opt/kafka/bin/
-COPY LICENSE src/Server/THIRD-PARTY-NOTICES.txt /usr/share/doc/compat/
-COPY --chmod=755 docker/run /etc/kafka/docker/run
-COPY --chmod=755 docker/run /etc/confluent/docker/run
-COPY --from=build --chown=$APP_UID:$APP_UID /data /var/lib/kafka/data
-USER $APP_UID
-ENV KAFKA_LOG_DIRS=/tmp/compat KAFKA_METRICS_PORT=9404
-EXPOSE 9092 9404
-CMD ["/etc/kafka/docker/run"]
+FROM $BASE AS released
+COPY --from=release --chmod=755 compat /app/compat
+RUN /app/compat links /links && ln -s /app/compat /links/compat && mkdir /data
 
-# The C library and nothing else: no shell, no package manager.
-FROM mcr.microsoft.com/dotnet/runtime-deps:10.0-noble-chiseled
-COPY --from=build /app/compat /app/compat
-COPY --from=build /program/ /usr/local/bin/
-COPY --from=build /links/ /usr/local/bin/
-COPY --from=build /links/ /opt/kafka/bin/
+FROM $BINARY AS binary
+
+# The C library and nothing else: no shell, no package manager. `docker build --target minimal`.
+FROM $MINIMAL_BASE AS minimal
+COPY --from=binary /app/compat /app/compat
+COPY --from=binary /links/ /usr/local/bin/
+COPY --from=binary /links/ /opt/kafka/bin/
 COPY LICENSE src/Server/THIRD-PARTY-NOTICES.txt /usr/share/doc/compat/
-COPY --from=build --chown=$APP_UID:$APP_UID /data /var/lib/compat
+COPY --from=binary --chown=1654:1654 /data /var/lib/compat
 # Where Kafka's images have their data, and Aspire mounts a volume: an empty one takes its owner from here.
-COPY --from=build --chown=$APP_UID:$APP_UID /data /var/lib/kafka/data
-USER $APP_UID
-ENV KAFKA_LOG_DIRS=/var/lib/compat KAFKA_METRICS_PORT=9404
+COPY --from=binary --chown=1654:1654 /data /var/lib/kafka/data
+USER 1654
+ENV DOTNET_RUNNING_IN_CONTAINER=true KAFKA_LOG_DIRS=/var/lib/compat KAFKA_METRICS_PORT=9404
 VOLUME /var/lib/compat
 EXPOSE 9092 9404
 HEALTHCHECK --interval=10s --timeout=3s --start-period=5s --retries=3 CMD ["/app/compat", "--health"]
 ENTRYPOINT ["/app/compat"]
+
+# What health checks and scripts call in the replaced images. BusyBox supplies the rarer commands.
+FROM $BASE AS system
+RUN packages="busybox ca-certificates curl netcat-openbsd openssl procps" \
+    && if ! dpkg --status $packages >/dev/null 2>&1; then \
+        apt-get update && apt-get install --yes --no-install-recommends $packages && apt-get clean && rm -rf /var/lib/apt/lists/*; \
+    fi
+
+FROM system AS full
+COPY --from=binary /app/compat /app/compat
+COPY LICENSE src/Server/THIRD-PARTY-NOTICES.txt /usr/share/doc/compat/
+COPY docker/ /usr/lib/compat/
+RUN bash /usr/lib/compat/install
+# The broker starts as root to take over its volume, and then changes its user. The group tells it that no file has asked for root.
+USER 0:1654
+ENV COMPAT_IMAGE=1 DOTNET_RUNNING_IN_CONTAINER=true KAFKA_METRICS_PORT=9404 KAFKA_HOME=/opt/kafka
+VOLUME /var/lib/compat
+EXPOSE 9092 9404
+# Docker's first check comes after one interval. A start period would delay it to 5 s, and Debian's buildah rejects --start-interval.
+HEALTHCHECK --interval=1s --retries=60 CMD ["/usr/lib/compat/health"]
+ENTRYPOINT ["/usr/lib/compat/entrypoint"]
+
+# An earlier name of the default image.
+FROM full AS testcontainers
+
+FROM full

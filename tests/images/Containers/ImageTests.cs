@@ -1,0 +1,139 @@
+namespace Compat.Images.Tests.Containers;
+
+/// <summary>The commands, scripts and health checks of the built image.</summary>
+[Trait("Needs", "Release")]
+public class ImageTests
+{
+    [Fact]
+    public async Task The_image_adds_less_than_60_MB_to_its_base() =>
+        Assert.InRange(await BuiltImage.SizeAsync((await BuiltImage.Default).Name) - await BuiltImage.SizeAsync("localhost/base"), 10_000_000, 60_000_000);
+
+    [Fact]
+    public async Task Health_checks_and_tools_work_at_the_paths_of_all_images()
+    {
+        await using Container container = await Container.StartAsync(new());
+        await container.HealthyAsync();
+
+        await container.ShellAsync("""
+            set -e
+            /app/compat --health
+            nc -z localhost 9092
+            bash -c 'echo > /dev/tcp/localhost/9092'
+            curl --fail localhost:9404/health/ready
+            wget -q -O - localhost:9404/health/ready
+            netstat -ltn | grep 9092
+            cub kafka-ready -b localhost:9092 1 100
+            dub wait localhost 9092 100
+            dub path /etc/kafka/ writable
+            KAFKA_CREATE_TOPICS='a:2:1, b:1:1:compact,' create-topics.sh
+            for tool in /opt/kafka/bin/ /usr/bin/ /opt/bitnami/kafka/bin/ /kafka/bin/ ''; do
+                "$tool"kafka-topics --bootstrap-server localhost:9092 --describe --topic a | grep 'PartitionCount: 2'
+                "$tool"kafka-topics.sh --bootstrap-server localhost:9092 --describe --topic b | grep compact
+            done
+            """);
+        await container.ShellAsync("cub kafka-ready -b localhost:9092 2 0", exitCode: 1);
+        await container.ShellAsync("dub ensure MISSING", exitCode: 1);
+        Assert.Equal("1654", await container.BrokerUserAsync());
+        Assert.Contains("data in /var/lib/compat;", container.Log, StringComparison.Ordinal);
+        Assert.DoesNotMatch("WARN(?!.*may open only)|CONTROLLER", container.Log);
+        await container.StopAsync();
+
+        await container.RunAsync(new() { Command = ["/usr/lib/compat/health"] });
+        Assert.Equal(1, await container.ExitAsync());
+        await container.RunAsync(new() { Command = ["groups", "--help"] });
+        await container.ExitAsync();
+        Assert.Contains("kafka-groups", container.Log, StringComparison.Ordinal);
+        await container.RunAsync(new() { Command = ["missing.sh"] });
+        Assert.Equal(127, await container.ExitAsync());
+    }
+
+    [Fact]
+    public async Task Each_start_script_starts_a_broker_that_stops_in_order()
+    {
+        await using Container container = await Container.StartAsync(new() { Command = ["true"] });
+        await container.ExitAsync();
+
+        string[] commands =
+        [
+            "/etc/kafka/docker/run", "/etc/confluent/docker/run", "/entrypoint.sh /run.sh", "start-kafka.sh", "/docker-entrypoint.sh start",
+            "/opt/bitnami/scripts/kafka/entrypoint.sh /opt/bitnami/scripts/kafka/run.sh", "bin/kafka-server-start.sh config/server.properties",
+        ];
+        foreach (string command in commands)
+        {
+            await container.RunAsync(new() { Entrypoint = command.Split(' ') });
+            await container.LoggedAsync(" is ready on ");
+            await container.StopAsync();
+        }
+    }
+
+    [Theory]
+    [InlineData("config/kraft/server.properties", "")]
+    [InlineData("/opt/kafka/config/server.properties", "--standalone")]
+    public async Task A_command_formats_and_starts_with_a_file_of_the_image(string file, string quorum)
+    {
+        const string Id = "4L6g3nShT-eMCtK--X86sw";
+        await using Container container = await Container.StartAsync(
+            new() { Command = ["sh", "-c", $"kafka-storage.sh format -t {Id} -c {file} {quorum} && exec kafka-server-start.sh {file}"] });
+
+        await container.LoggedAsync($" is ready on .* cluster {Id}");
+
+        Assert.Equal("1654", await container.BrokerUserAsync());
+    }
+
+    [Fact]
+    public async Task Arguments_go_to_the_broker()
+    {
+        await using Container container = await Container.StartAsync(new() { Command = ["--brokers", "3"] });
+
+        await container.ShellAsync("cub kafka-ready -b localhost:9094 3 100");
+
+        Assert.Equal("1654", await container.BrokerUserAsync());
+        await container.HealthyAsync();
+        await container.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_second_broker_on_the_same_network_starts_without_the_default_metrics_port()
+    {
+        await using Container container = await Container.StartAsync(new() { Command = ["sh", "-c", "compat & compat --port 9192 --ephemeral & wait"] });
+
+        await container.LoggedAsync("(?s) is ready on .* is ready on ");
+
+        Assert.Contains("Port 9404 is taken", container.Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Commands_in_wurstmeister_s_variables_supply_values()
+    {
+        await using Container container = await Container.StartAsync(new()
+        {
+            Environment = ["HOSTNAME_COMMAND=hostname -i", "BROKER_ID_COMMAND=echo kafka-7 | cut -d- -f2", "KAFKA_LISTENERS=PLAINTEXT://_{HOSTNAME_COMMAND}:9092"],
+        });
+        await container.HealthyAsync();
+
+        Assert.StartsWith("127.0.0.2:9092 (id: 7 ", await container.ShellAsync("kafka-broker-api-versions --bootstrap-server broker:9092"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Redpanda_s_command_and_health_checks_work()
+    {
+        using TemporaryDirectory volume = new();
+        await using Container container = await Container.StartAsync(new()
+        {
+            Command = ["redpanda start", "--smp 1", "--kafka-addr internal://0.0.0.0:29092", "--advertise-kafka-addr internal://broker:29092"],
+            Volumes = [$"{await Volumes.CreateAsync(volume, "101")}:/var/lib/redpanda/data"],
+        });
+
+        await container.ShellAsync("""
+            set -e
+            timeout 100 rpk cluster health --exit-when-healthy | grep -E 'Healthy:.+true'
+            curl -f localhost:9644/v1/status/ready
+            rpk topic create orders -p 3 -X brokers=broker:29092
+            rpk cluster info | grep orders
+            test -f /var/lib/redpanda/data/compat/meta.properties
+            """);
+        await container.ShellAsync("rpk cluster info --brokers=localhost:1", exitCode: 1);
+        await container.HealthyAsync();
+        Assert.Equal("101", await container.BrokerUserAsync());
+    }
+}
