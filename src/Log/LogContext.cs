@@ -38,7 +38,7 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     /// <summary>
     /// How long a producer without an open transaction is remembered after its last append, ms: <c>producer.id.expiration.ms</c>.
     /// </summary>
-    public int ProducerIdExpirationMs { get; set; } = 86_400_000;
+    public int ProducerIdExpirationMs { get; set; } = new StorageConfig().ProducerIdExpirationMs;
 
     /// <summary>
     /// Whether the first batch of a transaction needs the word of its coordinator, <see cref="PartitionLog.EndVerification"/>:

@@ -154,7 +154,7 @@ internal sealed class BrokerParts : IAsyncDisposable
             Lifecycle.SendNow();
         }
 
-        Replication.Apply(config.Replication);
+        Replication.Apply(config);
         Security?.Apply(config);
     }
 }

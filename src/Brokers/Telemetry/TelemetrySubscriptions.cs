@@ -13,9 +13,6 @@ namespace Compat.Brokers.Telemetry;
 /// <param name="image">The metadata as of now.</param>
 internal sealed class TelemetrySubscriptions(Func<MetadataImage> image)
 {
-    // Of those who are asked for nothing, as in Kafka.
-    private const int LongestInterval = 300_000;
-
     private volatile Known _known = new(ConfigurationsImage.Empty, []);
 
     /// <summary>Whether anybody may be asked for metrics.</summary>
@@ -25,7 +22,7 @@ internal sealed class TelemetrySubscriptions(Func<MetadataImage> image)
     public TelemetryWish For(Uuid clientInstanceId, RequestContext context)
     {
         var metrics = new SortedSet<string>(StringComparer.Ordinal);
-        int interval = LongestInterval;
+        int interval = ClientMetricsConfig.DefaultIntervalMs;
         foreach (Subscription subscription in Current().Where(subscription => subscription.Matches(clientInstanceId, context)))
         {
             metrics.UnionWith(subscription.Metrics);

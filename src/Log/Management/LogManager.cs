@@ -32,7 +32,8 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
         _options = options;
         Directories = directories;
         Cleaner = new LogCleaner(context, () => Logs, _ => WriteCleanedOffsets(), options.Cleaner);
-        Mover = new LogMover(context, this);
+        Mover = new LogMover(context, this) { MoveBytesPerSecond = options.MoveBytesPerSecond };
+        RecoveryThreadsPerDataDir = options.RecoveryThreadsPerDataDir;
 
         // A process that is killed before the next periodic checkpoint would otherwise have the deleted records again.
         context.OnRecordsDeleted = Coalesced(TimeSpan.Zero, WriteLogStartOffsets);
@@ -55,7 +56,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
     public LogDirectory MetadataDirectory { get; }
 
     /// <summary>Logs of one directory that <see cref="LoadLogs"/> opens at a time: <c>num.recovery.threads.per.data.dir</c>.</summary>
-    public int RecoveryThreadsPerDataDir { get; set; } = 2;
+    public int RecoveryThreadsPerDataDir { get; set; }
 
     /// <summary>What compacts logs; it runs from <see cref="Start"/> to <see cref="Close(long)"/>.</summary>
     public LogCleaner Cleaner { get; }

@@ -38,7 +38,7 @@ public sealed class LogMover
     internal LogMover(LogContext context, ILogPlaces logs) => (_context, _logs) = (context, logs);
 
     /// <summary>The most bytes a second that moves copy, <c>replica.alter.log.dirs.io.max.bytes.per.second</c>.</summary>
-    public long MoveBytesPerSecond { get; set; } = long.MaxValue;
+    public long MoveBytesPerSecond { get; set; }
 
     /// <summary>
     /// Called with the log directory that the metadata is to name for a log: where a move goes, before the copy takes the log's place, and where

@@ -17,7 +17,7 @@ public sealed class FollowerFetchers : IPartitionListener, IAsyncDisposable
     private readonly Dictionary<(int LeaderId, int Index, FollowerPace Pace), LeaderFetcher> _fetchers = [];
     private readonly HashSet<LeaderFetcher> _withNews = [];
     private readonly List<Task> _ending = [];
-    private int _fetchersPerLeader = 1;
+    private int _fetchersPerLeader;
     private bool _isStopped;
 
     /// <summary>Makes fetchers that follow nothing yet.</summary>
@@ -35,8 +35,11 @@ public sealed class FollowerFetchers : IPartitionListener, IAsyncDisposable
         Func<long> brokerEpoch,
         TimeProvider time,
         ILogger<FollowerFetchers> logger,
-        Action<int>? onLost = null) =>
+        Action<int>? onLost = null)
+    {
         _environment = new FetcherEnvironment(options, peers, endpointOf, brokerEpoch, time, logger, Move, onLost);
+        _fetchersPerLeader = options.FetchersPerLeader;
+    }
 
     /// <summary>num.replica.fetchers: how many fetches may be under way to one leader. A change redistributes the partitions.</summary>
     public int FetchersPerLeader

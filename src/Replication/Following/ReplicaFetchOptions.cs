@@ -18,6 +18,9 @@ public sealed record ReplicaFetchOptions(SettingReader Read = default) : Setting
     /// <summary>node.id of this broker.</summary>
     public required int BrokerId { get; init; }
 
+    public int FetchersPerLeader { get; init; } = Read.ClusterWide.ThreadCount.Int("num.replica.fetchers", 1, AtLeast(1),
+        "Maximum number of concurrent fetches to each other broker.");
+
     public int SocketTimeoutMs { get; init; } = Read.Int("replica.socket.timeout.ms", 30_000, null,
         "Timeout in milliseconds for a follower's request.");
 

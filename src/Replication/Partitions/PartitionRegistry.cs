@@ -368,7 +368,7 @@ public sealed partial class PartitionRegistry(
 /// <param name="IncarnationId">The id of this process, with which it registers.</param>
 /// <param name="ReplicaLagTimeMaxMs">replica.lag.time.max.ms.</param>
 /// <param name="FetchWaitMaxMs">replica.fetch.wait.max.ms.</param>
-public sealed record PartitionRegistryOptions(int BrokerId, Uuid IncarnationId, long ReplicaLagTimeMaxMs = 30_000, int FetchWaitMaxMs = 500)
+public sealed record PartitionRegistryOptions(int BrokerId, Uuid IncarnationId, long ReplicaLagTimeMaxMs, int FetchWaitMaxMs)
 {
     /// <summary>
     /// Until when this broker did not hear which partitions it leads, as a timestamp of its clock; <see cref="long.MaxValue"/> while it does not.

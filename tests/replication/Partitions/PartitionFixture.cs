@@ -25,7 +25,7 @@ internal sealed class PartitionFixture : IDisposable
             NodeId = 1,
         });
         Registry = new PartitionRegistry(
-            new PartitionRegistryOptions(1, Records.Id(1001), FetchWaitMaxMs: fetchWaitMaxMs)
+            new PartitionRegistryOptions(1, Records.Id(1001), ReplicaLagTimeMaxMs: 30_000, FetchWaitMaxMs: fetchWaitMaxMs)
             {
                 UninformedUntil = () => UninformedUntil,
                 IsMetadataCurrent = () => IsMetadataCurrent,

@@ -43,7 +43,8 @@ internal sealed class DataFixture : IAsyncDisposable
         var context = new LogContext(storage ?? new MemoryStorage(Time), Time, new Random(1), NullLogger.Instance) { VerifiesTransactions = true };
         _logs = LogManager.Open(context, new LogManagerOptions { LogDirs = ["/data"], ClusterId = "cluster", NodeId = BrokerId });
         Registry = new PartitionRegistry(
-            new PartitionRegistryOptions(BrokerId, IncarnationId), _logs, (_, topic) => _configs[topic], IsrChanges, Time, NullLogger<PartitionRegistry>.Instance);
+            new PartitionRegistryOptions(BrokerId, IncarnationId, ReplicaLagTimeMaxMs: 30_000, FetchWaitMaxMs: 500),
+            _logs, (_, topic) => _configs[topic], IsrChanges, Time, NullLogger<PartitionRegistry>.Instance);
         Replay(new RegisterBrokerRecord { BrokerId = BrokerId, BrokerEpoch = 1, IncarnationId = IncarnationId });
         AddTopic(Topic, TopicId, partitions, config);
         _deadlines = new DeadlineQueue(Time);

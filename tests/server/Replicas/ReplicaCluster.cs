@@ -182,7 +182,8 @@ internal sealed class ReplicaBroker : IIsrChanges, IAsyncDisposable
         var context = new LogContext(disk, time, random, NullLogger.Instance);
         _logs = LogManager.Open(context, new LogManagerOptions { LogDirs = ["/data"], ClusterId = "cluster", NodeId = id });
         _registry = new PartitionRegistry(
-            new PartitionRegistryOptions(id, IncarnationId), _logs, (_, _) => cluster.Config, this, time, NullLogger<PartitionRegistry>.Instance);
+            new PartitionRegistryOptions(id, IncarnationId, ReplicaLagTimeMaxMs: 30_000, FetchWaitMaxMs: 500),
+                _logs, (_, _) => cluster.Config, this, time, NullLogger<PartitionRegistry>.Instance);
         var peers = new PeerNetwork(dialer, new PeerOptions { ClientId = $"{id}", SoftwareVersion = "1.0" }, time);
         Throttle = new ReplicationThrottle(id, NewQuota(cluster.AreQuotasUsedUp), NewQuota(cluster.AreQuotasUsedUp));
         var options = new ReplicaFetchOptions

@@ -1,3 +1,4 @@
+using Compat.Brokers.Configuration.Sources;
 using Compat.Platform.Settings;
 using static Compat.Platform.Settings.ConfigRule;
 
@@ -7,7 +8,7 @@ namespace Compat.Brokers.Configuration.Listeners;
 /// <remarks>Apache Kafka can open and close listeners at run time. Here these settings are read-only.</remarks>
 internal sealed class ListenerSettings(SettingReader read)
 {
-    public string[] Listeners { get; } = read.List("listeners", "PLAINTEXT://:9092", ListOf(false, false),
+    public string[] Listeners { get; } = read.List("listeners", BrokerDefaults.KafkaListeners, ListOf(false, false),
         "Comma-separated addresses to listen on, as name://host:port. An empty host binds all addresses, and localhost binds both loopback addresses. Port 0 selects a free port.");
 
     public string[] Advertised { get; } = read.List("advertised.listeners", null, ListOf(false, true),

@@ -6,10 +6,13 @@ namespace Compat.Brokers.Configuration;
 /// <summary>The settings of a subscription to client metrics (KIP-714).</summary>
 internal sealed class ClientMetricsConfig(SettingReader read)
 {
+    /// <summary>Also the interval of a client without a subscription, and the longest that any client gets, as in Kafka.</summary>
+    public const int DefaultIntervalMs = 300_000;
+
     public string[] Metrics { get; } = read.ClusterWide.List("metrics", "", ListOf(true, false),
         "Name prefixes of the metrics that clients should push; * selects all metrics.");
 
-    public int IntervalMs { get; } = read.ClusterWide.Int("interval.ms", 300_000, null,
+    public int IntervalMs { get; } = read.ClusterWide.Int("interval.ms", DefaultIntervalMs, null,
         "Push interval in milliseconds, from 100 to 3600000.");
 
     public string[] Match { get; } = read.ClusterWide.List("match", "", ListOf(true, false),

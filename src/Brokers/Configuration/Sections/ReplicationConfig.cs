@@ -15,9 +15,6 @@ public sealed class ReplicationConfig(SettingReader read)
     public long LagTimeMaxMs { get; } = TimerMs(read.Long("replica.lag.time.max.ms", 30_000, null,
         "Maximum time in milliseconds that a follower can lag before it is removed from the ISR."));
 
-    public int FetchersPerLeader { get; } = read.ClusterWide.ThreadCount.Int("num.replica.fetchers", 1, AtLeast(1),
-        "Maximum number of concurrent fetches to each other broker.");
-
     public bool SelectsByRack { get; } = read.Text("replica.selector.class", null, OneOf("", LeaderSelector, RackAwareSelector),
         "Selects the replica that a consumer reads from: the leader, or a replica in the consumer's rack.") == RackAwareSelector;
 

@@ -8,6 +8,9 @@ namespace Compat.Brokers.Configuration.Sources;
 /// </summary>
 public static class BrokerDefaults
 {
+    /// <summary>Kafka's default of <c>listeners</c>.</summary>
+    internal const string KafkaListeners = "PLAINTEXT://:9092";
+
     private static readonly (string Name, string Value, string Reason)[] MetricsOnLoopback =
         [("metrics.host", "localhost", "the HTTP listener should accept only local connections; in a container, the container's network limits access")];
 
@@ -17,7 +20,7 @@ public static class BrokerDefaults
         ("node.id", "1", "Kafka has no default, and every node needs one"),
         ("process.roles", "broker,controller", "Kafka has no default; a single node has both roles"),
         ("controller.listener.names", "CONTROLLER", "Kafka has no default; this is the conventional name"),
-        ("listeners", host.IsContainer ? "PLAINTEXT://:9092" : "PLAINTEXT://localhost:9092",
+        ("listeners", host.IsContainer ? KafkaListeners : "PLAINTEXT://localhost:9092",
             "an unsecured broker should accept only local connections; in a container, the container's network limits access"),
         ("log.dir", host.DataDirectory, "Kafka's /tmp/kafka-logs does not survive a restart of the machine"),
         ("group.initial.rebalance.delay.ms", "0", "a single consumer in development should not wait 3 s for more members"),

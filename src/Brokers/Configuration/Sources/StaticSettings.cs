@@ -102,7 +102,7 @@ internal sealed record StaticSettings(
 
         values["listeners"] = advertised.Origin.StartsWith("environment", StringComparison.Ordinal)
             ? string.Join(',', ConfigText.SplitList(advertised.Value).Select(WithoutHost))
-            : "PLAINTEXT://:9092";
+            : BrokerDefaults.KafkaListeners;
         given["listeners"] = advertised with { Name = "listeners", Value = values["listeners"], Origin = $"from advertised.listeners, {advertised.Origin}" };
     }
 

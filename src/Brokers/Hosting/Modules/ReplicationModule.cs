@@ -78,11 +78,11 @@ internal sealed class ReplicationModule
         await _isrKeeper.DisposeAsync();
     }
 
-    public void Apply(ReplicationConfig config)
+    public void Apply(BrokerConfig config)
     {
-        Followers.FetchersPerLeader = config.FetchersPerLeader;
-        Throttle.Leader.BytesPerSecond = config.LeaderThrottledRate;
-        Throttle.Follower.BytesPerSecond = config.FollowerThrottledRate;
+        Followers.FetchersPerLeader = new ReplicaFetchOptions(config.Read) { BrokerId = _node.NodeId }.FetchersPerLeader;
+        Throttle.Leader.BytesPerSecond = config.Replication.LeaderThrottledRate;
+        Throttle.Follower.BytesPerSecond = config.Replication.FollowerThrottledRate;
     }
 
     private ReplicationQuota NewQuota(ReplicationConfig config) => new(_node.Time, config.QuotaSamples, config.QuotaSample);
