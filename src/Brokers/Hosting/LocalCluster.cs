@@ -6,6 +6,7 @@ using Compat.Brokers.Platform;
 using Compat.Log;
 using Compat.Log.Storage;
 using Compat.Platform;
+using Compat.Replication.Controller;
 using Compat.Wire;
 
 namespace Compat.Brokers.Hosting;
@@ -101,13 +102,12 @@ public sealed class LocalCluster
             yield return ("metrics.port", Text(port + index));
         }
 
-        // Topics must survive the loss of a broker. AutoTopicCreator's own default is not enough: it covers neither CreateTopics without a
-        // replication factor nor the nodes that are only brokers.
+        // The number of brokers is known here. A node's own default counts only the controllers, and two brokers share one.
         foreach (string factor in (string[])["default.replication.factor", "offsets.topic.replication.factor"])
         {
             if (!_first.Values.IsSet(factor))
             {
-                yield return (factor, Text(Math.Min(_brokers, 3)));
+                yield return (factor, Text(Math.Min(_brokers, InternalTopic.MostReplicas)));
             }
         }
     }

@@ -15,12 +15,6 @@ public sealed record AutoTopicOptions
     /// <summary>default.replication.factor if this broker sets it; null leaves it to the controller.</summary>
     public short? ReplicationFactor { get; init; }
 
-    /// <summary>
-    /// Whether topics get up to three replicas when <see cref="ReplicationFactor"/> is null, so that they survive the loss of a broker. Only a node
-    /// that is also a controller can know that the controllers have no default of their own.
-    /// </summary>
-    public bool ReplicatesByDefault { get; init; }
-
     /// <summary>The topics of this broker's coordinators.</summary>
     public IReadOnlyList<InternalTopic> InternalTopics { get; init; } = [];
 
@@ -154,10 +148,8 @@ public sealed partial class AutoTopicCreator(
 
     // Our controllers begin with the brokers that are there, and add replicas as others come. One of Apache Kafka goes by this number, and what
     // the first client finds stays for good there: so it is told to wait for a cluster that is still starting.
-    private short ReplicasOfInternalTopics() => Replicas(expectedBrokers: options.Voters);
-
-    private short Replicas(int expectedBrokers = 0) =>
-        (short)Math.Clamp(Math.Max(ReplicaPlacer.UsableOf(loader.Image.Cluster).Length, expectedBrokers), 1, InternalTopic.MostReplicas);
+    private short ReplicasOfInternalTopics() =>
+        (short)Math.Clamp(Math.Max(ReplicaPlacer.UsableOf(loader.Image.Cluster).Length, options.Voters), 1, InternalTopic.MostReplicas);
 
     private CreateTopicsRequest.CreatableTopic Describe(string name) => Internal(name) is { } topic
         ? new CreateTopicsRequest.CreatableTopic
@@ -172,7 +164,7 @@ public sealed partial class AutoTopicCreator(
         {
             Name = name,
             NumPartitions = options.Partitions ?? -1,
-            ReplicationFactor = options.ReplicationFactor ?? (options.ReplicatesByDefault ? Replicas() : (short)-1),
+            ReplicationFactor = options.ReplicationFactor ?? -1,
         };
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Creating topic {Topic} on demand failed: {Code}, {Reason}")]

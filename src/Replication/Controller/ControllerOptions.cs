@@ -22,6 +22,9 @@ public sealed record ControllerOptions(SettingReader Read = default) : TopicDefa
     /// <summary>The replicas that a <c>__consumer_offsets</c> without a target of its own should get; 0 keeps its replicas.</summary>
     public short OffsetsTargetReplicationFactor { get; init; }
 
+    /// <summary>Whether the user chose default.replication.factor. Otherwise a topic gets fewer replicas if there are fewer brokers.</summary>
+    public bool IsReplicationFactorSet { get; init; } = true;
+
     /// <summary>The rules of delegation tokens; null if tokens are disabled.</summary>
     public DelegationTokenRules? Tokens { get; init; } = DelegationTokenRules.From(Read);
 

@@ -19,7 +19,7 @@ public record TopicDefaultsConfig(SettingReader Read = default) : SettingSet
         "Default number of partitions for a new topic.");
 
     public short DefaultReplicationFactor { get; init; } = (short)Read.Int("default.replication.factor", 1, Between(1, short.MaxValue),
-        "Default number of replicas for a new topic.");
+        "Default number of replicas for a new topic. On a node with both roles, it defaults to the number of configured controllers, up to 3.");
 
     /// <summary>The settings of a topic that sets nothing itself.</summary>
     public LogConfig Log { get; init; } = new(Read);

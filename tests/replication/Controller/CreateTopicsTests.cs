@@ -47,6 +47,16 @@ public class CreateTopicsTests
         Assert.All(given.Image.Topics.ByName.GetValueOrDefault("t")!.Partitions, p => Assert.Equal(2, p.Replicas.Distinct().Count()));
     }
 
+    [Fact]
+    public void A_default_replication_factor_that_the_user_did_not_set_is_limited_to_the_brokers()
+    {
+        var given = new Given(Broker(1), Broker(2)) { Options = new() { NodeId = 1, ClusterId = "cluster", DefaultReplicationFactor = 3 } };
+        Assert.Equal(ErrorCode.InvalidReplicationFactor, given.Create("t", -1, -1).ErrorCode);
+
+        given.Options = given.Options with { IsReplicationFactorSet = false };
+        Assert.Equal(2, given.Create("t", -1, -1).ReplicationFactor);
+    }
+
     [Theory]
     [InlineData("a b", 1, 1, ErrorCode.InvalidTopicException, "contains one or more characters")]
     [InlineData("present", 1, 1, ErrorCode.TopicAlreadyExists, "Topic 'present' already exists.")]

@@ -3,8 +3,8 @@ using Compat.Brokers.Platform;
 namespace Compat.Brokers.Configuration.Sources;
 
 /// <summary>
-/// The one place where a value differs from Kafka's default when nobody sets it, so that a broker without any
-/// configuration is a ready single node. DescribeConfigs reports these as defaults, in place of Kafka's.
+/// The defaults that differ from Kafka's, so that a broker without any configuration is a ready single node. DescribeConfigs reports them
+/// in place of Kafka's. <see cref="StaticSettings"/> adds those that follow from other settings.
 /// </summary>
 public static class BrokerDefaults
 {

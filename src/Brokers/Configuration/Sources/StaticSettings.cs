@@ -1,4 +1,5 @@
 using Compat.Platform.Settings;
+using Compat.Replication.Controller;
 
 namespace Compat.Brokers.Configuration.Sources;
 
@@ -40,6 +41,7 @@ internal sealed record StaticSettings(
 
         AddNodeId(given, values, profile);
         AddListeners(given, values, profile);
+        AddReplicationFactor(values, profile);
         return new StaticSettings(values, profile, SettingOrigins.Of(given.Values, profile), warnings);
     }
 
@@ -104,6 +106,19 @@ internal sealed record StaticSettings(
             ? string.Join(',', ConfigText.SplitList(advertised.Value).Select(WithoutHost))
             : BrokerDefaults.KafkaListeners;
         given["listeners"] = advertised with { Name = "listeners", Value = values["listeners"], Origin = $"from advertised.listeners, {advertised.Origin}" };
+    }
+
+    /// <summary>Topics should survive the loss of a broker. A node with both roles assumes that the other controllers are brokers too.</summary>
+    private static void AddReplicationFactor(Dictionary<string, string> values, HashSet<string> profile)
+    {
+        const string Name = "default.replication.factor";
+        int nodes = Math.Max(Count("controller.quorum.voters"), Count("controller.quorum.bootstrap.servers"));
+        if (nodes > 1 && Count("process.roles") > 1 && values.TryAdd(Name, $"{Math.Min(nodes, InternalTopic.MostReplicas)}"))
+        {
+            profile.Add(Name);
+        }
+
+        int Count(string name) => ConfigText.SplitList(values.GetValueOrDefault(name, "")).Distinct().Count();
     }
 
     private static string WithoutHost(string entry)

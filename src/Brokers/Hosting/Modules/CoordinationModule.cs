@@ -31,7 +31,6 @@ internal sealed class CoordinationModule
         {
             Partitions = config.Values.IsSet("num.partitions") ? config.Topics.DefaultPartitions : null,
             ReplicationFactor = config.Values.IsSet("default.replication.factor") ? config.Topics.DefaultReplicationFactor : null,
-            ReplicatesByDefault = config.Node.IsController && config.Quorum.HasOthers,
             Voters = config.Quorum.Voters.Count,
             InternalTopics = [config.Groups.DescribeTopic(), config.Transactions.DescribeTopic(), shares.DescribeTopic()],
         };

@@ -26,6 +26,7 @@ internal sealed class MetadataModule : IBrokerIdentity
                 NodeId = node.NodeId,
                 IsBroker = node.Config.Node.IsBroker,
                 ClusterId = node.ClusterId,
+                IsReplicationFactorSet = node.Config.Values.IsSet("default.replication.factor"),
                 OffsetsTargetReplicationFactor = node.Config.Groups.OffsetsTopicReplicationFactor is null ? InternalTopic.MostReplicas : (short)0,
             },
             Quorum,
