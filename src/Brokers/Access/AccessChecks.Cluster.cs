@@ -27,10 +27,10 @@ internal sealed partial class AccessChecks
             ? handler.HandleAsync(request, rights.Context)
             : new(request.AddErrors(new() { ErrorCode = OfCluster, ErrorMessage = OfCluster.Message() }, OfCluster, OfCluster.Message())));
 
-        // Brokers tell their addresses to any client, as Metadata does. Controllers do not.
+        // Brokers tell their addresses to any client, as Metadata does. Controllers do not. A broker's clients need Describe.
         Add<DescribeClusterRequest, DescribeClusterResponse>(async (request, rights, handler) =>
         {
-            if (isController && !rights.MayToCluster(AclOperation.Alter))
+            if (isController ? !rights.MayToCluster(AclOperation.Alter) : request.IncludeClients && !rights.MayToCluster(AclOperation.Describe))
             {
                 return await Deny(request, rights, OfCluster);
             }

@@ -1,5 +1,6 @@
 using Compat.Brokers.Cluster;
 using Compat.Brokers.Requests;
+using Compat.Brokers.Transport;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;
 using Compat.Wire;
@@ -10,11 +11,13 @@ namespace Compat.Brokers.Handlers;
 /// <summary>
 /// DescribeCluster: the cluster's id, the node to send what is the controller's, and the brokers where this client can
 /// reach them. From v1 on a client can ask for controllers, which listeners for clients do not answer (KIP-919); from v2 on
-/// also for brokers that are fenced (KIP-1073).
+/// also for brokers that are fenced (KIP-1073). A tagged field of our own asks for this broker's clients.
 /// </summary>
-internal sealed class DescribeClusterHandler(ClusterView cluster)
+internal sealed class DescribeClusterHandler(ClusterView cluster, Func<IEnumerable<Connection>> connections)
     : ApiHandler<DescribeClusterRequest, DescribeClusterResponse>(DescribeClusterRequest.UpToV2)
 {
+    private const int MaxClients = 10_000;
+    private const int MaxClientText = 255;
     private const sbyte Brokers = 1;
     private const sbyte Controllers = 2;
 
@@ -28,6 +31,22 @@ internal sealed class DescribeClusterHandler(ClusterView cluster)
         Controllers => Mismatch("BROKER", "CONTROLLER"),
         _ => new() { ErrorCode = ErrorCode.UnsupportedEndpointType, ErrorMessage = $"Unsupported endpoint type {type}" },
     };
+
+    /// <summary>The most recently active connections. Clients choose their ids and software names, so those are cut.</summary>
+    internal static List<DescribeClusterResponse.ConnectedClient> ListClients(IEnumerable<Connection> connections) =>
+    [
+        .. connections.OrderByDescending(connection => connection.LastActiveAt).Take(MaxClients).Select(connection => new DescribeClusterResponse.ConnectedClient
+        {
+            ClientId = Cut(connection.ClientId ?? ""),
+            SoftwareName = Cut(connection.Info.SoftwareName),
+            SoftwareVersion = Cut(connection.Info.SoftwareVersion),
+            Host = GroupContexts.Print(connection.Info.RemoteEndPoint.Address),
+            Port = connection.Info.RemoteEndPoint.Port,
+            Principal = Cut(connection.Info.Principal.ToString()),
+        }),
+    ];
+
+    private static string Cut(string text) => text.Length <= MaxClientText ? text : text[..MaxClientText];
 
     private static DescribeClusterResponse Mismatch(string actual, string wanted) => new()
     {
@@ -52,6 +71,11 @@ internal sealed class DescribeClusterHandler(ClusterView cluster)
                     IsFenced = broker.Fenced,
                 });
             }
+        }
+
+        if (request.IncludeClients)
+        {
+            response.Clients = ListClients(connections());
         }
 
         if (request.IncludeClusterAuthorizedOperations)

@@ -237,6 +237,7 @@ public sealed partial class Broker : IAsyncDisposable
     {
         _server = Serve(handlers, _listeners, _options.ObserveRequests?.Invoke(parts), InterceptorOf(parts));
         ApplyLimits(parts.Config, _server.Connections);
+        parts.Views.Connections = _server.Connections.Connections;
         _monitoring?.Serve(
             parts.Views.View,
             MonitoredParts.Sources(parts, _server, _connectionQuotas!, Listeners),

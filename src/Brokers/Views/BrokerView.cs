@@ -15,17 +15,17 @@ public sealed class BrokerView
     /// <summary>How long the leaders of partitions have to report their ends. It is short, because a scrape waits for it if a leader hangs.</summary>
     internal static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long the coordinators have to report their groups and transactions.</summary>
+    /// <summary>How long the brokers have to report their groups, transactions and clients.</summary>
     internal static readonly TimeSpan CoordinatorTimeout = TimeSpan.FromSeconds(2);
 
     private readonly MetadataLoader _metadata;
     private readonly PartitionRegistry _partitions;
-    private readonly LocalCoordinators _local;
+    private readonly LocalSources _local;
     private readonly BrokerChannels _brokers;
     private readonly LogEnds _ends;
     private readonly TimeProvider _time;
 
-    internal BrokerView(MetadataLoader metadata, PartitionRegistry partitions, LocalCoordinators local, BrokerChannels brokers, LogEnds ends, TimeProvider time) =>
+    internal BrokerView(MetadataLoader metadata, PartitionRegistry partitions, LocalSources local, BrokerChannels brokers, LogEnds ends, TimeProvider time) =>
         (_metadata, _partitions, _local, _brokers, _ends, _time) = (metadata, partitions, local, brokers, ends, time);
 
     /// <summary>Asks all brokers in parallel. A broker that fails or misses the deadline is named in the result, which has everything else.</summary>
@@ -33,8 +33,8 @@ public sealed class BrokerView
     {
         using var deadline = new CancellationTokenSource(CoordinatorTimeout, _time);
         ClusterOverview[] parts = await Task.WhenAll(_metadata.Image.Cluster.Brokers.Values.OrderBy(broker => broker.Id).Select(broker => broker.Fenced
-            ? Task.FromResult(new ClusterOverview([], [], [new UnansweredBroker(broker.Id, "it is fenced")]))
-            : new CoordinatorReader(broker.Id, _local, _brokers, CoordinatorTimeout, deadline.Token).ReadAsync()));
+            ? Task.FromResult(new ClusterOverview([], [], [], [new UnansweredBroker(broker.Id, "it is fenced")]))
+            : new BrokerReader(broker.Id, _local, _brokers, CoordinatorTimeout, deadline.Token).ReadAsync()));
 
         // Two brokers may report a group or transaction that is moving between them.
         GroupView[] groups = [.. parts.SelectMany(part => part.Groups).DistinctBy(group => group.Id).OrderBy(group => group.Id, StringComparer.Ordinal)];
@@ -42,6 +42,7 @@ public sealed class BrokerView
         return new ClusterOverview(
             [.. groups.Select(group => HasCommits(group) ? group with { Offsets = [.. group.Offsets.Select(WithLag)] } : group)],
             [.. parts.SelectMany(part => part.Transactions).DistinctBy(transaction => transaction.Id).OrderBy(transaction => transaction.Id, StringComparer.Ordinal)],
+            [.. parts.SelectMany(part => part.Clients).OrderBy(client => client.ClientId, StringComparer.Ordinal)],
             [.. parts.SelectMany(part => part.Unanswered)]);
 
         // A share group's lag also depends on its acknowledged records, so its coordinator computes it.

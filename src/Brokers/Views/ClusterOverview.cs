@@ -5,21 +5,16 @@ namespace Compat.Brokers.Views;
 /// <summary>The groups, transactions and clients of the whole cluster, each as the broker that owns it has reported it.</summary>
 /// <param name="Groups">The groups of every type, ordered by id.</param>
 /// <param name="Transactions">The transactional ids, ordered.</param>
+/// <param name="Clients">The connections to the brokers, ordered by client id. Those between brokers are included.</param>
 /// <param name="Unanswered">The brokers whose part is missing or incomplete.</param>
-public sealed record ClusterOverview(IReadOnlyList<GroupView> Groups, IReadOnlyList<TransactionView> Transactions, IReadOnlyList<UnansweredBroker> Unanswered)
-{
-    /// <summary>The clients that are members of groups. Kafka's protocol has no request that lists a broker's other connections.</summary>
-    public IEnumerable<ClientView> Clients => Groups
-        .SelectMany(group => group.Members.Select(member => (member, group.Id)))
-        .GroupBy(each => (each.member.ClientId, each.member.Host), each => each.Id)
-        .Select(client => new ClientView(client.Key.ClientId, client.Key.Host, [.. client.Distinct()]));
-}
+public sealed record ClusterOverview(
+    IReadOnlyList<GroupView> Groups, IReadOnlyList<TransactionView> Transactions, IReadOnlyList<ClientView> Clients, IReadOnlyList<UnansweredBroker> Unanswered);
 
 /// <summary>A transactional id and the state of its transaction.</summary>
 public sealed record TransactionView(string Id, long ProducerId, string State, int Coordinator);
 
-/// <summary>The members with one client id on one host, and their groups.</summary>
-public sealed record ClientView(string ClientId, string Host, IReadOnlyList<string> Groups);
+/// <summary>One connection to a broker. The client chose its id and software, so they are untrusted text.</summary>
+public sealed record ClientView(string ClientId, string SoftwareName, string SoftwareVersion, string Host, int Port, string Principal, int Broker);
 
 /// <summary>A broker that did not answer completely, with the first reason.</summary>
 public sealed record UnansweredBroker(int Id, string Reason);

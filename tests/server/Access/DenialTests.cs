@@ -37,6 +37,24 @@ public class DenialTests
     }
 
     [Fact]
+    public async Task Listing_a_broker_s_clients_needs_Describe_on_the_cluster()
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer);
+        using TestClient client = await broker.ConnectAsync();
+
+        Assert.Equal((ErrorCode.None, 0), await DescribeAsync(includeClients: false));
+        Assert.Equal((ErrorCode.ClusterAuthorizationFailed, 0), await DescribeAsync(includeClients: true));
+        await AllowAsync(broker, AclResourceType.Cluster, Rights.Cluster, AclOperation.Describe);
+        Assert.Equal((ErrorCode.None, 1), await DescribeAsync(includeClients: true));
+
+        async Task<(ErrorCode, int)> DescribeAsync(bool includeClients)
+        {
+            DescribeClusterResponse response = await client.AskAsync<DescribeClusterRequest, DescribeClusterResponse>(new() { IncludeClients = includeClients }, 2);
+            return (response.ErrorCode, response.Clients.Count);
+        }
+    }
+
+    [Fact]
     public async Task A_Streams_application_waits_for_topics_that_it_may_not_create()
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer);

@@ -84,7 +84,7 @@ public sealed class ClusterViewTests : IAsyncLifetime
             }
 
             Assert.Equal(("payments", "Empty"), (Assert.Single(cluster.Transactions).Id, cluster.Transactions[0].State));
-            Assert.Equal(ids, cluster.Clients.SelectMany(client => client.Groups).Order());
+            Assert.Contains(cluster.Clients, client => client is { ClientId: "app", Broker: Leader });
         }
 
         string page = "";
@@ -95,6 +95,19 @@ public sealed class ClusterViewTests : IAsyncLifetime
             $$"""{"id":"share","type":"share","state":"Stable","coordinator":{{coordinator}},"members":1,"offsets":[{"topic":"orders","partition":0,"offset":1,"lag":2}]}""",
             document.RootElement.GetProperty("groups")[2].GetRawText());
         Assert.All(["app", "payments", "127.0.0.1"], secret => Assert.DoesNotContain(secret, page, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Every_broker_shows_a_producer_that_is_in_no_group()
+    {
+        foreach (Broker broker in _cluster.Running.Values)
+        {
+            ClusterOverview cluster = await ReadAsync(broker, cluster => cluster.Unanswered.Count == 0);
+            ClientView producer = cluster.Clients.First(client => client is { ClientId: "app", Broker: Leader });
+            Assert.Equal((KafkaClient.SoftwareName, "1", "User:ANONYMOUS"), (producer.SoftwareName, producer.SoftwareVersion, producer.Principal));
+            Assert.True(IPAddress.IsLoopback(IPAddress.Parse(producer.Host)));
+            Assert.Contains(_cluster.Running[Leader].Server.Connections.Connections, connection => connection.Info.RemoteEndPoint.Port == producer.Port);
+        }
     }
 
     [Fact]

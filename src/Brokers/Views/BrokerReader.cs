@@ -9,11 +9,16 @@ using ShareOffsetsResponse = Compat.Wire.Messages.DescribeShareGroupOffsetsRespo
 
 namespace Compat.Brokers.Views;
 
-/// <summary>This broker's coordinators. It calls them directly, because its own advertised address may be unreachable from inside a container.</summary>
-internal sealed record LocalCoordinators(int NodeId, GroupCoordinator Groups, TransactionCoordinator Transactions, Func<ShareOffsetsRequest, Task<ShareOffsetsResponse>> DescribeShareOffsets);
+/// <summary>This broker's coordinators and connections. It reads them directly, because its own advertised address may be unreachable from inside a container.</summary>
+internal sealed record LocalSources(
+    int NodeId,
+    GroupCoordinator Groups,
+    TransactionCoordinator Transactions,
+    Func<ShareOffsetsRequest, Task<ShareOffsetsResponse>> DescribeShareOffsets,
+    Func<List<DescribeClusterResponse.ConnectedClient>> ListClients);
 
-/// <summary>Reads the groups and transactions of one broker, once. A failed request leaves its part empty, and the other parts stay.</summary>
-internal sealed class CoordinatorReader(int brokerId, LocalCoordinators local, BrokerChannels brokers, TimeSpan timeout, CancellationToken deadline)
+/// <summary>Reads the groups, transactions and clients of one broker, once. A failed request leaves its part empty, and the other parts stay.</summary>
+internal sealed class BrokerReader(int brokerId, LocalSources local, BrokerChannels brokers, TimeSpan timeout, CancellationToken deadline)
 {
     // The versions that fetch several groups at once and name topics.
     private const short FirstOffsetFetch = 8;
@@ -30,6 +35,9 @@ internal sealed class CoordinatorReader(int brokerId, LocalCoordinators local, B
         Note(listed.ErrorCode);
         ListTransactionsResponse transactions = await AskAsync(new ListTransactionsRequest(), async () => await local.Transactions.ListAsync(new()));
         Note(transactions.ErrorCode);
+        DescribeClusterResponse described = await AskAsync(
+            new DescribeClusterRequest { IncludeClients = true }, () => Task.FromResult(new DescribeClusterResponse { Clients = local.ListClients() }));
+        Note(described.ErrorCode);
 
         ILookup<string, string> byType = listed.Groups.ToLookup(group => group.GroupType, group => group.GroupId);
         foreach (IGrouping<string, string> type in byType)
@@ -45,6 +53,7 @@ internal sealed class CoordinatorReader(int brokerId, LocalCoordinators local, B
             listed.Groups.ConvertAll(group => new GroupView(
                 group.GroupId, group.GroupType, group.GroupState, brokerId, [.. _members.GetValueOrDefault(group.GroupId, [])], [.. _offsets.GetValueOrDefault(group.GroupId, [])])),
             transactions.TransactionStates.ConvertAll(each => new TransactionView(each.TransactionalId, each.ProducerId, each.TransactionState, brokerId)),
+            described.Clients.ConvertAll(each => new ClientView(each.ClientId, each.SoftwareName, each.SoftwareVersion, each.Host, each.Port, each.Principal, brokerId)),
             _failure is null ? [] : [new UnansweredBroker(brokerId, _failure)]);
     }
 
