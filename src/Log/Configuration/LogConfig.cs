@@ -12,6 +12,7 @@ public sealed record LogConfig(SettingReader Read = default) : SettingSet
     /// <summary>The name of <see cref="TakesDeadLetters"/>.</summary>
     public const string DeadLettersSetting = "errors.deadletterqueue.group.enable";
 
+    private const int WeekHours = 168;
     private const long CenturyMs = 3_155_760_000_000;
 
     /// <summary>The settings of a topic that sets nothing, on a broker that sets nothing.</summary>
@@ -23,8 +24,8 @@ public sealed record LogConfig(SettingReader Read = default) : SettingSet
         "Size in bytes at which the active segment is closed and a new one is started. Retention and compaction apply only to closed segments.");
 
     public long SegmentMs { get; init; } = Read.Topic("log.roll.ms",
-            Fallback("log.roll.hours", ConfigType.Int, HourMs, 168, AtLeast(1), "Age in hours at which the active segment is closed. log.roll.ms takes precedence."))
-        .Long("segment.ms", 604_800_000, AtLeast(1),
+            Fallback("log.roll.hours", ConfigType.Int, HourMs, WeekHours, AtLeast(1), "Age in hours at which the active segment is closed. log.roll.ms takes precedence."))
+        .Long("segment.ms", WeekHours * HourMs, AtLeast(1),
             "Age in milliseconds at which the active segment is closed even if it is not full, so that its records can be deleted or compacted.");
 
     public long SegmentJitterMs { get; init; } = Read.Topic("log.roll.jitter.ms",
@@ -43,8 +44,8 @@ public sealed record LogConfig(SettingReader Read = default) : SettingSet
 
     public long RetentionMs { get; init; } = Read.Topic("log.retention.ms",
             Fallback("log.retention.minutes", ConfigType.Int, MinuteMs, null, null, "Age in minutes after which closed segments are deleted. log.retention.ms takes precedence."),
-            Fallback("log.retention.hours", ConfigType.Int, HourMs, 168, null, "Age in hours after which closed segments are deleted. log.retention.ms and log.retention.minutes take precedence."))
-        .Long("retention.ms", 604_800_000, AtLeast(-1),
+            Fallback("log.retention.hours", ConfigType.Int, HourMs, WeekHours, null, "Age in hours after which closed segments are deleted. log.retention.ms and log.retention.minutes take precedence."))
+        .Long("retention.ms", WeekHours * HourMs, AtLeast(-1),
             "Age in milliseconds after which the delete policy removes a closed segment; -1 means no limit.");
 
     public long RetentionBytes { get; init; } = Read.Topic("log.retention.bytes").Long("retention.bytes", -1, null,
