@@ -1,0 +1,86 @@
+using System.Formats.Tar;
+using System.IO.Compression;
+using System.Text;
+using Compat.Brokers.Configuration;
+using Compat.Client.Admin;
+using Compat.Client.Cluster;
+using Compat.Client.Reading;
+using Compat.Log.Configuration;
+using Compat.Log.Storage;
+using Compat.Platform;
+using Compat.Server.Tests.Hosting;
+using Compat.Wire;
+
+namespace Compat.Server.Tests.Released;
+
+/// <summary>
+/// What released versions promise. The files in this folder come from their brokers: a data directory after <c>kill -9</c>, the names in
+/// DescribeConfigs and the families in /metrics. A new release adds to them, and nothing is ever removed.
+/// </summary>
+public class ReleasedVersionsTests
+{
+    [Fact]
+    public void Released_settings_still_exist()
+    {
+        string[] current =
+        [
+            .. BrokerConfigs.Catalog.All.Select(setting => $"broker {setting.Name}"),
+            .. TopicConfigs.Catalog.All.Select(setting => $"topic {setting.Name}"),
+            .. GroupConfigs.Catalog.All.Select(setting => $"group {setting.Name}"),
+        ];
+
+        Assert.Empty(File.ReadLines(PathOf("Settings.txt")).Except(current));
+    }
+
+    [Theory]
+    [InlineData("3c01917")]
+    [InlineData("392a4c1")]
+    public async Task A_released_version_s_data_is_served_with_the_released_metrics(string release)
+    {
+        using var directory = new TemporaryDirectory();
+        using (var archive = new GZipStream(File.OpenRead(PathOf($"{release}.tar.gz")), CompressionMode.Decompress))
+        {
+            TarFile.ExtractToDirectory(archive, directory.Path, overwriteFiles: false);
+        }
+
+        // The topics have no retention limit. The committed offsets must not expire either as the archive ages.
+        string[] settings = [$"log.dirs={directory.Path}", "metrics.port=0", "metrics.host=127.0.0.1", "offsets.retention.minutes=100000000"];
+        await using BrokerFixture broker = await BrokerFixture.StartAsync(
+            BrokerFixture.Options(new FileSystemStorage(), new LevelLoggers(), settings) with { CreateRequestMeter = () => new PrometheusMeter() });
+        using var dialer = new SocketChannelDialer(new SocketOptions(-1, -1, 0));
+        var options = new ClientOptions { BootstrapServers = [("localhost", broker.EndPoint.Port)] };
+        await using KafkaClient client = KafkaClient.Create(new ClientSettings(new Dictionary<string, string>()), options, dialer, "1", TimeProvider.System, new Random(1));
+
+        // The first three orders were deleted, "latest" was compacted, and "zipped" has 20 records of each codec.
+        Assert.Equal(["3", "4", "5", "6", "7", "8", "9"], await ReadAsync(client, "orders"));
+        Assert.Equal(["3", "3", "4"], await ReadAsync(client, "latest"));
+        Assert.Equal(80, (await ReadAsync(client, "zipped")).Distinct().Count());
+        Assert.False(broker.Broker.Parts.Image.Topics.TryGet("gone", out _));
+        Assert.Equal("2", broker.Broker.Parts.Config.Current.DynamicDefaults["log.cleaner.threads"]);
+        Assert.Equal(new Dictionary<TopicPartition, long> { [new("orders", 0)] = 10, [new("orders", 1)] = 5 }, await client.CommittedOffsetsAsync("billing"));
+
+        using var http = new HttpClient();
+        string metrics = await http.GetStringAsync($"http://127.0.0.1:{broker.Broker.MetricsPort}/metrics");
+        Assert.Empty(File.ReadLines(PathOf("Metrics.txt")).Select(family => $"# TYPE {family}").Except(metrics.Split('\n')));
+    }
+
+    private static string PathOf(string name) => Path.Combine(Paths.SourceFolder(), name);
+
+    private static async Task<List<string>> ReadAsync(KafkaClient client, string topic)
+    {
+        await using var reader = new PartitionReader(client, new ReaderOptions { MaxWaitMs = 20 });
+        reader.Assign(new TopicPartition(topic, 0), OffsetRequests.Earliest);
+        List<string> values = [];
+        FetchedRecords fetched;
+        do
+        {
+            fetched = await reader.ReadAsync();
+            foreach (Wire.Records.Record record in fetched)
+            {
+                values.Add(Encoding.UTF8.GetString(record.Value));
+            }
+        }
+        while (fetched.NextOffset < fetched.HighWatermark);
+        return values;
+    }
+}
