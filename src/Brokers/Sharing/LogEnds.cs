@@ -1,4 +1,5 @@
 using Compat.Brokers.Cluster;
+using Compat.Client.Admin;
 using Compat.Client.Peers;
 using Compat.Log;
 using Compat.Replication.Metadata;
@@ -15,7 +16,6 @@ namespace Compat.Brokers.Sharing;
 internal sealed class LogEnds(PartitionLookup lookup, BrokerChannels brokers, TimeSpan requestTimeout)
 {
     private const short Version = 4;
-    private const long Latest = -1;
     private const int Consumer = -1;
 
     /// <summary>The ends of partitions; one that cannot be found is left out.</summary>
@@ -50,14 +50,7 @@ internal sealed class LogEnds(PartitionLookup lookup, BrokerChannels brokers, Ti
         using PeerAnswer<ListOffsetsResponse> answer = await brokers.SendAsync(brokerId, PeerRequest.From(ApiKey.ListOffsets, Version, requestTimeout, _ => new ListOffsetsRequest
         {
             ReplicaId = Consumer,
-            Topics =
-            [
-                .. partitions.GroupBy(partition => partition.Topic).Select(topic => new ListOffsetsRequest.ListOffsetsTopic
-                {
-                    Name = topic.Key,
-                    Partitions = [.. topic.Select(partition => new ListOffsetsRequest.ListOffsetsPartition { PartitionIndex = partition.Partition, CurrentLeaderEpoch = -1, Timestamp = Latest })],
-                }),
-            ],
+            Topics = OffsetRequests.ListOffsetsTopics(partitions, OffsetRequests.Latest, partition => partition),
         })).ConfigureAwait(false);
         return !answer.IsAnswered ? [] :
         [

@@ -36,14 +36,7 @@ public static class OffsetRequests
                 ReplicaId = -1,
                 IsolationLevel = (sbyte)(readCommitted ? 1 : 0),
                 TimeoutMs = (int)client.Options.RequestTimeout.TotalMilliseconds,
-                Topics =
-                [
-                    .. topics.Select(topic => new ListOffsetsRequest.ListOffsetsTopic
-                    {
-                        Name = topic.Key,
-                        Partitions = [.. topic.Select(each => new ListOffsetsRequest.ListOffsetsPartition { PartitionIndex = each.Partition, Timestamp = timestamp })],
-                    }),
-                ],
+                Topics = ListOffsetsTopics(topics.SelectMany(topic => topic), timestamp, partition => partition),
             },
             minVersion);
 
@@ -52,6 +45,22 @@ public static class OffsetRequests
             from partition in topic.Partitions
             select new PartitionResult<ListOffsetsResponse.ListOffsetsPartitionResponse>(new(topic.Name, partition.PartitionIndex), partition.ErrorCode, partition);
     }
+
+    /// <summary>The topics of a ListOffsets request. Without <paramref name="epochOf"/>, a leader of any epoch may answer.</summary>
+    public static List<ListOffsetsRequest.ListOffsetsTopic> ListOffsetsTopics<T>(
+        IEnumerable<T> items, long timestamp, Func<T, TopicPartition> partitionOf, Func<T, int>? epochOf = null) =>
+    [
+        .. items.GroupBy(item => partitionOf(item).Topic).Select(topic => new ListOffsetsRequest.ListOffsetsTopic
+        {
+            Name = topic.Key,
+            Partitions = [.. topic.Select(item => new ListOffsetsRequest.ListOffsetsPartition
+            {
+                PartitionIndex = partitionOf(item).Partition,
+                CurrentLeaderEpoch = epochOf?.Invoke(item) ?? -1,
+                Timestamp = timestamp,
+            })],
+        }),
+    ];
 
     /// <summary><see cref="ListOffsetsAsync"/> for one partition; it throws that partition's error.</summary>
     public static async Task<long> ListOffsetAsync(

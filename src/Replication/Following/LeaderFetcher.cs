@@ -1,3 +1,4 @@
+using Compat.Client.Admin;
 using Compat.Client.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -232,11 +233,11 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
             return;
         }
         // In this order: the leader knows the producers of all that it has deleted by then.
-        LeaderOffsets earliest = await AskForOffsetsAsync(lost, LeaderOffsets.Earliest, cancellation).ConfigureAwait(false);
+        LeaderOffsets earliest = await AskForOffsetsAsync(lost, OffsetRequests.Earliest, cancellation).ConfigureAwait(false);
         LeaderProducers? producers = await AskForProducersAsync(lost, earliest, cancellation).ConfigureAwait(false);
         LeaderOffsets latest = producers is null
             ? new LeaderOffsets(null)
-            : await AskForOffsetsAsync(lost, LeaderOffsets.Latest, cancellation).ConfigureAwait(false);
+            : await AskForOffsetsAsync(lost, OffsetRequests.Latest, cancellation).ConfigureAwait(false);
         foreach (FollowedPartition followed in lost)
         {
             (ErrorCode error, long end) = latest.Of(followed);

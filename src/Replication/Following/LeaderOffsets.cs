@@ -1,3 +1,4 @@
+using Compat.Client.Admin;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -7,12 +8,6 @@ namespace Compat.Replication.Following;
 /// <param name="response">The response; null if there was none.</param>
 internal readonly struct LeaderOffsets(ListOffsetsResponse? response)
 {
-    /// <summary>The timestamp that asks for the end of the log.</summary>
-    public const long Latest = -1;
-
-    /// <summary>The timestamp that asks for the start of the log.</summary>
-    public const long Earliest = -2;
-
     private readonly Dictionary<(string Topic, int Partition), (ErrorCode, long)> _offsets = response is null
         ? []
         : response.Topics
@@ -20,27 +15,11 @@ internal readonly struct LeaderOffsets(ListOffsetsResponse? response)
             .ToDictionary(each => (each.Name, each.partition.PartitionIndex), each => (each.partition.ErrorCode, each.partition.Offset));
 
     /// <summary>The request for the offsets of some partitions.</summary>
-    public static ListOffsetsRequest Request(IEnumerable<FollowedPartition> partitions, long timestamp, int brokerId)
+    public static ListOffsetsRequest Request(IEnumerable<FollowedPartition> partitions, long timestamp, int brokerId) => new()
     {
-        var request = new ListOffsetsRequest { ReplicaId = brokerId };
-        foreach (IGrouping<string, FollowedPartition> topic in partitions.GroupBy(each => each.Partition.TopicPartition.Topic))
-        {
-            request.Topics.Add(new()
-            {
-                Name = topic.Key,
-                Partitions =
-                [
-                    .. topic.Select(each => new ListOffsetsRequest.ListOffsetsPartition
-                    {
-                        PartitionIndex = each.Key.Partition,
-                        CurrentLeaderEpoch = each.LeaderEpoch,
-                        Timestamp = timestamp,
-                    }),
-                ],
-            });
-        }
-        return request;
-    }
+        ReplicaId = brokerId,
+        Topics = OffsetRequests.ListOffsetsTopics(partitions, timestamp, each => each.Partition.TopicPartition, each => each.LeaderEpoch),
+    };
 
     /// <summary>The offset of a partition, or why it is not known.</summary>
     public (ErrorCode ErrorCode, long Offset) Of(FollowedPartition followed)
