@@ -122,7 +122,7 @@ internal sealed class Container(BuiltImage image, string name, string root) : IA
     {
         try
         {
-            return File.Exists($"/proc/{process}/root/app/compat") && !File.ReadAllText($"/proc/{process}/cmdline").StartsWith("buildah", StringComparison.Ordinal)
+            return File.Exists(Path.Combine("/proc", process, "root", "app", "compat")) && !File.ReadAllText($"/proc/{process}/cmdline").StartsWith("buildah", StringComparison.Ordinal)
                 && File.ReadAllText($"/proc/{process}/comm") != "exe\n"
                 ? process
                 : Directory.GetDirectories($"/proc/{process}/task").SelectMany(task => File.ReadAllText($"{task}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries))
