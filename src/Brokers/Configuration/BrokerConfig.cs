@@ -37,9 +37,9 @@ public sealed class BrokerConfig
         }
 
         var listeners = new ListenerSettings(Read);
-        Listeners = new ListenerConfig(listeners, Values);
+        Listeners = new ListenerConfig(listeners, Values, settings.Discovered);
         ListenerRules.Check(Listeners, listeners, Values, Node);
-        Quorum = new QuorumConfig(listeners, Node, server => isOwnAddress(this, server));
+        Quorum = new QuorumConfig(listeners, Node, settings.Discovered, server => isOwnAddress(this, server));
         Quorum.Check(Node, listeners, new QuorumSettings(Read).JoinsByItself);
         ListenerRules.CheckHosts(Listeners, Quorum.HasOthers);
         Security = SecurityConfig.From(Values, Listeners, Quorum, IsFromEnvironment);
@@ -120,6 +120,9 @@ public sealed class BrokerConfig
     /// <inheritdoc cref="MetricsConfig"/>
     public MetricsConfig Metrics { get; }
 
+    /// <summary>The ZooKeeper at which this broker finds its cluster; null if the settings name none, or configure KRaft.</summary>
+    public ZooKeeperConfig? ZooKeeper => _static.UsesZooKeeper ? new ZooKeeperConfig(Read) : null;
+
     /// <summary>One line for each given name that no setting or no listener has.</summary>
     public IReadOnlyList<string> Warnings => [.. _static.Warnings, .. ListenerPrefixes.FindUnused(_static, Listeners)];
 
@@ -161,6 +164,13 @@ public sealed class BrokerConfig
     public BrokerConfig WithDynamic(IReadOnlyDictionary<string, string> defaults, IReadOnlyDictionary<string, string> own) =>
         // The name service is asked once, at the start: its answer may change, and the node's place in the quorum must not.
         new(_static, defaults, own, (_, _) => !Quorum.HasUnknownVoters);
+
+    /// <summary>Whether the user has set a value.</summary>
+    public bool IsSet(string name) => Values.IsSet(name);
+
+    /// <summary>The configuration in the cluster that a discovery has found.</summary>
+    /// <exception cref="ConfigException">The settings do not suit a broker among others.</exception>
+    internal BrokerConfig With(DiscoveredQuorum discovered) => new(_static.With(discovered), DynamicDefaults, DynamicOwn, (_, _) => false);
 
     private static Dictionary<string, string> Empty => [];
 

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Compat.Brokers.Configuration;
 
 /// <summary>Reads and writes addresses such as <c>localhost:9093</c> and <c>[::1]:9093</c>.</summary>
-internal static class HostAndPort
+public static class HostAndPort
 {
     /// <summary>The host, without brackets, and the port; null if the text is malformed.</summary>
     public static (string Host, int Port)? Parse(string text)

@@ -31,9 +31,10 @@ public sealed partial class Broker : IAsyncDisposable
     private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan HandOverPatience = TimeSpan.FromSeconds(5);
 
-    private readonly BrokerOptions _options;
     private readonly FaultList? _faults;
     private readonly ILogger _logger;
+    private BrokerOptions _options;
+    private IClusterDiscovery? _discovery;
     private IReadOnlyList<BoundListener> _listeners = [];
     private IReadOnlyList<BoundListener> _controllerListeners = [];
     private INetwork? _network;
@@ -99,8 +100,14 @@ public sealed partial class Broker : IAsyncDisposable
     {
         try
         {
-            // First the ports: whoever has them is told at once, and nothing has been touched.
             _network = _options.OpenNetwork(Config.Network);
+            if (Config.ZooKeeper is not null && _options.CreateDiscovery is { } createDiscovery)
+            {
+                _discovery = createDiscovery(_options, _network.Dialer);
+                _options = _options with { Config = Config.With(await _discovery.FindAsync(cancellationToken)) };
+            }
+
+            // First the ports: whoever has them is told at once, and nothing has been touched.
             _listeners = Bind(Config.Listeners.Listeners);
             _controllerListeners = Bind(Config.Listeners.ControllerListeners);
             if (Config.Metrics.Port is { } port)
@@ -108,17 +115,20 @@ public sealed partial class Broker : IAsyncDisposable
                 StartMonitoring(Config.Metrics.Host, port);
             }
 
-            _parts = new BrokerParts(_options, _network.Dialer, _listeners, _controllerListeners);
-            _progress = new StartProgress(_parts, _network.Dialer, _options.Loggers.CreateLogger<StartProgress>());
+            IChannelDialer dialer = _discovery ?? _network.Dialer;
+            _parts = new BrokerParts(_options, dialer, _listeners, _controllerListeners);
+            _progress = new StartProgress(_parts, dialer, _options.Loggers.CreateLogger<StartProgress>());
             _starting = new CancellationTokenSource();
             _ = _progress.ReportAsync(_starting.Token);
             // Controllers have to hear each other, and brokers them, before any of them is ready.
             _controllerServer = _controllerListeners.Count > 0 ? Serve(ApiHandlerList.CreateForController(_parts), _controllerListeners) : null;
             BrokerParts parts = _parts;
+            _discovery?.OnOpened(parts.ClusterId, () => parts.Image);
             // Beside the start: they need the parts, but not that these have started.
             Task<ApiHandlers> handlers = Task.Run(() => ApiHandlerList.Create(parts), CancellationToken.None);
             await parts.StartAsync(cancellationToken);
             Serve(parts, await handlers);
+            _discovery?.OnReady();
         }
         catch (Exception e) when (e
             is BrokerStartException or LogDirectoryException or MetadataException or BrokerRegistrationException or IOException or UnauthorizedAccessException)
@@ -164,6 +174,11 @@ public sealed partial class Broker : IAsyncDisposable
     public async ValueTask EndAsync(bool isWholeCluster)
     {
         _starting?.Cancel();
+        if (Interlocked.Exchange(ref _discovery, null) is IClusterDiscovery discovery)
+        {
+            await discovery.DisposeAsync();
+        }
+
         if (Interlocked.Exchange(ref _server, null) is ConnectionServer server)
         {
             // While it still serves, so that whoever asks is sent to the new leaders. Without others it has nobody to send clients

@@ -45,6 +45,9 @@ public sealed record BrokerOptions
     /// <summary>The cluster id if neither cluster.id nor a data directory has one; null for a random id.</summary>
     public string? NewClusterId { get; init; }
 
+    /// <summary>Creates the discovery for zookeeper.connect from these options and the broker's dialer. Without it the broker runs alone.</summary>
+    public Func<BrokerOptions, IChannelDialer, IClusterDiscovery>? CreateDiscovery { get; init; }
+
     /// <summary>Whether the data is thrown away afterwards, so that nothing needs to be flushed when the broker stops.</summary>
     public bool IsEphemeral { get; init; }
 

@@ -58,7 +58,7 @@ internal sealed class BrokerParts : IAsyncDisposable
 
         // The order matters: settings are in force before logs are opened or made by them, and a snapshot is of what all have followed.
         IMetadataPublisher?[] publishers =
-            [Membership.Registrar, Config, Partitions, Replication.Directories, Coordinators, Metadata.Snapshots, Lifecycle, Metadata.Events];
+            [Membership.Registrar, Membership.Voters, Config, Partitions, Replication.Directories, Coordinators, Metadata.Snapshots, Lifecycle, Metadata.Events];
         foreach (IMetadataPublisher publisher in publishers.OfType<IMetadataPublisher>())
         {
             Loader.AddPublisher(publisher);

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 namespace Compat.Brokers.Platform;
 
 /// <summary>The real name service and network interfaces.</summary>
-internal sealed class MachineHostNames : IHostNames
+public sealed class MachineHostNames : IHostNames
 {
     /// <inheritdoc/>
     public IReadOnlyList<IPAddress> Resolve(string host)

@@ -154,7 +154,7 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
         {
             _isStarted = true;
             _isFlushHeld = true;
-            if (_options.CanBeVoter && !_core.IsVoter)
+            if (_options.CanBeVoter && !_core.IsVoter && !_options.IsDiscovered)
             {
                 LogDoesNotVote(_context.Logger, string.Join(", ", _options.BootstrapServers.Select(server => $"{server.Host}:{server.Port}")));
             }

@@ -36,6 +36,9 @@ public sealed record MetadataQuorumOptions(SettingReader Read = default) : Quoru
     /// </summary>
     public bool HasUnknownVoters { get; init; }
 
+    /// <summary>True if no setting lists the controllers. The bootstrap servers may then be incomplete, so the voters of the log are asked too.</summary>
+    public bool IsDiscovered { get; init; }
+
     /// <summary>The security protocol of the controller listener, as in <see cref="BrokerEndpoint.SecurityProtocol"/>.</summary>
     public short ControllerProtocol { get; init; }
 
@@ -43,7 +46,7 @@ public sealed record MetadataQuorumOptions(SettingReader Read = default) : Quoru
     public TimeSpan ShutdownTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>True if other nodes are known that may vote.</summary>
-    internal bool IsAmongOthers => !BootstrapServers.IsEmpty || !CanBeVoter;
+    internal bool IsAmongOthers => !BootstrapServers.IsEmpty || !CanBeVoter || IsDiscovered;
 
     /// <summary>This node as a voter.</summary>
     internal Voter AsVoter => new(NodeId, DirectoryId, Endpoints);

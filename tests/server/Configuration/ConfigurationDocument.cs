@@ -40,6 +40,7 @@ internal static class ConfigurationDocument
     private static readonly (string Title, string Pattern)[] BrokerSubjects =
     [
         ("General", @"^(broker\.(id|rack)|node\.|process\.|num\.(recovery|partitions)|request\.|controlled\.|delete\.|auto\.create|default\.)"),
+        ("ZooKeeper", @"^zookeeper\."),
         ("Listeners", @"^(listener|advertised\.|inter\.broker|security\.inter)"),
         ("Connections and requests", @"^(socket\.|max\.connection|connections\.max\.idle|connection\.|queued\.|max\.incremental|fetch\.|max\.request)"),
         ("Log directories", @"^(log\.dir|cordoned\.)"),

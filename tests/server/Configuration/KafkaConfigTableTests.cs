@@ -42,6 +42,7 @@ public class KafkaConfigTableTests
         "faults.enable", "allow.everyone.if.no.acl.found", "super.users", "cluster.id", "java.security.auth.login.config", "java.system.properties", "org.apache.kafka.sasl.oauthbearer.allowed.urls",
         "org.apache.kafka.sasl.oauthbearer.allowed.files", "metrics.host", "metrics.port", "delivery.delay.ms",
         "errors.deadletterqueue.keep.record.enable", "share.release.backoff.mode", "share.release.backoff.ms", "share.release.backoff.max.ms",
+        "zookeeper.connect", "zookeeper.session.timeout.ms", "zookeeper.connection.timeout.ms", "zookeeper.controller.address",
     ];
 
     private static readonly Dictionary<string, string> None = [];

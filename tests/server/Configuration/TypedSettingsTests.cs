@@ -61,7 +61,7 @@ public class TypedSettingsTests
     [InlineData("retention.ms", "log.retention.ms")]
     [InlineData("auto.create.topics", "auto.create.topics.enable")]
     [InlineData("listener.name.a.plain.sasl.jass.config", "listener.name.a.plain.sasl.jaas.config")]
-    [InlineData("zookeeper.connect", null)]
+    [InlineData("zookeeper.set.acl", null)]
     [InlineData("log.message.timestamp.difference.max.ms", null)]
     [InlineData("listener.name.", null)]
     public void An_unknown_name_gets_a_suggestion_if_one_is_close(string name, string? expected) => Assert.Equal(expected, SettingNames.Suggest(name));

@@ -7,7 +7,7 @@ namespace Compat.Brokers.Configuration.Listeners;
 public sealed class ListenerConfig
 {
     /// <exception cref="ConfigException">A setting contradicts itself or another.</exception>
-    internal ListenerConfig(ListenerSettings settings, ConfigValues values)
+    internal ListenerConfig(ListenerSettings settings, ConfigValues values, DiscoveredQuorum? discovered)
     {
         Dictionary<string, SecurityProtocol> protocols = ProtocolMap.From(settings, values);
         IReadOnlyList<ListenerEndpoint> all = new ListenerParser("listeners", protocols).Parse(settings.Listeners, distinctPorts: true);
@@ -19,6 +19,13 @@ public sealed class ListenerConfig
         InterBrokerListenerName = InterBrokerName(settings, values, protocols);
         Protocols = protocols;
         ControllerProtocol = protocols.GetValueOrDefault(settings.ControllerNames[0]);
+        if (discovered is not null)
+        {
+            ListenerEndpoint controller = Listeners.First(listener => listener.Name == InterBrokerListenerName) with { Name = DiscoveredQuorum.ListenerName, Port = discovered.Port };
+            ControllerListeners = [controller];
+            AdvertisedControllers = new Dictionary<string, ListenerEndpoint> { [controller.Name] = controller with { Host = discovered.Address.Host, Port = discovered.Address.Port } };
+            ControllerProtocol = controller.Protocol;
+        }
 
         bool IsController(ListenerEndpoint endpoint) => settings.ControllerNames.Contains(endpoint.Name);
     }

@@ -6,11 +6,12 @@ namespace Compat.Brokers.Configuration;
 /// <summary>The controllers of the cluster, as the settings name them.</summary>
 public sealed class QuorumConfig
 {
-    internal QuorumConfig(ListenerSettings settings, NodeConfig node, Func<(string Host, int Port), bool> isOwnAddress)
+    internal QuorumConfig(ListenerSettings settings, NodeConfig node, DiscoveredQuorum? discovered, Func<(string Host, int Port), bool> isOwnAddress)
     {
         // The settings' rules have checked both forms.
         Voters = Array.ConvertAll(settings.Voters, voter => HostAndPort.ParseVoter(voter)!.Value);
-        BootstrapServers = Array.ConvertAll(settings.BootstrapServers, server => HostAndPort.Parse(server)!.Value);
+        BootstrapServers = discovered?.Peers ?? Array.ConvertAll(settings.BootstrapServers, server => HostAndPort.Parse(server)!.Value);
+        IsDiscovered = discovered is not null;
         ListenerName = settings.ControllerNames[0];
         HasUnknownVoters = node.IsController && Voters.Count == 0 && BootstrapServers.Count > 0
             && (BootstrapServers.Distinct().Count() > 1 || !isOwnAddress(BootstrapServers[0]));
@@ -34,6 +35,9 @@ public sealed class QuorumConfig
 
     /// <summary>True if the settings name other controllers.</summary>
     public bool HasOthers { get; }
+
+    /// <summary>True if a discovery has found the other controllers. Brokers may then join at any time, and the leader chooses the voters.</summary>
+    public bool IsDiscovered { get; }
 
     /// <summary>Checks what has to hold between these settings and the node's own.</summary>
     /// <exception cref="ConfigException">Something does not hold.</exception>

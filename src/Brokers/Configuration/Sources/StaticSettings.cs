@@ -1,3 +1,4 @@
+using System.Globalization;
 using Compat.Platform.Settings;
 using Compat.Replication.Controller;
 
@@ -11,6 +12,12 @@ namespace Compat.Brokers.Configuration.Sources;
 internal sealed record StaticSettings(
     IReadOnlyDictionary<string, string> Values, IReadOnlySet<string> Profile, SettingOrigins Origins, IReadOnlyList<string> Warnings)
 {
+    /// <summary>Whether zookeeper.connect is set and no KRaft setting is.</summary>
+    public bool UsesZooKeeper { get; private init; }
+
+    /// <summary>What the discovery has found; null before that, and without ZooKeeper.</summary>
+    public DiscoveredQuorum? Discovered { get; private init; }
+
     /// <summary>Lays the sources over each other: file, then environment, then command line.</summary>
     /// <exception cref="ConfigException">A value is not one the setting can have.</exception>
     public static StaticSettings From(ConfigInputs inputs)
@@ -33,6 +40,7 @@ internal sealed record StaticSettings(
             }
         }
 
+        bool usesZooKeeper = given.ContainsKey("zookeeper.connect") && TryUseZooKeeper(given, values, warnings);
         foreach (ConfigAssignment assignment in given.Values)
         {
             Check(assignment, warnings);
@@ -42,7 +50,46 @@ internal sealed record StaticSettings(
         AddNodeId(given, values, profile);
         AddListeners(given, values, profile);
         AddReplicationFactor(values, profile);
-        return new StaticSettings(values, profile, SettingOrigins.Of(given.Values, profile), warnings);
+        return new StaticSettings(values, profile, SettingOrigins.Of(given.Values, profile), warnings) { UsesZooKeeper = usesZooKeeper };
+    }
+
+    /// <summary>The settings with the ids and controllers that a discovery has found.</summary>
+    public StaticSettings With(DiscoveredQuorum discovered)
+    {
+        Dictionary<string, string> values = new(Values, StringComparer.Ordinal);
+        values["node.id"] = values["broker.id"] = discovered.NodeId.ToString(CultureInfo.InvariantCulture);
+        if (discovered.ClusterId is { } clusterId)
+        {
+            values["cluster.id"] = clusterId;
+        }
+
+        return this with { Values = values, Discovered = discovered };
+    }
+
+    private static bool TryUseZooKeeper(Dictionary<string, ConfigAssignment> given, Dictionary<string, string> values, List<string> warnings)
+    {
+        ConfigAssignment connect = given["zookeeper.connect"];
+        if (string.IsNullOrWhiteSpace(connect.Value))
+        {
+            return false;
+        }
+
+        string[] kraft = ["process.roles", "controller.listener.names", "controller.quorum.voters", "controller.quorum.bootstrap.servers"];
+        if (Array.Find(kraft, given.ContainsKey) is { } name)
+        {
+            warnings.Add($"zookeeper.connect ({connect.Origin}) is ignored, because {name} is set");
+            return false;
+        }
+
+        values["controller.listener.names"] = DiscoveredQuorum.ListenerName;
+
+        // This value asks for a generated id.
+        if (given.GetValueOrDefault("broker.id")?.Value.Trim() == "-1")
+        {
+            given.Remove("broker.id");
+        }
+
+        return true;
     }
 
     private static void Check(ConfigAssignment assignment, List<string> warnings)

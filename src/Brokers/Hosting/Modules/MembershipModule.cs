@@ -8,17 +8,20 @@ internal sealed class MembershipModule
 {
     private readonly NodeContext _node;
     private readonly MetadataModule _metadata;
+    private readonly StorageModule _storage;
     private readonly BrokerProbe _probe;
 
     public MembershipModule(NodeContext node, StorageModule storage, MetadataModule metadata)
     {
         _node = node;
         _metadata = metadata;
+        _storage = storage;
         _probe = new BrokerProbe(metadata.Controller, node.Peers, node.Config.Listeners.InterBrokerListenerName);
         Registrar = node.ControllerEndpoints.IsEmpty
             ? null
             : new ControllerRegistrar(
                 node.NodeId, node.IncarnationId, node.ControllerEndpoints, metadata.Channel, node.Time, node.Logger<ControllerRegistrar>());
+        Voters = node.Config.Quorum.IsDiscovered ? new VoterKeeper(metadata.Quorum, metadata.Loader, node.Time, node.Logger<VoterKeeper>()) : null;
         Lifecycle = new BrokerLifecycle(
             new BrokerLifecycleOptions(node.Config.Read)
             {
@@ -44,22 +47,24 @@ internal sealed class MembershipModule
     /// <summary>Registers this node as a controller; null if no other node can reach it as one.</summary>
     public ControllerRegistrar? Registrar { get; }
 
+    /// <summary>Chooses the voters; null if the settings or an administrator do.</summary>
+    public VoterKeeper? Voters { get; }
+
     public BrokerLifecycle Lifecycle { get; }
 
     /// <summary>Joins the cluster: a broker waits until it may serve.</summary>
     public async Task StartAsync(CancellationToken cancellation)
     {
         Registrar?.Start();
+        Voters?.Start();
+        if (Voters is not null && _node.Config.Quorum.HasOthers)
+        {
+            await UnlessFatalAsync(Voters.WaitUntilSettledAsync(_node.IncarnationId, _storage.Logs.MetadataDirectory.DirectoryId, cancellation));
+        }
+
         if (_node.Config.Node.IsBroker)
         {
-            // A broker that cannot follow the metadata would wait for the controller in vain.
-            Task serving = Lifecycle.StartAsync(() => _metadata.Quorum.IsListenerBusy, cancellation);
-            if (await Task.WhenAny(serving, _node.Fatal) != serving)
-            {
-                ExceptionDispatchInfo.Throw(await _node.Fatal);
-            }
-
-            await serving;
+            await UnlessFatalAsync(Lifecycle.StartAsync(() => _metadata.Quorum.IsListenerBusy, cancellation));
         }
     }
 
@@ -70,6 +75,22 @@ internal sealed class MembershipModule
         {
             await Registrar.DisposeAsync();
         }
+
+        if (Voters is not null)
+        {
+            await Voters.DisposeAsync();
+        }
+    }
+
+    /// <summary>A broker that cannot follow the metadata would wait for the controller in vain.</summary>
+    private async Task UnlessFatalAsync(Task waiting)
+    {
+        if (await Task.WhenAny(waiting, _node.Fatal) != waiting)
+        {
+            ExceptionDispatchInfo.Throw(await _node.Fatal);
+        }
+
+        await waiting;
     }
 
     private void OnLeaderChange()

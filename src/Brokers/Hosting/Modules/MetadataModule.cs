@@ -20,13 +20,17 @@ internal sealed class MetadataModule : IBrokerIdentity
         _node = node;
         Quorum = OpenQuorum(storage);
         Loader = new MetadataLoader(OnLeaderChange, node.Fail);
+        bool isFactorSet = node.Config.Values.IsSet("default.replication.factor");
         Controller = new QuorumController(
             new ControllerOptions(node.Config.Read)
             {
                 NodeId = node.NodeId,
                 IsBroker = node.Config.Node.IsBroker,
                 ClusterId = node.ClusterId,
-                IsReplicationFactorSet = node.Config.Values.IsSet("default.replication.factor"),
+                IsReplicationFactorSet = isFactorSet,
+
+                // The size of a discovered cluster is unknown at the start, and the setting of a single broker should not report three replicas.
+                DefaultReplicationFactor = node.Config.Quorum.IsDiscovered && !isFactorSet ? InternalTopic.MostReplicas : node.Config.Topics.DefaultReplicationFactor,
                 OffsetsTargetReplicationFactor = node.Config.Groups.OffsetsTopicReplicationFactor is null ? InternalTopic.MostReplicas : (short)0,
             },
             Quorum,
@@ -161,6 +165,7 @@ internal sealed class MetadataModule : IBrokerIdentity
         })],
         BootstrapServers = [.. config.Quorum.BootstrapServers],
         HasUnknownVoters = config.Quorum.HasUnknownVoters,
+        IsDiscovered = config.Quorum.IsDiscovered,
         CanBeVoter = config.Node.IsController,
         ControllerListener = config.Quorum.ListenerName,
         ControllerProtocol = (short)config.Listeners.ControllerProtocol,

@@ -78,11 +78,11 @@ internal sealed partial class SecurityModule
 
     /// <summary>The dialer for a listener of other nodes.</summary>
     public IChannelDialer Secure(IChannelDialer dialer, string listenerName) =>
-        _listeners.GetValueOrDefault(listenerName)?.Secure(dialer, _options.Config.Node.NodeId.ToString(CultureInfo.InvariantCulture)) ?? dialer;
+        Find(listenerName)?.Secure(dialer, _options.Config.Node.NodeId.ToString(CultureInfo.InvariantCulture)) ?? dialer;
 
     /// <summary>What protects a listener of this node; null if it is PLAINTEXT.</summary>
     public IListenerSecurity? Of(string listenerName, VersionsAnswer versions) =>
-        _listeners.TryGetValue(listenerName, out SecuredListener? listener) ? new ListenerSecurity(listener.Tls, listener.Sasl, versions) : null;
+        Find(listenerName) is { } listener ? new ListenerSecurity(listener.Tls, listener.Sasl, versions) : null;
 
     /// <summary>Why a listener could not use changed settings, with its stores and login modules as they are now; null if it could.</summary>
     public string? FindProblem(BrokerConfig changed, string listenerName)
@@ -134,6 +134,10 @@ internal sealed partial class SecurityModule
             }
         }
     }
+
+    /// <summary>The controller listener of a discovered quorum has no settings. It shares the certificates and users of the inter-broker listener.</summary>
+    private SecuredListener? Find(string listenerName) => _listeners.GetValueOrDefault(
+        _options.Config.Quorum.IsDiscovered && listenerName == DiscoveredQuorum.ListenerName ? _options.Config.Listeners.InterBrokerListenerName : listenerName);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Listener} takes tokens without a signature, so any client can claim any name, because sasl.oauthbearer.jwks.endpoint.url is not set")]
     private partial void LogUnsecuredTokens(string listener);

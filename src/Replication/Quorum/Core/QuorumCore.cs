@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Compat.Replication.Metadata;
 using Compat.Wire.Records;
 
@@ -67,7 +66,10 @@ internal sealed partial class QuorumCore
     public ReplicaKey Self => new(Options.NodeId, Options.DirectoryId);
 
     /// <summary>The nodes to ask for the leader while it is not known.</summary>
-    public ImmutableArray<QuorumNode> Bootstrap { get; }
+    public IEnumerable<QuorumNode> Bootstrap
+    {
+        get => Options.IsDiscovered ? field.Concat(Voters.NodeIds.Select(NodeOf).OfType<QuorumNode>()) : field;
+    }
 
     public LogIndex Log { get; }
 

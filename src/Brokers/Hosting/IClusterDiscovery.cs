@@ -1,0 +1,24 @@
+using Compat.Brokers.Configuration;
+using Compat.Platform;
+using Compat.Replication.Metadata;
+
+namespace Compat.Brokers.Hosting;
+
+/// <summary>
+/// Finds the cluster of a broker whose settings name no controller, and announces the broker to those that start later. The broker dials other
+/// nodes through it, because it may know a better route to them.
+/// </summary>
+public interface IClusterDiscovery : IChannelDialer, IAsyncDisposable
+{
+    /// <summary>Decides the broker's place, before it takes a port or a directory.</summary>
+    /// <exception cref="BrokerStartException">The broker must not start.</exception>
+    Task<DiscoveredQuorum> FindAsync(CancellationToken cancellation);
+
+    /// <summary>The data directories belong to the cluster now, and the controller listens.</summary>
+    /// <param name="clusterId">The cluster's id.</param>
+    /// <param name="image">Returns the current metadata.</param>
+    void OnOpened(string clusterId, Func<MetadataImage> image);
+
+    /// <summary>The broker serves clients.</summary>
+    void OnReady();
+}
