@@ -6,6 +6,7 @@ using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
 using Compat.Images;
 using Compat.Images.Containers;
+using Compat.Images.ZooKeeper;
 using Compat.Log;
 using Compat.Platform;
 using Compat.Platform.Settings;
@@ -143,6 +144,7 @@ internal static class BrokerProcess
             CreateRequestMeter = static () => new PrometheusMeter(),
             // A lambda, because a method group would load the assembly now.
             CreateHttpServer = static broker => MetricsSite.Create(broker),
+            CreateDiscovery = static (options, dialer) => new ZooKeeperDiscovery(options, dialer),
             IsEphemeral = isEphemeral,
             NewClusterId = image.NewClusterId,
             MaxOpenFiles = OpenFiles.Limit / configs.Count,
