@@ -54,7 +54,7 @@ public sealed class UserPattern
         BoundedRegex[] matchers = _matchers;
         foreach (BoundedRegex matcher in matchers)
         {
-            if (matcher.Run<bool?>(regex => regex.IsMatch(input)) is { } isMatch)
+            if (matcher.Run<bool?>(regex => IsMatch(regex, input)) is { } isMatch)
             {
                 // The next input starts with the engine that has answered.
                 _matchers = matcher == matchers[0] ? matchers : [matcher, matchers[0]];
@@ -72,6 +72,17 @@ public sealed class UserPattern
     /// <returns>Null if the replacement is invalid, or if the pattern exceeds the time limit.</returns>
     public string? ReplaceAll(string input, string replacement) =>
         TranslateReplacement(replacement) is { } translated ? _replacer.Run(regex => regex.Replace(input, translated)) : null;
+
+    private static bool IsMatch(Regex regex, string input)
+    {
+        // If the NonBacktracking engine times out at the last character, it does not throw but ignores that character. So the first run only builds the states.
+        if (regex.Options.HasFlag(RegexOptions.NonBacktracking))
+        {
+            _ = regex.IsMatch(input);
+        }
+
+        return regex.IsMatch(input);
+    }
 
     private string? TranslateReplacement(string replacement)
     {
