@@ -88,6 +88,7 @@ internal static class BrokerProcess
         using var host = new ProcessHost();
         var service = new BrokerService(brokers, host.Lifetime, host.Signals, log.CreateLogger<BrokerService>(), log, image, secure, container);
         host.Add(service);
+        host.Lifetime.ApplicationStarted.Register(ProcessMemory.ReleaseConstants);
         try
         {
             await host.RunAsync();

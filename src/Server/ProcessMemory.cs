@@ -21,6 +21,15 @@ internal static partial class ProcessMemory
         }
     }
 
+    /// <summary>Unmaps the read-only data that the start has read. Only the native binary for Linux has the function (NativeStart.c).</summary>
+    public static unsafe void ReleaseConstants()
+    {
+        if (OperatingSystem.IsLinux() && NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "compat_release_constants", out nint release))
+        {
+            ((delegate* unmanaged<void>)release)();
+        }
+    }
+
     // The C library gives each thread a heap of its own, and each grows to the most that its thread has ever needed at once, as when it
     // had a method compiled. Managed code asks for so little of it that one will do for all.
     private static void ShareNativeHeap()
