@@ -8,6 +8,7 @@ namespace Compat.Tests;
 internal sealed class ChildProcess : IDisposable
 {
     private const int Sigint = 2;
+    private const int Sigalrm = 14;
     private const int Sigterm = 15;
     private const int Sigcont = 18;
     private const int Sigstop = 19;
@@ -102,6 +103,9 @@ internal sealed class ChildProcess : IDisposable
 
     /// <summary>Ctrl+C. To a program of Windows wine passes no other signal on.</summary>
     public void Interrupt() => Assert.Equal(0, SendSignal(_process.Id, Sigint));
+
+    /// <summary>SIGALRM: the broker does not handle it and ends at once. Unlike after kill -9, valgrind still writes its results.</summary>
+    public void EndWithoutShutdown() => Assert.Equal(0, SendSignal(_process.Id, Sigalrm));
 
     /// <summary>SIGSTOP: it runs no more, and its connections stay as they are.</summary>
     public void Suspend() => Assert.Equal(0, SendSignal(_process.Id, Sigstop));
