@@ -35,6 +35,9 @@ internal sealed class Container(BuiltImage image, string name, string root) : IA
     {
         image ??= await BuiltImage.Default;
         string name = await BuiltImage.BuildahAsync("from", "--pull-never", "--name", Guid.NewGuid().ToString("N"), image.Name);
+
+        // buildah chooses at random between the image's anonymous volume and a mount at the same path.
+        await BuiltImage.BuildahAsync("config", "--volume", "/var/lib/compat-", name);
         var container = new Container(image, name, await BuiltImage.BuildahAsync("mount", name));
         container.Copy("/etc/hosts", $"127.0.0.1 localhost\n127.0.0.2 {HostName}\n");
         await container.RunAsync(options);

@@ -4,7 +4,7 @@ namespace Compat.Images.Tests.Containers;
 [Trait("Needs", "Release")]
 public class VolumeTests
 {
-    private const string Write = "echo kept | kafka-console-producer --bootstrap-server localhost:9092 --topic t";
+    private const string Write = "echo kept | kafka-console-producer --strict --bootstrap-server localhost:9092 --topic t";
     private const string Read = "kafka-console-consumer --bootstrap-server localhost:9092 --topic t --from-beginning --max-messages 1 --timeout-ms 100000";
 
     [Theory]
@@ -39,11 +39,14 @@ public class VolumeTests
             await minimal.HealthyAsync();
             await minimal.ShellAsync(Write);
             await minimal.StopAsync();
+            Assert.True(Directory.Exists(Path.Combine(volume.Path, "t-0")), minimal.Log);
         }
 
         await using Container container = await Container.StartAsync(options);
         await container.HealthyAsync();
 
+        await container.LoggedAsync(" is ready on ");
+        Assert.True(container.Log.Contains("data in /var/lib/compat;", StringComparison.Ordinal), container.Log);
         Assert.Equal("kept", await container.ShellAsync(Read));
         Assert.Equal("1654", await container.BrokerUserAsync());
     }
