@@ -36,14 +36,16 @@ internal sealed partial class FirstStart(BrokerOptions options, Registry registr
     private static TimeSpan ShortTimeout => TimeSpan.FromSeconds(3);
 
     /// <summary>A broker whose id is above 1 is probably one of several.</summary>
-    private bool MayBeOnlyBroker => _config.Node.NodeId <= 1;
+    private static bool MayBeOnlyBroker(BrokerConfig config) => config.Node.NodeId <= 1;
 
     /// <summary>The place of a broker that cannot use ZooKeeper.</summary>
-    /// <exception cref="BrokerStartException">The settings need several brokers.</exception>
+    /// <exception cref="BrokerStartException">The broker's id and settings show that it is one of several.</exception>
     public static Placement Alone(BrokerConfig config, string reason, ILogger logger)
     {
         string[] replication = ["default.replication.factor", "offsets.topic.replication.factor", "min.insync.replicas"];
-        if (Array.Find(replication, name => config.IsSet(name) && int.TryParse(config.Static[name], out int brokers) && brokers > 1) is { } setting)
+
+        // The first broker may start alone, because the others can join it later.
+        if (!MayBeOnlyBroker(config) && Array.Find(replication, name => config.IsSet(name) && int.TryParse(config.Static[name], out int brokers) && brokers > 1) is { } setting)
         {
             throw new BrokerStartException($"zookeeper.connect: ZooKeeper at {config.ZooKeeper!.Connect} is not available ({reason}), and {setting} needs several brokers. "
                 + "They find each other there at their first start: start ZooKeeper, or remove this setting to run one broker");
@@ -95,7 +97,7 @@ internal sealed partial class FirstStart(BrokerOptions options, Registry registr
     private TimeSpan TimeoutAfter(ZooKeeperException failure)
     {
         var timeout = TimeSpan.FromMilliseconds(_settings.ConnectionTimeoutMs ?? _settings.SessionTimeoutMs);
-        return MayBeOnlyBroker && (failure.IsUnknownHost || _settings.Connect == "localhost:2181") && timeout > ShortTimeout ? ShortTimeout : timeout;
+        return MayBeOnlyBroker(_config) && (failure.IsUnknownHost || _settings.Connect == "localhost:2181") && timeout > ShortTimeout ? ShortTimeout : timeout;
     }
 
     private async Task<Placement?> TryPlaceAsync(CancellationToken cancellation)
@@ -121,7 +123,7 @@ internal sealed partial class FirstStart(BrokerOptions options, Registry registr
     private async Task<Placement?> TryFoundAsync(ClusterView view, Presence self)
     {
         // A ZooKeeper without a roster may have lost its data. Brokers that still have theirs get time to write it again.
-        if (view.Roster is null && (_hasWaited || !MayBeOnlyBroker) && _time.GetElapsedTime(registry.Client.ConnectedAt) < HeadStart)
+        if (view.Roster is null && (_hasWaited || !MayBeOnlyBroker(_config)) && _time.GetElapsedTime(registry.Client.ConnectedAt) < HeadStart)
         {
             return null;
         }

@@ -243,11 +243,11 @@ public sealed class DiscoveryTests(ZooKeeperServer server) : IClassFixture<ZooKe
     }
 
     [Fact]
-    public async Task A_broker_starts_alone_without_ZooKeeper_unless_its_settings_need_several()
+    public async Task A_broker_starts_alone_without_ZooKeeper_unless_it_is_clearly_one_of_several()
     {
         _project.CutZooKeeper(SocketError.HostNotFound);
         await AssertRefusedAsync("offsets.topic.replication.factor needs several brokers", "offsets.topic.replication.factor=3", NoWait);
-        await _project.StartAsync(1, NoWait);
+        await _project.StartAsync(1, "offsets.topic.replication.factor=3", NoWait);
         await _project.StartAsync(3, NoWait);
         await _project.StartAsync(4, "zookeeper.connect=zookeeper:port");
         Assert.All([1, 3, 4], service => Assert.True(_project.HasLogged(service, "starts a cluster of its own")));
