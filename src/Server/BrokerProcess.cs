@@ -41,7 +41,7 @@ internal static class BrokerProcess
                 _ => CommandLine.Parse(arguments, output) switch
                 {
                     null => Task.FromResult(true),
-                    { ChecksHealth: true } line => HealthCommand.RunAsync(LoadConfigs(line, NodeSettingsReader.Read(line).Inputs, temporary: null, SecureOf(line))[0], output, HostMachine.Time),
+                    { ChecksHealth: true } line => HealthCommand.RunAsync(LoadConfigs(line, BrokerSettingsReader.Read(line).Inputs, temporary: null, SecureOf(line))[0], output, HostMachine.Time),
                     var line => RunBrokerAsync(line, output, onMachine),
                 },
             };
@@ -75,7 +75,7 @@ internal static class BrokerProcess
         using EphemeralDirectory? temporary = line.IsEphemeral ? EphemeralDirectory.Create(HostMachine.CreateStorage(), HostMachine.NewTemporaryDirectory) : null;
 
         SecureStart? secure = SecureOf(line);
-        ImageSettings image = NodeSettingsReader.Read(line);
+        ImageSettings image = BrokerSettingsReader.Read(line);
         using var container = ContainerStart.Detect(HostMachine.ReadEnvironment());
         IReadOnlyList<BrokerConfig> configs = LoadConfigs(line, container?.ReserveMetricsPort(container.AddDataDirectory(image.Inputs)) ?? image.Inputs, temporary?.Path, secure);
         container?.LeaveRoot(configs);

@@ -5,34 +5,13 @@ using Compat.Brokers.Platform;
 using Compat.Client.Peers;
 using Compat.Images;
 using Compat.Images.Containers;
-using Compat.Platform;
 using Compat.Tools.Framework;
 
 namespace Compat.Server;
 
-/// <summary>Collects a node's settings from the command line, the environment and the files of this machine.</summary>
+/// <summary>Reads a settings file for kafka-storage as a broker in the same environment would.</summary>
 internal static class NodeSettingsReader
 {
-    /// <summary>The settings of a broker.</summary>
-    /// <exception cref="FormatException">A source is malformed.</exception>
-    public static ImageSettings Read(CommandLine line)
-    {
-        IReadOnlyList<ConfigAssignment> overrides = OverrideSource.Parse(line.Overrides);
-        if (line.Users.Count > 0 || overrides.Any(assignment => assignment.IsSecret) || line.ImageCommand.Contains("--override"))
-        {
-            ProcessArguments.HideSecrets();
-        }
-
-        IReadOnlyDictionary<string, string> environment = HostMachine.ReadEnvironment();
-        IReadOnlyList<ConfigAssignment> inFile = line.ConfigFile is { } file ? PropertiesText.Parse(SavedText.Decode(HostMachine.ReadConfigFile(file)), file) : [];
-        return new ImageSettings(new ImageInputs(InputsOf(inFile, environment) with { Overrides = overrides }, environment)
-        {
-            Command = line.ImageCommand,
-            HasOwnFile = line.ConfigFile is not null,
-        });
-    }
-
-    /// <summary>Reads a settings file for kafka-storage as a broker in the same environment would.</summary>
     /// <exception cref="FormatException">The settings are invalid.</exception>
     public static NodeSettings Read(string file, string text, IReadOnlyDictionary<string, string> environment)
     {
@@ -62,7 +41,8 @@ internal static class NodeSettingsReader
         };
     }
 
-    private static ConfigInputs InputsOf(IReadOnlyList<ConfigAssignment> file, IReadOnlyDictionary<string, string> environment) =>
+    /// <summary>The settings of a file on this machine.</summary>
+    public static ConfigInputs InputsOf(IReadOnlyList<ConfigAssignment> file, IReadOnlyDictionary<string, string> environment) =>
         new() { Host = HostMachine.DetectProfile(environment), Paths = HostMachine.Paths, File = file };
 
     // A running voter publishes its real address, so localhost is only a placeholder, as in Kafka.
