@@ -57,7 +57,12 @@ internal sealed class ShareScenario : Scenario
             }
         }
 
-        Figures["records delivered again"] = Interlocked.Read(ref _repeated);
+        // All workers end at the same moment.
+        lock (Figures)
+        {
+            Figures["records delivered again"] = Interlocked.Read(ref _repeated);
+        }
+
         return Task.CompletedTask;
     }
 
