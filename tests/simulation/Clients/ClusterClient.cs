@@ -81,6 +81,10 @@ internal sealed class ClusterClient : IBrokerDirectory
     /// <summary>The broker that leads a partition as far as is known; null if nobody is known to.</summary>
     public int? LeaderOf(string topic, int partition) => Kafka.Metadata.Topic(topic, evenIfStale: true)?.LeaderOf(partition);
 
+    /// <summary>Whether a running broker knows a later leader epoch of a partition than this client.</summary>
+    public bool IsBehind(string topic, int partition) => _context.Brokers.Any(broker =>
+        broker.Ready?.Parts.Image.Topics.Partition(new TopicPartition(topic, partition))?.LeaderEpoch > Kafka.Metadata.Topic(topic, evenIfStale: true)?.Partitions[partition].LeaderEpoch);
+
     /// <summary>Asks for the leaders once; false if the broker did not answer.</summary>
     public async Task<bool> RefreshAsync(string topic)
     {

@@ -54,7 +54,8 @@ internal sealed class PartitionReader(ClusterClient client, string topic, int pa
             return [];
         }
 
-        if (data.ErrorCode == ErrorCode.OffsetOutOfRange)
+        // This reader sends no leader epoch, so it can reach a deposed leader that lacks the records it has read from the successor.
+        if (data.ErrorCode == ErrorCode.OffsetOutOfRange && !client.IsBehind(topic, partition))
         {
             throw new Time.SimulationException($"{client.Clock} has read {Name} up to {Position}, which is out of range on node {leader}");
         }
