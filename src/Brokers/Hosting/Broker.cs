@@ -107,7 +107,7 @@ public sealed partial class Broker : IAsyncDisposable
                 _options = _options with { Config = Config.With(await _discovery.FindAsync(cancellationToken)) };
             }
 
-            // First the ports: whoever has them is told at once, and nothing has been touched.
+            // Binding comes first, so that a port conflict fails the start before the broker opens its logs.
             _listeners = Bind(Config.Listeners.Listeners);
             _controllerListeners = Bind(Config.Listeners.ControllerListeners);
             if (Config.Metrics.Port is { } port)
