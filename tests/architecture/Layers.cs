@@ -13,17 +13,18 @@ internal static class Layers
         ["Platform"] = ["Wire"],
         ["Security"] = ["Wire", "Platform"],
         ["Client"] = ["Wire", "Platform", "Security"],
+        ["Schemas"] = ["Wire", "Platform", "Security", "Client"],
         ["Log"] = ["Wire", "Platform"],
         ["Replication"] = ["Wire", "Platform", "Security", "Client", "Log"],
         ["Coordination"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication"],
         ["Brokers"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination"],
         ["Images"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination", "Brokers"],
-        ["Tools"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination"],
-        ["Web"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination", "Brokers"],
-        ["Server"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination", "Brokers", "Images", "Tools", "Web"],
+        ["Tools"] = ["Wire", "Platform", "Security", "Client", "Schemas", "Log", "Replication", "Coordination"],
+        ["Web"] = ["Wire", "Platform", "Security", "Client", "Schemas", "Log", "Replication", "Coordination", "Brokers"],
+        ["Server"] = ["Wire", "Platform", "Security", "Client", "Schemas", "Log", "Replication", "Coordination", "Brokers", "Images", "Tools", "Web"],
         // It starts the program and knows nothing of what is in it.
         ["Aspire"] = [],
-        ["Testing"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination", "Brokers", "Web"],
+        ["Testing"] = ["Wire", "Platform", "Security", "Client", "Schemas", "Log", "Replication", "Coordination", "Brokers", "Web"],
     };
 
     public static string AssemblyNameOf(string project) => project == "Server" ? "compat" : "Compat." + project;

@@ -1,0 +1,42 @@
+using System.Buffers;
+using System.Text.Json;
+
+namespace Compat.Schemas.Formats;
+
+/// <summary>A valid schema with its references resolved. Instances are immutable, and several threads may use one.</summary>
+public abstract class ParsedSchema
+{
+    /// <summary>The schema's language.</summary>
+    public abstract SchemaType Type { get; }
+
+    /// <summary>The text that the registry stores and compares.</summary>
+    public abstract string Text { get; }
+
+    /// <summary>The text that the registry stores for a request with <c>normalize</c>.</summary>
+    public abstract string NormalizedText { get; }
+
+    /// <summary>The name that the record name strategies use: a full type name or a title. Null if the schema has none.</summary>
+    public abstract string? Name { get; }
+
+    /// <summary>The text for a request's <c>format</c> parameter, such as <c>serialized</c>. A format that does not apply gives <see cref="Text"/>.</summary>
+    public virtual string TextAs(string format) => Text;
+
+    /// <summary>Whether a subject treats a schema of the same type as this one, even if their texts differ.</summary>
+    public virtual bool IsEquivalentTo(ParsedSchema other) => Text == other.Text;
+
+    /// <summary>The reasons why this schema cannot read data of <paramref name="writer"/>, which has the same type. Empty if it can.</summary>
+    public abstract IReadOnlyList<Incompatibility> ProblemsReading(ParsedSchema writer, Comparison comparison);
+
+    /// <summary>Writes a record's payload as the JSON that Confluent's console consumer prints.</summary>
+    /// <param name="payload">The bytes after the schema id. For Protobuf they begin with the message index.</param>
+    /// <param name="json">Receives one value.</param>
+    /// <exception cref="SchemaException">The payload does not fit the schema.</exception>
+    public abstract void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json);
+
+    /// <summary>Turns the JSON that Confluent's console producer reads into a record's payload.</summary>
+    /// <param name="json">The value.</param>
+    /// <param name="payload">Receives the bytes after the schema id.</param>
+    /// <param name="messageName">The full name of the Protobuf message, or null for the file's first.</param>
+    /// <exception cref="SchemaException">The value does not fit the schema.</exception>
+    public abstract void Encode(JsonElement json, IBufferWriter<byte> payload, string? messageName = null);
+}
