@@ -1,0 +1,11 @@
+namespace Compat.Schemas.Registry;
+
+/// <summary>What an operator can set.</summary>
+public sealed record RegistryOptions
+{
+    /// <summary>The level of subjects without a config: NONE, BACKWARD, FORWARD or FULL, the last three also with _TRANSITIVE.</summary>
+    public string DefaultCompatibility { get; init; } = "BACKWARD";
+
+    /// <summary>The largest key and value of a record, together. The topic must accept a batch with one such record.</summary>
+    public int MaxRecordBytes { get; init; } = 8 << 20;
+}
