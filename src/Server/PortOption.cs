@@ -22,6 +22,11 @@ internal static class PortOption
     {
         ListenerConfig listeners = BrokerConfig.Load(inputs).Listeners;
         ListenerEndpoint first = listeners.Listeners is [var client, ..] ? client : throw new FormatException($"{Origin} is for a broker; set a controller's port in listeners");
+        if (port == Default && first.Port == Default)
+        {
+            return inputs;
+        }
+
         List<ConfigAssignment> overrides = [.. inputs.Overrides, Moved("listeners", [.. listeners.Listeners, .. listeners.ControllerListeners])];
         if (listeners.Advertised.Count > 0)
         {

@@ -66,6 +66,7 @@ public sealed class BrokerConfig
         Transactions = new TransactionCoordinatorConfig(Read);
         Replication = new ReplicationConfig(Read);
         Metrics = new MetricsConfig(Read);
+        Registry = RegistryConfig.From(Values, Node, Listeners, Security);
         if (Metrics is { TakesFaults: true, Port: null })
         {
             throw new ConfigException("faults.enable", "true", "tests ask for faults on metrics.port, which is not set");
@@ -119,6 +120,9 @@ public sealed class BrokerConfig
 
     /// <inheritdoc cref="MetricsConfig"/>
     public MetricsConfig Metrics { get; }
+
+    /// <inheritdoc cref="RegistryConfig"/>
+    public RegistryConfig Registry { get; }
 
     /// <summary>The ZooKeeper at which this broker finds its cluster; null if the settings name none, or configure KRaft.</summary>
     public ZooKeeperConfig? ZooKeeper => _static.UsesZooKeeper ? new ZooKeeperConfig(Read) : null;

@@ -59,6 +59,7 @@ public static class BrokerConfigs
         _ = new SecurityConfig(read);
         _ = OAuthConfig.From(read, isServed: false);
         _ = new MetricsConfig(read);
+        _ = new RegistryConfig(read);
         _ = new ZooKeeperConfig(read);
         UnusedSettings.Declare(read);
         TopicConfigs.DeclareUnused(read);

@@ -102,6 +102,11 @@ public sealed class LocalCluster
             yield return ("metrics.port", Text(port + index));
         }
 
+        if (!_first.Registry.IsOptional)
+        {
+            yield return (RegistryConfig.ListenersSetting, string.Join(',', _first.Registry.Listeners.Select(listener => Shift(listener, index))));
+        }
+
         // The number of brokers is known here. A node's own default counts only the controllers, and two brokers share one.
         foreach (string factor in (string[])["default.replication.factor", "offsets.topic.replication.factor"])
         {

@@ -57,6 +57,7 @@ internal static class ConfigurationDocument
         ("Metadata", @"^(metadata\.|broker\.|initial\.|sasl\.mechanism\.controller)"),
         ("Replication", @"^(replica\.(?!alter)|num\.replica|auto\.leader|leader\.imbalance|unclean\.|add\.partitions)"),
         ("Not in Apache Kafka", @"^(cluster\.|java\.|org\.|metrics\.|faults\.)"),
+        ("Schema registry", @"^schema\.registry\."),
         ("Metrics", @"^telemetry\."),
         ("Quotas", @"quota|throttled|^replica\.alter"),
         ("Security", @"^(authorizer\.|super\.|allow\.|connections\.)"),
@@ -145,7 +146,7 @@ internal static class ConfigurationDocument
             text.Append($"| `{name}` | `{value}` | {reason} |\n");
         }
 
-        text.Append("\nInside a container, `listeners` is `PLAINTEXT://:9092` and `metrics.host` is not set.\n");
+        text.Append("\nInside a container, `listeners` is `PLAINTEXT://:9092`, `schema.registry.listeners` is `http://:8081` and `metrics.host` is not set.\n");
     }
 
     private static void WriteSubjects(

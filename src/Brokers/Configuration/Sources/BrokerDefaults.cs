@@ -11,6 +11,9 @@ public static class BrokerDefaults
     /// <summary>Kafka's default of <c>listeners</c>.</summary>
     internal const string KafkaListeners = "PLAINTEXT://:9092";
 
+    /// <summary>The setting with the schema registry's URLs.</summary>
+    internal const string RegistrySetting = "schema.registry.listeners";
+
     private static readonly (string Name, string Value, string Reason)[] MetricsOnLoopback =
         [("metrics.host", "localhost", "the HTTP listener should accept only local connections; in a container, the container's network limits access")];
 
@@ -22,6 +25,8 @@ public static class BrokerDefaults
         ("controller.listener.names", "CONTROLLER", "Kafka has no default; this is the conventional name"),
         ("listeners", host.IsContainer ? KafkaListeners : "PLAINTEXT://localhost:9092",
             "an unsecured broker should accept only local connections; in a container, the container's network limits access"),
+        (RegistrySetting, host.IsContainer ? "http://:8081" : "http://localhost:8081",
+            "serializers expect a schema registry on this port; it is off if listeners, a cluster or an authorizer is configured, or if the port is taken"),
         ("log.dir", host.DataDirectory, "Kafka's /tmp/kafka-logs does not survive a restart of the machine"),
         ("group.initial.rebalance.delay.ms", "0", "a single consumer in development should not wait 3 s for more members"),
         ("group.consumer.assignment.interval.ms", "0",

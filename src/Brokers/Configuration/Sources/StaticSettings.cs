@@ -50,6 +50,7 @@ internal sealed record StaticSettings(
         AddNodeId(given, values, profile);
         AddListeners(given, values, profile);
         AddReplicationFactor(values, profile);
+        RemoveDefaultRegistry(given, values, profile);
         return new StaticSettings(values, profile, SettingOrigins.Of(given.Values, profile), warnings) { UsesZooKeeper = usesZooKeeper };
     }
 
@@ -166,6 +167,16 @@ internal sealed record StaticSettings(
         }
 
         int Count(string name) => ConfigText.SplitList(values.GetValueOrDefault(name, "")).Distinct().Count();
+    }
+
+    /// <summary>A configured broker may run next to another registry on port 8081, and its operator must choose to open a port.</summary>
+    private static void RemoveDefaultRegistry(Dictionary<string, ConfigAssignment> given, Dictionary<string, string> values, HashSet<string> profile)
+    {
+        string[] configured = ["listeners", "controller.quorum.voters", "controller.quorum.bootstrap.servers", "zookeeper.connect", "authorizer.class.name", "listener.security.protocol.map"];
+        if (Array.Exists(configured, given.ContainsKey) && profile.Remove(BrokerDefaults.RegistrySetting))
+        {
+            values.Remove(BrokerDefaults.RegistrySetting);
+        }
     }
 
     private static string WithoutHost(string entry)
