@@ -1,0 +1,290 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using Compat.Schemas.Formats;
+
+namespace Compat.Schemas.Avro;
+
+/// <summary>
+/// Turns Avro's JSON encoding into its binary encoding. It also takes a union's value without the branch's name if only one branch fits,
+/// and a record without the fields that have defaults.
+/// </summary>
+internal sealed class AvroEncoder(IBufferWriter<byte> payload)
+{
+    private readonly ValuePath _path = new();
+    private AvroDefaults? _defaults;
+
+    // Inside a field's default, a union's value never names its branch.
+    private bool _isDefault;
+
+    // Counts bytes and values. Defaults that contain defaults can turn a short input into billions of them.
+    private long _size;
+
+    public void Encode(AvroType root, JsonTree value)
+    {
+        if (root.Kind == AvroKind.Bytes && Accepts(root, value))
+        {
+            // Confluent's serializers write no length if the whole schema is "bytes".
+            WriteBytes(Encoding.Latin1.GetBytes(value.Text));
+        }
+        else
+        {
+            Write(root, value);
+        }
+    }
+
+    /// <summary>Whether a value fits a type, without a look at the values inside it.</summary>
+    private static bool Accepts(AvroType type, JsonTree value) => type.Kind switch
+    {
+        AvroKind.Int => TryGetWhole(value, out long number) && number == (int)number,
+        AvroKind.Long => TryGetWhole(value, out _),
+        AvroKind.Float or AvroKind.Double when value.Kind == JsonValueKind.String => value.Text is "NaN" or "Infinity" or "-Infinity" or "INF" or "-INF",
+        _ when !type.HasFormOf(value) => false,
+        AvroKind.Bytes => IsLatin1(value.Text),
+        AvroKind.Fixed => value.Text.Length == type.Size && IsLatin1(value.Text),
+        AvroKind.Enum => type.PositionOf(value.Text) >= 0,
+        _ => true,
+    };
+
+    private static bool IsLatin1(string text) => !text.AsSpan().ContainsAnyExceptInRange('\0', '\u00FF');
+
+    // Many programs write 1 as 1.0 or 1e3. A double holds every whole number up to 2^53 exactly.
+    private static bool TryGetWhole(JsonTree value, out long number)
+    {
+        if (value.TryGetLong(out number) || value.Kind != JsonValueKind.Number)
+        {
+            return value.Kind == JsonValueKind.Number;
+        }
+
+        double fraction = value.AsDouble;
+        number = (long)fraction;
+        return Math.Abs(fraction) < 1L << 53 && number == fraction;
+    }
+
+    private static string Expected(AvroType type) => type.Kind switch
+    {
+        AvroKind.Null => "null",
+        AvroKind.Boolean => "true or false",
+        AvroKind.Int => "a whole number of at most 32 bits",
+        AvroKind.Long => "a whole number of at most 64 bits",
+        AvroKind.Float or AvroKind.Double => "a number",
+        AvroKind.Bytes => "a string with one character from U+0000 to U+00FF for each byte",
+        AvroKind.Fixed => $"a string of {type.Size} characters from U+0000 to U+00FF",
+        AvroKind.String => "a string",
+        AvroKind.Enum => $"one of {Wording.List(type.Symbols, type.Symbols.Length)}",
+        AvroKind.Array => "an array",
+        _ => "an object",
+    };
+
+    private static JsonTree? UnknownMember(AvroType record, JsonTree value) => Array.Find(value.Children, member => record.PositionOf(member.Key) < 0);
+
+    private static bool HasFieldsOf(AvroType record, JsonTree value) =>
+        UnknownMember(record, value) is null && Array.TrueForAll(record.Fields, field => field.Default is not null || value[field.Name] is not null);
+
+    private void Write(AvroType type, JsonTree value)
+    {
+        Count(1);
+        if (_path.Depth > SchemaLimits.MaxDepth)
+        {
+            throw new SchemaException($"The value, with its defaults, is nested deeper than the limit of {SchemaLimits.MaxDepth} levels at {_path}.");
+        }
+
+        if (type.Kind == AvroKind.Union)
+        {
+            int branch = _isDefault ? (_defaults ??= new()).BranchOf(type, value) : BranchOf(type, ref value);
+            WriteLong(branch >= 0 ? branch : throw Mismatch($"{value} fits no branch of the {type}"));
+            type = type.Branches[branch];
+        }
+
+        if (!Accepts(type, value))
+        {
+            throw Mismatch($"the type {type} needs {Expected(type)}, not {value}");
+        }
+
+        switch (type.Kind)
+        {
+            case AvroKind.Boolean:
+                WriteBytes([value.Kind == JsonValueKind.True ? (byte)1 : (byte)0]);
+                break;
+            case AvroKind.Int or AvroKind.Long:
+                TryGetWhole(value, out long number);
+                WriteLong(number);
+                break;
+            case AvroKind.Float or AvroKind.Double:
+                WriteFraction(type, value);
+                break;
+            case AvroKind.String:
+                WriteSized(Encoding.UTF8.GetBytes(value.Text));
+                break;
+            case AvroKind.Bytes:
+                WriteSized(Encoding.Latin1.GetBytes(value.Text));
+                break;
+            case AvroKind.Fixed:
+                WriteBytes(Encoding.Latin1.GetBytes(value.Text));
+                break;
+            case AvroKind.Enum:
+                WriteLong(type.PositionOf(value.Text));
+                break;
+            case AvroKind.Array or AvroKind.Map:
+                WriteBlock(type, value.Children);
+                break;
+            case AvroKind.Record:
+                WriteRecord(type, value);
+                break;
+        }
+    }
+
+    /// <summary>Chooses the branch, or gives -1. If the value names its branch, it is replaced by its content.</summary>
+    private int BranchOf(AvroType union, ref JsonTree value)
+    {
+        if (value is { Kind: JsonValueKind.Object, Children: [var content] } && union.PositionOf(content.Key) is >= 0 and var named)
+        {
+            value = content;
+            return named;
+        }
+
+        int chosen = -1;
+        int similar = -1;
+        int similarCount = 0;
+        for (int i = 0; i < union.Branches.Length; i++)
+        {
+            AvroType branch = union.Branches[i];
+            if (Accepts(branch, value) && (branch.Kind != AvroKind.Record || HasFieldsOf(branch, value)))
+            {
+                chosen = chosen < 0 ? i : throw Mismatch(
+                    $"{value} fits both {union.Branches[chosen]} and {branch}. Name the branch, as in {{{SchemaJson.Quote(union.Branches[chosen].FullName)}:...}}");
+            }
+            else if (branch.HasFormOf(value))
+            {
+                similar = i;
+                similarCount++;
+            }
+        }
+
+        // If only one branch has the value's form, that branch gives the more exact error.
+        return chosen < 0 && similarCount == 1 ? similar : chosen;
+    }
+
+    private void WriteRecord(AvroType record, JsonTree value)
+    {
+        // Java ignores an unknown member. Beside a missing field it is likely a misspelling, which a default would hide.
+        JsonTree? unknown = _isDefault ? null : UnknownMember(record, value);
+        foreach (AvroField field in record.Fields)
+        {
+            JsonTree? member = value[field.Name];
+            if (member is null && unknown is not null)
+            {
+                throw Mismatch($"the {record} has no field {SchemaJson.Quote(unknown.Key)}, and its field {SchemaJson.Quote(field.Name)} is missing");
+            }
+
+            _path.EnterField(field.Name);
+            if (member is null)
+            {
+                WriteDefault(field);
+            }
+            else
+            {
+                Write(field.Type, member);
+            }
+
+            _path.Leave();
+        }
+    }
+
+    private void WriteDefault(AvroField field)
+    {
+        JsonTree value = field.Default ?? throw Mismatch("the field is missing and has no default");
+        bool wasDefault = _isDefault;
+        _isDefault = true;
+        Write(field.Type, value);
+        _isDefault = wasDefault;
+    }
+
+    private void WriteBlock(AvroType type, JsonTree[] children)
+    {
+        if (children.Length > 0)
+        {
+            WriteLong(children.Length);
+        }
+
+        for (int i = 0; i < children.Length; i++)
+        {
+            if (type.Kind == AvroKind.Map)
+            {
+                WriteSized(Encoding.UTF8.GetBytes(children[i].Key));
+                _path.EnterKey(children[i].Key);
+            }
+            else
+            {
+                _path.EnterItem(i);
+            }
+
+            Write(type.Element, children[i]);
+            _path.Leave();
+        }
+
+        WriteLong(0);
+    }
+
+    private void WriteFraction(AvroType type, JsonTree value)
+    {
+        string text = value.Text.Replace("INF", "Infinity", StringComparison.Ordinal);
+        double number = type.Kind == AvroKind.Float ? float.Parse(text, CultureInfo.InvariantCulture) : double.Parse(text, CultureInfo.InvariantCulture);
+        if (double.IsInfinity(number) && !JavaNumber.IsWord(text))
+        {
+            throw Mismatch($"{value} is too large for a {type}");
+        }
+
+        // Java's NaN has no sign, and .NET's has one.
+        Span<byte> bytes = stackalloc byte[type.Kind == AvroKind.Float ? sizeof(float) : sizeof(double)];
+        if (type.Kind == AvroKind.Float)
+        {
+            BinaryPrimitives.WriteInt32LittleEndian(bytes, double.IsNaN(number) ? 0x7FC0_0000 : BitConverter.SingleToInt32Bits((float)number));
+        }
+        else
+        {
+            BinaryPrimitives.WriteInt64LittleEndian(bytes, double.IsNaN(number) ? 0x7FF8_0000_0000_0000 : BitConverter.DoubleToInt64Bits(number));
+        }
+
+        WriteBytes(bytes);
+    }
+
+    private void WriteLong(long number)
+    {
+        Span<byte> bytes = stackalloc byte[10];
+        int length = 0;
+        ulong zigzag = (ulong)((number << 1) ^ (number >> 63));
+        for (; zigzag >= 0x80; zigzag >>= 7)
+        {
+            bytes[length++] = (byte)(zigzag | 0x80);
+        }
+
+        bytes[length++] = (byte)zigzag;
+        WriteBytes(bytes[..length]);
+    }
+
+    private void WriteSized(byte[] bytes)
+    {
+        WriteLong(bytes.Length);
+        WriteBytes(bytes);
+    }
+
+    private void WriteBytes(ReadOnlySpan<byte> bytes)
+    {
+        Count(bytes.Length);
+        payload.Write(bytes);
+    }
+
+    private void Count(int more)
+    {
+        if ((_size += more) > SchemaLimits.MaxDecodedBytes)
+        {
+            throw new SchemaException($"The value, with its defaults, exceeds the limit of {SchemaLimits.MaxDecodedBytes >> 20} MiB at {_path}.");
+        }
+    }
+
+    private SchemaException Mismatch(string reason) =>
+        new($"The {(_isDefault ? "default for a missing field" : "value")} does not fit its Avro schema at {_path}: {reason}.");
+}

@@ -1,0 +1,39 @@
+namespace Compat.Schemas.Avro;
+
+/// <summary>Recognizes valid logical types. Only the order of a normalized text depends on them; invalid ones are plain properties.</summary>
+internal static class LogicalTypes
+{
+    /// <summary>The names of the properties that describe a type's logical type, in their normalized order.</summary>
+    public static string[] PropertiesOf(AvroType type)
+    {
+        AvroKind kind = type.Kind;
+        string? name = Property(type, "logicalType")?.Text;
+        if (name == "decimal")
+        {
+            int precision = Property(type, "precision")?.AsCount() ?? 0;
+            int scale = Property(type, "scale")?.AsCount() ?? 0;
+            bool holdsDigits = kind == AvroKind.Bytes || (kind == AvroKind.Fixed && precision <= Math.Log10(2) * ((8.0 * type.Size) - 1));
+            return !holdsDigits || precision <= 0 || scale < 0 || scale > precision ? []
+                : scale == 0 ? ["logicalType", "precision"]
+                : ["logicalType", "precision", "scale"];
+        }
+
+        bool isValid = name switch
+        {
+            "big-decimal" => kind == AvroKind.Bytes,
+            "uuid" => kind == AvroKind.String || type is { Kind: AvroKind.Fixed, Size: 16 },
+            "duration" => type is { Kind: AvroKind.Fixed, Size: 12 },
+            "date" or "time-millis" => kind == AvroKind.Int,
+            "time-micros" or "timestamp-millis" or "timestamp-micros" or "timestamp-nanos"
+                or "local-timestamp-millis" or "local-timestamp-micros" or "local-timestamp-nanos" => kind == AvroKind.Long,
+
+            // Confluent adds these two.
+            "map" => type is { Kind: AvroKind.Array, Element.Fields: [{ Name: "key" }, { Name: "value" }] },
+            "variant" => type.Fields is [{ Type.Kind: AvroKind.Bytes }, { Type.Kind: AvroKind.Bytes }] && type.PositionOf("metadata") >= 0 && type.PositionOf("value") >= 0,
+            _ => false,
+        };
+        return isValid ? ["logicalType"] : [];
+    }
+
+    private static JsonTree? Property(AvroType type, string name) => Array.Find(type.Properties, property => property.Key == name);
+}
