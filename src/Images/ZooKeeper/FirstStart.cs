@@ -1,8 +1,10 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
+using Compat.Brokers.Platform;
 using Compat.Images.ZooKeeper.Protocol;
 using Compat.Platform;
 using Compat.Wire;
+using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Images.ZooKeeper;
@@ -11,7 +13,11 @@ namespace Compat.Images.ZooKeeper;
 /// <param name="Id">Its id.</param>
 /// <param name="ClusterId">Its cluster; null if it starts alone.</param>
 /// <param name="Peers">The controllers to follow; none if it founds the cluster.</param>
-internal sealed record Placement(int Id, string? ClusterId, IReadOnlyList<Peer> Peers);
+internal sealed record Placement(int Id, string? ClusterId, IReadOnlyList<Peer> Peers)
+{
+    /// <summary>The SCRAM credentials with which it founds the cluster.</summary>
+    public IReadOnlyList<UserScramCredentialRecord> Users { get; init; } = [];
+}
 
 /// <summary>
 /// Decides whether a broker with an empty disk founds a cluster or joins one. Either way the broker is in the roster before it writes anything,
@@ -137,8 +143,16 @@ internal sealed partial class FirstStart(BrokerOptions options, Registry registr
         }
 
         await registry.WriteClusterIdAsync(clusterId, view.Roster?.ClusterId);
+
+        // This follows the roster, so a tool that still finds no roster after it has stored a user knows that the founder will read that user.
+        List<UserScramCredentialRecord> users = await StoredUsers.ReadAsync(registry.Client, path => LogDamagedUser(logger, LogText.Escape(path)));
+        if (users.Count > 0)
+        {
+            LogUsers(logger, users.Count, StoredUsers.Root);
+        }
+
         LogFounded(logger, self.Member.Id, clusterId, _settings.Connect);
-        return new Placement(self.Member.Id, clusterId, []);
+        return new Placement(self.Member.Id, clusterId, []) { Users = users };
     }
 
     private async Task<Placement?> TryJoinAsync(ClusterView view, Presence self, CancellationToken cancellation)
@@ -205,6 +219,12 @@ internal sealed partial class FirstStart(BrokerOptions options, Registry registr
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Broker {Id} founds the cluster {ClusterId}, which other brokers find in ZooKeeper at {Connect}")]
     private static partial void LogFounded(ILogger logger, int id, string clusterId, string connect);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "The new cluster gets {Count} SCRAM credentials from {Path} in ZooKeeper. Later changes there have no effect")]
+    private static partial void LogUsers(ILogger logger, int count, string path);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The znode {Path} is damaged, so the new cluster does not get that user")]
+    private static partial void LogDamagedUser(ILogger logger, string path);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Broker {Id} joins the cluster {ClusterId}, which it found in ZooKeeper at {Connect}")]
     private static partial void LogJoined(ILogger logger, int id, string clusterId, string connect);

@@ -106,6 +106,11 @@ public sealed partial class ZooKeeperDiscovery : IClusterDiscovery
             _saved = state;
         }
 
+        if (place.Users.Count > 0)
+        {
+            StoredUsers.Bootstrap(_options.Storage, _directory, place.Users, _options.Time);
+        }
+
         return state;
     }
 

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using Compat.Brokers.Configuration;
@@ -167,6 +168,38 @@ public sealed class DiscoveryTests(ZooKeeperServer server) : IClassFixture<ZooKe
         await _project.AssertClusterAsync(1, 2, 3);
         await UntilVotersAsync(1, 2, 3);
         await _project.WriteAsync(3, "secured", replicas: 3);
+    }
+
+    [Fact]
+    public async Task A_new_cluster_begins_with_the_SCRAM_users_in_ZooKeeper()
+    {
+        byte[] salted = Rfc2898DeriveBytes.Pbkdf2("secret"u8, "salt"u8, 4096, HashAlgorithmName.SHA256, 32);
+        string credential = $"salt=c2FsdA==,stored_key={Convert.ToBase64String(SHA256.HashData(HMACSHA256.HashData(salted, "Client Key"u8)))},"
+            + $"server_key={Convert.ToBase64String(HMACSHA256.HashData(salted, "Server Key"u8))},iterations=4096";
+        await using ZooKeeperClient client = await _project.ConnectToZooKeeperAsync();
+        Task StoreAsync(string user, string config) => client.CreateAsync($"/config/users/{user}", Encoding.UTF8.GetBytes($"{{\"version\":1,\"config\":{{{config}}}}}"), isEphemeral: false);
+        await StoreAsync("ann%40example", $"\"SCRAM-SHA-256\":\"{credential}\"");
+        await StoreAsync("wrong-length", $"\"SCRAM-SHA-512\":\"{credential}\"");
+        await StoreAsync("quota", "\"producer_byte_rate\":\"1\"");
+        const string Module = "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required";
+        _project.Settings.AddRange(
+        [
+            "security.inter.broker.protocol=SASL_PLAINTEXT", "sasl.mechanism.inter.broker.protocol=SCRAM-SHA-256", "sasl.enabled.mechanisms=SCRAM-SHA-256",
+            $"listener.name.sasl_plaintext.scram-sha-256.{Module} username=\"node\" password=\"other\";",
+        ]);
+        _project.ClientSettings.AddRange(["security.protocol=SASL_PLAINTEXT", "sasl.mechanism=SCRAM-SHA-256", $"{Module} username=\"ann@example\" password=\"secret\";"]);
+        Task StartAsync(int service) => _project.StartAsync(service, $"listeners=SASL_PLAINTEXT://127.0.0.1:{_project.PortOf(service)}");
+
+        await StartAsync(1);
+        await StartAsync(2);
+
+        await _project.WriteAsync(2, "imported", replicas: 2);
+        Assert.True(_project.HasLogged(1, "gets 1 SCRAM credentials") && _project.HasLogged(1, "/config/users/wrong-length is damaged"));
+        Assert.False(_project.HasLogged(1, "/config/users/quota"));
+        await _project.StopAsync(2, 1);
+        _project.CutZooKeeper();
+        await Task.WhenAll(StartAsync(1), StartAsync(2));
+        await _project.AssertReadableAsync(1, "imported");
     }
 
     [Fact]
