@@ -40,8 +40,7 @@ public sealed partial class ImageSettings
 
         if (command.RedpandaOptions is { } options)
         {
-            SchemaRegistryAddresses = Redpanda.Apply(translation, options);
-            translation.Warnings.AddRange(SchemaRegistryAddresses.Count > 0 ? ["--schema-registry-addr is ignored: the schema registry is not included"] : []);
+            Redpanda.Apply(translation, options);
         }
 
         Wurstmeister.Apply(translation, _shell);
@@ -51,8 +50,10 @@ public sealed partial class ImageSettings
         LegacyAddresses.Apply(translation);
         Bitnami.Apply(translation);
         Confluent.Apply(translation);
+        Strimzi.Apply(translation);
         Apache.AddControllerListener(translation, isDefault: isDebezium && translation.Peek("CLUSTER_ID") is not null && translation.Find("listeners") is null);
         Apache.RemoveKerberos(translation);
+        Apache.DisableDefaultRegistry(translation);
         IgnoredVariables.Report(translation);
         (Inputs, Topics, Warnings, Notes) = (translation.Inputs, translation.Topics, translation.Warnings, translation.Notes);
     }
@@ -65,9 +66,6 @@ public sealed partial class ImageSettings
 
     /// <summary>The topics to create.</summary>
     public IReadOnlyList<DeclaredTopic> Topics { get; }
-
-    /// <summary>The <c>host:port</c> entries of Redpanda's <c>--schema-registry-addr</c>.</summary>
-    public IReadOnlyList<string> SchemaRegistryAddresses { get; } = [];
 
     /// <summary>One line for each thing that the start asks for and does not get.</summary>
     public IReadOnlyList<string> Warnings { get; }

@@ -1,3 +1,5 @@
+using Compat.Brokers.Configuration;
+
 namespace Compat.Images.Dialects;
 
 /// <summary>The rules of apache/kafka, which Confluent's images share.</summary>
@@ -49,6 +51,17 @@ internal static class Apache
         {
             IEnumerable<Address> others = roles is ["controller"] && translation.Find("listeners") is null ? [] : listeners;
             translation.Replace("listeners", string.Join(',', others.Append(new Address(name, listeners[0].Host, port))), "from controller.quorum.voters");
+        }
+    }
+
+    /// <summary>
+    /// Kafka's images leave port 8081 free. The file's own registry may share this container's network, as in a pod, and it starts after the broker.
+    /// </summary>
+    public static void DisableDefaultRegistry(Translation translation)
+    {
+        if (translation.Peek("COMPAT_IMAGE") is not null)
+        {
+            translation.Default(RegistryConfig.ListenersSetting, "", "the image");
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using Compat.Brokers.Configuration;
 using Compat.Platform.Settings;
 
 namespace Compat.Images.Dialects;
@@ -14,12 +15,13 @@ internal static class Redpanda
     // A node needs the cluster's id before it joins, and the command line has none.
     private const string ClusterId = "cmVkcGFuZGEtY2x1c3RlcA";
 
-    /// <summary>Adds the settings, and returns the addresses of <c>--schema-registry-addr</c>.</summary>
+    /// <summary>Adds the settings.</summary>
     /// <exception cref="ConfigException">The command asks for something that changes who may connect, and that has no translation.</exception>
-    public static IReadOnlyList<string> Apply(Translation translation, IReadOnlyList<string> words)
+    public static void Apply(Translation translation, IReadOnlyList<string> words)
     {
         var options = new RedpandaOptions(translation, words);
         bool hasSasl = options.TakeProperty("enable_sasl") == "true";
+        bool hasOwnListeners = translation.Find("listeners") is not null;
         Dictionary<string, bool> listeners = AddListeners(translation, options, hasSasl);
         hasSasl |= listeners.ContainsValue(true);
         if (AddCluster(translation, options))
@@ -45,10 +47,37 @@ internal static class Redpanda
             }
         }
 
-        string[] registry = options.TakeList("--schema-registry-addr", "REDPANDA_SCHEMA_REGISTRY_ADDRESS");
+        AddRegistry(translation, options, hasOwnListeners, hasSasl);
         ReportRest(translation, options);
-        return [.. registry.Select(entry => Address.Parse(entry, "8081").HostAndPort)];
     }
+
+    /// <summary>Without the flag, the image's redpanda.yaml starts the registry on port 8081.</summary>
+    private static void AddRegistry(Translation translation, RedpandaOptions options, bool hasOwnListeners, bool hasSasl)
+    {
+        const string Flag = "--schema-registry-addr";
+        string[] entries = options.TakeList(Flag, "REDPANDA_SCHEMA_REGISTRY_ADDRESS");
+        bool hasDefault = translation.IsContainer && !hasOwnListeners && !HasOwnYaml(translation, options);
+        if (translation.Find(RegistryConfig.ListenersSetting) is not null || (entries.Length == 0 && !hasDefault))
+        {
+            return;
+        }
+
+        string? obstacle = hasOwnListeners ? "listeners replaces the command's addresses"
+            : options.Properties.Keys.Any(name => name.StartsWith("schema_registry.schema_registry_api", StringComparison.Ordinal)) ? "Redpanda's schema_registry_api properties are not supported"
+            : !hasSasl && Array.Exists(entries, entry => entry.Split('|') is [_, not "none", ..]) ? "its authentication needs a Kafka listener with SASL"
+            : null;
+        if (obstacle is not null)
+        {
+            translation.Warnings.Add($"The schema registry does not start, because {obstacle}. To start it, set {RegistryConfig.ListenersSetting}");
+            return;
+        }
+
+        IEnumerable<string> urls = entries.DefaultIfEmpty("0.0.0.0").Select(entry => $"http://{Address.Parse(entry.Split('|')[0], "8081").HostAndPort}");
+        translation.Default(RegistryConfig.ListenersSetting, string.Join(',', urls), Flag);
+    }
+
+    private static bool HasOwnYaml(Translation translation, RedpandaOptions options) =>
+        options.Flags.ContainsKey("--config") || (translation.IsContainer && translation.Files.Exists("/etc/redpanda/redpanda.yaml"));
 
     /// <summary>Returns for each listener whether it needs a login.</summary>
     private static Dictionary<string, bool> AddListeners(Translation translation, RedpandaOptions options, bool hasSasl)
@@ -189,8 +218,9 @@ internal static class Redpanda
             translation.Warnings.Add("--pandaproxy-addr is ignored: the HTTP proxy is not included");
         }
 
-        if (options.Flags.Remove("--config") || (translation.IsContainer && translation.Files.Exists("/etc/redpanda/redpanda.yaml")))
+        if (HasOwnYaml(translation, options))
         {
+            options.Flags.Remove("--config");
             translation.Warnings.Add("redpanda.yaml is not read; give its addresses as flags and its properties with --set");
         }
 

@@ -1,3 +1,5 @@
+using Compat.Brokers.Configuration;
+
 namespace Compat.Images.Dialects;
 
 /// <summary>
@@ -67,13 +69,18 @@ internal static class SmallImages
     /// <summary>Applies the rules of fast-data-dev.</summary>
     public static void ApplyFastDataDev(Translation translation)
     {
-        if ((translation.Peek("ADV_HOST") ?? translation.Peek("SAMPLEDATA") ?? translation.Peek("FORWARDLOGS")) is null)
+        if ((translation.Peek("ADV_HOST") ?? translation.Peek("SAMPLEDATA") ?? translation.Peek("FORWARDLOGS") ?? translation.Peek("RUNTESTS")) is null)
         {
             return;
         }
 
         translation.Alias("ADV_HOST", "advertised.host.name");
         translation.Alias("BROKER_PORT", "port");
-        translation.Warnings.Add("Only the broker runs: the schema registry, REST proxy, Kafka Connect, ZooKeeper, web page and sample data of fast-data-dev are not included");
+        if (translation.IsContainer && (translation.Take("REGISTRY_PORT") ?? "8081") is var port and not "0")
+        {
+            translation.Default(RegistryConfig.ListenersSetting, $"http://:{port}", Translation.OriginOf("REGISTRY_PORT"));
+        }
+
+        translation.Warnings.Add("The REST proxy, Kafka Connect, ZooKeeper, web page and sample data of fast-data-dev are not included");
     }
 }

@@ -36,6 +36,16 @@ public class ApacheTests
         new Service("KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://k:29092,PLAINTEXT_HOST://localhost:9092", "KAFKA_CONTROLLER_LISTENER_NAMES=CONTROLLER", "KAFKA_CONTROLLER_QUORUM_VOTERS=1@k:29093")
             .Has("listeners=PLAINTEXT://:29092,PLAINTEXT_HOST://:9092,CONTROLLER://:29093");
 
+    [Theory]
+    [InlineData("KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092")]
+    [InlineData("KAFKA_NODE_ID=1")]
+    [InlineData("KAFKA_SCHEMA_REGISTRY_LISTENERS=http://:1", 1)]
+    [InlineData("ADV_HOST=localhost", 8081)]
+    [InlineData("RUNTESTS=0 REGISTRY_PORT=2", 2)]
+    [InlineData("RUNTESTS=0 REGISTRY_PORT=0")]
+    public void The_image_opens_a_registry_only_on_request_or_where_the_replaced_image_had_one(string variables, params int[] ports) =>
+        Assert.Equal(ports, new Service(["COMPAT_IMAGE=1", .. variables.Split(' ')]).Config.Registry.Listeners.Select(listener => listener.Port));
+
     [Fact]
     public void Kerberos_beside_other_mechanisms_is_dropped_with_a_line()
     {

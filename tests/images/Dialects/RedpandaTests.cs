@@ -30,11 +30,28 @@ public class RedpandaTests
     [Fact]
     public void Properties_become_settings_and_the_rest_is_named()
     {
-        Service service = Start("--set redpanda.default_topic_partitions=3 --set redpanda.cloud_storage_secret_key=hidden --pandaproxy-addr 0.0.0.0:1 --schema-registry-addr a://0.0.0.0:2,b://h");
+        Service service = Start("--set redpanda.default_topic_partitions=3 --set redpanda.cloud_storage_secret_key=hidden --pandaproxy-addr 0.0.0.0:1");
         service.Has("num.partitions=3");
-        Assert.Equal(["0.0.0.0:2", "h:8081"], service.Image.SchemaRegistryAddresses);
-        Assert.All(["cloud_storage_secret_key", "HTTP proxy", "schema registry"], word => Assert.Single(service.Lines, line => line.Contains(word, StringComparison.Ordinal)));
+        Assert.All(["cloud_storage_secret_key", "HTTP proxy"], word => Assert.Single(service.Lines, line => line.Contains(word, StringComparison.Ordinal)));
         Assert.DoesNotContain("hidden", string.Concat(service.Lines), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", "http://0.0.0.0:8081")]
+    [InlineData("--schema-registry-addr a://0.0.0.0:2,b://h|none", "http://0.0.0.0:2,http://h:8081")]
+    [InlineData("--kafka-addr a://h:1|sasl --schema-registry-addr h:2|http_basic", "http://h:2")]
+    [InlineData("--config /mine.yaml", "")]
+    public void The_schema_registry_listens_where_Redpanda_s_would(string flags, string expected) => Start(flags).Has($"schema.registry.listeners={expected}");
+
+    [Theory]
+    [InlineData("--schema-registry-addr h:2|http_basic")]
+    [InlineData("--set schema_registry.schema_registry_api_tls[0].enabled=true")]
+    [InlineData("--schema-registry-addr h:2", "listeners=PLAINTEXT://:1")]
+    public void A_registry_that_cannot_be_translated_stays_off_with_a_line(string flags, params string[] overrides)
+    {
+        var service = new Service { Command = ["redpanda", "start", flags], Overrides = overrides };
+        Assert.Empty(service.Config.Registry.Listeners);
+        Assert.Single(service.Lines, line => line.StartsWith("The schema registry does not start", StringComparison.Ordinal));
     }
 
     [Fact]
