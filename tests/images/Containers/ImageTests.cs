@@ -22,6 +22,7 @@ public class ImageTests
             curl --fail localhost:9404/health/ready
             wget -q -O - localhost:9404/health/ready
             netstat -ltn | grep 9092
+            pgrep --full kafka.Kafka --list-name | grep compat
             cub kafka-ready -b localhost:9092 1 100
             dub wait localhost 9092 100
             dub path /etc/kafka/ writable
@@ -130,6 +131,12 @@ public class ImageTests
             curl -f localhost:9644/v1/status/ready
             rpk topic create orders -p 3 -X brokers=broker:29092
             rpk cluster info | grep orders
+            rpk topic create a.b a-b -p4 -r=1 -ccleanup.policy=delete --if-not-exists=true
+            rpk topic delete a.b
+            echo hello | rpk topic produce a-b
+            rpk topic describe a-b | grep 'PartitionCount: 4'
+            kafka-console-consumer --bootstrap-server broker:29092 --topic a-b --from-beginning --max-messages 1 | grep hello
+            curl -f localhost:8081/subjects
             test -f /var/lib/redpanda/data/compat/meta.properties
             """);
         await container.ShellAsync("rpk cluster info --brokers=localhost:1", exitCode: 1);
