@@ -1,0 +1,58 @@
+using Compat.Schemas.Formats;
+using Compat.Schemas.Protobuf.Binary;
+using Compat.Schemas.Protobuf.Model;
+
+namespace Compat.Schemas.Protobuf.Values;
+
+/// <summary>The start of a payload: the position of its message in the file, and then within each enclosing message.</summary>
+internal static class MessageIndexes
+{
+    public static Message Read(ref WireReader payload, ProtoFile file)
+    {
+        long count = payload.IsAtEnd ? throw new SchemaException("The Protobuf payload is empty. It must begin with a message index.") : Next(ref payload);
+        if (count == 0)
+        {
+            return First(file);
+        }
+
+        Container found = file;
+        do
+        {
+            long index = count < 0 ? -1 : Next(ref payload);
+            found = index >= 0 && index < found.Messages.Count ? found.Messages[(int)index]
+                : throw new SchemaException("The message index of the payload names no message of the schema. The producer may have written no index.");
+        }
+        while (--count > 0);
+        return (Message)found;
+    }
+
+    /// <summary>Writes the index of the message with this name, with or without its package. Null means the first message.</summary>
+    public static Message Write(WireWriter payload, ProtoFile file, string? name)
+    {
+        var message = name == null ? First(file) : file.Scope.FindType("." + name.TrimStart('.')) as Message ?? file.Scope.FindType(name) as Message;
+        string[] parts = message?.File == file ? message.LocalName.Split('.') : throw NoSuchMessage(file, name);
+        if (file.Messages is [var first, ..] && first == message)
+        {
+            payload.Number(WireType.Varint, 0);
+            return message;
+        }
+
+        payload.Number(WireType.Varint, WireWriter.ZigZag(parts.Length));
+        Container container = file;
+        foreach (string part in parts)
+        {
+            int index = container.Messages.FindIndex(nested => nested.Name == part);
+            container = index >= 0 ? container.Messages[index] : throw NoSuchMessage(file, name);
+            payload.Number(WireType.Varint, WireWriter.ZigZag(index));
+        }
+
+        return message;
+    }
+
+    private static long Next(ref WireReader payload) => WireReader.UnZigZag(payload.ReadNumber(WireType.Varint));
+
+    private static Message First(ProtoFile file) => file.Messages is [var first, ..] ? first : throw new SchemaException("The schema declares no message.");
+
+    private static SchemaException NoSuchMessage(ProtoFile file, string? name) =>
+        new($"The schema declares no message {Excerpt.Of(name)}. Use a full name, such as {First(file).FullName}.");
+}
