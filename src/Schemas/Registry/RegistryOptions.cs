@@ -8,4 +8,7 @@ public sealed record RegistryOptions
 
     /// <summary>The largest key and value of a record, together. The topic must accept a batch with one such record.</summary>
     public int MaxRecordBytes { get; init; } = 8 << 20;
+
+    /// <summary>The size of all current records, above which the registry accepts only deletions. It holds them in memory.</summary>
+    public long MaxStoredBytes { get; init; } = 1 << 30;
 }

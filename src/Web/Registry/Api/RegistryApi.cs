@@ -1,5 +1,7 @@
 using Compat.Schemas.Registry;
+using Compat.Schemas.Registry.Decisions;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Compat.Web.Registry.Api;
 
@@ -9,18 +11,137 @@ namespace Compat.Web.Registry.Api;
 /// <param name="clusterId">The Kafka cluster's id, for <c>/v1/metadata/id</c>.</param>
 public sealed class RegistryApi(IRegistryStore store, RegistryOptions options, string clusterId)
 {
+    /// <summary>A longer list is sent in chunks of about this size.</summary>
+    private const int ChunkBytes = 64 * 1024;
+
+    private readonly SchemaRegistry _registry = new(store, options);
+
+    /// <summary>The longest body. Blanks, comments and escapes can make it longer than the record.</summary>
+    public int MaxBodyBytes { get; } = (int)Math.Min(2L * options.MaxRecordBytes, 1 << 30);
+
     /// <summary>Answers a request. It reads the body itself, and takes the path from the raw request target.</summary>
     /// <param name="context">The request.</param>
     /// <param name="access">The caller's rights, or null if everything is allowed.</param>
-    public Task HandleAsync(HttpContext context, IRegistryAccess? access) =>
-        SendErrorAsync(context, new RegistryException(404, 404, $"HTTP 404 Not Found {store} {options} {clusterId} {access}"[..18]));
+    public async Task HandleAsync(HttpContext context, IRegistryAccess? access)
+    {
+        HttpRequest http = context.Request;
+        HttpResponse response = context.Response;
+        Operation? operation = null;
+        RegistryException? refusal;
+        try
+        {
+            var request = new ApiRequest(context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
+            Handler handler = FindHandler(context, request);
+            request.Content = http.Method is "POST" or "PUT" ? await ReadBodyAsync(http) : [];
+            operation = handler(request);
+            refusal = operation.Reply is null ? await _registry.RunAsync(operation.Run, operation.MayWrite, access, context.RequestAborted) : null;
+        }
+        catch (RegistryException e)
+        {
+            refusal = e;
+        }
+
+        if (refusal is not null)
+        {
+            await SendErrorAsync(context, refusal);
+            return;
+        }
+
+        if (operation!.Reply is not { Write: { } write } reply)
+        {
+            response.StatusCode = StatusCodes.Status204NoContent;
+            return;
+        }
+
+        var json = new JsonBuffer();
+        for (int part = 0; part < reply.Parts; part++)
+        {
+            if (json.Written.Length >= ChunkBytes)
+            {
+                await response.Body.WriteAsync(json.Written, context.RequestAborted);
+                json.Clear();
+            }
+
+            write(json, part);
+        }
+
+        await SendRestAsync(response, json);
+    }
 
     /// <summary>Sends Confluent's error object.</summary>
-    public static Task SendErrorAsync(HttpContext context, RegistryException error) => context.Response.SendJsonAsync(error.Status, json =>
+    public static Task SendErrorAsync(HttpContext context, RegistryException error)
     {
-        json.WriteStartObject();
-        json.WriteNumber("error_code", error.ErrorCode);
-        json.WriteString("message", error.Message);
-        json.WriteEndObject();
-    });
+        context.Response.StatusCode = error.Status;
+        context.Response.ContentType = MediaTypes.Choose(context.Request.Headers.Accept.ToString()) ?? MediaTypes.V1;
+        return SendRestAsync(context.Response, new JsonBuffer().Open('{').Member("error_code", error.ErrorCode).Name("message").Value(error.Message).Close('}'));
+    }
+
+    private static Task SendRestAsync(HttpResponse response, JsonBuffer json)
+    {
+        if (!response.HasStarted)
+        {
+            response.ContentLength = json.Written.Length;
+        }
+
+        return response.Body.WriteAsync(json.Written).AsTask();
+    }
+
+    /// <summary>Checks the path, the method and the media types, in the order of Confluent's registry.</summary>
+    private Handler FindHandler(HttpContext context, ApiRequest request)
+    {
+        HttpRequest http = context.Request;
+        IHeaderDictionary headers = context.Response.Headers;
+        if (http.Headers["X-Request-ID"] is [{ Length: <= 200 } requestId] && !requestId.AsSpan().ContainsAnyExceptInRange(' ', '~'))
+        {
+            headers["X-Request-ID"] = requestId;
+        }
+
+        // Schemas are users' text. No browser may take one for a page.
+        headers.XContentTypeOptions = "nosniff";
+        Resource resource = Routes.Find(request.Path, clusterId) ?? throw ApiRequest.NotFound("The schema registry has no such path.");
+        if (resource.HandlerOf(http.Method) is not { } handler)
+        {
+            headers.Allow = resource.Methods;
+            return http.Method == "OPTIONS" ? _ => new(Reply.NoContent(), null, mayWrite: false)
+                : throw new RegistryException(405, 405, $"HTTP 405 Method Not Allowed. This path takes {resource.Methods}.");
+        }
+
+        if (http.Method is "POST" or "PUT" && !MediaTypes.CanRead(http.ContentType))
+        {
+            throw new RegistryException(415, 415, $"HTTP 415 Unsupported Media Type. Send the header Content-Type: {MediaTypes.V1}");
+        }
+
+        context.Response.ContentType = MediaTypes.Choose(http.Headers.Accept.ToString())
+            ?? throw new RegistryException(406, 406, $"HTTP 406 Not Acceptable. Accept {MediaTypes.V1} or application/json.");
+        return handler;
+    }
+
+    /// <summary>The buffer grows with the bytes that arrive, whatever length the client announces.</summary>
+    private async Task<byte[]> ReadBodyAsync(HttpRequest request)
+    {
+        long expected = request.ContentLength ?? MaxBodyBytes + 1;
+        byte[] body = new byte[Math.Min(expected, 16 * 1024)];
+        int length = 0;
+        try
+        {
+            while (length < expected && !(request.ContentLength > MaxBodyBytes))
+            {
+                Array.Resize(ref body, length < body.Length ? body.Length : (int)Math.Min(expected, 4L * length));
+                int read = await request.Body.ReadAsync(body.AsMemory(length));
+                expected = read == 0 ? length : expected;
+                length += read;
+            }
+        }
+        catch (BadHttpRequestException e) when (e.StatusCode != StatusCodes.Status413PayloadTooLarge)
+        {
+            throw new RegistryException(e.StatusCode, e.StatusCode, "The request's body is incomplete or malformed.");
+        }
+        catch (BadHttpRequestException)
+        {
+            expected = long.MaxValue;
+        }
+
+        Array.Resize(ref body, length);
+        return expected <= MaxBodyBytes ? body : throw Errors.TooLarge("request", MaxBodyBytes);
+    }
 }

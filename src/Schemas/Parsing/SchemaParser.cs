@@ -1,0 +1,26 @@
+using Compat.Schemas.Avro;
+using Compat.Schemas.Formats;
+using Compat.Schemas.Protobuf;
+
+namespace Compat.Schemas.Parsing;
+
+/// <summary>Passes a schema to the parser of its language.</summary>
+public static class SchemaParser
+{
+    /// <summary>Parses a schema.</summary>
+    /// <exception cref="SchemaException">The schema is invalid.</exception>
+    public static ParsedSchema Parse(SchemaType type, SchemaSource source) => type switch
+    {
+        SchemaType.Avro => AvroSchema.Parse(source),
+        _ => ProtobufSchema.Parse(source),
+    };
+
+    /// <summary>The language that the API's <c>schemaType</c> names, or null for an unknown name.</summary>
+    public static SchemaType? TypeNamed(string name) => name switch
+    {
+        "AVRO" => SchemaType.Avro,
+        "JSON" => SchemaType.Json,
+        "PROTOBUF" => SchemaType.Protobuf,
+        _ => null,
+    };
+}

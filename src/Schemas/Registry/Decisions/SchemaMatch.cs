@@ -1,0 +1,94 @@
+using System.Globalization;
+
+namespace Compat.Schemas.Registry.Decisions;
+
+/// <summary>Finds the version of a subject that has a request's schema.</summary>
+/// <param name="call">The request's run.</param>
+/// <param name="subject">The subject, or null if it does not exist.</param>
+/// <param name="admits">The versions that count.</param>
+internal sealed class SchemaMatch(RegistryCall call, Subject? subject, Predicate<SchemaVersion> admits)
+{
+    /// <summary>Searches for a schema as it was sent. An invalid one is refused, unless the subject has that very text.</summary>
+    public FoundSchema? Find(string name, SchemaContent content, bool normalize) =>
+        content.Text.Length == 0 ? null : (normalize ? null : FindSame(content)) ?? Find(Candidate.Parse(call, name, content, normalize, isNew: false));
+
+    public FoundSchema? Find(Candidate candidate) => FindSame(candidate.Content) ?? FindEquivalent(candidate);
+
+    private FoundSchema? FindSame(SchemaContent content) =>
+        subject?.Context.Find(content)?.Content is { } known && subject.FindLast(version => version.Content == known && admits(version)) is { } same
+            ? new(same, isDated: false)
+            : null;
+
+    /// <summary>Finds a version whose text differs but means the same, or that has a reference where the request has the definition.</summary>
+    private FoundSchema? FindEquivalent(Candidate candidate)
+    {
+        SchemaContent wanted = candidate.Content;
+        List<SchemaVersion> versions = [];
+        List<ResolvedSchema> inputs = [candidate.Input];
+        int fingerprint = 0;
+        for (int i = (subject?.Versions.Count ?? 0) - 1; i >= 0; i--)
+        {
+            SchemaVersion version = subject!.Versions[i];
+            SchemaContent stored = version.Content;
+            if (stored.Fingerprint != 0 && fingerprint == 0)
+            {
+                call.Work.Normalize(candidate.Input, candidate.Parsed);
+                fingerprint = candidate.Parsed.Fingerprint;
+            }
+
+            bool isWrittenOut = wanted.References.Length == 0 && stored.References.Length > 0;
+            if ((isWrittenOut || ((stored.Fingerprint == 0 || stored.Fingerprint == fingerprint) && stored.HasReferences(wanted.References)))
+                && stored.Type == wanted.Type && admits(version) && stored.RuleSet?.GuidInput == wanted.RuleSet?.GuidInput && HasMetadata(version, wanted.Metadata))
+            {
+                versions.Add(version);
+                inputs.Add(ResolvedSchema.Of(call.State, version));
+            }
+        }
+
+        if (versions.Count == 0)
+        {
+            return null;
+        }
+
+        // A normalized request is compared in its normalized form. The stored versions are compared as they are.
+        if (!wanted.Text.AsSpan().SequenceEqual(candidate.Parsed.Text))
+        {
+            inputs[0] = ResolvedSchema.Of(call.State, subject!.Name, wanted);
+        }
+
+        SchemaCache cache = call.Work.Cache;
+        return call.Work.Run("match", inputs, () => FirstEquivalent(cache, inputs)) is int[] and [int index] ? new(versions[index - 1]) : null;
+    }
+
+    /// <summary>The index of the first input that is equivalent to input 0, or nothing.</summary>
+    private static int[] FirstEquivalent(SchemaCache cache, List<ResolvedSchema> inputs)
+    {
+        ParseResult wanted = cache.Parse(inputs[0]);
+        for (int i = 1; i < inputs.Count && wanted.Schema is not null; i++)
+        {
+            ParseResult stored = cache.Parse(inputs[i]);
+
+            // A missing reference may still be imported.
+            inputs[i].Content.Fingerprint = inputs[i].Error is null ? stored.Fingerprint : 0;
+            if (stored.Schema is not null && wanted.Schema.IsEquivalentTo(stored.Schema))
+            {
+                return [i];
+            }
+        }
+
+        return [];
+    }
+
+    /// <summary>The property confluent:version may be missing on either side. If only the request has it, it must be the version's number.</summary>
+    private static bool HasMetadata(SchemaVersion version, SchemaMetadata? wanted)
+    {
+        SchemaMetadata? stored = version.Content.Metadata;
+        return (wanted?[SchemaMetadata.VersionProperty], stored?[SchemaMetadata.VersionProperty]) switch
+        {
+            (null, not null) => SchemaMetadata.AreEqual(wanted ?? new(), stored!.With(SchemaMetadata.VersionProperty, null)),
+            ({ } number, null) => number == version.Number.ToString(CultureInfo.InvariantCulture)
+                && SchemaMetadata.AreEqual(wanted!.With(SchemaMetadata.VersionProperty, null), stored ?? new()),
+            _ => SchemaMetadata.AreEqual(wanted, stored),
+        };
+    }
+}
