@@ -1,0 +1,63 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Json;
+using Compat.Schemas.Formats;
+using Compat.Schemas.Json.Comparing;
+using Compat.Schemas.Json.Loading;
+using Compat.Schemas.Json.Validating;
+using Compat.Schemas.Json.Values;
+
+namespace Compat.Schemas.Json;
+
+/// <summary>A JSON Schema of draft 4, 6, 7, 2019-09 or 2020-12. Without <c>$schema</c> it is draft 7.</summary>
+public sealed class JsonSchema : ParsedSchema
+{
+    private readonly Subschema _root;
+    private string? _normalizedText;
+
+    private JsonSchema(Subschema root)
+    {
+        _root = root;
+        Text = root.Json.ToJson(JsonStyle.Stored);
+    }
+
+    /// <inheritdoc/>
+    public override SchemaType Type => SchemaType.Json;
+
+    /// <inheritdoc/>
+    public override string Text { get; }
+
+    /// <inheritdoc/>
+    public override string NormalizedText => _normalizedText ??= _root.Json.ToJson(JsonStyle.Normalized);
+
+    /// <inheritdoc/>
+    public override string? Name => _root.Json.StringAt("title");
+
+    /// <summary>Parses and checks a schema.</summary>
+    /// <exception cref="SchemaException">The schema is invalid, or exceeds a limit.</exception>
+    public static ParsedSchema Parse(SchemaSource source) =>
+        new JsonSchema(SchemaLoader.Load(JsonTree.From(SchemaJson.Parse(source.Text, allowTrailingText: !source.IsStrict)), source));
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<Incompatibility> ProblemsReading(ParsedSchema writer, Comparison comparison) => Report.Of(((JsonSchema)writer)._root, _root, comparison);
+
+    /// <inheritdoc/>
+    /// <remarks>The payload is not validated, so that a consumer can show what a producer has really sent.</remarks>
+    public override void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json)
+    {
+        if (payload.Length > SchemaLimits.MaxDecodedBytes)
+        {
+            throw new SchemaException($"The payload exceeds the limit of {SchemaLimits.MaxDecodedBytes} bytes.");
+        }
+
+        SchemaJson.Parse(payload, "The payload").WriteTo(json);
+    }
+
+    /// <inheritdoc/>
+    public override void Encode(JsonElement json, IBufferWriter<byte> payload, string? messageName = null)
+    {
+        JsonTree value = JsonTree.From(json);
+        Validator.Validate(_root, value);
+        payload.Write(Encoding.UTF8.GetBytes(value.ToJson(JsonStyle.AsWritten)));
+    }
+}

@@ -1,0 +1,220 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using Compat.Schemas.Formats;
+
+namespace Compat.Schemas.Json.Values;
+
+/// <summary>
+/// An immutable JSON value. Unlike <see cref="JsonElement"/>, it finds members and items in constant time, knows its path, and has an identity. Of two members
+/// with one name, the last one counts.
+/// </summary>
+internal sealed class JsonTree
+{
+    private readonly JsonTree[]? _items;
+    private readonly Dictionary<string, JsonTree>? _members;
+    private readonly int _index;
+    private int _hash;
+
+    private JsonTree(JsonElement element, JsonTree? parent, string? name, int index)
+    {
+        Kind = element.ValueKind;
+        Parent = parent;
+        Name = name!;
+        _index = index;
+        Depth = parent is null ? 0 : parent.Depth + 1;
+        if (Depth >= SchemaLimits.MaxDepth && Kind is JsonValueKind.Object or JsonValueKind.Array)
+        {
+            throw new SchemaException($"The value is nested deeper than the limit of {SchemaLimits.MaxDepth} levels.");
+        }
+
+        int count = 0;
+        switch (Kind)
+        {
+            case JsonValueKind.Object:
+                _members = [];
+                foreach (JsonProperty member in element.EnumerateObject())
+                {
+                    string key = member.Name;
+                    _members[key] = new JsonTree(member.Value, this, key, 0);
+                }
+
+                _items = new JsonTree[_members.Count];
+                _members.Values.CopyTo(_items, 0);
+                break;
+            case JsonValueKind.Array:
+                _items = new JsonTree[element.GetArrayLength()];
+                foreach (JsonElement item in element.EnumerateArray())
+                {
+                    _items[count] = new JsonTree(item, this, null, count);
+                    count++;
+                }
+
+                break;
+            case JsonValueKind.String:
+                Text = element.GetString()!;
+                break;
+            case JsonValueKind.Number:
+                Text = element.GetRawText();
+                Number = new JsonNumber(Text);
+                break;
+            default:
+                Text = Kind == JsonValueKind.True ? "true" : Kind == JsonValueKind.False ? "false" : "null";
+                break;
+        }
+    }
+
+    // A member's name as a value of its own, at the member's path.
+    private JsonTree(JsonTree member)
+    {
+        Kind = JsonValueKind.String;
+        Parent = member.Parent;
+        Name = Text = member.Name;
+        Depth = member.Depth;
+    }
+
+    public JsonValueKind Kind { get; }
+
+    public JsonTree? Parent { get; }
+
+    /// <summary>The name under which the parent has this value. Only members of objects have one.</summary>
+    public string Name { get; }
+
+    public int Depth { get; }
+
+    /// <summary>The content of a string, or another scalar as it was written.</summary>
+    public string Text { get; } = "";
+
+    public JsonNumber? Number { get; }
+
+    /// <summary>The items of an array, or the members of an object in their order.</summary>
+    public JsonTree[] Children => _items ?? [];
+
+    public bool IsObject => Kind == JsonValueKind.Object;
+
+    public bool IsArray => Kind == JsonValueKind.Array;
+
+    public bool IsString => Kind == JsonValueKind.String;
+
+    public bool IsBoolean => Kind is JsonValueKind.True or JsonValueKind.False;
+
+    public bool IsTrue => Kind == JsonValueKind.True;
+
+    public bool IsFalse => Kind == JsonValueKind.False;
+
+    /// <summary>The JSON pointer of this value, for a message.</summary>
+    public string Path => Parent is null ? "#"
+        : Parent.Path + "/" + (Parent.IsArray ? _index.ToString(CultureInfo.InvariantCulture) : SchemaJson.Printable(Name, 100).Replace("~", "~0").Replace("/", "~1"));
+
+    /// <summary>A hash code that agrees with <see cref="IsSameAs"/>.</summary>
+    public int Hash => _hash != 0 ? _hash : _hash = ComputeHash() | 1;
+
+    public JsonTree? this[string name] => _members is not null && _members.TryGetValue(name, out JsonTree? member) ? member : null;
+
+    /// <exception cref="SchemaException">The value exceeds a limit, or has a string that is not Unicode.</exception>
+    public static JsonTree From(JsonElement element)
+    {
+        try
+        {
+            return new JsonTree(element, null, null, 0);
+        }
+        catch (InvalidOperationException)
+        {
+            throw new SchemaException("The value has a string that is not valid Unicode, such as half of a surrogate pair.");
+        }
+    }
+
+    public JsonTree NameAsValue() => new(this);
+
+    /// <summary>The member's text, if it is a string.</summary>
+    public string? StringAt(string name) => this[name] is { IsString: true } member ? member.Text : null;
+
+    /// <summary>Equality as JSON Schema defines it: numbers by value, and members in any order.</summary>
+    public bool IsSameAs(JsonTree other)
+    {
+        if (Kind != other.Kind || Hash != other.Hash || Children.Length != other.Children.Length)
+        {
+            return false;
+        }
+
+        for (int i = 0; i < Children.Length; i++)
+        {
+            if ((IsArray ? other.Children[i] : other[Children[i].Name])?.IsSameAs(Children[i]) != true)
+            {
+                return false;
+            }
+        }
+
+        return Number is null ? Text == other.Text : Number.CompareTo(other.Number!) == 0;
+    }
+
+    /// <summary>The value as compact JSON.</summary>
+    public string ToJson(JsonStyle style) => Write(new StringBuilder(), style, int.MaxValue).ToString();
+
+    /// <summary>The beginning of the value, for a message.</summary>
+    public override string ToString() => SchemaJson.Printable(Write(new StringBuilder(), JsonStyle.AsWritten, 100).ToString(), 100);
+
+    private StringBuilder Write(StringBuilder json, JsonStyle style, int enough)
+    {
+        if (_items is null)
+        {
+            return IsString ? json.AppendJsonString(Text.AsSpan(0, Math.Min(Text.Length, enough)))
+                : json.Append(Number is null || style == JsonStyle.AsWritten ? Text : Number.ToString());
+        }
+
+        string[]? sorted = style == JsonStyle.Normalized && _members is not null ? [.. _members.Keys] : null;
+        sorted.AsSpan().Sort(string.CompareOrdinal);
+        json.Append(IsArray ? '[' : '{');
+        for (int i = 0; i < _items.Length && json.Length <= enough; i++)
+        {
+            JsonTree child = sorted is null ? _items[i] : _members![sorted[i]];
+            json.Append(i == 0 ? "" : ",");
+            child.Write(IsArray ? json : json.AppendJsonString(child.Name.AsSpan(0, Math.Min(child.Name.Length, enough))).Append(':'), style, enough);
+        }
+
+        return json.Append(IsArray ? ']' : '}');
+    }
+
+    private int ComputeHash()
+    {
+        int hash = Number?.Hash ?? Text.GetHashCode();
+        foreach (JsonTree child in Children)
+        {
+            hash = IsArray ? HashCode.Combine(hash, child.Hash) : hash + HashCode.Combine(child.Name.GetHashCode(), child.Hash);
+        }
+
+        return HashCode.Combine(hash, (int)Kind);
+    }
+}
+
+/// <summary>How a value is written.</summary>
+internal enum JsonStyle
+{
+    /// <summary>Numbers keep their spelling.</summary>
+    AsWritten,
+
+    /// <summary>Numbers are spelled as Confluent's registry stores them.</summary>
+    Stored,
+
+    /// <summary>Members are also sorted.</summary>
+    Normalized,
+}
+
+/// <summary>Compares values by their content.</summary>
+internal sealed class SameJson : IEqualityComparer<JsonTree>
+{
+    public static HashSet<JsonTree> SetOf(JsonTree[] values)
+    {
+        var set = new HashSet<JsonTree>(values.Length, new SameJson());
+        foreach (JsonTree value in values)
+        {
+            set.Add(value);
+        }
+
+        return set;
+    }
+
+    public bool Equals(JsonTree? x, JsonTree? y) => x!.IsSameAs(y!);
+
+    public int GetHashCode(JsonTree obj) => obj.Hash;
+}
