@@ -33,10 +33,13 @@ public static class CompatKafkaExtensions
         return builder.AddResource(kafka)
             .WithEndpoint(port: port, scheme: "tcp", name: CompatKafkaResource.KafkaEndpointName)
             .WithHttpEndpoint(name: CompatKafkaResource.HttpEndpointName)
+            .WithHttpEndpoint(name: CompatKafkaResource.SchemaRegistryEndpointName)
             .WithHttpHealthCheck("/health/ready", endpointName: CompatKafkaResource.HttpEndpointName)
             .WithEnvironment("KAFKA_LISTENERS", ReferenceExpression.Create($"PLAINTEXT://localhost:{kafka.KafkaEndpoint.Property(EndpointProperty.TargetPort)}"))
             .WithEnvironment("KAFKA_METRICS_HOST", "localhost")
             .WithEnvironment("KAFKA_METRICS_PORT", ReferenceExpression.Create($"{kafka.HttpEndpoint.Property(EndpointProperty.TargetPort)}"))
+            .WithEnvironment(
+                "KAFKA_SCHEMA_REGISTRY_LISTENERS", ReferenceExpression.Create($"http://localhost:{kafka.SchemaRegistryEndpoint.Property(EndpointProperty.TargetPort)}"))
             .WithArgs(context =>
             {
                 if (dataDirectory is null)

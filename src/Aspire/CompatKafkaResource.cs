@@ -11,12 +11,16 @@ public sealed class CompatKafkaResource(string name, string command, string work
 {
     internal const string KafkaEndpointName = "kafka";
     internal const string HttpEndpointName = "http";
+    internal const string SchemaRegistryEndpointName = "schema-registry";
 
     /// <summary>Where clients reach the broker.</summary>
     public EndpointReference KafkaEndpoint => new(this, KafkaEndpointName);
 
     /// <summary>Where <c>/health/ready</c> and <c>/metrics</c> are.</summary>
     public EndpointReference HttpEndpoint => new(this, HttpEndpointName);
+
+    /// <summary>The schema registry. Its URL is what serializers take as <c>schema.registry.url</c>.</summary>
+    public EndpointReference SchemaRegistryEndpoint => new(this, SchemaRegistryEndpointName);
 
     /// <inheritdoc/>
     public ReferenceExpression ConnectionStringExpression => ReferenceExpression.Create($"{KafkaEndpoint.Property(EndpointProperty.HostAndPort)}");

@@ -12,6 +12,7 @@ using Compat.Platform;
 using Compat.Platform.Settings;
 using Compat.Tools.Redrive;
 using Compat.Web;
+using Compat.Web.Registry.Hosting;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -145,6 +146,7 @@ internal static class BrokerProcess
             CreateRequestMeter = static () => new PrometheusMeter(),
             // A lambda, because a method group would load the assembly now.
             CreateHttpServer = static broker => MetricsSite.Create(broker),
+            CreateRegistry = static host => RegistrySite.Create(host),
             CreateDiscovery = static (options, dialer) => new ZooKeeperDiscovery(options, dialer),
             IsEphemeral = isEphemeral,
             NewClusterId = image.NewClusterId,

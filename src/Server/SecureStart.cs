@@ -83,7 +83,7 @@ internal sealed class SecureStart
     /// <exception cref="IOException">They cannot be kept.</exception>
     public async Task PrepareAsync(IReadOnlyList<BrokerConfig> configs)
     {
-        IEnumerable<ListenerEndpoint> endpoints = configs.SelectMany(config => config.Listeners.Listeners.Concat(config.Listeners.Advertised.Values));
+        IEnumerable<ListenerEndpoint> endpoints = configs.SelectMany(config => config.Listeners.Listeners.Concat(config.Listeners.Advertised.Values).Concat(config.Registry.Listeners));
         IEnumerable<string> told = endpoints.Where(endpoint => !endpoint.IsEveryAddress).Select(endpoint => endpoint.Host!);
         try
         {

@@ -13,9 +13,11 @@ public sealed class KafkaBroker
     private readonly TestKafka _kafka;
     private readonly BrokerConfig _config;
     private readonly Machine _machine;
+    private readonly RegistryEndpoint _registry;
     private readonly SemaphoreSlim _changing = new(1, 1);
     private volatile CancellationTokenSource _ending = new();
     private BrokerProcess? _process;
+    private string? _configuredRegistryUrl;
     private bool _isOver;
 
     internal KafkaBroker(TestKafka kafka, BrokerConfig config, IStorage device)
@@ -23,6 +25,7 @@ public sealed class KafkaBroker
         _kafka = kafka;
         _config = config;
         _machine = new Machine(device);
+        _registry = new RegistryEndpoint([this]);
         Faults = new KafkaFaults(kafka.Faults.List, kafka.Faults.Unfinished, Id);
     }
 
@@ -34,6 +37,10 @@ public sealed class KafkaBroker
 
     /// <summary>The address for a client's <c>bootstrap.servers</c>. A restart keeps it.</summary>
     public string Address { get; private set; } = "";
+
+    /// <summary>The URL of the schema registry on this broker alone. A restart keeps it.</summary>
+    /// <exception cref="BrokerStartException">The ASP.NET Core runtime is not installed.</exception>
+    public string SchemaRegistryUrl => _configuredRegistryUrl ?? _registry.Url;
 
     /// <summary>Whether its process runs, held or not.</summary>
     public bool IsRunning => _process is not null;
@@ -52,6 +59,12 @@ public sealed class KafkaBroker
 
     /// <summary>The broker itself if its process runs and is not held.</summary>
     internal Broker? Awake => _process is { IsPaused: false } process ? process.Broker : null;
+
+    /// <summary>Its process; null if none runs.</summary>
+    internal BrokerProcess? Process => _process;
+
+    /// <summary>The first URL of schema.registry.listeners; null if that is not set.</summary>
+    internal string? ConfiguredRegistryUrl => _configuredRegistryUrl;
 
     /// <summary>The machine that it runs on.</summary>
     internal Machine Machine => _machine;
@@ -79,7 +92,8 @@ public sealed class KafkaBroker
             process.Broker.WarnOfUnknownSettings();
         }
 
-        await process.Broker.StartAsync(given.Token);
+        await process.StartAsync(given.Token);
+        _configuredRegistryUrl = process.Broker.RegistryUrls is [var url, ..] ? url : null;
         Address = process.Broker.BootstrapServers;
         _process = process;
     }
@@ -140,6 +154,7 @@ public sealed class KafkaBroker
     internal async Task EndAsync(bool isForgotten)
     {
         await EndProcessAsync(process => isForgotten ? process.DropAsync() : process.StopAsync(isWholeCluster: true), isForGood: true);
+        _registry.Dispose();
         _machine.Dispose();
     }
 

@@ -15,6 +15,9 @@ public sealed class TestBroker : IAsyncDisposable
     /// <summary>The address for a client's <c>bootstrap.servers</c>. A restart keeps it.</summary>
     public string BootstrapServers => _kafka.BootstrapServers;
 
+    /// <inheritdoc cref="TestKafka.SchemaRegistryUrl"/>
+    public string SchemaRegistryUrl => _kafka.SchemaRegistryUrl;
+
     /// <summary>The id of the cluster.</summary>
     public string ClusterId => _kafka.ClusterId;
 

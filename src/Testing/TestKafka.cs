@@ -18,6 +18,7 @@ public sealed partial class TestKafka : IAsyncDisposable
     private const int LeastThreads = 256;
 
     private readonly TestKafkaOptions _options;
+    private readonly RegistryEndpoint _registry;
 
     private TestKafka(TestKafkaOptions options)
     {
@@ -25,6 +26,7 @@ public sealed partial class TestKafka : IAsyncDisposable
         Clock = new KafkaClock(options.Time ?? HostMachine.Time);
         IReadOnlyList<BrokerConfig> configs = ClusterConfigs.Create(options);
         Brokers = [.. configs.Select(config => new KafkaBroker(this, config, ClusterConfigs.StorageOf(options, Clock)))];
+        _registry = new RegistryEndpoint(Brokers);
         DefaultPartitions = configs[0].Topics.DefaultPartitions;
         Client = new ClusterClient(this);
         Loggers = options.Log is { } write ? new LineLoggers(write, Clock) : options.Loggers;
@@ -32,6 +34,13 @@ public sealed partial class TestKafka : IAsyncDisposable
 
     /// <summary>The addresses for a client's <c>bootstrap.servers</c>. They stay the same for as long as it exists.</summary>
     public string BootstrapServers => string.Join(',', Brokers.Select(broker => broker.Address));
+
+    /// <summary>
+    /// The URL for a client's <c>schema.registry.url</c>. It leads to any running broker, and it stays the same through restarts. The port is opened
+    /// when this is first read. If the test sets <c>schema.registry.listeners</c>, it is the first broker's first listener instead.
+    /// </summary>
+    /// <exception cref="BrokerStartException">The ASP.NET Core runtime is not installed.</exception>
+    public string SchemaRegistryUrl => Brokers[0].ConfiguredRegistryUrl ?? _registry.Url;
 
     /// <summary>The id of the cluster.</summary>
     public string ClusterId { get; private set; } = "";
@@ -118,6 +127,7 @@ public sealed partial class TestKafka : IAsyncDisposable
     /// <exception cref="InvalidOperationException">The test called <see cref="KafkaFaults.On"/> without an action, so it ran without that fault.</exception>
     public async ValueTask DisposeAsync()
     {
+        _registry.Dispose();
         await Client.DisposeAsync();
         await Task.WhenAll(Brokers.Select(broker => broker.EndAsync(isForgotten: _options.DataDirectory is null)));
         Faults.Unfinished.ThrowIfAny();

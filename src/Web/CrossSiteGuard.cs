@@ -1,4 +1,5 @@
 using System.Net;
+using Compat.Brokers.Configuration;
 using Microsoft.AspNetCore.Http;
 
 namespace Compat.Web;
@@ -12,6 +13,26 @@ internal sealed class CrossSiteGuard(IReadOnlyCollection<string?> configuredHost
 {
     /// <summary>Domains that public DNS does not delegate: those of this machine, of container runtimes and of Kubernetes.</summary>
     private static readonly string[] PrivateDomains = [".localhost", ".localdomain", ".internal", ".svc", ".cluster.local"];
+
+    /// <summary>The guard for a broker's host names.</summary>
+    public static CrossSiteGuard For(BrokerConfig config) =>
+        new([config.Metrics.Host, .. config.Listeners.Listeners.Concat(config.Listeners.Advertised.Values).Concat(config.Registry.Listeners).Select(listener => listener.Host)]);
+
+    /// <summary>
+    /// A check for services whose clients use any host name and content type. Browsers send Origin with every request that can change something, and
+    /// programs send none. Returns the origin if it is refused.
+    /// </summary>
+    public string? FindForeignOrigin(HttpRequest request)
+    {
+        if ((string?)request.Headers.Origin is not { } origin)
+        {
+            return null;
+        }
+
+        // A UI's own server may pass the browser's request on with another Host.
+        bool isSameOrigin = origin.Equals($"{request.Scheme}://{request.Headers.Host}", StringComparison.OrdinalIgnoreCase) || request.Headers["Sec-Fetch-Site"] == "same-origin";
+        return isSameOrigin && origin.Split("://") is [_, var authority] && IsOwn(authority) ? null : origin;
+    }
 
     /// <summary>Checks a request that may change something. Returns null if it is allowed.</summary>
     public (int Status, string Reason)? FindRefusal(HttpRequest request)

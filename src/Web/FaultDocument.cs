@@ -8,6 +8,7 @@ namespace Compat.Web;
 internal static class FaultDocument
 {
     private const string Effects = "answer, delayMs, drop, close, loseAnswer, cutAnswer or hold";
+    private const string RegistryApiName = "SchemaRegistry";
 
     /// <summary>Reads a fault.</summary>
     /// <exception cref="FormatException">The document is not a fault; the message is one line for the user.</exception>
@@ -15,14 +16,18 @@ internal static class FaultDocument
     {
         using JsonDocument document = Parse(json);
         JsonElement root = document.RootElement.ValueKind == JsonValueKind.Object ? document.RootElement : throw new FormatException("a fault is a JSON object");
+        bool isForRegistry = ReadIsForRegistry(root);
         var fault = new Fault
         {
+            IsForRegistry = isForRegistry,
+            Subject = Text(root, "subject"),
+            Status = !isForRegistry ? 0 : Number(root, "answer", 400) is null or <= 599 ? Number(root, "answer", 400) ?? 0 : throw new FormatException("answer is an HTTP status from 400 to 599"),
             Effect = ReadEffect(root),
-            Api = Text(root, "api") is { } api ? ParseApi(api) : null,
+            Api = !isForRegistry && Text(root, "api") is { } api ? ParseApi(api) : null,
             Topic = Text(root, "topic"),
             Partitions = Numbers(root, "partitions"),
             ClientId = Text(root, "client"),
-            Error = Text(root, "answer") is { } error ? ParseError(error) : ErrorCode.None,
+            Error = !isForRegistry && Text(root, "answer") is { } error ? ParseError(error) : ErrorCode.None,
             Delay = TimeSpan.FromMilliseconds(Number(root, "delayMs", 0) ?? 0),
             AnswerBytes = Number(root, "cutAnswer", 0) ?? 0,
             After = Number(root, "after", 0) ?? 0,
@@ -40,11 +45,8 @@ internal static class FaultDocument
     {
         writer.WriteStartObject();
         writer.WriteNumber("id", id);
-        if (fault.Api is { } api)
-        {
-            writer.WriteString("api", api.ToString());
-        }
-
+        WriteText(writer, "api", fault.IsForRegistry ? RegistryApiName : fault.Api?.ToString());
+        WriteText(writer, "subject", fault.Subject);
         WriteText(writer, "topic", fault.Topic);
         WritePartitions(writer, fault.Partitions);
         WriteText(writer, "client", fault.ClientId);
@@ -106,6 +108,9 @@ internal static class FaultDocument
     {
         switch (fault.Effect)
         {
+            case FaultEffect.Answer when fault.IsForRegistry:
+                writer.WriteNumber("answer", fault.Status);
+                break;
             case FaultEffect.Answer:
                 writer.WriteString("answer", fault.Error.KafkaName());
                 break;
@@ -121,6 +126,14 @@ internal static class FaultDocument
         }
     }
 
+    private static bool ReadIsForRegistry(JsonElement fault)
+    {
+        bool isForRegistry = Text(fault, "api") == RegistryApiName;
+        return (isForRegistry ? Text(fault, "topic") ?? Text(fault, "client") : Text(fault, "subject")) is null
+            ? isForRegistry
+            : throw new FormatException($"the api {RegistryApiName} takes a subject, and the others take a topic and a client");
+    }
+
     /// <summary>Finds the one member that names an effect, and refuses unknown members.</summary>
     private static FaultEffect ReadEffect(JsonElement fault)
     {
@@ -129,7 +142,7 @@ internal static class FaultDocument
         {
             FaultEffect? effect = member.Name switch
             {
-                "api" or "topic" or "partitions" or "client" or "after" or "times" or "probability" or "seed" => null,
+                "api" or "subject" or "topic" or "partitions" or "client" or "after" or "times" or "probability" or "seed" => null,
                 "answer" => FaultEffect.Answer,
                 "delayMs" => FaultEffect.Delay,
                 "cutAnswer" => FaultEffect.CutAnswer,

@@ -31,8 +31,7 @@ public static class MetricsSite
             routes.Add(new(FaultResource.Root, new FaultResource(broker.Faults!).AnswerAsync) { IsResource = true });
         }
 
-        var guard = new CrossSiteGuard([config.Metrics.Host, .. config.Listeners.Listeners.Concat(config.Listeners.Advertised.Values).Select(listener => listener.Host)]);
-        return new WebServer(new Router(routes, guard, broker.Options.Time, broker.Options.Loggers.CreateLogger<Router>()));
+        return new WebServer(new Router(routes, CrossSiteGuard.For(config), broker.Options.Time, broker.Options.Loggers.CreateLogger<Router>()));
     }
 
     private static Task WriteMetricsAsync(HttpContext context, Monitoring monitoring)

@@ -2,6 +2,8 @@ using System.Net;
 using System.Threading.Channels;
 using Compat.Brokers.Http;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
@@ -11,31 +13,28 @@ namespace Compat.Web;
 /// <summary>Kestrel without a host or sockets. This class is also its transport: Kestrel "accepts" the connections that the broker passes in.</summary>
 internal sealed class WebServer : IHttpServer, IConnectionListenerFactory
 {
-    /// <summary>The limit for the request line, and for all headers together.</summary>
-    private const int MaxHeadBytes = 8 * 1024;
-
-    /// <summary>Kestrel reads and discards this much of a refused body. Closing earlier would reset the connection before the client has read the response.</summary>
-    private const int MaxDiscardedBytes = 1024 * 1024;
-
     // The port's connection limit bounds it.
     private readonly Channel<ConnectionContext> _accepted = Channel.CreateUnbounded<ConnectionContext>();
     private readonly KestrelServer _kestrel;
     private readonly Task _started;
 
-    public WebServer(Router router)
+    /// <param name="application">Answers the requests.</param>
+    /// <param name="maxHeadBytes">The limit for the request line, and for all headers together.</param>
+    /// <param name="maxDiscardedBytes">Kestrel reads this much of a refused body. Closing earlier would reset the connection before the client has read the response.</param>
+    public WebServer(IHttpApplication<HttpContext> application, int maxHeadBytes = 8 * 1024, int maxDiscardedBytes = 1024 * 1024)
     {
         var options = new KestrelServerOptions
         {
             AddServerHeader = false,
-            Limits = { MaxRequestLineSize = MaxHeadBytes, MaxRequestHeadersTotalSize = MaxHeadBytes, MaxRequestBodySize = MaxDiscardedBytes },
+            Limits = { MaxRequestLineSize = maxHeadBytes, MaxRequestHeadersTotalSize = maxHeadBytes, MaxRequestBodySize = maxDiscardedBytes },
         };
 
         // Kestrel needs an endpoint to call BindAsync. No socket is bound to it.
         options.Listen(IPAddress.Loopback, 0, endpoint => endpoint.Protocols = HttpProtocols.Http1);
 
-        // The router logs failed routes. Kestrel would add a line for each bad client and each late timer.
+        // The application logs failed routes. Kestrel would add a line for each bad client and each late timer.
         _kestrel = new KestrelServer(Options.Create(options), this, NullLoggerFactory.Instance);
-        _started = _kestrel.StartAsync(router, CancellationToken.None);
+        _started = _kestrel.StartAsync(application, CancellationToken.None);
     }
 
     /// <inheritdoc/>

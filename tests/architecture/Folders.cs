@@ -25,7 +25,7 @@ internal static class Folders
         ["Producing"] = ["Transport", "Cluster", "Requests"],
         ["Sharing"] = ["Platform", "Configuration", "Cluster", "Requests", "Fetching"],
         ["Views"] = ["Sharing"],
-        ["Handlers"] = ["Platform", "Configuration", "Transport", "Security", "Cluster", "Requests", "Quotas", "Telemetry", "Fetching", "Producing", "Sharing"],
+        ["Handlers"] = ["Platform", "Configuration", "Transport", "Security", "Http", "Cluster", "Requests", "Quotas", "Telemetry", "Fetching", "Producing", "Sharing"],
         ["Metrics"] = ["Platform", "Configuration", "Transport", "Views", "Health", "Requests", "Quotas", "Telemetry", "Fetching", "Producing"],
         ["Hosting"] =
         [

@@ -28,6 +28,8 @@ public class CompatKafkaTests
         Assert.Equal(0, stored.Offset.Value);
         using IAdminClient admin = new DependentAdminClientBuilder(producer.Handle).Build();
         Assert.Equal(3, admin.GetMetadata("orders", Eventually.Patience).Topics.Single().Partitions.Count);
+        using var http = new HttpClient();
+        Assert.Equal("[]", await http.GetStringAsync($"{kafka.SchemaRegistryEndpoint.Url}/subjects", TestContext.Current.CancellationToken));
     }
 
     [Fact]

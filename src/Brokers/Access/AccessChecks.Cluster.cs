@@ -28,9 +28,11 @@ internal sealed partial class AccessChecks
             : new(request.AddErrors(new() { ErrorCode = OfCluster, ErrorMessage = OfCluster.Message() }, OfCluster, OfCluster.Message())));
 
         // Brokers tell their addresses to any client, as Metadata does. Controllers do not. A broker's clients need Describe.
+        // A forwarded registry request names its user, so only brokers may send it.
         Add<DescribeClusterRequest, DescribeClusterResponse>(async (request, rights, handler) =>
         {
-            if (isController ? !rights.MayToCluster(AclOperation.Alter) : request.IncludeClients && !rights.MayToCluster(AclOperation.Describe))
+            if ((isController ? !rights.MayToCluster(AclOperation.Alter) : request.IncludeClients && !rights.MayToCluster(AclOperation.Describe))
+                || (request.RegistryRequests.Count > 0 && !rights.MayToCluster(AclOperation.ClusterAction)))
             {
                 return await Deny(request, rights, OfCluster);
             }

@@ -21,6 +21,15 @@ public sealed class Fault
     /// <summary>The API of the requests it hits; null for any.</summary>
     public ApiKey? Api { get; init; }
 
+    /// <summary>Whether it hits requests to the schema registry instead of Kafka's requests.</summary>
+    public bool IsForRegistry { get; init; }
+
+    /// <summary>A subject that the registry requests name; null for any, and for requests that name none.</summary>
+    public string? Subject { get; init; }
+
+    /// <summary>The HTTP status of <see cref="FaultEffect.Answer"/> in the schema registry.</summary>
+    public int Status { get; init; }
+
     /// <summary>A topic that the requests name; null for any, and for requests that name none.</summary>
     public string? Topic { get; init; }
 
@@ -79,7 +88,7 @@ public sealed class Fault
     internal bool IsOver => Hits >= Times && (Effect != FaultEffect.Hold || _released.Task.IsCompleted);
 
     /// <summary>Completes when requests that it holds, and all that come later, may go on.</summary>
-    internal Task Released => _released.Task;
+    public Task Released => _released.Task;
 
     /// <summary>Hits only a share of the requests, and the same ones whenever the seed and the requests are the same.</summary>
     public void HitByChance(double probability, int seed)
@@ -120,7 +129,7 @@ public sealed class Fault
     public void Release() => _released.TrySetResult();
 
     /// <summary>Counts a request that it is about, and says whether it hits it.</summary>
-    internal bool TryHit()
+    public bool TryHit()
     {
         TaskCompletionSource hit;
         lock (_lock)

@@ -30,7 +30,7 @@ internal sealed class FaultInterceptor(
         object? request = null;
         foreach (Fault fault in faults.All)
         {
-            if ((fault.Api ?? header.Key) != header.Key || (fault.Broker ?? broker) != broker || (fault.ClientId is not null && fault.ClientId != header.ClientId))
+            if (fault.IsForRegistry || (fault.Api ?? header.Key) != header.Key || (fault.Broker ?? broker) != broker || (fault.ClientId is not null && fault.ClientId != header.ClientId))
             {
                 continue;
             }

@@ -20,7 +20,7 @@ public sealed class FaultList
     /// <exception cref="InvalidOperationException">There are too many.</exception>
     public void Add(Fault fault)
     {
-        if (fault.Effect == FaultEffect.Answer && !ErrorAnswers.Exist(fault.Api))
+        if (fault.Effect == FaultEffect.Answer && !fault.IsForRegistry && !ErrorAnswers.Exist(fault.Api))
         {
             throw new ArgumentException($"an answer with an error is possible for these APIs: {string.Join(", ", ErrorAnswers.Apis)}");
         }

@@ -1,4 +1,5 @@
 using Compat.Brokers.Cluster;
+using Compat.Brokers.Http;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Replication.Metadata;
@@ -11,9 +12,9 @@ namespace Compat.Brokers.Handlers;
 /// <summary>
 /// DescribeCluster: the cluster's id, the node to send what is the controller's, and the brokers where this client can
 /// reach them. From v1 on a client can ask for controllers, which listeners for clients do not answer (KIP-919); from v2 on
-/// also for brokers that are fenced (KIP-1073). A tagged field of our own asks for this broker's clients.
+/// also for brokers that are fenced (KIP-1073). Tagged fields of our own ask for this broker's clients, or carry a request to its schema registry.
 /// </summary>
-internal sealed class DescribeClusterHandler(ClusterView cluster, Func<IEnumerable<Connection>> connections)
+internal sealed class DescribeClusterHandler(ClusterView cluster, Func<IEnumerable<Connection>> connections, Func<ConnectionInfo, IRegistryServer?> openRegistry)
     : ApiHandler<DescribeClusterRequest, DescribeClusterResponse>(DescribeClusterRequest.UpToV2)
 {
     private const int MaxClients = 10_000;
@@ -22,7 +23,12 @@ internal sealed class DescribeClusterHandler(ClusterView cluster, Func<IEnumerab
     private const sbyte Controllers = 2;
 
     public override ValueTask<DescribeClusterResponse?> HandleAsync(DescribeClusterRequest request, RequestContext context) =>
-        new(request.EndpointType == Brokers ? Describe(request, context) : Refuse(request.EndpointType));
+        request.RegistryRequests is [var forwarded]
+            ? new(AnswerRegistryAsync(forwarded, context))
+            : new(request.EndpointType == Brokers ? Describe(request, context) : Refuse(request.EndpointType));
+
+    /// <summary>A broker forwards the registry requests of all its clients over one connection, and they have no order.</summary>
+    internal override bool MayRunBeside(RequestKind earlier) => earlier is DescribeClusterHandler;
 
     /// <summary>The error for a request that asks for another type of endpoint than this listener's.</summary>
     internal static DescribeClusterResponse Refuse(sbyte type) => type switch
@@ -53,6 +59,20 @@ internal sealed class DescribeClusterHandler(ClusterView cluster, Func<IEnumerab
         ErrorCode = ErrorCode.MismatchedEndpointType,
         ErrorMessage = $"The request was sent to an endpoint of type {actual}, but we wanted an endpoint of type {wanted}",
     };
+
+    private async Task<DescribeClusterResponse?> AnswerRegistryAsync(DescribeClusterRequest.RegistryRequest request, RequestContext context)
+    {
+        if (request.ClientAddress.Length is not (4 or 16))
+        {
+            return new DescribeClusterResponse { ErrorCode = ErrorCode.InvalidRequest };
+        }
+
+        // A replay or a large schema must not occupy the thread that receives other clients' requests.
+        await Task.Yield();
+        return openRegistry(context.Connection) is { } registry
+            ? new DescribeClusterResponse { RegistryResponses = [await registry.AnswerForwardedAsync(request, context.ConnectionClosed)] }
+            : new DescribeClusterResponse { ErrorCode = ErrorCode.NotLeaderOrFollower };
+    }
 
     private DescribeClusterResponse Describe(DescribeClusterRequest request, RequestContext context)
     {

@@ -61,7 +61,8 @@ internal sealed record BoundListener(ListenerEndpoint Endpoint, IReadOnlyList<IC
     private static BrokerStartException CannotListen(SocketException e, ListenerEndpoint endpoint) =>
         new($"listeners: cannot listen on {endpoint}: {Explain(e, endpoint)}", e);
 
-    private static string Explain(SocketException e, ListenerEndpoint endpoint) => e.SocketErrorCode switch
+    /// <summary>Why an address cannot be bound, in words for the user.</summary>
+    public static string Explain(SocketException e, ListenerEndpoint endpoint) => e.SocketErrorCode switch
     {
         SocketError.AddressAlreadyInUse => $"port {endpoint.Port} is in use",
         // Hyper-V, and with it Docker Desktop and WSL 2, takes whole ranges of ports at each start of the machine.

@@ -31,7 +31,6 @@ public sealed partial class Broker : IAsyncDisposable
     private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan HandOverPatience = TimeSpan.FromSeconds(5);
 
-    private readonly FaultList? _faults;
     private readonly ILogger _logger;
     private BrokerOptions _options;
     private IClusterDiscovery? _discovery;
@@ -44,14 +43,14 @@ public sealed partial class Broker : IAsyncDisposable
     private ConnectionServer? _controllerServer;
     private Monitoring? _monitoring;
     private HttpPort? _http;
+    private RegistryPorts? _registry;
     private StartProgress? _progress;
     private CancellationTokenSource? _starting;
 
     /// <summary>Makes a broker that does nothing before it is started.</summary>
     public Broker(BrokerOptions options)
     {
-        _options = options;
-        _faults = options.Faults ?? (options.Config.Metrics.TakesFaults ? new FaultList() : null);
+        _options = options is { Faults: null, Config.Metrics.TakesFaults: true } ? options with { Faults = new FaultList() } : options;
         _logger = options.Loggers.CreateLogger<Broker>();
     }
 
@@ -70,11 +69,14 @@ public sealed partial class Broker : IAsyncDisposable
     /// <summary>The port of /metrics, /health/live and /health/ready; null when metrics.port is not set, or before the start.</summary>
     public int? MetricsPort => _http?.Port;
 
+    /// <summary>The URLs of the schema registry; empty if it is off, or before the start.</summary>
+    public IReadOnlyList<string> RegistryUrls => _registry?.Urls ?? [];
+
     /// <summary>The metrics and health checks; null when metrics.port is not set, or before the start.</summary>
     public Monitoring? Monitoring => _monitoring;
 
     /// <summary>The injected faults; null unless a test or faults.enable asks for them.</summary>
-    public FaultList? Faults => _faults;
+    public FaultList? Faults => _options.Faults;
 
     /// <summary>The options it was created with.</summary>
     public BrokerOptions Options => _options;
@@ -115,6 +117,12 @@ public sealed partial class Broker : IAsyncDisposable
                 StartMonitoring(Config.Metrics.Host, port);
             }
 
+            if (Config.Registry.Listeners.Count > 0 && _options.CreateRegistry is not null)
+            {
+                _registry = new RegistryPorts(_options, _logger);
+                _registry.Bind();
+            }
+
             IChannelDialer dialer = _discovery ?? _network.Dialer;
             _parts = new BrokerParts(_options, dialer, _listeners, _controllerListeners);
             _progress = new StartProgress(_parts, dialer, _options.Loggers.CreateLogger<StartProgress>());
@@ -127,6 +135,7 @@ public sealed partial class Broker : IAsyncDisposable
             // Beside the start: they need the parts, but not that these have started.
             Task<ApiHandlers> handlers = Task.Run(() => ApiHandlerList.Create(parts), CancellationToken.None);
             await parts.StartAsync(cancellationToken);
+            _registry?.Listen(parts);
             Serve(parts, await handlers);
             _discovery?.OnReady();
         }
@@ -208,6 +217,7 @@ public sealed partial class Broker : IAsyncDisposable
             socket.Dispose();
         }
 
+        await (Interlocked.Exchange(ref _registry, null)?.StopAsync() ?? Task.CompletedTask);
         if (Interlocked.Exchange(ref _http, null) is HttpPort http)
         {
             await http.DisposeAsync();
@@ -262,14 +272,14 @@ public sealed partial class Broker : IAsyncDisposable
 
     private IRequestInterceptor? InterceptorOf(BrokerParts parts)
     {
-        if (_faults is null)
+        if (Faults is not { } faults)
         {
             return null;
         }
 
         Func<Uuid, string?> topicOf = id => parts.Image.Topics.TryGet(id, out TopicImage? topic) ? topic.Name : null;
         var sessions = new SessionPartitions(parts.Requests.FetchSessions, parts.Sharing.Support.Sessions, topicOf);
-        return _options.Intercept(new FaultInterceptor(_faults, Config.Node.NodeId, topicOf, sessions.Of, _options.Time));
+        return _options.Intercept(new FaultInterceptor(faults, Config.Node.NodeId, topicOf, sessions.Of, _options.Time));
     }
 
     private ConnectionServer Serve(

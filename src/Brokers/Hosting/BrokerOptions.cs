@@ -42,6 +42,9 @@ public sealed record BrokerOptions
     /// <summary>Creates the server of metrics.port, at the first request. A broker with that port does not start without it.</summary>
     public Func<Broker, IHttpServer>? CreateHttpServer { get; init; }
 
+    /// <summary>Creates the schema registry, at its first request. Without it, the broker has none.</summary>
+    public Func<RegistryHost, IRegistryServer>? CreateRegistry { get; init; }
+
     /// <summary>The cluster id if neither cluster.id nor a data directory has one; null for a random id.</summary>
     public string? NewClusterId { get; init; }
 

@@ -47,6 +47,7 @@ internal sealed class BrokerParts : IAsyncDisposable
         Coordination = new CoordinationModule(_node, Storage, Metadata, Lifecycle, Lookup);
         Views = new ViewModule(_node, Metadata, Replication, Requests, Coordination);
         Sharing = new SharingModule(_node, Metadata, Requests, Coordination);
+        Registry = new RegistryHost(_node, this);
 
         Partitions.AddListener(Replication.Directories);
         Partitions.AddListener(Coordinators);
@@ -80,6 +81,8 @@ internal sealed class BrokerParts : IAsyncDisposable
     public ViewModule Views { get; }
 
     public SharingModule Sharing { get; }
+
+    public RegistryHost Registry { get; }
 
     /// <summary>What protects the listeners; null if all are PLAINTEXT.</summary>
     public SecurityModule? Security => _node.Security;
@@ -129,6 +132,7 @@ internal sealed class BrokerParts : IAsyncDisposable
     {
         try
         {
+            await Registry.StopAsync();
             await Views.StopAsync();
             await Sharing.StopAsync();
             await Coordination.StopAsync();

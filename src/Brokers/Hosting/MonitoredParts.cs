@@ -1,5 +1,6 @@
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Health;
+using Compat.Brokers.Http;
 using Compat.Brokers.Metrics;
 using Compat.Brokers.Quotas;
 using Compat.Brokers.Transport;
@@ -34,6 +35,7 @@ internal static class MonitoredParts
         (writer, cluster) => GroupMetrics.WriteCounts(writer, cluster.Groups, parts.Groups.Metrics),
         (writer, _) => GroupMetrics.WriteDeadLetters(writer, parts.Sharing.DeadLetters.Written, parts.Sharing.DeadLetters.Failures),
         (writer, cluster) => TransactionMetrics.Write(writer, cluster, parts.Transactions, parts.Coordination.Markers, parts.Coordination.TransactionGate.Counts),
+        (writer, _) => WriteRegistry(writer, parts.Registry.Server),
     ];
 
     /// <summary>The checks of /health/ready. If all pass, a produce, a fetch and a group join succeed.</summary>
@@ -51,5 +53,16 @@ internal static class MonitoredParts
             .. isBroker ? [new("listeners", cancellation => ListenersCheck.RunAsync(listeners, isBroker, cancellation))] : Array.Empty<HealthCheck>(),
             new("groups", _ => new(parts.Groups.IsLoaded ? null : "the group coordinator is loading")),
         ];
+    }
+
+    private static void WriteRegistry(MetricWriter writer, IRegistryServer? registry)
+    {
+        if (registry is not null)
+        {
+            writer.Counter("kafka_schema_registry_responses_total", "HTTP responses of the schema registry, by class of status.");
+            writer.Sample("status", "2xx", registry.CountResponses(2));
+            writer.Sample("status", "4xx", registry.CountResponses(4));
+            writer.Sample("status", "5xx", registry.CountResponses(5));
+        }
     }
 }

@@ -15,8 +15,9 @@ internal static class StartLine
         string listeners = string.Join(", ", broker.Listeners.Concat(broker.ControllerListeners));
         string data = string.Join(", ", broker.Config.Storage.LogDirs);
         string monitoring = broker.MetricsPort is { } port ? string.Create(CultureInfo.InvariantCulture, $"; metrics and health on port {port}") : string.Empty;
+        string registry = broker.RegistryUrls.Count > 0 ? $"; schema registry on {string.Join(", ", broker.RegistryUrls)}" : string.Empty;
         string startMs = age.TotalMilliseconds.ToString("F0", CultureInfo.InvariantCulture);
-        return $"compat {Version} is ready on {listeners} after {startMs} ms{monitoring}; cluster {broker.ClusterId}{RolesOf(broker)}, data in {data}; "
+        return $"compat {Version} is ready on {listeners} after {startMs} ms{monitoring}{registry}; cluster {broker.ClusterId}{RolesOf(broker)}, data in {data}; "
             + DurabilityPromise.Of(broker.Parts.Config.Current.Topics.Log);
     }
 

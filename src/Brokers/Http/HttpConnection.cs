@@ -7,8 +7,9 @@ namespace Compat.Brokers.Http;
 /// <summary>An accepted channel as a pair of pipes. A pending read of a pipe can be cancelled, which an HTTP server needs for its timeouts.</summary>
 public sealed class HttpConnection : IDuplexPipe
 {
-    private readonly Pipe _requests = new(new PipeOptions(useSynchronizationContext: false));
-    private readonly Pipe _responses = new(new PipeOptions(useSynchronizationContext: false));
+    // Readers continue on the writer's thread, which saves two thread switches for each request.
+    private readonly Pipe _requests = new(new PipeOptions(readerScheduler: PipeScheduler.Inline, useSynchronizationContext: false));
+    private readonly Pipe _responses = new(new PipeOptions(readerScheduler: PipeScheduler.Inline, useSynchronizationContext: false));
     private readonly CancellationTokenSource _aborted = new();
     private readonly IByteChannel _channel;
     private volatile bool _isBusy;
@@ -26,6 +27,12 @@ public sealed class HttpConnection : IDuplexPipe
 
     /// <summary>Whether the listener encrypts the connection. The pipes carry plain text either way.</summary>
     public bool IsTls { get; internal init; }
+
+    /// <summary>The user of the client's certificate; anonymous without one.</summary>
+    public Principal Principal { get; private set; } = Principal.Anonymous;
+
+    /// <summary>Completes when the client has stopped sending.</summary>
+    public Task Ended { get; private set; } = Task.CompletedTask;
 
     /// <summary>Cancelled when the connection fails or is aborted. A client that only closes its sending side still gets its responses.</summary>
     public CancellationToken Aborted => _aborted.Token;
@@ -51,12 +58,14 @@ public sealed class HttpConnection : IDuplexPipe
     internal async Task RunAsync(Func<HttpConnection, Task> serve, TimeSpan timeout, TimeProvider time)
     {
         using ITimer deadline = time.CreateTimer(_ => Abort(), null, timeout, Timeout.InfiniteTimeSpan);
-        if (await _channel.AuthenticateAsync() is null)
+        if (await _channel.AuthenticateAsync() is not { } principal)
         {
             return;
         }
 
-        (Task receiving, Task sending) = (ReceiveAsync(), SendAsync());
+        Principal = principal;
+        Ended = ReceiveAsync();
+        Task sending = SendAsync();
         try
         {
             // A probe that only checks whether the port is open does not start the server.
@@ -73,7 +82,7 @@ public sealed class HttpConnection : IDuplexPipe
             await Output.CompleteAsync();
             await sending;
             Abort();
-            await receiving;
+            await Ended;
         }
     }
 

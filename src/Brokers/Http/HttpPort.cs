@@ -10,9 +10,9 @@ namespace Compat.Brokers.Http;
 /// <summary>
 /// Accepts HTTP connections and passes them to a server. It creates the server at the first request, because Kestrel takes several megabytes and a thread.
 /// </summary>
-internal sealed partial class HttpPort(Func<IHttpServer> createServer, TimeProvider time, ILogger logger) : IAsyncDisposable
+internal sealed partial class HttpPort(Func<IHttpServer?> createServer, TimeProvider time, ILogger logger) : IAsyncDisposable
 {
-    /// <summary>The most open connections. The oldest one that is not busy is closed for a new one, so silent clients cannot block the port.</summary>
+    /// <summary>The default of <see cref="ConnectionLimit"/>.</summary>
     internal const int MaxConnections = 80;
 
     private static readonly TimeSpan ClientTimeout = TimeSpan.FromSeconds(30);
@@ -25,7 +25,13 @@ internal sealed partial class HttpPort(Func<IHttpServer> createServer, TimeProvi
     private bool _isStopped;
 
     /// <summary>Encrypts the connections; null for plain HTTP.</summary>
-    public IListenerSecurity? Security { get; init; }
+    public IListenerSecurity? Security { get; set; }
+
+    /// <summary>The most open connections. The oldest one that is not busy is closed for a new one, so silent clients cannot block the port.</summary>
+    public int ConnectionLimit { get; init; } = MaxConnections;
+
+    /// <summary>Whether the server is disposed with this port. Several ports may share a server.</summary>
+    public bool OwnsServer { get; init; } = true;
 
     /// <summary>The bound port.</summary>
     public int Port => _sockets[0].EndPoint.Port;
@@ -34,8 +40,22 @@ internal sealed partial class HttpPort(Func<IHttpServer> createServer, TimeProvi
     /// <exception cref="SocketException">The port is in use, or this machine has none of the addresses.</exception>
     public void Listen(IReadOnlyList<IPAddress> addresses, int port)
     {
-        var options = new SocketOptions(ReceiveBufferBytes: -1, SendBufferBytes: -1, MaxConnections);
+        Bind(addresses, port);
+        Listen();
+    }
+
+    /// <summary>Takes the port. Clients are refused until <see cref="Listen()"/>.</summary>
+    /// <exception cref="SocketException">The port is in use, or this machine has none of the addresses.</exception>
+    public void Bind(IReadOnlyList<IPAddress> addresses, int port)
+    {
+        var options = new SocketOptions(ReceiveBufferBytes: -1, SendBufferBytes: -1, ConnectionLimit);
         _sockets = SharedPort.Bind(addresses, port, endPoint => SocketChannelListener.Bind(endPoint, options), socket => socket.EndPoint.Port);
+    }
+
+    /// <summary>Starts to listen on the bound port.</summary>
+    /// <exception cref="SocketException">Another process listens there.</exception>
+    public void Listen()
+    {
         _sockets.ForEach(socket => socket.Listen());
         _accepting = Task.WhenAll(_sockets.ConvertAll(socket => Task.Run(() => AcceptAsync(socket))));
     }
@@ -51,7 +71,7 @@ internal sealed partial class HttpPort(Func<IHttpServer> createServer, TimeProvi
             Array.ForEach([.. _connections], connection => connection.Abort());
         }
 
-        await (_server?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await (OwnsServer && _server is not null ? _server.DisposeAsync() : ValueTask.CompletedTask);
     }
 
     private async Task AcceptAsync(SocketChannelListener socket)
@@ -70,7 +90,8 @@ internal sealed partial class HttpPort(Func<IHttpServer> createServer, TimeProvi
         }
     }
 
-    private async Task RunAsync(IByteChannel accepted)
+    /// <summary>Serves an accepted connection until it ends, and disposes it.</summary>
+    public async Task RunAsync(IByteChannel accepted)
     {
         if (!accepted.TryOpen())
         {
@@ -101,7 +122,7 @@ internal sealed partial class HttpPort(Func<IHttpServer> createServer, TimeProvi
         lock (_lock)
         {
             _connections.Add(connection);
-            if (_connections.Count > MaxConnections && _connections.Find(open => !open.IsBusy) is { } oldest)
+            if (_connections.Count > ConnectionLimit && _connections.Find(open => !open.IsBusy) is { } oldest)
             {
                 _connections.Remove(oldest);
                 oldest.Abort();
@@ -111,10 +132,13 @@ internal sealed partial class HttpPort(Func<IHttpServer> createServer, TimeProvi
 
     private Task ServeAsync(HttpConnection connection)
     {
+        IHttpServer? server;
         lock (_lock)
         {
-            return _isStopped ? Task.CompletedTask : (_server ??= createServer()).ServeAsync(connection);
+            server = _isStopped ? null : _server ??= createServer();
         }
+
+        return server?.ServeAsync(connection) ?? Task.CompletedTask;
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Serving an HTTP connection failed")]

@@ -9,6 +9,9 @@ internal sealed class SaslServer(SaslConfig config, IReadOnlyList<ISaslMechanism
     /// <summary>The names of the mechanisms, as clients are told.</summary>
     public List<string> Names => [.. mechanisms.Select(mechanism => mechanism.Name)];
 
+    /// <summary>The users of each SCRAM mechanism.</summary>
+    public List<ScramUsers> ScramUsers { get; init; } = [];
+
     /// <summary>The largest message of a client that is not logged in.</summary>
     public int MaxReceiveBytes => config.MaxReceiveBytes;
 

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Compat.Security.Jaas;
 using Compat.Security.Sasl;
 
@@ -37,6 +38,10 @@ internal sealed class ScramUsers
     /// <summary>The credential of a user, or null.</summary>
     public ScramCredential? Find(string user) =>
         _store.Find(_hash, user) ?? (_configured.TryGetValue(user, out Lazy<ScramCredential>? credential) && !IsSuperseded(user) ? credential.Value : null);
+
+    /// <summary>Whether a user has a password. This takes milliseconds.</summary>
+    public bool HasPassword(string user, string password) => Find(user) is { } credential
+        && CryptographicOperations.FixedTimeEquals(_hash.StoredKey(_hash.SaltedPassword(password, credential.Salt.Span, credential.Iterations)), credential.StoredKey.Span);
 
     // A credential for the other mechanism must not lock the nodes out.
     private bool IsSuperseded(string user) =>

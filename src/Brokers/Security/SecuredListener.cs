@@ -53,8 +53,12 @@ internal sealed class SecuredListener
 
         var modules = new LoginModules(config.ListenerName, sasl, file);
         (OwnLogin? own, string? problem) = FindOwnLogin(config, sasl, modules);
+        List<ScramUsers> scram = [];
         var server = new SaslServer(
-            sasl, [.. SaslConfig.Mechanisms.Where(sasl.Enabled.Contains).Select(name => MechanismOf(name, sasl, modules, own))], own?.User, _credentials.HasToken, _time);
+            sasl, [.. SaslConfig.Mechanisms.Where(sasl.Enabled.Contains).Select(name => MechanismOf(name, sasl, modules, own, scram))], own?.User, _credentials.HasToken, _time)
+        {
+            ScramUsers = scram,
+        };
         _state = new State(server, own, problem);
     }
 
@@ -82,7 +86,7 @@ internal sealed class SecuredListener
         : module?.Own is var (user, password) ? new OwnLogin(mechanism, user, password)
         : throw new FormatException($"{mechanism}, by which nodes log in at each other, needs a username and a password among its options");
 
-    private ISaslMechanism MechanismOf(string name, SaslConfig sasl, LoginModules modules, OwnLogin? own)
+    private ISaslMechanism MechanismOf(string name, SaslConfig sasl, LoginModules modules, OwnLogin? own, List<ScramUsers> scram)
     {
         JaasEntry? module = modules.Find(name);
         if (name == OAuthConfig.Mechanism)
@@ -100,7 +104,8 @@ internal sealed class SecuredListener
         }
 
         var hash = ScramHash.Of(name);
-        return new ScramMechanism(hash, new ScramUsers(hash, _credentials, module, own).Find, token => _credentials.FindToken(hash, token));
+        scram.Add(new ScramUsers(hash, _credentials, module, own));
+        return new ScramMechanism(hash, scram[^1].Find, token => _credentials.FindToken(hash, token));
     }
 
     private sealed record State(SaslServer Server, OwnLogin? Own, string? WhyNoLogin);

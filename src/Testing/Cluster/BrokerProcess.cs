@@ -1,5 +1,6 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
+using Compat.Brokers.Http;
 using Compat.Brokers.Platform;
 using Compat.Platform;
 using Compat.Replication.Metadata;
@@ -15,6 +16,8 @@ internal sealed class BrokerProcess
     private readonly ProcessNetwork _network;
     private readonly ProcessDisk _disk;
     private readonly ProcessLoggers _loggers;
+    private readonly Lazy<HttpPort> _registry;
+    private RegistryHost? _host;
 
     public BrokerProcess(BrokerConfig config, Machine machine, TestKafka kafka, TestKafkaOptions options)
     {
@@ -36,11 +39,17 @@ internal sealed class BrokerProcess
             FindMachineName = static () => "localhost",
             OpenNetwork = _ => _network,
             CreateHttpServer = config.Metrics.Port is null ? null : WebLoader.Find(),
+            CreateRegistry = WebLoader.CreateRegistry,
             Faults = kafka.Faults.List,
             Intercept = faults => options.Release is { } release ? new ReleaseInterceptor(release, members.Watch(faults)) : members.Watch(faults),
             ObserveRequests = parts => new TrafficRecorder(
                 kafka.TrafficLog, members, config.Node.NodeId, id => parts.Image.Topics.TryGet(id, out TopicImage? topic) ? topic.Name : null, time),
         });
+        _registry = new(() => RegistryPorts.CreatePort(Broker.Options, () => _host?.Open()));
+        if (config.Registry.Listeners.Count > 0)
+        {
+            WebLoader.Require(WebLoader.Registry);
+        }
     }
 
     public Broker Broker { get; }
@@ -49,6 +58,15 @@ internal sealed class BrokerProcess
 
     /// <summary>Lets nothing change on the disk until the result is disposed of, on the same thread.</summary>
     public IDisposable HoldDisk() => _disk.Hold();
+
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        await Broker.StartAsync(cancellationToken);
+        _host = Broker.Parts.Registry;
+    }
+
+    /// <summary>Gives a client's connection to the schema registry. Like a Kafka connection, it is paused, cut off and ended with the process.</summary>
+    public void ServeRegistry(IByteChannel channel) => _ = Task.Run(() => _registry.Value.RunAsync(_network.Track(channel, peer: null, isOfClient: true)));
 
     public void Pause() => _gate.Hold();
 
@@ -59,6 +77,7 @@ internal sealed class BrokerProcess
     public async Task StopAsync(bool isWholeCluster)
     {
         Resume();
+        await (_registry.IsValueCreated ? _registry.Value.DisposeAsync() : ValueTask.CompletedTask);
         await Broker.EndAsync(isWholeCluster);
     }
 

@@ -14,6 +14,9 @@ namespace Compat.Testing.Cluster;
 /// </summary>
 internal sealed class WebLoader(string framework) : AssemblyLoadContext(Web)
 {
+    /// <summary>The schema registry's name in messages.</summary>
+    public const string Registry = "The schema registry";
+
     private const string Web = "Compat.Web";
 
     /// <summary>An assembly that only the shared framework has. The old Kestrel packages on NuGet do not.</summary>
@@ -25,11 +28,19 @@ internal sealed class WebLoader(string framework) : AssemblyLoadContext(Web)
     /// <exception cref="BrokerStartException">ASP.NET Core is not installed.</exception>
     public static Func<Broker, IHttpServer> Find()
     {
-        AssemblyLoadContext context = Context.Value ?? throw new BrokerStartException(
-            $"metrics.port needs the ASP.NET Core {Environment.Version.Major} runtime, which comes with the SDK of that version. Install it, "
-            + "or add <FrameworkReference Include=\"Microsoft.AspNetCore.App\" /> to a self-contained test project.");
-        return broker => context.LoadFromAssemblyName(new AssemblyName(Web)).GetType("Compat.Web.MetricsSite")!.GetMethod("Create")!.CreateDelegate<Func<Broker, IHttpServer>>()(broker);
+        AssemblyLoadContext context = Require("metrics.port");
+        return broker => FindFactory<Func<Broker, IHttpServer>>(context, "Compat.Web.MetricsSite")(broker);
     }
+
+    /// <summary>Loads the assemblies and creates a broker's schema registry.</summary>
+    public static IRegistryServer CreateRegistry(RegistryHost host) =>
+        FindFactory<Func<RegistryHost, IRegistryServer>>(Require(Registry), "Compat.Web.Registry.Hosting.RegistrySite")(host);
+
+    /// <summary>Finds ASP.NET Core for a feature, without loading it.</summary>
+    /// <exception cref="BrokerStartException">It is not installed.</exception>
+    public static AssemblyLoadContext Require(string feature) => Context.Value ?? throw new BrokerStartException(
+        $"{feature} needs the ASP.NET Core {Environment.Version.Major} runtime, which comes with the SDK of that version. Install it, "
+        + "or add <FrameworkReference Include=\"Microsoft.AspNetCore.App\" /> to a self-contained test project.");
 
     protected override Assembly? Load(AssemblyName assemblyName)
     {
@@ -39,6 +50,9 @@ internal sealed class WebLoader(string framework) : AssemblyLoadContext(Web)
         bool isShared = assemblyName.Name is "Microsoft.Extensions.Logging.Abstractions" or "Microsoft.Extensions.DependencyInjection.Abstractions" or "System.IO.Pipelines";
         return !isShared && Path.Exists(path) ? LoadFromAssemblyPath(path) : null;
     }
+
+    private static T FindFactory<T>(AssemblyLoadContext context, string type)
+        where T : Delegate => context.LoadFromAssemblyName(new AssemblyName(Web)).GetType(type)!.GetMethod("Create")!.CreateDelegate<T>();
 
     private static AssemblyLoadContext? FindContext()
     {

@@ -78,7 +78,7 @@ public sealed class KafkaFault : IDisposable
     /// <summary>Ends it. Requests that it holds go on.</summary>
     public void Dispose() => _faults.Remove(_fault);
 
-    private string Describe() => $"{_fault.Effect} of {_fault.Api?.ToString() ?? "any request"}"
-        + (_fault.Topic is { } topic ? $" for {topic}" : "") + (_fault.Partitions is { } partitions ? $" in partition {string.Join(", ", partitions)}" : "")
+    private string Describe() => $"{_fault.Effect} of {_fault.Api?.ToString() ?? (_fault.IsForRegistry ? "a schema registry request" : "any request")}"
+        + ((_fault.Topic ?? _fault.Subject) is { } topic ? $" for {topic}" : "") + (_fault.Partitions is { } partitions ? $" in partition {string.Join(", ", partitions)}" : "")
         + (_fault.ClientId is { } client ? $" of {client}" : "");
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using Compat.Brokers.Faults;
 using Compat.Wire;
 
@@ -12,25 +13,19 @@ public sealed class KafkaFaultTarget
 {
     private readonly FaultList _faults;
     private readonly UnfinishedFaults _unfinished;
-    private readonly ApiKey? _api;
-    private readonly string? _topic;
-    private readonly string? _client;
-    private readonly int? _broker;
+    private readonly Choice _choice;
     private readonly Action<Fault> _limit;
 
-    internal KafkaFaultTarget(FaultList faults, UnfinishedFaults unfinished, ApiKey? api, string? topic, string? client, int? broker)
-        : this(faults, unfinished, api, topic, client, broker, static _ => { })
+    internal KafkaFaultTarget(FaultList faults, UnfinishedFaults unfinished, Choice choice)
+        : this(faults, unfinished, choice, static _ => { })
     {
     }
 
-    private KafkaFaultTarget(FaultList faults, UnfinishedFaults unfinished, ApiKey? api, string? topic, string? client, int? broker, Action<Fault> limit)
+    private KafkaFaultTarget(FaultList faults, UnfinishedFaults unfinished, Choice choice, Action<Fault> limit)
     {
         _faults = faults;
         _unfinished = unfinished;
-        _api = api;
-        _topic = topic;
-        _client = client;
-        _broker = broker;
+        _choice = choice;
         _limit = limit;
         unfinished.Add(this);
     }
@@ -40,8 +35,13 @@ public sealed class KafkaFaultTarget
     {
         get
         {
-            string?[] arguments = [_api is null ? null : $"Api.{(Api)(short)_api}", _topic is null ? null : $"topic: \"{_topic}\"", _client is null ? null : $"client: \"{_client}\""];
-            return $"Faults.On({string.Join(", ", arguments.OfType<string>())})";
+            (ApiKey? api, string? topic, string? client, _, bool isForRegistry, string? subject) = _choice;
+            string?[] arguments =
+            [
+                api is null ? null : $"Api.{(Api)(short)api}", topic is null ? null : $"topic: \"{topic}\"", client is null ? null : $"client: \"{client}\"",
+                subject is null ? null : $"\"{subject}\"",
+            ];
+            return $"Faults.{(isForRegistry ? "OnSchemaRegistry" : "On")}({string.Join(", ", arguments.OfType<string>())})";
         }
     }
 
@@ -89,6 +89,17 @@ public sealed class KafkaFaultTarget
     /// <exception cref="ArgumentException">Kafka has no such error, or the API no such answer.</exception>
     public KafkaFault Answer<TError>(TError error)
         where TError : struct, Enum => Add(FaultEffect.Answer, error: Number(error));
+
+    /// <summary>Answers a request to the schema registry with an HTTP error, and does nothing of what it asks for.</summary>
+    /// <param name="status">From 400 to 599.</param>
+    /// <exception cref="ArgumentException">The status is no error, or the requests are not those of <see cref="KafkaFaults.OnSchemaRegistry"/>.</exception>
+    public KafkaFault Answer(HttpStatusCode status)
+    {
+        MarkUsed();
+        return _choice.IsForRegistry && (int)status is >= 400 and <= 599
+            ? Add(FaultEffect.Answer, status: (int)status)
+            : throw new ArgumentException("An HTTP status from 400 to 599 can answer the requests of OnSchemaRegistry().", nameof(status));
+    }
 
     /// <summary>
     /// Answers with an error for some partitions, and does what the request asks for with the others. It hits requests that have any of these partitions:
@@ -142,6 +153,11 @@ public sealed class KafkaFaultTarget
         where TError : struct, Enum
     {
         MarkUsed();
+        if (_choice.IsForRegistry)
+        {
+            throw new ArgumentException("The schema registry answers with an HttpStatusCode.", nameof(error));
+        }
+
         int number = Convert.ToInt32(error, CultureInfo.InvariantCulture);
         return number is >= short.MinValue and <= short.MaxValue and not 0 && Enum.IsDefined((ErrorCode)number)
             ? (ErrorCode)number
@@ -149,18 +165,21 @@ public sealed class KafkaFaultTarget
     }
 
     // A copy, so that a target that a test keeps means the same each time.
-    private KafkaFaultTarget With(Action<Fault> limit) => new(_faults, _unfinished, _api, _topic, _client, _broker, _limit + limit);
+    private KafkaFaultTarget With(Action<Fault> limit) => new(_faults, _unfinished, _choice, _limit + limit);
 
-    private KafkaFault Add(FaultEffect effect, ErrorCode error = ErrorCode.None, int[]? partitions = null, TimeSpan delay = default, int answerBytes = 0)
+    private KafkaFault Add(FaultEffect effect, ErrorCode error = ErrorCode.None, int[]? partitions = null, TimeSpan delay = default, int answerBytes = 0, int status = 0)
     {
         MarkUsed();
         var fault = new Fault
         {
-            Api = _api,
-            Topic = _topic,
+            Api = _choice.Api,
+            Topic = _choice.Topic,
+            IsForRegistry = _choice.IsForRegistry,
+            Subject = _choice.Subject,
+            Status = status,
             Partitions = partitions,
-            ClientId = _client,
-            Broker = _broker,
+            ClientId = _choice.Client,
+            Broker = _choice.Broker,
             Effect = effect,
             Error = error,
             Delay = delay,
@@ -172,4 +191,7 @@ public sealed class KafkaFaultTarget
         _faults.Add(fault);
         return new KafkaFault(_faults, fault);
     }
+
+    /// <summary>The chosen requests. Null matches any.</summary>
+    internal sealed record Choice(ApiKey? Api, string? Topic, string? Client, int? Broker, bool IsForRegistry = false, string? Subject = null);
 }

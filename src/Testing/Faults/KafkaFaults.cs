@@ -36,7 +36,14 @@ public sealed class KafkaFaults
     /// <param name="api">The API; null for every request.</param>
     /// <param name="topic">A topic that the request names; null for any and for none.</param>
     /// <param name="client">The <c>client.id</c> of who sends it; null for anybody.</param>
-    public KafkaFaultTarget On(Api? api = null, string? topic = null, string? client = null) => new(List, Unfinished, (ApiKey?)(short?)api, topic, client, _broker);
+    public KafkaFaultTarget On(Api? api = null, string? topic = null, string? client = null) => new(List, Unfinished, new((ApiKey?)(short?)api, topic, client, _broker));
+
+    /// <summary>
+    /// Chooses requests to the schema registry, which <see cref="On"/> does not choose. An action follows in the same way:
+    /// <c>kafka.Faults.OnSchemaRegistry().Times(2).Answer(HttpStatusCode.ServiceUnavailable)</c>.
+    /// </summary>
+    /// <param name="subject">A subject in the request's path or query; null for all requests.</param>
+    public KafkaFaultTarget OnSchemaRegistry(string? subject = null) => new(List, Unfinished, new(Api: null, Topic: null, Client: null, _broker, IsForRegistry: true, subject));
 
     /// <summary>Ends these faults. Requests that are held go on.</summary>
     public void Clear()

@@ -42,7 +42,7 @@ public sealed class RegistryConfig(SettingReader read)
         var config = new RegistryConfig(values.Read) { IsOptional = !values.IsSet(ListenersSetting) };
 
         // Controllers often share their settings with the brokers.
-        if (config._urls.Length == 0 || !node.IsBroker)
+        if (!node.IsBroker)
         {
             return config;
         }

@@ -32,7 +32,7 @@ internal sealed class CoordinationModule
             Partitions = config.Values.IsSet("num.partitions") ? config.Topics.DefaultPartitions : null,
             ReplicationFactor = config.Values.IsSet("default.replication.factor") ? config.Topics.DefaultReplicationFactor : null,
             Voters = config.Quorum.Voters.Count,
-            InternalTopics = [config.Groups.DescribeTopic(), config.Transactions.DescribeTopic(), shares.DescribeTopic()],
+            InternalTopics = [config.Groups.DescribeTopic(), config.Transactions.DescribeTopic(), shares.DescribeTopic(), SchemasTopic.Describe(config.Groups.OffsetsTopicReplicationFactor)],
         };
         GroupConfigs = new GroupConfigs(() => node.Settings.Current, () => metadata.Image);
         TopicCreator = new AutoTopicCreator(metadata.Channel, metadata.Loader, topics, node.Time, node.Logger<AutoTopicCreator>());

@@ -136,7 +136,7 @@ internal sealed partial class SecurityModule
     }
 
     /// <summary>The controller listener of a discovered quorum has no settings. It shares the certificates and users of the inter-broker listener.</summary>
-    private SecuredListener? Find(string listenerName) => _listeners.GetValueOrDefault(
+    public SecuredListener? Find(string listenerName) => _listeners.GetValueOrDefault(
         _options.Config.Quorum.IsDiscovered && listenerName == DiscoveredQuorum.ListenerName ? _options.Config.Listeners.InterBrokerListenerName : listenerName);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Listener} takes tokens without a signature, so any client can claim any name, because sasl.oauthbearer.jwks.endpoint.url is not set")]

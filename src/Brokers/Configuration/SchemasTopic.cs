@@ -1,0 +1,27 @@
+using System.Globalization;
+using Compat.Replication.Controller;
+
+namespace Compat.Brokers.Configuration;
+
+/// <summary>The topic in which the schema registry stores its state. Clients may read and write it, so it is not marked as internal.</summary>
+public static class SchemasTopic
+{
+    /// <summary>The name that Confluent's registry uses.</summary>
+    public const string Name = "_schemas";
+
+    /// <summary>The largest key and value of a record, together.</summary>
+    public const int MaxRecordBytes = 8 << 20;
+
+    private const int BatchOverheadBytes = 1024;
+
+    /// <summary>The settings of a new topic.</summary>
+    /// <param name="replicationFactor">offsets.topic.replication.factor if it is set.</param>
+    internal static InternalTopic Describe(short? replicationFactor) => new(Name, 1, replicationFactor, new Dictionary<string, string>
+    {
+        ["cleanup.policy"] = "compact",
+        ["max.message.bytes"] = (MaxRecordBytes + BatchOverheadBytes).ToString(CultureInfo.InvariantCulture),
+
+        // A leader without the latest records would assign their ids again.
+        ["unclean.leader.election.enable"] = "false",
+    });
+}

@@ -1,0 +1,103 @@
+using System.Net;
+using Compat.Brokers.Access;
+using Compat.Brokers.Configuration;
+using Compat.Brokers.Hosting.Modules;
+using Compat.Brokers.Http;
+using Compat.Brokers.Security;
+using Compat.Brokers.Transport;
+using Compat.Client.Peers;
+using Compat.Platform;
+using Compat.Replication.Metadata;
+using Compat.Replication.Partitions;
+using Compat.Security.Configuration;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Brokers.Hosting;
+
+/// <summary>What the schema registry uses of its broker. The registry itself is in src/Web, and is created at its first request.</summary>
+public sealed class RegistryHost
+{
+    private readonly NodeContext _node;
+    private readonly BrokerParts _parts;
+    private readonly Lock _lock = new();
+    private IRegistryServer? _server;
+    private BrokerChannels? _brokers;
+    private HttpLogins? _logins;
+    private bool _needsCertificate;
+    private bool _isStopped;
+
+    internal RegistryHost(NodeContext node, BrokerParts parts) => (_node, _parts) = (node, parts);
+
+    /// <summary>The broker's settings at its start, and its clock, loggers and faults.</summary>
+    public BrokerOptions Options => _node.Options;
+
+    /// <summary>The cluster's id.</summary>
+    public string ClusterId => _node.ClusterId;
+
+    /// <summary>The current metadata.</summary>
+    public MetadataImage Image => _parts.Image;
+
+    /// <summary>Whether ACLs apply.</summary>
+    public bool HasAuthorizer => _parts.Authorizer is not null;
+
+    /// <summary>The registry; null before its first request.</summary>
+    internal IRegistryServer? Server => _server;
+
+    /// <summary>The partition of <c>_schemas</c>; null unless this broker leads it.</summary>
+    public Partition? FindPartition() => _parts.Lookup.Find(SchemasTopic.Name, 0, out Partition? partition) == ErrorCode.None ? partition : null;
+
+    /// <summary>Asks the controller for <c>_schemas</c>, and waits briefly until <see cref="Image"/> has it. A failure is logged.</summary>
+    public Task CreateTopicAsync(CancellationToken cancellation) => _parts.TopicCreator.CreateAsync([SchemasTopic.Name], cancellation).AsTask();
+
+    /// <summary>The user of a request; null if it has to authenticate and has not.</summary>
+    /// <param name="connection">Its connection, which may have a client certificate.</param>
+    /// <param name="authorization">Its Authorization header.</param>
+    public Task<Principal?> AuthenticateAsync(HttpConnection connection, string? authorization) =>
+        _logins is not null ? _logins.CheckAsync(authorization ?? "")
+        : Task.FromResult(_needsCertificate && connection.Principal == Principal.Anonymous ? null : connection.Principal);
+
+    /// <summary>Whether the ACLs allow an operation on a topic, or on the cluster if <paramref name="topic"/> is null.</summary>
+    public bool Allows(Principal principal, IPAddress client, AclOperation operation, string? topic) =>
+        _parts.Authorizer?.Allows(principal, client, operation, topic is null ? AclResourceType.Cluster : AclResourceType.Topic, topic ?? Rights.Cluster) ?? true;
+
+    /// <summary>Sends a request to the registry of another broker, over the inter-broker listener.</summary>
+    public Task<PeerAnswer<DescribeClusterResponse>> ForwardAsync(int brokerId, DescribeClusterRequest.RegistryRequest request, TimeSpan timeout) =>
+        _brokers!.SendAsync(brokerId, PeerRequest.Of(new DescribeClusterRequest { RegistryRequests = [request] }, timeout)).AsTask();
+
+    /// <summary>The registry, which the first call creates; null if this program has none, or the broker has stopped.</summary>
+    internal IRegistryServer? Open()
+    {
+        lock (_lock)
+        {
+            if (_server is null && !_isStopped && Options.CreateRegistry is { } create)
+            {
+                ListenerSecurityConfig? security = Options.Config.Registry.Security;
+                _logins = security?.Sasl is null ? null : new HttpLogins(_parts.Security!.Find(security.ListenerName)!.Sasl!, () => Image);
+                _needsCertificate = security?.Tls?.ClientCertificates == ClientCertificates.Required;
+                _brokers = new BrokerChannels(_node.Peers, _parts.Metadata.AddressOfBroker);
+                _server = create(this);
+            }
+
+            return _isStopped ? null : _server;
+        }
+    }
+
+    /// <summary>The registry for a request that another broker forwards; null if it is refused. Such a request names its user, so clients may not send it.</summary>
+    internal IRegistryServer? OpenFor(ConnectionInfo broker) =>
+        broker.ListenerName == Options.Config.Listeners.InterBrokerListenerName && FindPartition() is not null ? Open() : null;
+
+    internal async Task StopAsync()
+    {
+        lock (_lock)
+        {
+            _isStopped = true;
+        }
+
+        if (_server is not null)
+        {
+            await _server.DisposeAsync();
+            await _brokers!.DisposeAsync();
+        }
+    }
+}

@@ -1,0 +1,13 @@
+using Compat.Wire.Messages;
+
+namespace Compat.Brokers.Http;
+
+/// <summary>The schema registry of one broker. src/Web implements it.</summary>
+public interface IRegistryServer : IHttpServer
+{
+    /// <summary>Answers a request that another broker has authenticated and forwarded. It is not forwarded again.</summary>
+    Task<DescribeClusterResponse.RegistryResponse> AnswerForwardedAsync(DescribeClusterRequest.RegistryRequest request, CancellationToken cancellation);
+
+    /// <summary>The HTTP responses so far whose status starts with a digit.</summary>
+    long CountResponses(int firstDigit);
+}

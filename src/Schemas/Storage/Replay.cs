@@ -1,0 +1,105 @@
+using Compat.Schemas.Registry;
+using Compat.Wire;
+using Compat.Wire.Records;
+
+namespace Compat.Schemas.Storage;
+
+/// <summary>The state that a log has up to an offset. One thread at a time may use it.</summary>
+/// <param name="topic">Receives the reports of malformed records.</param>
+/// <param name="log">The log; null if the topic does not exist.</param>
+internal sealed class Replay(ISchemaTopic topic, ISchemaLog? log)
+{
+    private int _skipped;
+    private long _firstSkipped;
+
+    public ISchemaLog? Log => log;
+
+    public RegistryState State { get; } = new();
+
+    /// <summary>The first offset that is not applied.</summary>
+    public long Offset { get; private set; }
+
+    /// <summary>Applies the log's records below an offset. After a failure, the next call continues at the failed batch.</summary>
+    public void ReadTo(long end)
+    {
+        if (Offset >= end)
+        {
+            return;
+        }
+
+        try
+        {
+            foreach (RecordBatch batch in log!.Read(Offset))
+            {
+                if (batch.BaseOffset >= end)
+                {
+                    break;
+                }
+
+                Apply(batch);
+                Offset = batch.NextOffset;
+            }
+
+            // Compaction may have removed the last records.
+            Offset = Math.Max(Offset, end);
+        }
+        catch (Exception e) when (e is IOException or ObjectDisposedException)
+        {
+            throw StoreErrors.Failed($"The topic _schemas cannot be read: {e.Message}");
+        }
+
+        if (_skipped > 0)
+        {
+            topic.ReportSkipped(_skipped, _firstSkipped);
+            _skipped = 0;
+        }
+    }
+
+    /// <summary>Appends records and applies them. Returns false if the log has records that the state lacks.</summary>
+    public bool TryWrite(IReadOnlyList<RegistryRecord> records, long timestamp)
+    {
+        if (!log!.TryAppend(Offset, records, timestamp))
+        {
+            return false;
+        }
+
+        for (int index = 0; index < records.Count; index++)
+        {
+            State.Apply(records[index].Key, records[index].Value, records[index].Value is null, timestamp);
+        }
+
+        Offset += records.Count;
+        return true;
+    }
+
+    private void Apply(RecordBatch batch)
+    {
+        if (batch.IsControl)
+        {
+            return;
+        }
+
+        if (!batch.IsCrcValid())
+        {
+            Skip(batch.BaseOffset);
+            return;
+        }
+
+        try
+        {
+            foreach (Record record in batch.Records())
+            {
+                if (!State.Apply(record.Key, record.Value, record.IsValueNull, record.Timestamp))
+                {
+                    Skip(record.Offset);
+                }
+            }
+        }
+        catch (WireFormatException)
+        {
+            Skip(batch.BaseOffset);
+        }
+    }
+
+    private void Skip(long offset) => _firstSkipped = _skipped++ == 0 ? offset : _firstSkipped;
+}

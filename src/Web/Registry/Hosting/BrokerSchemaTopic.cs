@@ -1,0 +1,53 @@
+using Compat.Brokers.Configuration;
+using Compat.Brokers.Hosting;
+using Compat.Replication.Metadata;
+using Compat.Schemas.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace Compat.Web.Registry.Hosting;
+
+/// <summary>The topic <c>_schemas</c> in the broker's metadata and partitions.</summary>
+internal sealed partial class BrokerSchemaTopic(RegistryHost host, ILogger logger) : ISchemaTopic
+{
+    private PartitionSchemaLog? _log;
+
+    /// <summary>The id of the leader: -1 if there is none, and null if this broker does not know the topic.</summary>
+    public int? Leader => Find()?.Partitions[0].Leader;
+
+    /// <inheritdoc/>
+    public ISchemaLog? FindLog()
+    {
+        if (Find() is not { } topic)
+        {
+            return null;
+        }
+
+        if (topic.Partitions.Length > 1)
+        {
+            throw StoreErrors.Failed(
+                $"The topic _schemas has {topic.Partitions.Length} partitions, and the registry needs exactly one. Save its records and delete it; the registry then creates a new one.");
+        }
+
+        return host.FindPartition() is not { } partition ? throw StoreErrors.NoLeader("This broker no longer leads the topic _schemas.")
+            : _log is { } known && known.IsOf(partition) ? known
+            : _log = new PartitionSchemaLog(partition, partition.LeaderEpoch);
+    }
+
+    /// <inheritdoc/>
+    public async Task CreateAsync(CancellationToken cancellation)
+    {
+        await host.CreateTopicAsync(cancellation);
+        if (Find() is null)
+        {
+            throw StoreErrors.Failed("The topic _schemas could not be created. The broker's log says why.");
+        }
+    }
+
+    /// <inheritdoc/>
+    public void ReportSkipped(int count, long firstOffset) => LogSkipped(logger, count, firstOffset);
+
+    private TopicImage? Find() => host.Image.Topics.TryGet(SchemasTopic.Name, out TopicImage? topic) ? topic : null;
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The schema registry skipped {Count} malformed records of _schemas, the first at offset {Offset}")]
+    private static partial void LogSkipped(ILogger logger, int count, long offset);
+}

@@ -1,0 +1,136 @@
+using System.Net;
+using Compat.Brokers.Configuration;
+using Compat.Brokers.Hosting;
+using Compat.Client.Peers;
+using Compat.Platform;
+using Compat.Replication.Partitions;
+using Compat.Schemas.Registry;
+using Compat.Schemas.Storage;
+using Compat.Web.Registry.Api;
+using Compat.Wire;
+using Compat.Wire.Messages;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using static Compat.Wire.Messages.DescribeClusterRequest;
+using static Compat.Wire.Messages.DescribeClusterResponse;
+
+namespace Compat.Web.Registry.Hosting;
+
+/// <summary>
+/// Has the leader of <c>_schemas</c> answer each request. Reads go there too, so every broker finds a new id at once. During a change of leader,
+/// requests wait and are repeated.
+/// </summary>
+internal sealed class LeaderRouter
+{
+    /// <summary>Longer than the default broker.session.timeout.ms, after which a hanging leader is replaced.</summary>
+    private const int PatienceSeconds = 12;
+
+    private const int ForwardTimeoutSeconds = 3 * PartitionSchemaLog.CommitTimeoutSeconds;
+    private const int LeaderCheckMs = 250;
+
+    private readonly RegistryHost _host;
+    private readonly TimeProvider _time;
+    private readonly BrokerSchemaTopic _topic;
+    private readonly LogStore _store;
+    private readonly RegistryApi _api;
+
+    public LeaderRouter(RegistryHost host, ILogger logger)
+    {
+        _host = host;
+        _time = host.Options.Time;
+        _topic = new BrokerSchemaTopic(host, logger);
+        _store = new LogStore(_topic, _time);
+        var options = new RegistryOptions { DefaultCompatibility = host.Options.Config.Registry.DefaultCompatibility, MaxRecordBytes = SchemasTopic.MaxRecordBytes };
+        _api = new RegistryApi(_store, options, host.ClusterId);
+    }
+
+    private int NodeId => _host.Options.Config.Node.NodeId;
+
+    /// <summary>Whether no other broker can have created the topic.</summary>
+    private bool IsAlone => !_host.Options.Config.Quorum.HasOthers && _host.Image.Cluster.Brokers.Count == 1;
+
+    /// <summary>The leader's response.</summary>
+    /// <exception cref="RegistryException">No leader has answered in time.</exception>
+    public async Task<RegistryResponse> AnswerAsync(RegistryRequest request, CancellationToken cancellation)
+    {
+        long start = _time.GetTimestamp();
+        for (int failures = 1; ; failures++)
+        {
+            if (_topic.Leader is null && !IsAlone)
+            {
+                // This broker's metadata may lag, so it must not answer from an empty state. The controller knows whether the topic exists.
+                await _host.CreateTopicAsync(cancellation);
+            }
+
+            RegistryResponse response = _topic.Leader is int leader and >= 0 && leader != NodeId
+                ? await ForwardAsync(leader, request)
+                : await AnswerHereAsync(request, cancellation);
+            if (response.Problem is not { } problem)
+            {
+                return response;
+            }
+
+            // All other requests are idempotent. A second DELETE of "latest" would remove another version.
+            if ((response.MayHaveRun && request.Method == "DELETE") || _time.GetElapsedTime(start).TotalSeconds >= PatienceSeconds)
+            {
+                throw response.MayHaveRun ? StoreErrors.ForwardingFailed($"{problem} The request may have taken effect.") : StoreErrors.NoLeader(problem);
+            }
+
+            await Task.Delay(Backoff.FromMilliseconds(5, LeaderCheckMs).After(failures), _time, cancellation);
+        }
+    }
+
+    /// <summary>Runs the API on this broker. The response has a problem instead if this broker is not sure that it leads.</summary>
+    public async Task<RegistryResponse> AnswerHereAsync(RegistryRequest request, CancellationToken cancellation)
+    {
+        Partition? partition = _host.FindPartition();
+        int? epoch = partition?.LeaderEpoch;
+        if (!(partition?.IsSureToLead ?? (_topic.Leader is null && IsAlone)))
+        {
+            return new RegistryResponse { Problem = "The topic _schemas has no available leader. Check that its brokers and a majority of the controllers are running." };
+        }
+
+        var output = new MemoryStream();
+        HttpContext context = RegistryMessages.ToContext(request, output);
+        context.RequestAborted = cancellation;
+        await _api.HandleAsync(context, _host.HasAuthorizer ? new AclAccess(_host, new Principal("User", request.User), new IPAddress(request.ClientAddress.Span)) : null);
+        await context.Response.CompleteAsync();
+        return context.Response.StatusCode == StoreErrors.Status && partition is not null && (partition != _host.FindPartition() || partition.LeaderEpoch != epoch)
+            ? new RegistryResponse { Problem = "The leader of the topic _schemas changed.", MayHaveRun = true }
+            : RegistryMessages.ToMessage(context.Response, output);
+    }
+
+    private async Task<RegistryResponse> ForwardAsync(int leader, RegistryRequest request)
+    {
+        _store.Unload();
+        Task<PeerAnswer<DescribeClusterResponse>> sending = _host.ForwardAsync(leader, request, TimeSpan.FromSeconds(ForwardTimeoutSeconds));
+        long start = _time.GetTimestamp();
+        while (!sending.IsCompleted)
+        {
+            // A leader that hangs keeps its connection open.
+            if (_topic.Leader != leader || _time.GetElapsedTime(start).TotalSeconds >= PatienceSeconds)
+            {
+                return new RegistryResponse { Problem = $"Broker {leader}, which led the topic _schemas, did not answer.", MayHaveRun = true };
+            }
+
+            await ((Task)sending).WaitAsync(TimeSpan.FromMilliseconds(LeaderCheckMs), _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        using PeerAnswer<DescribeClusterResponse> answer = await sending;
+        if (answer.IsAnswered && answer.Response.RegistryResponses is [var response])
+        {
+            // The frame is reused.
+            response.Body = response.Body.ToArray();
+            return response;
+        }
+
+        string reason = !answer.IsAnswered ? answer.Reason!
+            : answer.Response.ErrorCode == ErrorCode.None ? "it has no schema registry"
+            : answer.Response.ErrorCode.KafkaName();
+        return new RegistryResponse
+        {
+            Problem = $"Forwarding to broker {leader}, which leads the topic _schemas, failed: {reason}.",
+            MayHaveRun = answer.Failure is not (PeerFailure.None or PeerFailure.Unreachable),
+        };
+    }
+}

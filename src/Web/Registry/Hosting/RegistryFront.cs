@@ -1,0 +1,137 @@
+using Compat.Brokers.Hosting;
+using Compat.Brokers.Http;
+using Compat.Platform;
+using Compat.Schemas.Registry;
+using Compat.Web.Registry.Api;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Logging;
+using static Compat.Wire.Messages.DescribeClusterRequest;
+
+namespace Compat.Web.Registry.Hosting;
+
+/// <summary>Admits the registry's HTTP requests: it checks their origin and user, reads the body within the limits, and passes them to the leader.</summary>
+internal sealed partial class RegistryFront(RegistryHost host, LeaderRouter router, ILogger logger) : IHttpApplication<HttpContext>
+{
+    /// <summary>Twice the largest record, because JSON escapes the schema text.</summary>
+    public const int MaxBodyBytes = 16 << 20;
+
+    /// <summary>Larger bodies wait for one of <see cref="MaxLargeBodies"/> slots, which bounds the memory of all requests.</summary>
+    private const int SmallBodyBytes = 64 << 10;
+
+    private const int MaxLargeBodies = 8;
+    private const int BodyTimeoutSeconds = 30;
+
+    private readonly CrossSiteGuard _guard = CrossSiteGuard.For(host.Options.Config);
+    private readonly SemaphoreSlim _largeBodies = new(MaxLargeBodies);
+    private readonly long[] _responses = new long[10];
+
+    /// <inheritdoc cref="IRegistryServer.CountResponses"/>
+    public long CountResponses(int firstDigit) => Volatile.Read(ref _responses[firstDigit]);
+
+    /// <inheritdoc/>
+    public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
+
+    /// <inheritdoc/>
+    public async Task ProcessRequestAsync(HttpContext context)
+    {
+        HttpConnection connection = context.Features.GetRequiredFeature<HttpConnection>();
+        HttpRequest request = context.Request;
+        request.IsHttps = connection.IsTls;
+        bool hasSlot = false;
+        try
+        {
+            if (request.Method is not ("GET" or "HEAD") && _guard.FindForeignOrigin(request) is { } origin)
+            {
+                throw new RegistryException(403, 403, $"Web pages of the origin {origin} may not change the schema registry. Send the request from a program, or through the page's own server.");
+            }
+
+            Principal principal = await host.AuthenticateAsync(connection, request.Headers.Authorization) ?? throw Unauthorized(context);
+            long limit = request.ContentLength ?? (request.Headers.TransferEncoding.Count > 0 ? MaxBodyBytes : 0);
+            ReadOnlyMemory<byte> body = default;
+            if (limit > 0)
+            {
+                var buffer = new MemoryStream((int)Math.Min(request.ContentLength ?? 0, SmallBodyBytes));
+                if (limit > MaxBodyBytes || !await TryReadAsync(request, buffer, SmallBodyBytes))
+                {
+                    await (limit > MaxBodyBytes ? throw TooLarge() : _largeBodies.WaitAsync(connection.Aborted));
+                    hasSlot = true;
+                    using ITimer deadline = host.Options.Time.CreateTimer(_ => connection.Abort(), null, TimeSpan.FromSeconds(BodyTimeoutSeconds), Timeout.InfiniteTimeSpan);
+                    if (!await TryReadAsync(request, buffer, MaxBodyBytes))
+                    {
+                        throw TooLarge();
+                    }
+                }
+
+                body = buffer.GetBuffer().AsMemory(0, (int)buffer.Length);
+            }
+
+            connection.IsBusy = true;
+            RegistryRequest message = RegistryMessages.ToMessage(context, body, principal, connection.RemoteEndPoint.Address);
+            await (RegistryFaults.Find(host.Options.Faults, host.Options.Config.Node.NodeId, message) is { } fault
+                ? RegistryFaults.AnswerAsync(fault, context, connection, () => router.AnswerAsync(message, connection.Aborted), host.Options.Time)
+                : RegistryMessages.SendAsync(context.Response, await router.AnswerAsync(message, connection.Aborted)));
+        }
+        catch (Exception e) when (!connection.Aborted.IsCancellationRequested && !context.Response.HasStarted)
+        {
+            await RegistryApi.SendErrorAsync(context, e as RegistryException ?? Unexpected(e));
+        }
+        finally
+        {
+            connection.IsBusy = false;
+            Interlocked.Increment(ref _responses[context.Response.StatusCode / 100]);
+            if (hasSlot)
+            {
+                _largeBodies.Release();
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public void DisposeContext(HttpContext context, Exception? exception)
+    {
+    }
+
+    /// <summary>Reads the rest of the body. Returns false as soon as the buffer has more than <paramref name="maxBytes"/>.</summary>
+    private static async Task<bool> TryReadAsync(HttpRequest request, MemoryStream buffer, int maxBytes)
+    {
+        try
+        {
+            for (bool isComplete = false; !isComplete && buffer.Length <= maxBytes;)
+            {
+                System.IO.Pipelines.ReadResult read = await request.BodyReader.ReadAsync();
+                foreach (ReadOnlyMemory<byte> segment in read.Buffer)
+                {
+                    buffer.Write(segment.Span);
+                }
+
+                isComplete = read.IsCompleted;
+                request.BodyReader.AdvanceTo(read.Buffer.End);
+            }
+
+            return buffer.Length <= maxBytes;
+        }
+        catch (IOException e)
+        {
+            throw new RegistryException(400, 400, $"The request body cannot be read: {e.Message}");
+        }
+    }
+
+    private static RegistryException TooLarge() => new(413, 413, $"The request is too large: its body exceeds the limit of {MaxBodyBytes} bytes.");
+
+    private static RegistryException Unauthorized(HttpContext context)
+    {
+        context.Response.Headers.WWWAuthenticate = "Basic realm=\"schema registry\", charset=\"UTF-8\"";
+        return new RegistryException(401, 401, "Unauthorized: authenticate as a user of the broker, with Basic credentials, a Bearer token or a client certificate, as its listener requires.");
+    }
+
+    private RegistryException Unexpected(Exception failure)
+    {
+        LogFailed(logger, failure);
+        return new RegistryException(500, 500, "Internal error. The broker's log has the details.");
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Answering a request to the schema registry failed")]
+    private static partial void LogFailed(ILogger logger, Exception exception);
+}

@@ -1,0 +1,58 @@
+using Compat.Brokers.Hosting;
+using Compat.Brokers.Http;
+using Microsoft.Extensions.Logging;
+using static Compat.Wire.Messages.DescribeClusterRequest;
+using static Compat.Wire.Messages.DescribeClusterResponse;
+
+namespace Compat.Web.Registry.Hosting;
+
+/// <summary>The schema registry of one broker. A leader that only gets forwarded requests never starts Kestrel.</summary>
+public sealed class RegistrySite : IRegistryServer
+{
+    /// <summary>Bearer tokens can be long. A forwarded string holds at most 32 KiB.</summary>
+    private const int MaxHeadBytes = 30 << 10;
+
+    private readonly LeaderRouter _router;
+    private readonly RegistryFront _front;
+    private readonly Lock _lock = new();
+    private WebServer? _server;
+    private bool _isStopped;
+
+    private RegistrySite(RegistryHost host)
+    {
+        ILogger logger = host.Options.Loggers.CreateLogger<RegistrySite>();
+        _router = new LeaderRouter(host, logger);
+        _front = new RegistryFront(host, _router, logger);
+    }
+
+    /// <summary>Creates the registry for <see cref="BrokerOptions.CreateRegistry"/>.</summary>
+    public static IRegistryServer Create(RegistryHost host) => new RegistrySite(host);
+
+    /// <inheritdoc/>
+    public Task ServeAsync(HttpConnection connection)
+    {
+        lock (_lock)
+        {
+            _server ??= _isStopped ? null : new WebServer(_front, MaxHeadBytes, maxDiscardedBytes: 16 * RegistryFront.MaxBodyBytes);
+        }
+
+        return _server?.ServeAsync(connection) ?? Task.CompletedTask;
+    }
+
+    /// <inheritdoc/>
+    public Task<RegistryResponse> AnswerForwardedAsync(RegistryRequest request, CancellationToken cancellation) => _router.AnswerHereAsync(request, cancellation);
+
+    /// <inheritdoc/>
+    public long CountResponses(int firstDigit) => _front.CountResponses(firstDigit);
+
+    /// <inheritdoc/>
+    public ValueTask DisposeAsync()
+    {
+        lock (_lock)
+        {
+            _isStopped = true;
+        }
+
+        return _server?.DisposeAsync() ?? ValueTask.CompletedTask;
+    }
+}
