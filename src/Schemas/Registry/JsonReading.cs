@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using System.Text.Unicode;
 
 namespace Compat.Schemas.Registry;
 
@@ -32,8 +33,33 @@ internal static class JsonReading
     public static byte[] GetUtf8(this ref Utf8JsonReader json)
     {
         byte[] buffer = ArrayPool<byte>.Shared.Rent(json.ValueSpan.Length);
-        byte[] text = buffer.AsSpan(0, json.CopyString(buffer)).ToArray();
+        int length = json.TokenType == JsonTokenType.String ? UnescapeCommon(json.ValueSpan, buffer) : -1;
+        byte[] text = buffer.AsSpan(0, length < 0 ? json.CopyString(buffer) : length).ToArray();
         ArrayPool<byte>.Shared.Return(buffer);
         return text;
+    }
+
+    /// <summary>Every sixth byte of a schema is an escape, and the reader starts a search at each. Returns -1 for text that the reader must check.</summary>
+    private static int UnescapeCommon(ReadOnlySpan<byte> text, Span<byte> target)
+    {
+        int length = 0;
+        for (int i = 0; i < text.Length; i++)
+        {
+            byte b = text[i];
+            if (b == '\\')
+            {
+                b = text[++i];
+                if (b is not ((byte)'"' or (byte)'n'))
+                {
+                    return -1;
+                }
+
+                b = b == 'n' ? (byte)'\n' : b;
+            }
+
+            target[length++] = b;
+        }
+
+        return Utf8.IsValid(text) ? length : -1;
     }
 }

@@ -165,7 +165,7 @@ public sealed partial class RegistryState
 
     private Subject AddSubject(string name, SchemaContext context)
     {
-        _sortedSubjects.Add(name);
+        _sortedSubjects?.Add(name);
         if (context.Prefix != "")
         {
             string bare = SubjectNames.WithoutContext(name);
@@ -193,7 +193,7 @@ public sealed partial class RegistryState
         if (subject.Versions.Count == 0)
         {
             _subjects.Remove(subject.Name);
-            _sortedSubjects.Remove(subject.Name);
+            _sortedSubjects?.Remove(subject.Name);
             string bare = SubjectNames.WithoutContext(subject.Name);
             if (_namesakes.TryGetValue(bare, out SortedSet<string>? names) && names.Remove(subject.Name) && names.Count == 0)
             {

@@ -4,7 +4,6 @@ namespace Compat.Schemas.Registry;
 public sealed partial class RegistryState
 {
     private readonly Dictionary<string, Subject> _subjects = [];
-    private readonly SortedSet<string> _sortedSubjects = new(StringComparer.Ordinal);
     private readonly Dictionary<string, SchemaContext> _contexts = [];
     private readonly SortedSet<string> _listedContexts = new(StringComparer.Ordinal) { "." };
     private readonly Dictionary<string, SubjectConfig> _configs = [];
@@ -18,6 +17,9 @@ public sealed partial class RegistryState
 
     /// <summary>Other spellings of a key that the topic still holds. Compaction keeps each until it gets its own tombstone.</summary>
     private readonly Dictionary<RecordKey, List<byte[]>> _oldKeys = [];
+
+    /// <summary>Sorted at the first listing and kept from then on, so that a replay does not pay for it.</summary>
+    private SortedSet<string>? _sortedSubjects;
 
     /// <summary>About the size of the records that compaction keeps.</summary>
     internal long StoredBytes { get; private set; }
@@ -44,6 +46,7 @@ public sealed partial class RegistryState
     /// <summary>The subjects whose names begin with a prefix, in ordinal order.</summary>
     internal IEnumerable<Subject> SubjectsFrom(string prefix)
     {
+        _sortedSubjects ??= new(_subjects.Keys, StringComparer.Ordinal);
         if (_sortedSubjects.Max is not { } last || string.CompareOrdinal(prefix, last) > 0)
         {
             yield break;
