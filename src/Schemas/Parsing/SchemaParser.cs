@@ -1,5 +1,6 @@
 using Compat.Schemas.Avro;
 using Compat.Schemas.Formats;
+using Compat.Schemas.Json;
 using Compat.Schemas.Protobuf;
 
 namespace Compat.Schemas.Parsing;
@@ -12,6 +13,7 @@ public static class SchemaParser
     public static ParsedSchema Parse(SchemaType type, SchemaSource source) => type switch
     {
         SchemaType.Avro => AvroSchema.Parse(source),
+        SchemaType.Json => JsonSchema.Parse(source),
         _ => ProtobufSchema.Parse(source),
     };
 
