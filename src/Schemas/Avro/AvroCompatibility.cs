@@ -103,7 +103,7 @@ internal sealed class AvroCompatibility
             _renamed.Remove(writer);
         }
 
-        bool lacksSymbols = reader.DefaultSymbol is null && Array.Exists(writer.Symbols, symbol => Step(1) && reader.PositionOf(symbol) < 0);
+        bool lacksSymbols = !reader.HasDefaultSymbol && Array.Exists(writer.Symbols, symbol => Step(1) && reader.PositionOf(symbol) < 0);
         AvroProblem? content = lacksSymbols ? Found(AvroFault.Symbols, reader, writer, place)
             : reader.Size != writer.Size ? Found(AvroFault.Size, reader, writer, place)
             : null;

@@ -5,7 +5,7 @@ using Compat.Schemas.Formats;
 namespace Compat.Schemas.Avro;
 
 /// <summary>Parses schema texts as Java's Avro 1.12 does. A text may use the named types of the texts before it.</summary>
-/// <param name="isStrict">False skips the check of defaults and relaxes the rules for names.</param>
+/// <param name="isStrict">False accepts what older versions of Avro did: defaults that do not fit, more names, and text after the schema.</param>
 internal sealed class AvroParser(bool isStrict)
 {
     private readonly AvroNames _names = new(isStrict);
@@ -19,7 +19,7 @@ internal sealed class AvroParser(bool isStrict)
     public AvroType Parse(string text)
     {
         // A text that was read from a file may begin with a byte order mark.
-        var json = JsonTree.Of(SchemaJson.Parse(text.TrimStart('\uFEFF'), allowComments: true));
+        var json = JsonTree.Of(SchemaJson.Parse(text.TrimStart('\uFEFF'), allowComments: true, allowTrailingText: !isStrict));
         AvroType root;
         try
         {
@@ -147,7 +147,7 @@ internal sealed class AvroParser(bool isStrict)
         }
 
         type.DefaultSymbol = json.StringOf("default");
-        if (type.DefaultSymbol is { } fallback && type.PositionOf(fallback) < 0)
+        if (isStrict && type.DefaultSymbol is { } fallback && type.PositionOf(fallback) < 0)
         {
             throw new SchemaException($"The default {SchemaJson.Quote(fallback)} must be one of the symbols {Wording.List(type.Symbols, type.Symbols.Length)}.");
         }

@@ -56,7 +56,7 @@ internal sealed class AvroProblem(AvroFault fault, AvroType reader, AvroType wri
     public Incompatibility Describe(Comparison comparison)
     {
         // Java compares a missing field whose enum has a default with the writer's record, and so finds a mismatch of types.
-        bool isEnumWithDefault = place.Field?.Type.DefaultSymbol is not null;
+        bool isEnumWithDefault = place.Field?.Type.HasDefaultSymbol == true;
         string kind = fault switch
         {
             AvroFault.Name => "NAME_MISMATCH",
@@ -102,7 +102,7 @@ internal sealed class AvroProblem(AvroFault fault, AvroType reader, AvroType wri
 
     private string AdviceForReader() => fault switch
     {
-        AvroFault.MissingField => $"Give the field a default{(place.Field!.Type.DefaultSymbol is null ? "" : " of its own")}. If it was renamed, add the old name to its aliases.",
+        AvroFault.MissingField => $"Give the field a default{(place.Field!.Type.HasDefaultSymbol ? " of its own" : "")}. If it was renamed, add the old name to its aliases.",
         AvroFault.AmbiguousField => "Remove the aliases that are not needed.",
         AvroFault.Name when writer.Namespace is not null || reader.Namespace is null => $"Keep the old name, or add {SchemaJson.Quote(writer.FullName)} to the type's aliases.",
         AvroFault.Symbols => "Keep these symbols, or give the enum a default.",

@@ -61,6 +61,9 @@ internal sealed class AvroType(AvroKind kind)
     /// <summary>The symbol that a reader takes for a symbol that it lacks.</summary>
     public string? DefaultSymbol { get; set; }
 
+    /// <summary>False also if the default is not a symbol, which only a check that is not strict allows.</summary>
+    public bool HasDefaultSymbol => DefaultSymbol is not null && PositionOf(DefaultSymbol) >= 0;
+
     public int Size { get; set; }
 
     public bool IsPrimitive => Kind <= AvroKind.String;
