@@ -3,12 +3,12 @@ namespace Compat.Schemas.Avro;
 /// <summary>The limits that Avro needs besides <see cref="Formats.SchemaLimits"/>.</summary>
 internal static class AvroLimits
 {
-    /// <summary>The characters of a namespace. Every type inside a namespace repeats it in its full name.</summary>
-    public const int MaxNamespaceLength = 500;
+    /// <summary>The characters of a name, an alias or a namespace. It bounds the cost of a step, and each type repeats its namespace.</summary>
+    public const int MaxNameLength = 1000;
 
     /// <summary>The work of one comparison, or of checking one schema's defaults. A step is about one field, symbol or value.</summary>
     public const int MaxSteps = 5_000_000;
 
     /// <summary>The types within each other that a comparison follows. References can nest types deeper than one text can.</summary>
-    public const int MaxComparedDepth = 1000;
+    public const int MaxComparedDepth = 500;
 }

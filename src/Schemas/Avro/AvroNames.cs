@@ -10,6 +10,10 @@ internal sealed class AvroNames(bool isStrict)
     private readonly HashSet<AvroType> _unfinished = [];
     private readonly List<AvroType> _toCheck = [];
 
+    public static string CheckLength(string name, string what) => name.Length <= AvroLimits.MaxNameLength
+        ? name
+        : throw new SchemaException($"The {what} {SchemaJson.Quote(name)} is longer than the limit of {AvroLimits.MaxNameLength} characters.");
+
     /// <summary>The first definition of a type's name.</summary>
     public AvroType FirstDefinitionOf(AvroType type) => type.IsNamed ? _types[type.FullName] : type;
 
@@ -53,11 +57,7 @@ internal sealed class AvroNames(bool isStrict)
             throw new SchemaException($"The name {SchemaJson.Quote(fullName)} belongs to a primitive type. Choose another name.");
         }
 
-        if (type.Namespace?.Length > AvroLimits.MaxNamespaceLength)
-        {
-            throw new SchemaException($"The namespace {SchemaJson.Quote(type.Namespace)} is longer than the limit of {AvroLimits.MaxNamespaceLength} characters.");
-        }
-
+        CheckLength(type.Namespace ?? "", "namespace");
         if (isStrict && type.Namespace is not null && !Array.TrueForAll(type.Namespace.Split('.'), IsValid))
         {
             throw new SchemaException($"The namespace {SchemaJson.Quote(type.Namespace)} is invalid. Each part between its dots {Rule}");
@@ -88,7 +88,7 @@ internal sealed class AvroNames(bool isStrict)
     }
 
     public string Check(string name, string what) =>
-        IsValid(name) ? name : throw new SchemaException($"The {what} {SchemaJson.Quote(name)} is invalid. It {Rule}");
+        IsValid(CheckLength(name, what)) ? name : throw new SchemaException($"The {what} {SchemaJson.Quote(name)} is invalid. It {Rule}");
 
     /// <summary>At the end of a text, every name must have a definition, and repeated definitions must agree.</summary>
     public void CheckDefinitions()

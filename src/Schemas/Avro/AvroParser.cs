@@ -219,7 +219,8 @@ internal sealed class AvroParser(bool isStrict)
             throw new SchemaException("The aliases must be a list of strings.");
         }
 
+        string[] aliases = Array.ConvertAll(list.Children, alias => AvroNames.CheckLength(alias.Text, "alias"));
         HashSet<string> seen = [];
-        return Array.FindAll(Array.ConvertAll(list.Children, alias => type is null ? alias.Text : _names.AliasOf(type, alias.Text)), seen.Add);
+        return Array.FindAll(type is null ? aliases : Array.ConvertAll(aliases, alias => _names.AliasOf(type, alias)), seen.Add);
     }
 }

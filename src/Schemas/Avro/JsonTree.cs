@@ -11,6 +11,7 @@ namespace Compat.Schemas.Avro;
 internal sealed class JsonTree(JsonValueKind kind, string key, string text)
 {
     private const int MaxSearched = 8;
+    private const int MaxLongLength = 20;
 
     private Dictionary<string, int>? _positions;
 
@@ -51,7 +52,7 @@ internal sealed class JsonTree(JsonValueKind kind, string key, string text)
     public bool TryGetLong(out long value)
     {
         value = 0;
-        return IsInteger && long.TryParse(Text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out value);
+        return Text.Length <= MaxLongLength && IsInteger && long.TryParse(Text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out value);
     }
 
     /// <summary>The value if it is an integer from 0 to <see cref="int.MaxValue"/>, or else -1.</summary>
