@@ -1,3 +1,4 @@
+using Compat.Schemas.Formats;
 using Compat.Tools.Access;
 using Compat.Tools.Configs;
 using Compat.Tools.Consuming;
@@ -63,6 +64,14 @@ public static class ToolList
         new("producer-perf-test", ProducerPerfTool.Declare),
         new("verifiable-producer", VerifiableProducerTool.Declare),
         new("send", SendTool.Declare, IsKafkaTool: false),
+
+        // Records with schemas
+        new("avro-console-consumer", () => ConsoleConsumerTool.DeclareFor(SchemaType.Avro)),
+        new("avro-console-producer", () => ConsoleProducerTool.DeclareFor(SchemaType.Avro)),
+        new("json-schema-console-consumer", () => ConsoleConsumerTool.DeclareFor(SchemaType.Json)),
+        new("json-schema-console-producer", () => ConsoleProducerTool.DeclareFor(SchemaType.Json)),
+        new("protobuf-console-consumer", () => ConsoleConsumerTool.DeclareFor(SchemaType.Protobuf)),
+        new("protobuf-console-producer", () => ConsoleProducerTool.DeclareFor(SchemaType.Protobuf)),
 
         // Groups and transactions
         new("consumer-groups", ConsumerGroupsTool.Declare),

@@ -19,12 +19,14 @@ public sealed class ManualTests
     [MemberData(nameof(Pages))]
     public async Task The_examples_of_a_page_work(string page)
     {
-        using var ports = new HeldPorts(2);
+        using var ports = new HeldPorts(3);
         await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions
         {
             Settings = new Dictionary<string, string>
             {
                 ["listeners"] = $"PLAINTEXT://127.0.0.1:{ports[0]},SASL_PLAINTEXT://127.0.0.1:{ports[1]}",
+                ["schema.registry.listeners"] = $"http://127.0.0.1:{ports[2]}",
+                ["schema.registry.security.listener"] = "PLAINTEXT",
                 ["sasl.enabled.mechanisms"] = "PLAIN",
                 ["listener.name.sasl_plaintext.plain.sasl.jaas.config"] = $"{Module} user_alice=\"secret\" user_admin=\"secret\";",
                 ["authorizer.class.name"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -34,10 +36,11 @@ public sealed class ManualTests
         });
         Dictionary<string, string> files = new[] { "alice", "admin" }.ToDictionary(
             user => $"{user}.properties", user => $"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config={Module} username=\"{user}\" password=\"secret\";");
+        files["order.avsc"] = """{"type":"record","name":"Order","fields":[{"name":"id","type":"int"}]}""";
 
         foreach (ManualExample example in ManualExample.Of(page).Where(example => example.Tool is not null))
         {
-            ToolResult result = await RunAsync(example, ports[example.Words.Contains("--command-config") ? 1 : 0], files);
+            ToolResult result = await RunAsync(example, ports[example.Words.Contains("--command-config") ? 1 : 0], files, $"http://127.0.0.1:{ports[2]}");
 
             Assert.True(result.ExitCode == 0, $"{example.Text}\n{result}");
             Assert.Matches(example.Output is null ? "" : $@"\A\s*{Regex.Escape(Trimmed(example.Output)).Replace(@"\.\.\.", ".*")}\z", Trimmed(result.Out));
@@ -94,7 +97,7 @@ public sealed class ManualTests
 
     private static string Trimmed(string text) => Regex.Replace(text.Trim(), " +\n", "\n");
 
-    private static async Task<ToolResult> RunAsync(ManualExample example, int port, Dictionary<string, string> files)
+    private static async Task<ToolResult> RunAsync(ManualExample example, int port, Dictionary<string, string> files, string? registry = null)
     {
         string[] arguments = [.. example.Arguments.Select(word => Regex.Replace(word, @"^localhost:\d+$", $"127.0.0.1:{port}"))];
 
@@ -102,6 +105,13 @@ public sealed class ManualTests
         if (arguments.SequenceEqual(example.Arguments) && example.Tool!.Declare().Options.Any(option => option.Name == "bootstrap-server"))
         {
             arguments = [.. arguments, "--bootstrap-server", $"127.0.0.1:{port}"];
+        }
+
+        // The same holds for the default registry.
+        arguments = [.. arguments.Select(word => word.Replace("http://localhost:8081", registry))];
+        if (example.Tool!.Declare().Options.Any(option => option.Name is "registry" or "formatter" or "line-reader"))
+        {
+            arguments = [.. arguments, "--command-property", $"schema.registry.url={registry}"];
         }
 
         using var call = new ToolCall { Input = example.Input, Variables = { ["COMPAT_STRICT"] = "1" } };

@@ -14,6 +14,8 @@ public sealed class ShellToolsTests(SharedKafka shared)
     [InlineData("kafka-topics --zoo", "")]
     [InlineData("kafka-topics --command-config ", "")]
     [InlineData("compat completion z", "zsh")]
+    [InlineData("compat avro", "avro-console-consumer avro-console-producer")]
+    [InlineData("kafka-protobuf-console-producer --reader-property value.schema.f", "value.schema.file=")]
     public async Task Completion_follows_the_declarations(string line, string expected) =>
         Assert.Equal(expected, (await ToolCall.RunAsync("completion", "--line", line)).Succeeded().TrimEnd().Replace('\n', ' '));
 

@@ -2,14 +2,16 @@ using System.Globalization;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Reading;
+using Compat.Schemas.Formats;
 using Compat.Tools.Formatting;
 using Compat.Tools.Framework;
 using Compat.Tools.Membership;
+using Compat.Tools.Registry;
 using Compat.Wire.Records;
 
 namespace Compat.Tools.Consuming;
 
-/// <summary>kafka-console-consumer.</summary>
+/// <summary>kafka-console-consumer, and Confluent's three consumers, which only have another default formatter.</summary>
 internal static class ConsoleConsumerTool
 {
     private const string OldConfigName = "consumer.config";
@@ -17,7 +19,12 @@ internal static class ConsoleConsumerTool
     // A little less than the output's buffer, so that a commit follows each write.
     private const int FlushBytes = 60 * 1024;
 
-    public static Command Declare() => new(Dialect.Jopt, "Prints the records of topics.", RunAsync)
+    public static Command Declare() => Declare("Prints the records of topics.", Formatters.Default);
+
+    public static Command DeclareFor(SchemaType type) =>
+        Declare($"Prints {ConfluentClasses.TitleOf(type)} records as JSON, with the schemas of a registry.", ConfluentClasses.Formatter(type));
+
+    private static Command Declare(string description, string formatter) => new(Dialect.Jopt, description, RunAsync)
     {
         FinishesAfterInterrupt = true,
         OnFailure = ConsolePrinter.ReportFailure,
@@ -31,7 +38,7 @@ internal static class ConsoleConsumerTool
             Option.Value("offset", "OFFSET", "with --partition, where to start: a number, earliest or latest (default)").Suggests("earliest", "latest"),
             Option.Value("isolation-level", "LEVEL", "read_committed hides open and aborted transactions; default: read_uncommitted").Suggests("read_committed", "read_uncommitted"),
             Option.Flag("skip-message-on-error", "continue after a record that cannot be formatted"),
-            .. ConsolePrinter.Options(OldConfigName),
+            .. ConsolePrinter.Options(OldConfigName, formatter),
             Option.Removed("whitelist", "use --include with the same pattern"),
             Option.Removed("new-consumer", "leave it out"),
             Connection.ZooKeeper(),

@@ -1,7 +1,9 @@
 using Compat.Client.Cluster;
+using Compat.Schemas.Remote;
 using Compat.Tools.Formatting;
 using Compat.Tools.Framework;
 using Compat.Tools.Membership;
+using Compat.Tools.Registry;
 using Compat.Wire.Records;
 
 namespace Compat.Tools.Consuming;
@@ -29,19 +31,21 @@ internal sealed class ConsolePrinter
     public bool HasFailed => _formatterFailure is not null;
 
     /// <summary>The options of both tools. They spell the old name of <c>--command-config</c> differently.</summary>
-    public static Option[] Options(string oldConfigName) =>
+    public static Option[] Options(string oldConfigName, string formatter = Formatters.Default) =>
     [
         Connection.BootstrapServer(),
         Connection.CommandConfig(),
         Connection.CommandProperty(),
         Option.Value("max-messages", "N", "exit after this many records"),
         Option.Value("timeout-ms", "MS", "exit if no record arrives for this long"),
-        Option.Value("formatter", "CLASS", $"one of Kafka's formatters: {string.Join(", ", Formatters.Names())}").Default(Formatters.Default),
+        Option.Value("formatter", "CLASS", $"Confluent's formatter for Avro, JSON Schema or Protobuf, or one of Kafka's: {string.Join(", ", Formatters.Names())}").Default(formatter),
         Option.Value(
             "formatter-property",
             "NAME=VALUE",
             "print.timestamp, print.partition, print.offset, print.delivery, print.epoch, print.headers, print.key and print.value select columns; key.separator, "
-                + "line.separator, headers.separator and null.literal set texts; key.deserializer, value.deserializer and headers.deserializer name classes").Repeated(),
+                + "line.separator, headers.separator and null.literal set texts; key.deserializer, value.deserializer and headers.deserializer name classes"
+                + (formatter == Formatters.Default ? "" : "; schema.registry.url (http://localhost:8081), print.schema.ids and schema.id.separator concern schemas"))
+            .Repeated().Suggests("print.key=true", "print.headers=true", "print.timestamp=true", "key.deserializer=", "schema.registry.url=", "print.schema.ids=true"),
         Option.Value("formatter-config", "FILE", "properties file with formatter properties; --formatter-property overrides it"),
         Option.Value("key-deserializer", "CLASS", "one of Kafka's deserializers, such as org.apache.kafka.common.serialization.LongDeserializer"),
         Option.Value("value-deserializer", "CLASS", "the same for values"),
@@ -90,10 +94,11 @@ internal sealed class ConsolePrinter
             _formatter.Write(record, origin, _run.Out);
             return true;
         }
-        catch (FormatException e)
+        catch (Exception e) when (e is FormatException or RegistryClientException)
         {
-            var failure = new ToolException(e.Message, "org.apache.kafka.common.errors.SerializationException");
-            if (_skipMessage is null)
+            // A record is not at fault when the registry fails. Skipping it would commit it unread.
+            var failure = new ToolException(e.Message, ConfluentClasses.SerializationException);
+            if (_skipMessage is null || e is RegistryClientException)
             {
                 _formatterFailure = failure;
             }
@@ -163,6 +168,6 @@ internal sealed class ConsolePrinter
         }
 
         string className = arguments.Text("formatter")!;
-        return Formatters.Create(className, properties, text => run.LogError(text)) ?? throw new UsageException(className) { Advice = Formatters.AdviceFor(className) };
+        return Formatters.Create(className, properties, run) ?? throw new UsageException(className) { Advice = Formatters.AdviceFor(className) };
     }
 }

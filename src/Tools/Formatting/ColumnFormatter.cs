@@ -4,7 +4,7 @@ using Compat.Wire.Records;
 
 namespace Compat.Tools.Formatting;
 
-/// <summary>The console consumers' default formatter: the columns that the <c>print.*</c> properties select.</summary>
+/// <summary>The console consumers' default formatter and Confluent's formatters: the columns that the <c>print.*</c> properties select.</summary>
 internal sealed class ColumnFormatter : RecordFormatter
 {
     private readonly Column[] _columns;
@@ -15,8 +15,14 @@ internal sealed class ColumnFormatter : RecordFormatter
     private readonly Deserializer _key;
     private readonly Deserializer _value;
     private readonly Deserializer _header;
+    private readonly SchemaColumn? _keyWithSchema;
+    private readonly SchemaColumn? _valueWithSchema;
+    private readonly bool _hasSchemas;
 
-    public ColumnFormatter(IReadOnlyDictionary<string, string> properties, Action<string> warn)
+    /// <param name="properties">The formatter's properties.</param>
+    /// <param name="run">The run.</param>
+    /// <param name="hasSchemas">Whether it is one of Confluent's formatters. They decode values, and keys unless those have a deserializer.</param>
+    public ColumnFormatter(IReadOnlyDictionary<string, string> properties, ToolRun run, bool hasSchemas)
     {
         string[] names = ["timestamp", "partition", "offset", "delivery", "epoch", "headers", "key", "value"];
         var columns = new Column[names.Length];
@@ -32,7 +38,12 @@ internal sealed class ColumnFormatter : RecordFormatter
         _columns = columns[..count];
         (_columnSeparator, _lineSeparator) = (Bytes("key.separator", "\t"), Bytes("line.separator", "\n"));
         (_headerSeparator, _null) = (Bytes("headers.separator", ","), Bytes("null.literal", "null"));
-        (_key, _value, _header) = (DeserializerOf("key"), DeserializerOf("value"), DeserializerOf("headers"));
+        _hasSchemas = hasSchemas;
+        _keyWithSchema = SchemaColumn.Find(properties, run, hasSchemas, isKey: true);
+        _valueWithSchema = SchemaColumn.Find(properties, run, hasSchemas, isKey: false);
+        _key = _keyWithSchema is null ? DeserializerOf("key") : Deserializers.WriteRaw;
+        _value = _valueWithSchema is null ? DeserializerOf("value") : Deserializers.WriteRaw;
+        _header = DeserializerOf("headers");
 
         byte[] Bytes(string name, string fallback) => Encoding.UTF8.GetBytes(properties.GetValueOrDefault(name) ?? fallback);
 
@@ -46,7 +57,7 @@ internal sealed class ColumnFormatter : RecordFormatter
             Deserializer? found = Deserializers.Find(className);
             if (found is null)
             {
-                warn($"Unable to instantiate a deserializer from {className}: only Kafka's own deserializers are built in, so the bytes are printed as they are.");
+                run.LogError($"Unable to instantiate a deserializer from {className}: only Kafka's own deserializers are built in, so the bytes are printed as they are.");
             }
 
             return found ?? Deserializers.WriteRaw;
@@ -67,6 +78,12 @@ internal sealed class ColumnFormatter : RecordFormatter
 
     public override void Write(in Record record, RecordOrigin origin, OutputWriter output)
     {
+        // A record that cannot be decoded must not leave half a line.
+        foreach (Column column in _columns)
+        {
+            (column == Column.Key ? _keyWithSchema : column == Column.Value ? _valueWithSchema : null)?.Decode(record, origin);
+        }
+
         for (int i = 0; i < _columns.Length; i++)
         {
             Write(_columns[i], record, origin, output);
@@ -106,14 +123,24 @@ internal sealed class ColumnFormatter : RecordFormatter
             case Column.Headers:
                 WriteHeaders(record.Headers, output);
                 break;
+            case Column.Key when _keyWithSchema is not null:
+                _keyWithSchema.Write(_null, output);
+                break;
+            case Column.Value when _valueWithSchema is not null:
+                _valueWithSchema.Write(_null, output);
+                break;
             case Column.Key:
-                _key(record.IsKeyNull ? _null : record.Key, output);
+                Write(_key, record.Key, record.IsKeyNull, output);
                 break;
             default:
-                _value(record.IsValueNull ? _null : record.Value, output);
+                Write(_value, record.Value, record.IsValueNull, output);
                 break;
         }
     }
+
+    // Kafka's formatter passes the null literal to the deserializer. Confluent's formatters print it.
+    private void Write(Deserializer deserializer, ReadOnlySpan<byte> bytes, bool isNull, OutputWriter output) =>
+        (isNull && _hasSchemas ? Deserializers.WriteRaw : deserializer)(isNull ? _null : bytes, output);
 
     private void WriteHeaders(RecordHeaders headers, OutputWriter output)
     {
@@ -123,7 +150,7 @@ internal sealed class ColumnFormatter : RecordFormatter
         {
             output.WriteData(header.Key);
             output.WriteRaw(":"u8);
-            _header(header.IsValueNull ? _null : header.Value, output);
+            Write(_header, header.Value, header.IsValueNull, output);
             output.WriteRaw(--left > 0 ? _headerSeparator : default);
         }
     }

@@ -1,9 +1,10 @@
 using Compat.Tools.Framework;
+using Compat.Tools.Registry;
 using Compat.Wire.Records;
 
 namespace Compat.Tools.Formatting;
 
-/// <summary>The console consumers' formatters, by the names of Kafka's classes.</summary>
+/// <summary>The console consumers' formatters, by the names of Kafka's and Confluent's classes.</summary>
 internal static class Formatters
 {
     public const string Default = Package + "DefaultMessageFormatter";
@@ -18,23 +19,23 @@ internal static class Formatters
     ];
 
     /// <summary>Null for an unknown class.</summary>
-    public static RecordFormatter? Create(string className, IReadOnlyDictionary<string, string> properties, Action<string> warn) => className switch
+    public static RecordFormatter? Create(string className, IReadOnlyDictionary<string, string> properties, ToolRun run) => className switch
     {
         // The second one also logs each record, at a level that Kafka's tools do not show.
-        Default or Package + "LoggingMessageFormatter" => new ColumnFormatter(properties, warn),
+        Default or Package + "LoggingMessageFormatter" => new ColumnFormatter(properties, run, hasSchemas: false),
         Package + "NoOpMessageFormatter" => new SilentFormatter(),
         Package + "OffsetsMessageFormatter" => new CoordinatorFormatter(CoordinatorFormatter.Offsets),
         Package + "GroupMetadataMessageFormatter" => new CoordinatorFormatter(CoordinatorFormatter.ClassicGroups),
         Package + "TransactionLogMessageFormatter" => new CoordinatorFormatter(CoordinatorFormatter.Transactions),
         Package + "ShareGroupMessageFormatter" => new CoordinatorFormatter(CoordinatorFormatter.ShareGroups),
         Package + "group.share.ShareGroupStateMessageFormatter" => new CoordinatorFormatter(CoordinatorFormatter.ShareState),
-        _ => null,
+        _ => ConfluentClasses.Is(className, ConfluentClasses.Formatter, out _) ? new ColumnFormatter(properties, run, hasSchemas: true) : null,
     };
 
     /// <summary>What to write instead of an unknown class, which is often a name from before Kafka 4.0.</summary>
     public static string AdviceFor(string className) => Array.Find(Names(), name => name.Split('.')[^1] == className.Split('.', '$')[^1]) is { } current
         ? $"Use --formatter {Package}{current} instead."
-        : $"Java classes cannot be loaded. The formatters in {Package[..^1]} are built in: {string.Join(", ", Names())}.";
+        : $"Java classes cannot be loaded. The formatters in {Package[..^1]} are built in: {string.Join(", ", Names())}. So are Confluent's three in io.confluent.kafka.formatter.";
 
     private sealed class SilentFormatter : RecordFormatter
     {

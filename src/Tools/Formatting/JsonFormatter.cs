@@ -2,7 +2,9 @@ using System.Buffers;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Unicode;
+using Compat.Schemas.Serdes;
 using Compat.Tools.Framework;
+using Compat.Tools.Registry;
 using Compat.Wire.Records;
 
 namespace Compat.Tools.Formatting;
@@ -12,11 +14,14 @@ internal sealed class JsonFormatter : RecordFormatter
 {
     private readonly ArrayBufferWriter<byte> _buffer = new();
     private readonly Utf8JsonWriter _json;
+    private readonly LenientDecoder? _decoder;
 
-    public JsonFormatter() => _json = new Utf8JsonWriter(_buffer, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
+    public JsonFormatter(LenientDecoder? decoder = null) =>
+        (_decoder, _json) = (decoder, new Utf8JsonWriter(_buffer, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }));
 
     public override void Write(in Record record, RecordOrigin origin, OutputWriter output)
     {
+        _decoder?.Decode(record, origin.Partition);
         Utf8JsonWriter json = _json;
         _buffer.ResetWrittenCount();
         json.Reset();
@@ -25,8 +30,16 @@ internal sealed class JsonFormatter : RecordFormatter
         json.WriteNumber("partition"u8, origin.Partition.Partition);
         json.WriteNumber("offset"u8, record.Offset);
         json.WriteNumber("timestamp"u8, record.Timestamp);
-        WriteBytes(json, "keyBase64"u8, record.Key, record.IsKeyNull);
-        WriteBytes(json, "valueBase64"u8, record.Value, record.IsValueNull);
+        if (!TryWriteDecoded(json, "keySchemaId"u8, _decoder?.Key))
+        {
+            WriteBytes(json, "keyBase64"u8, record.Key, record.IsKeyNull);
+        }
+
+        if (!TryWriteDecoded(json, "valueSchemaId"u8, _decoder?.Value))
+        {
+            WriteBytes(json, "valueBase64"u8, record.Value, record.IsValueNull);
+        }
+
         json.WriteStartArray("headers"u8);
         foreach (RecordHeaderView header in record.Headers)
         {
@@ -41,6 +54,20 @@ internal sealed class JsonFormatter : RecordFormatter
         json.Flush();
         output.WriteData(_buffer.WrittenSpan);
         output.WriteRaw("\n"u8);
+    }
+
+    private static bool TryWriteDecoded(Utf8JsonWriter json, ReadOnlySpan<byte> idName, RecordDecoder? decoder)
+    {
+        if (decoder?.Id is not { } id)
+        {
+            return false;
+        }
+
+        json.WritePropertyName(idName[..^"SchemaId".Length]);
+        json.WriteRawValue(decoder.Json, skipInputValidation: true);
+        json.WritePropertyName(idName);
+        json.WriteRawValue(id.Guid is null ? $"{id}" : $"\"{id}\"", skipInputValidation: true);
+        return true;
     }
 
     private static void WriteBytes(Utf8JsonWriter json, ReadOnlySpan<byte> binaryName, ReadOnlySpan<byte> bytes, bool isNull)

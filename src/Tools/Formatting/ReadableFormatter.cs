@@ -2,13 +2,15 @@ using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
 using Compat.Tools.Framework;
+using Compat.Tools.Registry;
 using Compat.Wire.Records;
 
 namespace Compat.Tools.Formatting;
 
 /// <summary>One line per record with time, position, key, value and headers. Control characters are escaped in a pipe too, so a record stays one line.</summary>
 /// <param name="isColoured">Whether to write ANSI colours.</param>
-internal sealed class ReadableFormatter(bool isColoured) : RecordFormatter
+/// <param name="decoder">Decodes keys and values with schemas; null to print their bytes.</param>
+internal sealed class ReadableFormatter(bool isColoured, LenientDecoder? decoder = null) : RecordFormatter
 {
     private const long LastMillisecond = 253_402_300_799_999;
 
@@ -33,6 +35,7 @@ internal sealed class ReadableFormatter(bool isColoured) : RecordFormatter
 
     public override void Write(in Record record, RecordOrigin origin, OutputWriter output)
     {
+        decoder?.Decode(record, origin.Partition);
         Colour(Dim, output);
         WriteTime(record.Timestamp, output);
         output.WriteRaw("\t"u8);
@@ -41,9 +44,9 @@ internal sealed class ReadableFormatter(bool isColoured) : RecordFormatter
         output.Write(record.Offset);
         Colour(Plain, output);
         output.WriteRaw("\t"u8);
-        WriteField(record.Key, record.IsKeyNull, "\e[36m"u8, output);
+        WriteField(Shown(decoder?.Key, record.Key), record.IsKeyNull, "\e[36m"u8, output);
         output.WriteRaw("\t"u8);
-        WriteField(record.Value, record.IsValueNull, default, output);
+        WriteField(Shown(decoder?.Value, record.Value), record.IsValueNull, default, output);
         ReadOnlySpan<byte> separator = "\t"u8;
         foreach (RecordHeaderView header in record.Headers)
         {

@@ -1,4 +1,5 @@
 using Compat.Client.Reading;
+using Compat.Schemas.Serdes;
 using Compat.Tools.Framework;
 using Compat.Wire;
 using Compat.Wire.Records;
@@ -31,4 +32,7 @@ internal abstract class RecordFormatter
     /// <summary>Appends one record.</summary>
     /// <exception cref="FormatException">The record's bytes do not have the expected form.</exception>
     public abstract void Write(in Record record, RecordOrigin origin, OutputWriter output);
+
+    /// <summary>The JSON that the decoder has made of a key or value, or else its bytes.</summary>
+    protected static ReadOnlySpan<byte> Shown(RecordDecoder? decoder, ReadOnlySpan<byte> bytes) => decoder?.Id is null ? bytes : decoder.Json;
 }

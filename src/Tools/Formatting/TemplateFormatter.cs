@@ -1,5 +1,6 @@
 using System.Text;
 using Compat.Tools.Framework;
+using Compat.Tools.Registry;
 using Compat.Wire.Records;
 
 namespace Compat.Tools.Formatting;
@@ -10,10 +11,12 @@ internal sealed class TemplateFormatter : RecordFormatter
     private const string Placeholders = "tpokKsShTd";
 
     private readonly List<Part> _parts = [];
+    private readonly LenientDecoder? _decoder;
 
     /// <exception cref="FormatException">The format has an unknown placeholder or escape.</exception>
-    public TemplateFormatter(string format)
+    public TemplateFormatter(string format, LenientDecoder? decoder = null)
     {
+        _decoder = decoder;
         var text = new StringBuilder();
         for (int i = 0; i < format.Length; i++)
         {
@@ -41,6 +44,7 @@ internal sealed class TemplateFormatter : RecordFormatter
 
     public override void Write(in Record record, RecordOrigin origin, OutputWriter output)
     {
+        _decoder?.Decode(record, origin.Partition);
         foreach (Part part in _parts)
         {
             output.WriteRaw(part.Text);
@@ -50,7 +54,7 @@ internal sealed class TemplateFormatter : RecordFormatter
                     output.Write(origin.Partition.Topic);
                     break;
                 case 'k' or 's':
-                    output.WriteData(part.Placeholder == 'k' ? record.Key : record.Value);
+                    output.WriteData(part.Placeholder == 'k' ? Shown(_decoder?.Key, record.Key) : Shown(_decoder?.Value, record.Value));
                     break;
                 case 'h':
                     WriteHeaders(record.Headers, output);

@@ -38,7 +38,7 @@ internal static class JoptParser
             else if (option.Arity == Arity.Optional)
             {
                 bool hasValue = i + 1 < words.Count && (!IsOption(words[i + 1]) || (option.NumberType is not null && JavaText.TryParse(words[i + 1]) is not null));
-                result.Add(option, hasValue ? [words[++i]] : []);
+                result.Add(option, hasValue && option.IsValue?.Invoke(words[i + 1]) != false ? [words[++i]] : []);
             }
             else
             {

@@ -67,6 +67,8 @@ public sealed class Option
 
     internal string? NumberType { get; private set; }
 
+    internal Func<string, bool>? IsValue { get; private set; }
+
     internal string[] AllowedValues { get; private set; } = [];
 
     internal string[] SuggestedValues { get; private set; } = [];
@@ -131,6 +133,9 @@ public sealed class Option
 
     /// <summary>Offers values in a shell without refusing others.</summary>
     public Option Suggests(params string[] values) => With(SuggestedValues = values);
+
+    /// <summary>Makes jopt-simple take the next word as an optional value only if it has the right form.</summary>
+    public Option TakesOnly(Func<string, bool> isValue) => With(IsValue = isValue);
 
     /// <summary>Refuses the option together with any of the others.</summary>
     public Option Excludes(params string[] others) => With(Excluded = others);

@@ -56,6 +56,9 @@ public sealed class ToolRun
 
     internal List<KafkaClient> Clients { get; } = [];
 
+    /// <summary>What else the runner disposes of at the end.</summary>
+    internal List<IDisposable> Resources { get; } = [];
+
     /// <summary>Reads from standard input; 0 at its end. Ctrl+C cancels it.</summary>
     public Task<int> ReadInputAsync(Memory<byte> buffer) => Context.Input.ReadAsync(buffer, Interrupted).AsTask().WaitAsync(Interrupted);
 

@@ -135,6 +135,7 @@ public static class ToolRunner
         }
 
         run.Error.Flush();
+        run.Resources.ForEach(resource => resource.Dispose());
         foreach (KafkaClient client in run.Clients.ToArray())
         {
             await client.DisposeAsync();

@@ -1,12 +1,18 @@
 using Compat.Client.Producing;
+using Compat.Schemas.Formats;
 using Compat.Tools.Framework;
+using Compat.Tools.Registry;
 
 namespace Compat.Tools.Producing;
 
-/// <summary>kafka-console-producer.</summary>
-internal sealed class ConsoleProducerTool(ToolRun run, RecordSender sender, LineFormat format)
+/// <summary>kafka-console-producer, and Confluent's three producers, which only have another default reader.</summary>
+internal sealed class ConsoleProducerTool(ToolRun run, RecordSender sender, LineFormat format, RecordSerializer? serializer)
 {
     private const string LineReaderClass = "org.apache.kafka.tools.LineMessageReader";
+    private const string SchemaHelp = "; the schema: value.schema, value.schema.file or value.schema.id, value.refs, value.schema.full.name (a Protobuf message), "
+        + "and the same for the key or else key.serializer; the registry: schema.registry.url (http://localhost:8081), auto.register, use.latest.version, "
+        + "normalize.schemas, value.subject.name.strategy";
+
     private const int MaxCallbacks = 1 << 16;
 
     private readonly bool _isSynchronous = run.Arguments.Has("sync");
@@ -18,7 +24,14 @@ internal sealed class ConsoleProducerTool(ToolRun run, RecordSender sender, Line
     private long _abandoned;
     private volatile ToolException? _failure;
 
-    public static Command Declare() => new(Dialect.Jopt, "Sends each line of standard input to a topic.", RunAsync)
+    public static Command Declare() => Declare("Sends each line of standard input to a topic.", LineReaderClass, []);
+
+    public static Command DeclareFor(SchemaType type) => Declare(
+        $"Sends each line of JSON on standard input to a topic, as a record with a schema in {ConfluentClasses.TitleOf(type)}.",
+        ConfluentClasses.Reader(type),
+        ["schema.registry.url=", "value.schema=", "value.schema.file=", "value.schema.id=", "key.schema=", "key.serializer=", "auto.register=false", "use.latest.version=true"]);
+
+    private static Command Declare(string description, string reader, string[] schemaProperties) => new(Dialect.Jopt, description, RunAsync)
     {
         FinishesAfterInterrupt = true,
         OnFailure = ReportFailure,
@@ -31,9 +44,10 @@ internal sealed class ConsoleProducerTool(ToolRun run, RecordSender sender, Line
                 "reader-property",
                 "NAME=VALUE",
                 "how to split a line: parse.key=true, key.separator (tab), parse.headers=true, headers.delimiter (tab), headers.separator (,), headers.key.separator (:), "
-                + "null.marker, ignore.error=true").Repeated().Suggests("parse.key=true", "key.separator=", "parse.headers=true", "null.marker=", "ignore.error=true"),
+                + "null.marker, ignore.error=true" + (reader == LineReaderClass ? "" : SchemaHelp))
+                .Repeated().Suggests(["parse.key=true", "key.separator=", "parse.headers=true", "null.marker=", "ignore.error=true", .. schemaProperties]),
             Option.Value("reader-config", "FILE", "properties file with reader properties"),
-            Option.Value("line-reader", "CLASS", "the only reader").Default(LineReaderClass),
+            Option.Value("line-reader", "CLASS", "Kafka's reader, or Confluent's for Avro, JSON Schema or Protobuf").Default(reader),
             Option.OptionalValue("compression-codec", "CODEC", "none, gzip, snappy, lz4 or zstd; gzip without a value").Suggests("none", "gzip", "snappy", "lz4", "zstd"),
             Option.Value("request-required-acks", "ACKS", "acks: 0, 1 or all (default)").Suggests("0", "1", "all"),
             Option.Value("timeout", "MS", "linger.ms, the time that a batch waits for more records; default: 1000"),
@@ -71,9 +85,14 @@ internal sealed class ConsoleProducerTool(ToolRun run, RecordSender sender, Line
     {
         ParsedArguments arguments = run.Arguments;
         CheckServers(arguments.Text("bootstrap-server"));
-        if (arguments.Text("line-reader") is { } reader and not LineReaderClass)
+        string reader = arguments.Text("line-reader")!;
+        bool hasSchemas = ConfluentClasses.Is(reader, ConfluentClasses.Reader, out SchemaType type);
+        if (!hasSchemas && reader != LineReaderClass)
         {
-            throw new ToolException(reader, "java.lang.ClassNotFoundException") { Advice = $"The only reader is the default, {LineReaderClass}." };
+            throw new ToolException(reader, "java.lang.ClassNotFoundException")
+            {
+                Advice = $"The readers are {LineReaderClass}, and Confluent's three such as {ConfluentClasses.Reader(SchemaType.Avro)}.",
+            };
         }
 
         Dictionary<string, string> readerProperties = arguments.Text("reader-config") is { } file ? run.Files.ReadProperties(file) : [];
@@ -83,8 +102,10 @@ internal sealed class ConsoleProducerTool(ToolRun run, RecordSender sender, Line
         }
 
         var format = new LineFormat(readerProperties);
-        RecordSender sender = await RecordSender.CreateAsync(run, PropertiesOf(run), readerProperties.GetValueOrDefault("topic") ?? arguments.Text("topic")!);
-        return await new ConsoleProducerTool(run, sender, format).SendInputAsync();
+        string topic = readerProperties.GetValueOrDefault("topic") ?? arguments.Text("topic")!;
+        RecordSerializer? serializer = hasSchemas ? RecordSerializer.ForConsole(run, readerProperties, type, topic, format.HasKeys) : null;
+        RecordSender sender = await RecordSender.CreateAsync(run, PropertiesOf(run), topic);
+        return await new ConsoleProducerTool(run, sender, format, serializer).SendInputAsync();
     }
 
     private static void CheckServers(string? servers)
@@ -167,8 +188,14 @@ internal sealed class ConsoleProducerTool(ToolRun run, RecordSender sender, Line
 
     private void Send(ReadOnlyMemory<byte> line)
     {
-        ProducerRecord record = format.Parse(sender.Topic, line, ++_lineNumber);
-        sender.SendAsync(record, CallbackFor(record.Key?.Length ?? -1, record.Value?.Length ?? -1)).GetAwaiter().GetResult();
+        _lineNumber++;
+        if (serializer is null || RecordSerializer.HasText(ref line))
+        {
+            ProducerRecord record = format.Parse(sender.Topic, line, _lineNumber);
+            record = serializer?.Serialize(record, _lineNumber) ?? record;
+            sender.SendAsync(record, CallbackFor(record.Key?.Length ?? -1, record.Value?.Length ?? -1)).GetAwaiter().GetResult();
+        }
+
         EndLine();
     }
 

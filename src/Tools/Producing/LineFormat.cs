@@ -46,6 +46,8 @@ internal sealed class LineFormat
         }
     }
 
+    public bool HasKeys => _keySeparator is not null;
+
     /// <summary>The record of a line. Its key and values are views of the line.</summary>
     public ProducerRecord Parse(string topic, ReadOnlyMemory<byte> line, long number)
     {

@@ -1,17 +1,20 @@
 using System.Text;
 using Compat.Client.Producing;
+using Compat.Schemas.Formats;
 using Compat.Tools.Framework;
+using Compat.Tools.Registry;
 using Compat.Wire;
 using Compat.Wire.Records;
 
 namespace Compat.Tools.Producing;
 
 /// <summary>compat send: sends values, and stops with exit code 1 at the first record that fails.</summary>
-internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord template, LineFormat? format, CancellationTokenSource stop)
+internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord template, LineFormat? format, RecordSerializer? serializer, CancellationTokenSource stop)
 {
     private readonly bool _isTyped = run.Context.InputIsTerminal && run.Arguments.Words.Count == 1;
     private readonly bool _reports = run.Out.IsTerminal || run.IsJson;
     private Action<Delivery>? _onDelivered;
+    private long _lineNumber;
     private long _read;
     private long _delivered;
     private ToolException? _failure;
@@ -34,6 +37,9 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
             Option.Value("partition", "N", "the partition; by default the key chooses it").Short('p'),
             Option.Flag("tombstone", "send null values, which delete keys in a compacted topic: one for --key, or else one for each VALUE or line as the key")
                 .Excludes("key-separator"),
+            RegistrySetup.RegistryOption("values are JSON, and are encoded with the topic's latest schema; so are keys, if the topic has a key schema"),
+            Option.Value("schema", "FILE", "register this schema for the values, and encode them with it; implies --registry").Excludes("tombstone"),
+            Option.Value("schema-type", "TYPE", "avro, json or protobuf; by default the file's ending .avsc, .json or .proto decides").Suggests("avro", "json", "protobuf"),
             Option.Value("bootstrap-server", "HOST:PORT", "brokers to connect to, separated by commas; default: localhost:9092").Short('b'),
             Connection.CommandConfig(),
             Connection.CommandProperty(),
@@ -64,8 +70,33 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         properties.TryAdd("client.id", "compat-send");
         properties.TryAdd("max.block.ms", "10000");
         properties.TryAdd("delivery.timeout.ms", "30000");
+        RecordSerializer? serializer = SerializerOf(run, properties, template.Topic);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(run.Interrupted);
-        return await new SendTool(run, await RecordSender.CreateAsync(run, properties, template.Topic), template, format, stop).SendAllAsync();
+        return await new SendTool(run, await RecordSender.CreateAsync(run, properties, template.Topic), template, format, serializer, stop).SendAllAsync();
+    }
+
+    private static RecordSerializer? SerializerOf(ToolRun run, Dictionary<string, string> properties, string topic)
+    {
+        ParsedArguments arguments = run.Arguments;
+        if (arguments.Count("registry", "schema", "schema-type") == 0)
+        {
+            return null;
+        }
+
+        if (arguments.Text("schema") is { } file)
+        {
+            properties = new(properties) { ["value.schema.file"] = file };
+        }
+
+        string? ending = Path.GetExtension(properties.GetValueOrDefault("value.schema.file"));
+        SchemaType type = (arguments.Text("schema-type") ?? ending)?.ToLowerInvariant() switch
+        {
+            null or "avro" or ".avsc" => SchemaType.Avro,
+            "json" or ".json" => SchemaType.Json,
+            "protobuf" or ".proto" => SchemaType.Protobuf,
+            _ => throw new UsageException("--schema-type must be avro, json or protobuf, unless the schema's file ends with .avsc, .json or .proto."),
+        };
+        return RecordSerializer.ForSend(run, properties, type, topic, hasKeys: arguments.Count("key", "key-separator", "tombstone") > 0, hasValues: !arguments.Has("tombstone"));
     }
 
     private static ProducerRecord TemplateOf(ParsedArguments arguments)
@@ -124,7 +155,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         bool isTombstone = run.Arguments.Has("tombstone");
         if (isTombstone && template.Key is not null)
         {
-            await SendAsync(template);
+            await SendAsync(serializer?.Serialize(template, 1) ?? template);
             return;
         }
 
@@ -150,11 +181,24 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
             run.Error.WriteLine($"Type one {(isTombstone ? "key" : "value")} per line. {(OperatingSystem.IsWindows() ? "Ctrl+Z" : "Ctrl+D")} ends the input.");
         }
 
-        await new LineReader(run.Context.Input, sender.MaxLineBytes, line => SendAsync(RecordOf(line, _read + 1)).GetAwaiter().GetResult(), Refuse).ReadAsync(stop.Token);
+        await new LineReader(run.Context.Input, sender.MaxLineBytes, SendLine, Refuse).ReadAsync(stop.Token);
 
-        ProducerRecord RecordOf(ReadOnlyMemory<byte> text, long number) => isTombstone ? template with { Key = text }
-            : format?.Parse(template.Topic, text, number) is { } split ? template with { Key = split.Key, Value = split.Value }
-            : template with { Value = text };
+        void SendLine(ReadOnlyMemory<byte> line)
+        {
+            _lineNumber++;
+            if (serializer is null || RecordSerializer.HasText(ref line))
+            {
+                SendAsync(RecordOf(line, _lineNumber)).GetAwaiter().GetResult();
+            }
+        }
+
+        ProducerRecord RecordOf(ReadOnlyMemory<byte> text, long number)
+        {
+            ProducerRecord record = isTombstone ? template with { Key = text }
+                : format?.Parse(template.Topic, text, number) is { } split ? template with { Key = split.Key, Value = split.Value }
+                : template with { Value = text };
+            return serializer?.Serialize(record, number) ?? record;
+        }
     }
 
     private Task SendAsync(in ProducerRecord record)
@@ -165,6 +209,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
 
     private void Refuse(long length)
     {
+        _lineNumber++;
         _read++;
         sender.Refuse(length, OnDelivered);
     }

@@ -4,6 +4,7 @@ using Compat.Client.Reading;
 using Compat.Tools.Formatting;
 using Compat.Tools.Framework;
 using Compat.Tools.Membership;
+using Compat.Tools.Registry;
 using Compat.Wire;
 using Compat.Wire.Records;
 
@@ -35,6 +36,7 @@ internal static class ReadTool
                 "TEXT",
                 @"a format such as '%k %s\n': %t topic, %p partition, %o offset, %k key, %s value, %K and %S their sizes, %h headers, %T timestamp, %d time").Excludes("output"),
             Option.Value("output", "FORMAT", "text (default), or json for one object per line").Suggests("text", "json"),
+            RegistrySetup.RegistryOption("print keys and values that have a schema as JSON"),
             Option.Value("isolation-level", "LEVEL", "read_committed hides open and aborted transactions; default: read_uncommitted").Suggests("read_committed", "read_uncommitted"),
             Option.Value("bootstrap-server", "HOST:PORT", "brokers to connect to, separated by commas; default: localhost:9092").Short('b'),
             Connection.CommandConfig(),
@@ -52,11 +54,12 @@ internal static class ReadTool
     {
         ParsedArguments arguments = run.Arguments;
         string name = arguments.Words is [var word] ? word : throw new UsageException("Name exactly one topic, as in: compat read orders");
-        var printer = new ReadPrinter(run.Out, FormatterOf(run), CountOf(arguments, "max-messages") ?? long.MaxValue);
+        Dictionary<string, string> properties = PropertiesOf(run);
+        LenientDecoder? decoder = arguments.Has("registry") ? new LenientDecoder(run.RegistryOfCommand(properties), run.Error) : null;
+        var printer = new ReadPrinter(run.Out, FormatterOf(run, decoder), CountOf(arguments, "max-messages") ?? long.MaxValue);
         (long? since, long? until) = (TimeOf(run, "since"), TimeOf(run, "until"));
         (long? last, long? offset, int? partition) = (CountOf(arguments, "last"), CountOf(arguments, "offset"), arguments.Int("partition"));
 
-        Dictionary<string, string> properties = PropertiesOf(run);
         var options = new ConsumerOptions(new ClientSettings(properties), run.Warn);
         KafkaClient client = await run.ConnectAsync(properties, "the client settings cannot be used");
         await client.ConnectAsync(run.Interrupted);
@@ -77,7 +80,13 @@ internal static class ReadTool
             await FollowAsync(run, consumer, printer);
         }
 
-        return 0;
+        if (decoder is not { Undecoded: > 0 })
+        {
+            return 0;
+        }
+
+        run.Error.WriteLine($"compat read: {decoder.Undecoded} key(s) and value(s) were not decoded.");
+        return decoder.RegistryHasFailed ? 1 : run.LenientExitCode;
     }
 
     private static async Task FollowAsync(ToolRun run, Consumer consumer, ReadPrinter printer)
@@ -122,11 +131,11 @@ internal static class ReadTool
             : throw new ToolException($"topic {name} has no partition {only}; its last one is {topic.Partitions.Count - 1}");
     }
 
-    private static RecordFormatter FormatterOf(ToolRun run) => (run.Arguments.Text("format"), run.Arguments.Text("output")) switch
+    private static RecordFormatter FormatterOf(ToolRun run, LenientDecoder? decoder) => (run.Arguments.Text("format"), run.Arguments.Text("output")) switch
     {
-        ({ } format, _) => new TemplateFormatter(format),
-        (_, "json") => new JsonFormatter(),
-        (_, null or "text") => new ReadableFormatter(run.UsesColor),
+        ({ } format, _) => new TemplateFormatter(format, decoder),
+        (_, "json") => new JsonFormatter(decoder),
+        (_, null or "text") => new ReadableFormatter(run.UsesColor, decoder),
         (_, var other) => throw new UsageException($"--output is text or json, not {other}"),
     };
 

@@ -35,7 +35,7 @@ internal static class Candidates
             return (await ValuesAsync(joined)).Select(value => $"{name}={value}");
         }
 
-        if (before is [.., var previous] && Find(previous) is { } open && (open.Arity != Arity.Optional || !current.StartsWith('-')))
+        if (before is [.., var previous] && Find(previous) is { IsValue: null } open && (open.Arity != Arity.Optional || !current.StartsWith('-')))
         {
             return await ValuesAsync(open);
         }

@@ -1,0 +1,83 @@
+using System.Text.Json;
+using Compat.Schemas.Serdes;
+
+namespace Compat.Schemas.Remote;
+
+/// <summary>
+/// The requests that serializers send to a registry with Confluent's API. Calls block, and one thread at a time may make them.
+/// Each throws <see cref="RegistryClientException"/> if it fails.
+/// </summary>
+/// <param name="settings">The addresses and credentials.</param>
+/// <param name="time">The clock.</param>
+/// <param name="cancellation">Cancels all requests.</param>
+public sealed class RegistryClient(RegistrySettings settings, TimeProvider time, CancellationToken cancellation) : IDisposable
+{
+    /// <summary>The version that stands for the latest one.</summary>
+    public const int Latest = -1;
+
+    private readonly RegistryConnection _connection = new(settings, time, cancellation);
+
+    /// <summary>The schema with an id. The subject selects the context of a number.</summary>
+    public RemoteSchema Get(SchemaId id, string? subject)
+    {
+        try
+        {
+            string path = id.Guid is null ? $"/schemas/ids/{id}{(subject is null ? "" : $"?subject={Uri.EscapeDataString(subject)}")}" : $"/schemas/guids/{Uri.EscapeDataString(id.Guid)}";
+            return Send(path) with { Id = id.Number };
+        }
+        catch (RegistryClientException e) when (e.IsNotFound && id.Guid is null && subject is not null)
+        {
+            // Some registries take the subject as a condition, but a topic's schemas may be under other subjects.
+            return Get(id, subject: null);
+        }
+    }
+
+    /// <summary>A version of a subject. One that is named by its number may be soft-deleted.</summary>
+    public RemoteSchema Get(string subject, int version) => Send($"{PathOf(subject)}/versions/{(version == Latest ? "latest" : $"{version}?deleted=true")}");
+
+    /// <summary>Registers a schema unless the subject has it. The result has the id.</summary>
+    public RemoteSchema Register(string subject, RemoteSchema schema, bool normalize) => Send($"{PathOf(subject)}/versions{QueryOf(normalize)}", schema.ToRequest());
+
+    /// <summary>Finds a schema among the versions of a subject. The result has the id.</summary>
+    public RemoteSchema LookUp(string subject, RemoteSchema schema, bool normalize) => Send(PathOf(subject) + QueryOf(normalize), schema.ToRequest());
+
+    /// <summary>The subject that the registry associates with a topic's keys or values; null if there is none.</summary>
+    public string? AssociatedSubject(string topic, bool isKey)
+    {
+        try
+        {
+            using JsonDocument json = _connection.Send($"/associations/resources/-/{Uri.EscapeDataString(topic)}?resourceType=topic&associationType={(isKey ? "key" : "value")}");
+            return (json.RootElement.ValueKind == JsonValueKind.Array ? json.RootElement.GetArrayLength() : 0) switch
+            {
+                0 => null,
+                1 => RemoteSchema.TextOf(json.RootElement[0], "subject"),
+                _ => throw new RegistryClientException($"The schema registry at {_connection.Url} associates several subjects with the topic {topic}.", status: 200),
+            };
+        }
+        catch (Exception e) when (e is JsonException or RegistryClientException { Status: 400 or 403 or 404 or 405 or 501 })
+        {
+            // Most registries have no associations.
+            return null;
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _connection.Dispose();
+
+    private static string PathOf(string subject) => $"/subjects/{Uri.EscapeDataString(subject)}";
+
+    private static string QueryOf(bool normalize) => normalize ? "?normalize=true" : "";
+
+    private RemoteSchema Send(string path, byte[]? body = null)
+    {
+        using JsonDocument json = _connection.Send(path, body);
+        try
+        {
+            return RemoteSchema.Read(json.RootElement);
+        }
+        catch (JsonException e)
+        {
+            throw new RegistryClientException($"The response of {_connection.Url} is not a schema: {e.Message}.", status: 200);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+using System.Buffers;
+using System.Text.Json;
+using Compat.Schemas.Formats;
+using Compat.Schemas.Parsing;
+
+namespace Compat.Schemas.Remote;
+
+/// <summary>A schema's reference to a version of a subject.</summary>
+/// <param name="Name">The name that the schema uses.</param>
+/// <param name="Subject">The subject.</param>
+/// <param name="Version">The version; -1 for the latest.</param>
+public sealed record RemoteReference(string Name, string Subject, int Version);
+
+/// <summary>A schema in a request to a registry, or in its response.</summary>
+/// <param name="Type">The language.</param>
+/// <param name="Text">The schema. It is empty in the response of an old registry to a registration.</param>
+public sealed record RemoteSchema(SchemaType Type, string Text)
+{
+    /// <summary>The direct references.</summary>
+    public IReadOnlyList<RemoteReference> References { get; init; } = [];
+
+    /// <summary>The metadata as JSON.</summary>
+    public string? Metadata { get; init; }
+
+    /// <summary>The rule set as JSON.</summary>
+    public string? RuleSet { get; init; }
+
+    /// <summary>The id; 0 if the response has none.</summary>
+    public int Id { get; init; }
+
+    /// <summary>The GUID, which registries before Confluent 8.0 do not have.</summary>
+    public string? Guid { get; init; }
+
+    /// <summary>The subject. References without a context are in its context.</summary>
+    public string? Subject { get; init; }
+
+    /// <summary>Reads a list of references.</summary>
+    /// <exception cref="JsonException">It is not such a list.</exception>
+    public static List<RemoteReference> ReadReferences(JsonElement list)
+    {
+        List<RemoteReference> references = [];
+        foreach (JsonElement item in list.ValueKind == JsonValueKind.Array ? list.EnumerateArray() : throw new JsonException("references are an array"))
+        {
+            references.Add(TextOf(item, "name") is { } name && TextOf(item, "subject") is { } subject && NumberOf(item, "version") is not 0 and var version
+                ? new RemoteReference(name, subject, version)
+                : throw new JsonException("each reference needs a name, a subject and a version"));
+        }
+
+        return references;
+    }
+
+    /// <exception cref="JsonException">The response is not a schema.</exception>
+    internal static RemoteSchema Read(JsonElement json) => new(
+        SchemaParser.TypeNamed(TextOf(json, "schemaType") ?? "AVRO") ?? throw new JsonException("schemaType is not AVRO, JSON or PROTOBUF"),
+        TextOf(json, "schema") ?? (NumberOf(json, "id") != 0 ? "" : throw new JsonException("it has neither a schema nor an id")))
+    {
+        References = Has(json, "references", JsonValueKind.Array, out JsonElement references) ? ReadReferences(references) : [],
+        Metadata = Has(json, "metadata", JsonValueKind.Object, out JsonElement metadata) ? metadata.GetRawText() : null,
+        RuleSet = Has(json, "ruleSet", JsonValueKind.Object, out JsonElement rules) ? rules.GetRawText() : null,
+        Id = NumberOf(json, "id"),
+        Guid = TextOf(json, "guid"),
+        Subject = TextOf(json, "subject"),
+    };
+
+    internal static string? TextOf(JsonElement json, string name)
+    {
+        try
+        {
+            return Has(json, name, JsonValueKind.String, out JsonElement value) ? value.GetString() : null;
+        }
+        catch (InvalidOperationException)
+        {
+            throw new JsonException($"{name} is not valid Unicode");
+        }
+    }
+
+    internal static int NumberOf(JsonElement json, string name) => Has(json, name, JsonValueKind.Number, out JsonElement value) && value.TryGetInt32(out int number) ? number : 0;
+
+    /// <summary>The body of a registration or a lookup.</summary>
+    internal byte[] ToRequest()
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        using var json = new Utf8JsonWriter(buffer);
+        json.WriteStartObject();
+        json.WriteString("schema"u8, Text);
+
+        // The oldest registries refuse members that they do not know.
+        if (Type != SchemaType.Avro)
+        {
+            json.WriteString("schemaType"u8, Type == SchemaType.Json ? "JSON" : "PROTOBUF");
+        }
+
+        if (References.Count > 0)
+        {
+            json.WriteStartArray("references"u8);
+            foreach (RemoteReference reference in References)
+            {
+                json.WriteStartObject();
+                json.WriteString("name"u8, reference.Name);
+                json.WriteString("subject"u8, reference.Subject);
+                json.WriteNumber("version"u8, reference.Version);
+                json.WriteEndObject();
+            }
+
+            json.WriteEndArray();
+        }
+
+        WriteIfSet(json, "metadata"u8, Metadata);
+        WriteIfSet(json, "ruleSet"u8, RuleSet);
+        json.WriteEndObject();
+        json.Flush();
+        return buffer.WrittenSpan.ToArray();
+    }
+
+    private static void WriteIfSet(Utf8JsonWriter json, ReadOnlySpan<byte> name, string? value)
+    {
+        if (value is not null)
+        {
+            json.WritePropertyName(name);
+            json.WriteRawValue(value);
+        }
+    }
+
+    private static bool Has(JsonElement json, string name, JsonValueKind kind, out JsonElement value)
+    {
+        value = default;
+        return json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out value) && value.ValueKind == kind;
+    }
+}

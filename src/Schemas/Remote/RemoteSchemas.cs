@@ -1,0 +1,160 @@
+using Compat.Schemas.Formats;
+using Compat.Schemas.Parsing;
+using Compat.Schemas.Serdes;
+
+namespace Compat.Schemas.Remote;
+
+/// <summary>Fetches schemas with their references, parses them and caches them. One thread at a time may use it.</summary>
+/// <param name="client">The registry.</param>
+/// <param name="time">The clock.</param>
+public sealed class RemoteSchemas(RegistryClient client, TimeProvider time) : ISchemaLookup
+{
+    /// <summary>The direct and indirect references of one schema.</summary>
+    public const int MaxReferences = 10_000;
+
+    /// <summary>The entries of the cache. A full cache is emptied.</summary>
+    public const int MaxEntries = 20_000;
+
+    /// <summary>The text of the cached schemas, and also of one schema's references.</summary>
+    public const int MaxCharacters = 64 << 20;
+
+    /// <summary>How long a failure is remembered, so that a topic of unreadable records does not cause a request for each.</summary>
+    public const int SecondsOfFailure = 10;
+
+    private readonly Dictionary<string, Entry> _cache = [];
+    private long _characters;
+    private Entry? _outage;
+
+    /// <summary>The registry.</summary>
+    public RegistryClient Client => client;
+
+    /// <inheritdoc/>
+    /// <exception cref="RegistryClientException">The registry cannot be asked, or refuses to answer.</exception>
+    public ParsedSchema Find(SchemaId id, string subject)
+    {
+        string key = $"{id} {subject}";
+        if (!_cache.TryGetValue(key, out Entry? entry) || (entry.Failure is not null && IsOver(entry)))
+        {
+            entry = _outage is not null && !IsOver(_outage) ? _outage : Keep(key, Fetch(id, subject));
+        }
+
+        // A stored exception would collect a longer stack trace with each throw.
+        return entry.Parsed ?? throw (entry.Failure is RegistryClientException refusal ? new RegistryClientException(refusal.Message, refusal.Status) : new SchemaException(entry.Failure!.Message));
+    }
+
+    /// <summary>Parses a schema, and fetches its references for that.</summary>
+    /// <exception cref="SchemaException">The schema is invalid, or a reference does not exist.</exception>
+    /// <exception cref="RegistryClientException">The registry cannot be asked, or refuses to answer.</exception>
+    public ParsedSchema Parse(RemoteSchema schema) => Parse(schema, out _);
+
+    private static string InContextOf(string? referrer, string subject) =>
+        referrer is [':', '.', ..] && subject is not [':', '.', ..] ? referrer[..(referrer.IndexOf(':', 1) + 1)] + subject : subject;
+
+    private bool IsOver(Entry failure) => time.GetElapsedTime(failure.FailedAt).TotalSeconds >= SecondsOfFailure;
+
+    private Entry Fetch(SchemaId id, string subject)
+    {
+        Exception failure;
+        try
+        {
+            return new Entry { Parsed = Parse(client.Get(id, subject), out long characters), Characters = characters };
+        }
+        catch (SchemaException e)
+        {
+            failure = new SchemaException($"Schema {id} cannot be used: {e.Message}");
+        }
+        catch (RegistryClientException e)
+        {
+            failure = e.IsNotFound ? new SchemaException($"Schema {id} is not in the registry. {e.Message}") : e;
+        }
+
+        var entry = new Entry { Failure = failure, FailedAt = time.GetTimestamp(), Characters = failure.Message.Length };
+        _outage = failure is RegistryClientException { Status: 0 or 401 } ? entry : _outage;
+        return entry;
+    }
+
+    /// <summary>Lists the references depth first, without recursion, because a chain may be long.</summary>
+    private ParsedSchema Parse(RemoteSchema schema, out long characters)
+    {
+        List<ReferencedText> texts = [];
+        HashSet<string> names = [];
+        List<Visit> path = [new Visit("", schema)];
+        characters = schema.Text.Length;
+        while (path.Count > 1 || path[0].Next < schema.References.Count)
+        {
+            Visit last = path[^1];
+            if (last.Next == last.Schema.References.Count)
+            {
+                texts.Add(new ReferencedText(last.Name, last.Schema.Text));
+                path.RemoveAt(path.Count - 1);
+            }
+            else if (last.Schema.References[last.Next++] is var reference && names.Add(reference.Name))
+            {
+                path.Add(new Visit(reference.Name, Referenced(InContextOf(last.Schema.Subject, reference.Subject), reference)));
+                characters += path[^1].Schema.Text.Length;
+                if (names.Count > MaxReferences || characters > MaxCharacters)
+                {
+                    throw new SchemaException($"The schema has more than {MaxReferences} references, or they have more than {MaxCharacters} characters.");
+                }
+            }
+        }
+
+        // The registry decides what is valid. Parsing here only has to understand the schema.
+        return SchemaParser.Parse(schema.Type, new SchemaSource(schema.Text, texts, IsStrict: false));
+    }
+
+    private RemoteSchema Referenced(string subject, RemoteReference reference)
+    {
+        string key = $"version {reference.Version} {subject}";
+        if (_cache.TryGetValue(key, out Entry? entry))
+        {
+            return entry.Referenced!;
+        }
+
+        try
+        {
+            RemoteSchema schema = client.Get(subject, reference.Version) with { Subject = subject };
+            return Keep(key, new Entry { Referenced = schema, Characters = schema.Text.Length }).Referenced!;
+        }
+        catch (RegistryClientException e) when (e.IsNotFound)
+        {
+            throw new SchemaException($"The reference {reference.Name} needs version {reference.Version} of the subject {subject}. {e.Message}");
+        }
+    }
+
+    private Entry Keep(string key, Entry entry)
+    {
+        if (_cache.Count >= MaxEntries || _characters + entry.Characters > MaxCharacters)
+        {
+            _cache.Clear();
+            _characters = 0;
+        }
+
+        _characters += entry.Characters;
+        return _cache[key] = entry;
+    }
+
+    /// <summary>A parsed schema, a referenced schema or a failure.</summary>
+    private sealed class Entry
+    {
+        public ParsedSchema? Parsed { get; init; }
+
+        public RemoteSchema? Referenced { get; init; }
+
+        public Exception? Failure { get; init; }
+
+        public long FailedAt { get; init; }
+
+        public long Characters { get; init; }
+    }
+
+    private sealed class Visit(string name, RemoteSchema schema)
+    {
+        public string Name => name;
+
+        public RemoteSchema Schema => schema;
+
+        /// <summary>The index of the schema's next reference.</summary>
+        public int Next { get; set; }
+    }
+}

@@ -1,0 +1,13 @@
+using Compat.Schemas.Formats;
+
+namespace Compat.Schemas.Serdes;
+
+/// <summary>Where a decoder gets its schemas. It asks for every record, so an implementation caches them.</summary>
+public interface ISchemaLookup
+{
+    /// <summary>The schema with its references resolved.</summary>
+    /// <param name="id">The id in the record.</param>
+    /// <param name="subject">The subject that probably has the schema. It selects the context of a number.</param>
+    /// <exception cref="SchemaException">The schema is unknown or invalid.</exception>
+    ParsedSchema Find(SchemaId id, string subject);
+}

@@ -1,0 +1,65 @@
+using System.Buffers;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using Compat.Schemas.Formats;
+using Compat.Wire.Records;
+
+namespace Compat.Schemas.Serdes;
+
+/// <summary>Decodes the keys or the values of records as JSON. One thread at a time may use it.</summary>
+/// <param name="schemas">The source of the schemas.</param>
+/// <param name="isKey">Whether it decodes keys.</param>
+public sealed class RecordDecoder(ISchemaLookup schemas, bool isKey)
+{
+    private readonly ArrayBufferWriter<byte> _buffer = new();
+    private Utf8JsonWriter? _json;
+
+    /// <summary>The schema id of the last record that was decoded; null if it had none, or if decoding failed.</summary>
+    public SchemaId? Id { get; private set; }
+
+    /// <summary>The JSON of the last record, if it has an <see cref="Id"/>. It is valid until the next call.</summary>
+    public ReadOnlySpan<byte> Json => _buffer.WrittenSpan;
+
+    /// <summary>False if the key or value is null or has no schema id.</summary>
+    /// <exception cref="SchemaException">The schema is unknown, or the bytes do not fit it.</exception>
+    public bool TryDecode(in Record record, string topic)
+    {
+        Id = null;
+        if ((isKey ? record.IsKeyNull : record.IsValueNull) || WireFormat.Read(isKey ? record.Key : record.Value, record.Headers, isKey, out ReadOnlySpan<byte> payload) is not { } id)
+        {
+            return false;
+        }
+
+        ParsedSchema schema = schemas.Find(id, WireFormat.SubjectOf(topic, isKey));
+        if (Decode(schema, payload) is { } problem && !(MayLackIndex(schema, payload) && Decode(schema, WithFirstIndex(payload)) is null))
+        {
+            throw new SchemaException($"The bytes do not fit schema {id}: {problem}");
+        }
+
+        Id = id;
+        return true;
+    }
+
+    /// <summary>The serializer of kafkajs writes no message index. A message begins with a tag of 8 or more, which as an index would mean four levels of nesting.</summary>
+    private static bool MayLackIndex(ParsedSchema schema, ReadOnlySpan<byte> payload) => schema.Type == SchemaType.Protobuf && payload is [] or [>= 8, ..];
+
+    private static byte[] WithFirstIndex(ReadOnlySpan<byte> message) => [0, .. message];
+
+    /// <summary>Returns why the payload does not fit; null if it does.</summary>
+    private string? Decode(ParsedSchema schema, ReadOnlySpan<byte> payload)
+    {
+        _json ??= new Utf8JsonWriter(_buffer, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
+        _json.Reset();
+        _buffer.ResetWrittenCount();
+        try
+        {
+            schema.Decode(payload, _json);
+            _json.Flush();
+            return null;
+        }
+        catch (SchemaException e)
+        {
+            return e.Message;
+        }
+    }
+}

@@ -1,0 +1,60 @@
+using Compat.Client.Cluster;
+using Compat.Schemas.Remote;
+using Compat.Tools.Framework;
+
+namespace Compat.Tools.Registry;
+
+/// <summary>The settings that name a schema registry, and the client that follows from them.</summary>
+internal static class RegistrySetup
+{
+    /// <summary><c>--registry [URL]</c> of the short commands.</summary>
+    public static Option RegistryOption(string effect) => Option.OptionalValue(
+        "registry", "URL", $"{effect}; default: schema.registry.url of the client settings, or port {RegistrySettings.DefaultPort} of the first broker's host").TakesOnly(IsUrl);
+
+    /// <summary>The registry of a formatter or reader. Registry settings among the client settings apply too, so that one file can hold both.</summary>
+    public static RemoteSchemas RegistryOfConsole(this ToolRun run, IReadOnlyDictionary<string, string> properties)
+    {
+        var settings = new Dictionary<string, string>(properties);
+        foreach ((string name, string value) in run.ClientProperties())
+        {
+            if (RegistrySettings.IsForRegistry(name))
+            {
+                settings.TryAdd(name, value);
+            }
+        }
+
+        settings.TryAdd(RegistrySettings.UrlSetting, $"http://localhost:{RegistrySettings.DefaultPort}");
+        return Connect(run, settings);
+    }
+
+    /// <summary>The registry of a short command. A person waits for it, so it gives up sooner than Confluent's tools.</summary>
+    public static RemoteSchemas RegistryOfCommand(this ToolRun run, Dictionary<string, string> clientProperties)
+    {
+        var settings = new Dictionary<string, string>(clientProperties) { [RegistrySettings.UrlSetting] = UrlOf(run.Arguments.Text("registry"), clientProperties) };
+        settings.TryAdd("max.retries", "1");
+        settings.TryAdd("http.read.timeout.ms", "10000");
+        return Connect(run, settings);
+    }
+
+    public static string UrlOf(string? option, Dictionary<string, string> clientProperties)
+    {
+        if ((option ?? clientProperties.GetValueOrDefault(RegistrySettings.UrlSetting)) is { } url)
+        {
+            return url;
+        }
+
+        string host = new ClientSettings(clientProperties).Addresses("bootstrap.servers")![0].Host;
+        return $"http://{(host.Contains(':') ? $"[{host}]" : host)}:{RegistrySettings.DefaultPort}";
+    }
+
+    private static RemoteSchemas Connect(ToolRun run, Dictionary<string, string> settings)
+    {
+        var client = new RegistryClient(new RegistrySettings(settings, run.Time), run.Time, run.Interrupted);
+        run.Resources.Add(client);
+        return new RemoteSchemas(client, run.Time);
+    }
+
+    /// <summary>A URL or HOST:PORT. Neither a topic's name nor JSON has that form.</summary>
+    private static bool IsUrl(string word) =>
+        word is [not ('{' or '[' or '"'), ..] && word.Split(':') is [_, [var next, ..], ..] && (next == '/' || char.IsAsciiDigit(next));
+}

@@ -1,0 +1,112 @@
+using System.Buffers;
+using System.Text.Json;
+using Compat.Schemas.Formats;
+using Compat.Schemas.Remote;
+using Compat.Schemas.Serdes;
+using Compat.Tools.Framework;
+using Compat.Wire.Records;
+
+namespace Compat.Tools.Registry;
+
+/// <summary>Turns JSON into keys or into values with one schema. The schema is registered when the first value fits it, so a failed attempt leaves no version behind.</summary>
+internal sealed class SchemaSerializer
+{
+    private readonly ArrayBufferWriter<byte> _payload = new();
+    private readonly SerializerSettings _settings;
+    private readonly RegistryClient _client;
+    private readonly RemoteSchema _source;
+    private readonly ParsedSchema _schema;
+    private readonly string _subject;
+    private readonly string? _messageName;
+    private readonly bool _usesHeader;
+    private readonly bool _skipsValidation;
+    private RemoteSchema? _registered;
+
+    /// <param name="settings">The properties.</param>
+    /// <param name="given">The user's schema; null for the registry's.</param>
+    /// <param name="schemas">The registry.</param>
+    /// <param name="topic">The topic.</param>
+    /// <exception cref="SchemaException">A schema is invalid.</exception>
+    /// <exception cref="RegistryClientException">The registry lacks the schema, or cannot be asked.</exception>
+    public SchemaSerializer(SerializerSettings settings, RemoteSchema? given, RemoteSchemas schemas, string topic)
+    {
+        (_settings, _client, _messageName, _usesHeader) = (settings, schemas.Client, settings.MessageName, settings.UsesHeader);
+        ParsedSchema? own = given is null ? null : schemas.Parse(given);
+        _subject = settings.SubjectOf(topic, own, _client);
+
+        // As in Confluent's serializers, automatic registration has priority.
+        if (given is null || (!settings.Registers && (settings.UsesLatest || settings.UsedId is not null)))
+        {
+            _registered = settings.UsedId is { } id ? _client.Get(id, _subject) : _client.Get(_subject, RegistryClient.Latest);
+        }
+
+        _source = _registered ?? given!;
+        _schema = _registered is null ? own! : schemas.Parse(_registered);
+        _skipsValidation = _schema.Type == SchemaType.Json && !settings.ValidatesJson;
+        if (own is not null && _registered is not null && settings.ChecksCompatibility)
+        {
+            CheckCompatibility(own);
+        }
+    }
+
+    /// <summary>The key or value; null for Avro's null, as in Confluent's serializer.</summary>
+    /// <param name="json">The user's text.</param>
+    /// <param name="headers">The record's headers, to which the schema id may be added.</param>
+    /// <exception cref="SchemaException">The text does not fit the schema.</exception>
+    public byte[]? Serialize(ReadOnlyMemory<byte> json, ref RecordHeader[]? headers)
+    {
+        JsonElement value = json.Span.Contains((byte)0)
+            ? throw new SchemaException("It has zero bytes, as UTF-16 does. Convert the input to UTF-8.")
+            : SchemaJson.Parse(json.Span, "It");
+        _payload.ResetWrittenCount();
+        if (_skipsValidation)
+        {
+            _payload.Write(json.Span);
+        }
+        else
+        {
+            _schema.Encode(value, _payload, _messageName);
+        }
+
+        if (_schema.Type == SchemaType.Avro && value.ValueKind == JsonValueKind.Null)
+        {
+            return null;
+        }
+
+        _registered ??= Register();
+        if (!_usesHeader)
+        {
+            return WireFormat.WithPrefix(_registered.Id, _payload.WrittenSpan);
+        }
+
+        byte[] data = Guid.TryParse(_registered.Guid, out Guid guid)
+            ? WireFormat.WithHeader(guid, _schema.Type, _payload.WrittenSpan, _settings.IsKey, out RecordHeader header)
+            : throw new FormatException($"The registry gave the schema no GUID, which a header needs. Remove {_settings.Part}.schema.id.serializer.");
+        headers = [.. headers ?? [], header];
+        return data;
+    }
+
+    private RemoteSchema Register()
+    {
+        try
+        {
+            return _settings.Registers ? _client.Register(_subject, _source, _settings.Normalizes) : _client.LookUp(_subject, _source, _settings.Normalizes);
+        }
+        catch (RegistryClientException e)
+        {
+            string title = ConfluentClasses.TitleOf(_schema.Type);
+            throw new ToolException($"Error {(_settings.Registers ? "registering" : "retrieving")} {title} schema for subject {_subject}. {e.Message}", ConfluentClasses.SerializationException);
+        }
+    }
+
+    private void CheckCompatibility(ParsedSchema own)
+    {
+        string? problem = own.Type != _schema.Type ? $"Its type is {ConfluentClasses.TitleOf(_schema.Type)}."
+            : _schema.ProblemsReading(own, new Comparison(ReaderIsNew: true)) is [var first, ..] ? first.Description
+            : null;
+        if (problem is not null)
+        {
+            throw new SchemaException($"The registry's schema {_source.Id} cannot read data of this schema. {problem}");
+        }
+    }
+}

@@ -1,0 +1,105 @@
+using System.Text.Json;
+using Compat.Client.Cluster;
+using Compat.Schemas.Formats;
+using Compat.Schemas.Remote;
+using Compat.Schemas.Serdes;
+using Compat.Tools.Framework;
+
+namespace Compat.Tools.Registry;
+
+/// <summary>The properties of Confluent's readers and serializers, for keys or for values. Each throws <see cref="FormatException"/> for a value that it cannot use.</summary>
+internal sealed class SerializerSettings(Dictionary<string, string> properties, bool isKey)
+{
+    private const string Strategies = "io.confluent.kafka.serializers.subject.";
+    private const string IdSerializers = "io.confluent.kafka.serializers.schema.id.";
+
+    private readonly ClientSettings _settings = new(properties);
+
+    public bool IsKey => isKey;
+
+    public string Part => isKey ? "key" : "value";
+
+    /// <summary>Whether the properties give a schema, in any of the three ways.</summary>
+    public bool HasSchema => Own("schema") is not null || Own("schema.file") is not null || Own("schema.id") is not null;
+
+    /// <summary>The Protobuf message; null for the first one.</summary>
+    public string? MessageName => Own("schema.full.name");
+
+    public bool Registers => IsTrue(properties.ContainsKey("auto.register") ? "auto.register" : "auto.register.schemas", true);
+
+    public bool UsesLatest => IsTrue("use.latest.version", false);
+
+    public bool Normalizes => IsTrue("normalize.schemas", false);
+
+    public bool ValidatesJson => IsTrue("json.fail.invalid.schema", true);
+
+    /// <summary>The id to write instead of that of the given schema.</summary>
+    public SchemaId? UsedId => _settings.Number("use.schema.id", -1, min: -1) is >= 0 and var id ? new SchemaId((int)id) : null;
+
+    /// <summary>Whether the registry's schema must be able to read data of the given one.</summary>
+    public bool ChecksCompatibility => IsTrue(UsedId is null ? "latest.compatibility.strict" : "id.compatibility.strict", true);
+
+    public bool UsesHeader => _settings.Choice($"{Part}.schema.id.serializer", IdSerializers + "PrefixSchemaIdSerializer", IdSerializers + "HeaderSchemaIdSerializer") == 1;
+
+    /// <summary>The schema that the properties give; null if they give none.</summary>
+    public RemoteSchema? ReadSchema(SchemaType type, ToolFiles files, RegistryClient client, string topic)
+    {
+        if (Own("schema.id") is not null)
+        {
+            return client.Get(new SchemaId((int)_settings.Number($"{Part}.schema.id", 0)), WireFormat.SubjectOf(topic, isKey));
+        }
+
+        if ((Own("schema") ?? (Own("schema.file") is { } file ? files.ReadText(file) : null)) is not { } text)
+        {
+            return null;
+        }
+
+        // A shell's $(cat FILE) keeps the byte-order mark.
+        return new RemoteSchema(type, text.TrimStart('\uFEFF')) { References = ReadReferences(), Metadata = ObjectOf("metadata"), RuleSet = ObjectOf("rule.set") };
+    }
+
+    /// <summary>The subject under the name strategy.</summary>
+    public string SubjectOf(string topic, ParsedSchema? schema, RegistryClient client)
+    {
+        string setting = $"{Part}.subject.name.strategy";
+        int? strategy = _settings.Choice(
+            setting, Strategies + "AssociatedNameStrategy", Strategies + "TopicNameStrategy", Strategies + "RecordNameStrategy", Strategies + "TopicRecordNameStrategy");
+        return strategy switch
+        {
+            null or 0 => client.AssociatedSubject(topic, isKey) ?? WireFormat.SubjectOf(topic, isKey),
+            1 => WireFormat.SubjectOf(topic, isKey),
+            _ => (strategy == 3 ? $"{topic}-" : "") + (MessageName ?? schema?.Name
+                ?? throw new FormatException($"This {setting} needs a {Part} schema with a name: an Avro record, a Protobuf message, or a JSON Schema with a title.")),
+        };
+    }
+
+    private string? Own(string name) => _settings.Text($"{Part}.{name}");
+
+    private bool IsTrue(string name, bool fallback) => _settings.Choice(name, "false", "true") is { } index ? index == 1 : fallback;
+
+    private List<RemoteReference> ReadReferences()
+    {
+        try
+        {
+            using var json = JsonDocument.Parse(Own("refs") ?? "[]");
+            return RemoteSchema.ReadReferences(json.RootElement);
+        }
+        catch (JsonException e)
+        {
+            throw new FormatException($"{Part}.refs must look like [{{\"name\":\"NAME\",\"subject\":\"SUBJECT\",\"version\":1}}]: {e.Message}", e);
+        }
+    }
+
+    private string? ObjectOf(string name)
+    {
+        try
+        {
+            using var json = JsonDocument.Parse(Own(name) ?? "{}");
+            return json.RootElement.ValueKind == JsonValueKind.Object ? Own(name) : throw new JsonException("it is another value");
+        }
+        catch (JsonException e)
+        {
+            throw new FormatException($"{Part}.{name} must be a JSON object: {e.Message}", e);
+        }
+    }
+}
