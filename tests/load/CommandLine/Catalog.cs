@@ -25,6 +25,7 @@ internal static class Catalog
         () => new TopicsScenario(),
         () => new StartScenario(),
         () => new RestartScenario(),
+        () => new RegistryScenario(),
     ];
 
     /// <exception cref="ArgumentException">There is no such scenario.</exception>
