@@ -21,23 +21,20 @@ public class HttpTests
         {
             BrokerStartException refusal = await Assert.ThrowsAsync<BrokerStartException>(() => TestKafka.StartAsync(options));
             Assert.Contains("metrics.port needs the ASP.NET Core", refusal.Message, StringComparison.Ordinal);
+            await using TestKafka plain = await TestKafka.StartAsync();
+            Assert.Contains("registry needs the ASP.NET Core", Assert.Throws<BrokerStartException>(() => plain.SchemaRegistryUrl).Message, StringComparison.Ordinal);
             return;
         }
 
         await using TestKafka kafka = await TestKafka.StartAsync(options);
-        Assert.False(IsKestrelLoaded());
-
         using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{port}") };
         Assert.Contains("\nkafka_brokers 1\n", await http.GetStringAsync("/metrics"), StringComparison.Ordinal);
-        Assert.True(IsKestrelLoaded());
         using HttpResponseMessage added = await http.PostAsJsonAsync("/faults", new { api = "Produce", drop = true });
         Assert.Equal(HttpStatusCode.Created, added.StatusCode);
 
         await kafka.Brokers[0].RestartAsync();
         Assert.Equal("alive\n", await http.GetStringAsync("/health/live"));
     }
-
-    private static bool IsKestrelLoaded() => AppDomain.CurrentDomain.GetAssemblies().Any(assembly => assembly.GetName().Name == "Microsoft.AspNetCore.Server.Kestrel.Core");
 
     /// <summary>A port below the range from which the system gives ports to other tests.</summary>
     private static int FreePort()

@@ -46,7 +46,7 @@ internal sealed class HttpLogins(Func<SaslServer> sasl, Func<MetadataImage> imag
         {
             reply = await AskAsync(server, OAuthConfig.Mechanism, $"n,,\u0001auth=Bearer {token}\u0001\u0001");
         }
-        else if (Decode(ValueOf(authorization, "Basic "))?.Split(':', 2) is [var user, var password])
+        else if (Decode(ValueOf(authorization, "Basic "))?.Split(':', 2) is [var user, var password] && !user.Contains('\0', StringComparison.Ordinal))
         {
             reply = await AskAsync(server, "PLAIN", $"\0{user}\0{password}");
             if (reply.User is null)

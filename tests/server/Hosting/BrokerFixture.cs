@@ -7,6 +7,7 @@ using Compat.Brokers.Platform;
 using Compat.Log.Storage;
 using Compat.Server.Tests.Transport;
 using Compat.Web;
+using Compat.Web.Registry.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Server.Tests.Hosting;
@@ -48,6 +49,7 @@ internal sealed class BrokerFixture : IAsyncDisposable
         CreateRandom = () => new Random(1),
         Loggers = loggers,
         CreateHttpServer = MetricsSite.Create,
+        CreateRegistry = RegistrySite.Create,
     };
 
     public async Task<TcpClient> ConnectAsync()

@@ -20,7 +20,7 @@ namespace Compat.Web.Registry.Hosting;
 /// Has the leader of <c>_schemas</c> answer each request. Reads go there too, so every broker finds a new id at once. During a change of leader,
 /// requests wait and are repeated.
 /// </summary>
-internal sealed class LeaderRouter
+internal sealed partial class LeaderRouter
 {
     /// <summary>Longer than the default broker.session.timeout.ms, after which a hanging leader is replaced.</summary>
     private const int PatienceSeconds = 12;
@@ -29,6 +29,7 @@ internal sealed class LeaderRouter
     private const int LeaderCheckMs = 250;
 
     private readonly RegistryHost _host;
+    private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly BrokerSchemaTopic _topic;
     private readonly LogStore _store;
@@ -37,6 +38,7 @@ internal sealed class LeaderRouter
     public LeaderRouter(RegistryHost host, ILogger logger)
     {
         _host = host;
+        _logger = logger;
         _time = host.Options.Time;
         _topic = new BrokerSchemaTopic(host, logger);
         _store = new LogStore(_topic, _time);
@@ -90,14 +92,36 @@ internal sealed class LeaderRouter
             return new RegistryResponse { Problem = "The topic _schemas has no available leader. Check that its brokers and a majority of the controllers are running." };
         }
 
-        var output = new MemoryStream();
+        var output = new ResponseBuffer();
         HttpContext context = RegistryMessages.ToContext(request, output);
         context.RequestAborted = cancellation;
-        await _api.HandleAsync(context, _host.HasAuthorizer ? new AclAccess(_host, new Principal("User", request.User), new IPAddress(request.ClientAddress.Span)) : null);
+        try
+        {
+            await _api.HandleAsync(context, _host.HasAuthorizer ? new AclAccess(_host, new Principal("User", request.User), new IPAddress(request.ClientAddress.Span)) : null);
+        }
+        catch (Exception e) when (!cancellation.IsCancellationRequested)
+        {
+            // An exception would close the connection that all forwarded requests of a broker share.
+            output.SetLength(0);
+            await RegistryApi.SendErrorAsync(context, ToError(e));
+        }
+
         await context.Response.CompleteAsync();
         return context.Response.StatusCode == StoreErrors.Status && partition is not null && (partition != _host.FindPartition() || partition.LeaderEpoch != epoch)
             ? new RegistryResponse { Problem = "The leader of the topic _schemas changed.", MayHaveRun = true }
             : RegistryMessages.ToMessage(context.Response, output);
+    }
+
+    /// <summary>The error that a client gets for an exception. An unexpected one is logged.</summary>
+    public RegistryException ToError(Exception failure)
+    {
+        if (failure is RegistryException expected)
+        {
+            return expected;
+        }
+
+        LogFailed(_logger, failure);
+        return new RegistryException(500, 500, "Internal error. The broker's log has the details.");
     }
 
     private async Task<RegistryResponse> ForwardAsync(int leader, RegistryRequest request)
@@ -133,4 +157,7 @@ internal sealed class LeaderRouter
             MayHaveRun = answer.Failure is not (PeerFailure.None or PeerFailure.Unreachable),
         };
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Answering a request to the schema registry failed")]
+    private static partial void LogFailed(ILogger logger, Exception exception);
 }

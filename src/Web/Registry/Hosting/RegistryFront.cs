@@ -1,3 +1,5 @@
+using System.IO.Pipelines;
+using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Http;
 using Compat.Platform;
@@ -6,16 +8,15 @@ using Compat.Web.Registry.Api;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
-using Microsoft.Extensions.Logging;
 using static Compat.Wire.Messages.DescribeClusterRequest;
 
 namespace Compat.Web.Registry.Hosting;
 
 /// <summary>Admits the registry's HTTP requests: it checks their origin and user, reads the body within the limits, and passes them to the leader.</summary>
-internal sealed partial class RegistryFront(RegistryHost host, LeaderRouter router, ILogger logger) : IHttpApplication<HttpContext>
+internal sealed class RegistryFront(RegistryHost host, LeaderRouter router) : IHttpApplication<HttpContext>
 {
     /// <summary>Twice the largest record, because JSON escapes the schema text.</summary>
-    public const int MaxBodyBytes = 16 << 20;
+    public const int MaxBodyBytes = 2 * SchemasTopic.MaxRecordBytes;
 
     /// <summary>Larger bodies wait for one of <see cref="MaxLargeBodies"/> slots, which bounds the memory of all requests.</summary>
     private const int SmallBodyBytes = 64 << 10;
@@ -48,14 +49,18 @@ internal sealed partial class RegistryFront(RegistryHost host, LeaderRouter rout
             }
 
             Principal principal = await host.AuthenticateAsync(connection, request.Headers.Authorization) ?? throw Unauthorized(context);
-            long limit = request.ContentLength ?? (request.Headers.TransferEncoding.Count > 0 ? MaxBodyBytes : 0);
             ReadOnlyMemory<byte> body = default;
-            if (limit > 0)
+            if (request.ContentLength > 0 || request.Headers.TransferEncoding.Count > 0)
             {
-                var buffer = new MemoryStream((int)Math.Min(request.ContentLength ?? 0, SmallBodyBytes));
-                if (limit > MaxBodyBytes || !await TryReadAsync(request, buffer, SmallBodyBytes))
+                if (request.ContentLength > MaxBodyBytes)
                 {
-                    await (limit > MaxBodyBytes ? throw TooLarge() : _largeBodies.WaitAsync(connection.Aborted));
+                    throw TooLarge();
+                }
+
+                var buffer = new MemoryStream((int)Math.Min(request.ContentLength ?? 0, SmallBodyBytes));
+                if (!await TryReadAsync(request, buffer, SmallBodyBytes))
+                {
+                    await _largeBodies.WaitAsync(connection.Aborted);
                     hasSlot = true;
                     using ITimer deadline = host.Options.Time.CreateTimer(_ => connection.Abort(), null, TimeSpan.FromSeconds(BodyTimeoutSeconds), Timeout.InfiniteTimeSpan);
                     if (!await TryReadAsync(request, buffer, MaxBodyBytes))
@@ -75,7 +80,7 @@ internal sealed partial class RegistryFront(RegistryHost host, LeaderRouter rout
         }
         catch (Exception e) when (!connection.Aborted.IsCancellationRequested && !context.Response.HasStarted)
         {
-            await RegistryApi.SendErrorAsync(context, e as RegistryException ?? Unexpected(e));
+            await RegistryApi.SendErrorAsync(context, router.ToError(e));
         }
         finally
         {
@@ -100,7 +105,7 @@ internal sealed partial class RegistryFront(RegistryHost host, LeaderRouter rout
         {
             for (bool isComplete = false; !isComplete && buffer.Length <= maxBytes;)
             {
-                System.IO.Pipelines.ReadResult read = await request.BodyReader.ReadAsync();
+                ReadResult read = await request.BodyReader.ReadAsync();
                 foreach (ReadOnlyMemory<byte> segment in read.Buffer)
                 {
                     buffer.Write(segment.Span);
@@ -118,20 +123,11 @@ internal sealed partial class RegistryFront(RegistryHost host, LeaderRouter rout
         }
     }
 
-    private static RegistryException TooLarge() => new(413, 413, $"The request is too large: its body exceeds the limit of {MaxBodyBytes} bytes.");
+    private static RegistryException TooLarge() => new(422, 42209, $"The request is too large: its body exceeds the limit of {MaxBodyBytes} bytes.");
 
     private static RegistryException Unauthorized(HttpContext context)
     {
         context.Response.Headers.WWWAuthenticate = "Basic realm=\"schema registry\", charset=\"UTF-8\"";
         return new RegistryException(401, 401, "Unauthorized: authenticate as a user of the broker, with Basic credentials, a Bearer token or a client certificate, as its listener requires.");
     }
-
-    private RegistryException Unexpected(Exception failure)
-    {
-        LogFailed(logger, failure);
-        return new RegistryException(500, 500, "Internal error. The broker's log has the details.");
-    }
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Answering a request to the schema registry failed")]
-    private static partial void LogFailed(ILogger logger, Exception exception);
 }

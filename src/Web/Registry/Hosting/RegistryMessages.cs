@@ -22,7 +22,6 @@ internal static class RegistryMessages
         {
             Method = request.Method,
             Target = request.RawTarget,
-            Path = request.Path,
             Headers = ToList(request.Headers),
             Body = body,
             User = principal.Name,
@@ -33,14 +32,11 @@ internal static class RegistryMessages
     /// <summary>A context for the request, whose response is written to <paramref name="output"/>.</summary>
     public static HttpContext ToContext(RegistryRequest message, MemoryStream output)
     {
-        int query = message.Target.IndexOf('?', StringComparison.Ordinal);
         ArraySegment<byte> body = MemoryMarshal.TryGetArray(message.Body, out ArraySegment<byte> array) ? array : message.Body.ToArray();
         var request = new HttpRequestFeature
         {
             Method = message.Method,
             RawTarget = message.Target,
-            Path = message.Path,
-            QueryString = query < 0 ? "" : message.Target[query..],
             Body = new MemoryStream(body.Array!, body.Offset, body.Count, writable: false),
         };
         CopyHeaders(message.Headers, request.Headers);

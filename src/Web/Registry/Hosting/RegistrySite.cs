@@ -20,9 +20,8 @@ public sealed class RegistrySite : IRegistryServer
 
     private RegistrySite(RegistryHost host)
     {
-        ILogger logger = host.Options.Loggers.CreateLogger<RegistrySite>();
-        _router = new LeaderRouter(host, logger);
-        _front = new RegistryFront(host, _router, logger);
+        _router = new LeaderRouter(host, host.Options.Loggers.CreateLogger<RegistrySite>());
+        _front = new RegistryFront(host, _router);
     }
 
     /// <summary>Creates the registry for <see cref="BrokerOptions.CreateRegistry"/>.</summary>
