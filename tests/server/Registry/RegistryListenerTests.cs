@@ -55,7 +55,7 @@ public class RegistryListenerTests
         string taken = $"schema.registry.listeners=http://{other.LocalEndpoint}";
 
         BrokerStartException refusal = await Assert.ThrowsAsync<BrokerStartException>(() => BrokerFixture.StartAsync(taken));
-        Assert.Matches("^schema.registry.listeners: cannot listen .* is in use", refusal.Message);
+        Assert.Matches("^schema.registry.listeners .*: cannot listen .* is in use", refusal.Message);
 
         // The real default would need the machine's ports 8081 and 9092.
         BrokerOptions options = BrokerFixture.Options(new MemoryStorage(TimeProvider.System), new LevelLoggers(), taken);

@@ -137,7 +137,7 @@ public class RegistrySecurityTests
         string[] settings = ["listeners=SSL://localhost:0", "inter.broker.listener.name=SSL", "ssl.client.auth=required", .. TestStores.KeyStore("PEM"), .. TestStores.TrustStore("PEM")];
         Assert.Contains("need https", Assert.Throws<ConfigException>(() => TestConfig.Load([Http, .. settings])).Message, StringComparison.Ordinal);
 
-        await using BrokerFixture broker = await BrokerFixture.StartAsync([Https, Authorizer, "ssl.principal.mapping.rules=RULE:.*/certified/", "super.users=User:certified", .. settings]);
+        await using BrokerFixture broker = await BrokerFixture.StartAsync([Https, Authorizer, "ssl.principal.mapping.rules=RULE:^.*$/certified/", "super.users=User:certified", .. settings]);
         using RegistryHttp known = OverTls(broker, alice);
         using RegistryHttp unknown = OverTls(broker, certificate: null);
 
