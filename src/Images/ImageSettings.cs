@@ -51,6 +51,7 @@ public sealed partial class ImageSettings
         Bitnami.Apply(translation);
         Confluent.Apply(translation);
         Strimzi.Apply(translation);
+        OAuthDefaults.Apply(translation);
         Apache.AddControllerListener(translation, isDefault: isDebezium && translation.Peek("CLUSTER_ID") is not null && translation.Find("listeners") is null);
         Apache.RemoveKerberos(translation);
         Apache.DisableDefaultRegistry(translation);

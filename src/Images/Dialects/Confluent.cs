@@ -1,12 +1,19 @@
 using Compat.Brokers.Configuration.Sources;
+using Compat.Platform.Settings;
 
 namespace Compat.Images.Dialects;
 
 /// <summary>What cp-server and confluent-local add to the rules of <see cref="Apache"/>.</summary>
 internal static class Confluent
 {
+    /// <exception cref="ConfigException">Logins depend on Confluent's plugins.</exception>
     public static void Apply(Translation translation)
     {
+        if (translation.All.FirstOrDefault(setting => setting.Value.Contains("io.confluent.kafka.server.plugins.auth.token.", StringComparison.Ordinal)) is { } handler)
+        {
+            throw new ConfigException($"{handler.Name} ({handler.Origin}) needs Confluent's metadata service, which is not included; use Kafka's sasl.oauthbearer.* settings");
+        }
+
         // confluent-local has this map by default. The other images refuse the listener without a map.
         Address[] listeners = Address.ListenersOf(translation);
         if (translation.IsFromVariable("advertised.listeners") && listeners.Any(listener => listener.Name == "PLAINTEXT_HOST"))
