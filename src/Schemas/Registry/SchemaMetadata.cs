@@ -30,6 +30,9 @@ public sealed class SchemaMetadata
     /// <summary>The stored form, with everything sorted. Equal metadata has equal bytes.</summary>
     public byte[] Json { get; }
 
+    /// <summary>A copy without <see cref="VersionProperty"/>. A lookup needs it for each version of a subject, so it is kept.</summary>
+    internal SchemaMetadata WithoutVersion => field ??= With(VersionProperty, null);
+
     internal string? this[string property] => _properties.GetValueOrDefault(property);
 
     internal static SchemaMetadata Read(JsonElement metadata)

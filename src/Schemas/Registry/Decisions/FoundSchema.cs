@@ -12,6 +12,7 @@ public sealed class FoundSchema
         Id = version.Id;
         Content = version.Content;
         Text = Content.Text;
+        References = Content.References;
         Timestamp = isDated ? version.Timestamp : null;
         IsDeleted = version.IsDeleted;
     }
@@ -26,7 +27,10 @@ public sealed class FoundSchema
     public int Id { get; }
 
     /// <summary>The schema as it is stored.</summary>
-    public SchemaContent Content { get; }
+    public SchemaContent Content { get; private set; }
+
+    /// <summary>The references in the format that the request asked for.</summary>
+    public SchemaReference[] References { get; private set; }
 
     /// <summary>The schema in the format that the request asked for, as UTF-8.</summary>
     public byte[] Text { get; private set; }
@@ -42,6 +46,20 @@ public sealed class FoundSchema
 
     /// <summary>The subject's aliases, if the request asked for them and there are any.</summary>
     public IReadOnlyList<string>? Aliases { get; internal init; }
+
+    /// <summary>For the format <c>qualified</c>, adds the context to the subjects of <see cref="References"/>.</summary>
+    /// <param name="format">The request's <c>referenceFormat</c>.</param>
+    /// <param name="changesGuid">Whether the GUID becomes that of a schema with these references. Confluent's registry does that for a version, but not for an id.</param>
+    public FoundSchema WithReferenceFormat(string? format, bool changesGuid)
+    {
+        if (format == "qualified" && SubjectNames.IsQualified(Subject))
+        {
+            References = Array.ConvertAll(References, reference => reference with { Subject = SubjectNames.Resolve(Subject, reference.Subject) });
+            Content = changesGuid ? Content.With(Content.Text, References) : Content;
+        }
+
+        return this;
+    }
 
     /// <summary>Changes <see cref="Text"/> to a format such as <c>serialized</c>. An empty format keeps the stored text.</summary>
     public FoundSchema InFormat(RegistryCall call, string? format)

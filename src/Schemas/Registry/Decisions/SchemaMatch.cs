@@ -85,10 +85,11 @@ internal sealed class SchemaMatch(RegistryCall call, Subject? subject, Predicate
         SchemaMetadata? stored = version.Content.Metadata;
         return (wanted?[SchemaMetadata.VersionProperty], stored?[SchemaMetadata.VersionProperty]) switch
         {
-            (null, not null) => SchemaMetadata.AreEqual(wanted ?? new(), stored!.With(SchemaMetadata.VersionProperty, null)),
-            ({ } number, null) => number == version.Number.ToString(CultureInfo.InvariantCulture)
-                && SchemaMetadata.AreEqual(wanted!.With(SchemaMetadata.VersionProperty, null), stored ?? new()),
+            (null, not null) => AreEqualOrEmpty(wanted, stored!.WithoutVersion),
+            ({ } number, null) => number == version.Number.ToString(CultureInfo.InvariantCulture) && AreEqualOrEmpty(stored, wanted!.WithoutVersion),
             _ => SchemaMetadata.AreEqual(wanted, stored),
         };
     }
+
+    private static bool AreEqualOrEmpty(SchemaMetadata? optional, SchemaMetadata other) => other.Json.AsSpan().SequenceEqual(optional is null ? "{}"u8 : optional.Json);
 }

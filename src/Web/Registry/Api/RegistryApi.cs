@@ -98,7 +98,7 @@ public sealed class RegistryApi(IRegistryStore store, RegistryOptions options, s
 
         // Schemas are users' text. No browser may take one for a page.
         headers.XContentTypeOptions = "nosniff";
-        Resource resource = Routes.Find(request.Path, clusterId) ?? throw ApiRequest.NotFound("The schema registry has no such path.");
+        Resource resource = Routes.Find(http.Method, request.Path, clusterId) ?? throw ApiRequest.NotFound("The schema registry has no such path.");
         if (resource.HandlerOf(http.Method) is not { } handler)
         {
             headers.Allow = resource.Methods;

@@ -43,16 +43,15 @@ internal sealed class Reply
         },
     };
 
-    public static Reply Schema(FoundSchema schema, ApiRequest request, SchemaMembers members) => new() { Write = (json, _) => WriteSchema(json, schema, request, members) };
+    public static Reply Schema(FoundSchema schema, SchemaMembers members) => new() { Write = (json, _) => WriteSchema(json, schema, members) };
 
-    public static void WriteSchema(JsonBuffer json, FoundSchema schema, ApiRequest request, SchemaMembers members)
+    public static void WriteSchema(JsonBuffer json, FoundSchema schema, SchemaMembers members)
     {
         json.Open('{').Member("subject", (members & SchemaMembers.Subject) != 0 ? schema.Subject : null);
         WriteIf(SchemaMembers.Version, "version", schema.Version);
         WriteIf(SchemaMembers.Id, "id", schema.Id);
         json.Member("guid", schema.Content.GuidText).Member("schemaType", schema.Content.Type);
-        SchemaReference[] references = schema.Content.References;
-        SchemaReference.Write(json, references.Length > 0 && request.Text("referenceFormat") == "qualified" ? Qualified(schema.Subject, references) : references);
+        SchemaReference.Write(json, schema.References);
         json.RawMember("metadata", schema.Content.Metadata?.Json).RawMember("ruleSet", schema.Content.RuleSet?.Json).Name("schema").Value(schema.Text);
         WriteIf(SchemaMembers.MaxId, "maxId", schema.MaxId);
         if (schema.Aliases is not null)
@@ -75,9 +74,6 @@ internal sealed class Reply
             }
         }
     }
-
-    private static SchemaReference[] Qualified(string referrer, SchemaReference[] references) =>
-        Array.ConvertAll(references, reference => reference with { Subject = SubjectNames.Resolve(referrer, reference.Subject) });
 }
 
 /// <summary>The members in which the API's schema objects differ.</summary>

@@ -10,7 +10,7 @@ internal static class Routes
     /// <summary>The release of Confluent's registry whose API this is. Tools choose features by it.</summary>
     private const string ApiVersion = "8.3.1";
 
-    public static Resource? Find(string[] path, string clusterId) => path switch
+    public static Resource? Find(string method, string[] path, string clusterId) => path switch
     {
         [] => new(get: Root, post: Root),
         ["subjects"] => new(get: ListSubjects),
@@ -33,8 +33,8 @@ internal static class Routes
         ["contexts"] => new(get: request => Query(call => Reply.Names(call.ListContexts(request.Text("contextPrefix") ?? "", request.Page)))),
         ["contexts", _] => new(delete: DeleteContext),
 
-        // Serializers ask for associations before anything else. Without one they use the topic's name.
-        ["associations", "resources" or "subjects", _] or ["associations", "resources", _, _] => new(get: _ => Fixed("[]"u8)),
+        // Serializers ask for associations before anything else. Without one they use the topic's name. Clients take 404 to mean that none can be made.
+        ["associations", "resources" or "subjects", _] or ["associations", "resources", _, _] when method is "GET" or "HEAD" or "OPTIONS" => new(get: _ => Fixed("[]"u8)),
         ["v1", "metadata", "id"] => ClusterId(clusterId),
         ["v1", "metadata", "version"] => new(get: _ => Fixed(json => json.Open('{').Member("version", ApiVersion).Member("commitId", "compat").Close('}'))),
         ["v1", "metadata", "deployment"] => new(get: _ => Fixed("""{"attributes":[]}"""u8)),
@@ -58,13 +58,13 @@ internal static class Routes
     {
         SchemaRequest schema = request.Schema();
         return Decision(call => Reply.Schema(
-            call.Register(request.Subject(), schema, request.Flag("force")).InFormat(call, request.Format), request, SchemaMembers.Id | SchemaMembers.Version));
+            call.Register(request.Subject(), schema, request.Flag("force")).InFormat(call, request.Format), SchemaMembers.Id | SchemaMembers.Version));
     }
 
     private static Operation LookUp(ApiRequest request)
     {
         SchemaRequest schema = request.Schema();
-        return Query(call => Reply.Schema(call.LookUp(request.Subject(), schema, request.IncludesDeleted).InFormat(call, request.Format), request, SchemaMembers.OfVersion));
+        return Query(call => Reply.Schema(call.LookUp(request.Subject(), schema, request.IncludesDeleted).InFormat(call, request.Format), SchemaMembers.OfVersion));
     }
 
     private static Operation CheckCompatibility(ApiRequest request)
@@ -86,11 +86,11 @@ internal static class Routes
     private static FoundSchema FindVersion(RegistryCall call, ApiRequest request) =>
         call.GetVersion(request.Subject(), request.Version(), request.IncludesDeleted).InFormat(call, request.Format);
 
-    private static Operation GetVersion(ApiRequest request) => Query(call => Reply.Schema(FindVersion(call, request), request, SchemaMembers.OfVersion));
+    private static Operation GetVersion(ApiRequest request) =>
+        Query(call => Reply.Schema(FindVersion(call, request).WithReferenceFormat(request.Text("referenceFormat"), changesGuid: true), SchemaMembers.OfVersion));
 
     private static Operation GetWithMetadata(ApiRequest request) => Query(call => Reply.Schema(
         call.GetLatestWithMetadata(request.Subject(), request.Texts("key"), request.Texts("value"), request.IncludesDeleted).InFormat(call, request.Format),
-        request,
         SchemaMembers.OfVersion));
 
     private static string SubjectHint(ApiRequest request) => request.Qualify(request.Text("subject") ?? "");
@@ -98,10 +98,11 @@ internal static class Routes
     private static FoundSchema FindById(RegistryCall call, ApiRequest request) => call.GetById(request.Id(), SubjectHint(request)).InFormat(call, request.Format);
 
     private static Operation GetById(ApiRequest request) => Query(call => Reply.Schema(
-        FindById(call, request), request, SchemaMembers.Subject | SchemaMembers.Version | (request.Flag("fetchMaxId") ? SchemaMembers.MaxId : SchemaMembers.None)));
+        FindById(call, request).WithReferenceFormat(request.Text("referenceFormat"), changesGuid: false),
+        SchemaMembers.Subject | SchemaMembers.Version | (request.Flag("fetchMaxId") ? SchemaMembers.MaxId : SchemaMembers.None)));
 
     private static Operation GetByGuid(ApiRequest request) =>
-        Query(call => Reply.Schema(call.GetByGuid(request.Path[2]).InFormat(call, request.Format), request, SchemaMembers.None));
+        Query(call => Reply.Schema(call.GetByGuid(request.Path[2]).InFormat(call, request.Format), SchemaMembers.None));
 
     private static Operation ListIdsOfGuid(ApiRequest request) => Query(call => Objects(
         call.ListByGuid(request.Path[2]),
@@ -116,7 +117,7 @@ internal static class Routes
     private static Operation ListSchemas(ApiRequest request) => Query(call => Objects(
         call.ListSchemas(
             request.Qualify(request.Text("subjectPrefix") ?? ""), request.Deleted, request.Flag("latestOnly"), request.Flag("aliases"), request.Text("ruleType") ?? "", request.Page),
-        (json, schema) => Reply.WriteSchema(json, schema, request, SchemaMembers.OfVersion)));
+        (json, schema) => Reply.WriteSchema(json, schema, SchemaMembers.OfVersion)));
 
     private static Reply Objects(List<FoundSchema> schemas, Action<JsonBuffer, FoundSchema> write) => Reply.List(schemas.Count, (json, i) => write(json, schemas[i]));
 
