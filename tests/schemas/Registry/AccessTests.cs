@@ -11,13 +11,13 @@ public class AccessTests
 
     public AccessTests()
     {
-        _secret = _registry.Register("secret", Avro("Hidden"));
-        _registry.Register("mine-bridge", new { schema = Avro("Bridge"), references = Reference("secret") });
+        _secret = _registry.Register("secret", AvroRecord("Hidden"));
+        _registry.Register("mine-bridge", new { schema = AvroRecord("Bridge"), references = Reference("secret") });
         _registry.Register("mine", "\"int\"");
         _registry.Register("shared", "\"int\"");
         _registry.Register("secret-user", new { schema = "\"long\"", references = Reference("mine") });
         _registry.Register(":.east:mine-too", "\"int\"");
-        _registry.Register("dropbox", Avro("Hidden"));
+        _registry.Register("dropbox", AvroRecord("Hidden"));
         _registry.Configure("mine-alias", new { alias = "secret" });
         _registry.Access = new Rights();
     }

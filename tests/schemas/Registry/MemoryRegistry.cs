@@ -32,7 +32,7 @@ internal sealed class MemoryRegistry : IRegistryStore
     public static JsonElement Json(object body) => JsonSerializer.SerializeToElement(body);
 
     /// <summary>An Avro record with int fields that have no default.</summary>
-    public static string Avro(string name, params string[] fields) =>
+    public static string AvroRecord(string name, params string[] fields) =>
         JsonSerializer.Serialize(new { type = "record", name, fields = fields.Select(field => new { name = field, type = "int" }) });
 
     public static object[] Reference(string subject, int version = 1) => [new { name = subject, subject, version }];

@@ -96,7 +96,7 @@ public class RecordTests
     public void A_damaged_record_is_skipped_or_applied_but_never_throws()
     {
         var source = new MemoryRegistry();
-        source.Register(":.east:a", Avro("A"));
+        source.Register(":.east:a", AvroRecord("A"));
         source.Register(":.east:b", new { schema = "\"A\"", references = Reference("a"), metadata = new { tags = new { f = new[] { "x" } }, properties = new { k = "v" } } });
         source.Configure("a", new { alias = "b", normalize = true, compatibility = "FULL", defaultMetadata = new { } });
         source.Delete(":.east:b");

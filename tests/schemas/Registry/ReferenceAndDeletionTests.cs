@@ -14,13 +14,13 @@ public class ReferenceAndDeletionTests
     public void A_reference_to_the_latest_is_stored_as_a_number_and_resolved_on_request()
     {
         _registry.Refuses(42201, () => _registry.Register("trip", new { schema = Trip, references = Reference("stop") }));
-        _registry.Register("stop", Avro("Stop", "n"));
+        _registry.Register("stop", AvroRecord("Stop", "n"));
 
         FoundSchema trip = _registry.Register("trip", new { schema = Trip, references = Reference("stop", -1) });
         string resolved = Encoding.UTF8.GetString(_registry.Run(call => call.GetById(trip.Id, "").InFormat(call, "resolved")).Text);
 
         Assert.Equal(1, Assert.Single(trip.References).Version);
-        Assert.Equal(Trip.Replace("\"Stop\"", Avro("Stop", "n")), resolved);
+        Assert.Equal(Trip.Replace("\"Stop\"", AvroRecord("Stop", "n")), resolved);
         Assert.Equal(trip.Id, _registry.LookUp("trip", resolved).Id);
         Assert.Equal([trip.Id], _registry.Run(call => call.ListReferrers("stop", 1, Deleted.Excluded, All)));
     }
@@ -28,7 +28,7 @@ public class ReferenceAndDeletionTests
     [Fact]
     public void A_referenced_version_goes_only_after_its_referrers()
     {
-        _registry.Register("stop", Avro("Stop"));
+        _registry.Register("stop", AvroRecord("Stop"));
         _registry.Register("trip", new { schema = Trip, references = Reference("stop") });
 
         Assert.Contains("'trip'", _registry.Refuses(42206, () => _registry.Delete("stop")));
@@ -44,18 +44,18 @@ public class ReferenceAndDeletionTests
     [Fact]
     public void An_import_cannot_close_a_cycle()
     {
-        _registry.Register("a", Avro("A"));
-        _registry.Register("b", new { schema = Avro("B"), references = Reference("a") });
+        _registry.Register("a", AvroRecord("A"));
+        _registry.Register("b", new { schema = AvroRecord("B"), references = Reference("a") });
         _registry.SetMode("a", "IMPORT", force: true);
 
-        Assert.Contains("itself", _registry.Refuses(42201, () => _registry.Register("a", new { schema = Avro("C"), references = Reference("b"), id = 9, version = 1 })));
+        Assert.Contains("itself", _registry.Refuses(42201, () => _registry.Register("a", new { schema = AvroRecord("C"), references = Reference("b"), id = 9, version = 1 })));
     }
 
     [Fact]
     public void Shared_references_are_resolved_once_and_a_chain_has_a_limit()
     {
         // Each schema refers to the two before it, which gives 2^100 paths.
-        object Next(int n) => new { schema = Avro($"R{n}"), references = Enumerable.Range(n - 2, 2).Reverse().Where(i => i >= 0).SelectMany(i => Reference($"s{i}")) };
+        object Next(int n) => new { schema = AvroRecord($"R{n}"), references = Enumerable.Range(n - 2, 2).Reverse().Where(i => i >= 0).SelectMany(i => Reference($"s{i}")) };
         for (int n = 0; n <= RegistryLimits.MaxReferenceDepth; n++)
         {
             _registry.Register($"s{n}", Next(n));

@@ -62,19 +62,19 @@ public class RegistrationTests
     public void The_level_decides_the_direction_and_the_versions(string level, string fields, bool isCompatible)
     {
         _registry.Configure("s", new { compatibility = "NONE" });
-        _registry.Register("s", Avro("R", "a", "z"));
-        _registry.Register("s", Avro("R", "a", "b"));
+        _registry.Register("s", AvroRecord("R", "a", "z"));
+        _registry.Register("s", AvroRecord("R", "a", "b"));
         _registry.Configure("s", new { compatibility = level });
 
-        Assert.Equal(isCompatible, _registry.Run(call => call.CheckCompatibility("s", 0, Request(Avro("R", fields.Split(','))), verbose: false)).Count == 0);
+        Assert.Equal(isCompatible, _registry.Run(call => call.CheckCompatibility("s", 0, Request(AvroRecord("R", fields.Split(','))), verbose: false)).Count == 0);
     }
 
     [Fact]
     public void A_refusal_names_the_difference_the_version_and_the_level()
     {
-        _registry.Register("a/b", Avro("R", "a"));
+        _registry.Register("a/b", AvroRecord("R", "a"));
 
-        string message = _registry.Refuses(40901, () => _registry.Register("a/b", Avro("R", "a", "price")));
+        string message = _registry.Refuses(40901, () => _registry.Register("a/b", AvroRecord("R", "a", "price")));
 
         Assert.StartsWith("Schema being registered is incompatible with an earlier schema for subject \"a/b\"", message);
         Assert.All(["errorType:'READER_FIELD_MISSING_DEFAULT_VALUE'", "price", "oldSchemaVersion: 1", "'BACKWARD'", "PUT /config/a%2Fb"], part => Assert.Contains(part, message));
@@ -175,8 +175,8 @@ public class RegistrationTests
     public void Sizes_and_names_have_limits_and_a_full_registry_can_be_emptied()
     {
         var small = new MemoryRegistry(options: new() { MaxRecordBytes = 1000, MaxStoredBytes = 100 });
-        small.Refuses(42209, () => small.Register("s", Avro(new string('A', 1000))));
-        small.Refuses(42209, () => small.Register("s", Avro(new string('A', 900))));
+        small.Refuses(42209, () => small.Register("s", AvroRecord(new string('A', 1000))));
+        small.Refuses(42209, () => small.Register("s", AvroRecord(new string('A', 900))));
         Assert.All([new string('s', 2001), "a\u0085", "__GLOBAL", ":.__GLOBAL:s", ":.east:", ":*:s"], name => small.Refuses(42208, () => small.Register(name, "\"int\"")));
         small.Register("s", "\"int\"");
         Assert.Contains("full", small.Refuses(42205, () => small.Register("t", "\"int\"")));
@@ -191,26 +191,27 @@ public class RegistrationTests
     [Fact]
     public void A_large_schema_is_compared_outside_the_lock_and_again_if_the_subject_changes_meanwhile()
     {
-        string name = new('R', SchemaWork.MaxBytesUnderLock);
-        _registry.Register("dry", Avro(name, "a", "b"));
+        string doc = new('.', SchemaWork.MaxBytesUnderLock);
+        string Large(params string[] fields) => AvroRecord("R", fields).Insert(1, $"\"doc\":\"{doc}\",");
+        _registry.Register("dry", Large("a", "b"));
         int turns = 0;
         _registry.BeforeTurn = () => turns++;
-        _registry.Register("dry", Avro(name, "a"));
+        _registry.Register("dry", Large("a"));
         Assert.InRange(turns, 3, 6);
 
         // The same work on another subject. Before its last turn, another writer removes the field.
-        name += "2";
+        doc += "2";
         _registry.BeforeTurn = null;
-        _registry.Register("s", Avro(name, "a", "b"));
+        _registry.Register("s", Large("a", "b"));
         _registry.BeforeTurn = () =>
         {
             if (--turns == 0)
             {
-                _registry.Register("s", Avro(name, "b"));
+                _registry.Register("s", Large("b"));
             }
         };
 
-        Assert.Equal(40901, Assert.Throws<RegistryException>(() => _registry.Register("s", Avro(name, "a"))).ErrorCode);
+        Assert.Equal(40901, Assert.Throws<RegistryException>(() => _registry.Register("s", Large("a"))).ErrorCode);
     }
 
     [Fact]

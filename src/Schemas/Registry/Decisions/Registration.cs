@@ -21,7 +21,8 @@ public static class Registration
 
         // A known schema gets its id in every mode. With metadata from the config, the request is not complete yet.
         var known = new SchemaMatch(call, subject, VersionsThatAnswer(subject, request));
-        if (config.DefaultMetadata is null && config.OverrideMetadata is null && known.Find(name, content, normalize) is { } found)
+        SchemaContent? searched = config.DefaultMetadata is null && config.OverrideMetadata is null ? content : null;
+        if (searched is not null && known.Find(name, searched, normalize) is { } found)
         {
             return found;
         }
@@ -32,7 +33,7 @@ public static class Registration
         Candidate candidate = content.Text.Length > 0
             ? Candidate.Parse(call, name, content, normalize, isNew: !isImport && config.ValidateNewSchemas != false)
             : throw Errors.EmptySchema();
-        if (request.Version == 0 && known.Find(candidate) is { } completed)
+        if (request.Version == 0 && content != searched && known.Find(candidate) is { } completed)
         {
             return completed;
         }
