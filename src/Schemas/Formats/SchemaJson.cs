@@ -18,6 +18,8 @@ public static class SchemaJson
     /// <inheritdoc cref="Parse(string, string, bool, bool)"/>
     public static JsonElement Parse(ReadOnlySpan<byte> text, string what = "The schema", bool allowComments = false, bool allowTrailingText = false)
     {
+        // Windows editors begin a file with a byte order mark.
+        text = text.StartsWith("\uFEFF"u8) ? text[3..] : text;
         if (text.Trim(" \t\r\n"u8).IsEmpty)
         {
             throw new SchemaException($"{what} is empty. It must be JSON.");

@@ -165,23 +165,33 @@ internal sealed class BranchMatching
 
     private bool Fits(int seeker, int partner) => _seekersWrite ? _rules.Reads(_seekers[seeker], _partners[partner]) : _rules.Reads(_partners[partner], _seekers[seeker]);
 
+    private static int SameProperties(Shape sought, Shape partner)
+    {
+        int count = 0;
+        foreach (Subschema property in partner["properties"]?.Schemas ?? [])
+        {
+            count += sought["properties"]?[property.Json.Name]?.Json.Hash == property.Json.Hash ? 1 : 0;
+        }
+
+        return count;
+    }
+
     private Shape Closest(Shape seeker)
     {
         Shape? closest = null;
         int best = -1;
         int signature = Signature(seeker);
+        Shape sought = _shapes.Followed(seeker);
         for (int i = 0; i < _partners.Length; i++)
         {
-            Shape partner = _partners[i];
+            Shape partner = _shapes.Followed(_partners[i]);
             int likeness = _seekerOf[i] != None ? -1
-                : partner.Hash == seeker.Hash ? 3
-                : Signature(partner) == signature ? 2
-                : _shapes.Followed(partner).Kind == _shapes.Followed(seeker).Kind ? 1
-                : 0;
+                : partner.Kind != sought.Kind ? 0
+                : 1 + (_partners[i].Hash == seeker.Hash ? 1 << 28 : 0) + (Signature(_partners[i]) == signature ? 1 << 24 : 0) + SameProperties(sought, partner);
             if (likeness > best)
             {
                 best = likeness;
-                closest = partner;
+                closest = _partners[i];
             }
         }
 

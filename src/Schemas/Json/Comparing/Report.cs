@@ -8,32 +8,27 @@ internal sealed class Report : Rules
 {
     private const int MaxPathLength = 1000;
 
-    // A description explains a branch by a report of its own, which may meet branches again.
-    private const int MaxNesting = 8;
-
     private readonly List<Incompatibility> _problems = [];
     private readonly HashSet<ShapePair> _seen = [];
     private readonly Queue<Place> _places = new();
     private readonly Verdicts _verdicts;
     private readonly Comparison _comparison;
-    private readonly int _nesting;
     private Place? _place;
 
-    private Report(ShapeBuilder shapes, WorkBudget budget, Verdicts verdicts, Comparison comparison, int nesting)
+    private Report(ShapeBuilder shapes, WorkBudget budget, Verdicts verdicts, Comparison comparison)
         : base(shapes, budget, comparison.IsLenient)
     {
         _verdicts = verdicts;
         _comparison = comparison;
-        _nesting = nesting;
     }
 
-    protected override bool IsDone => _problems.Count >= (_nesting == 0 ? SchemaLimits.MaxIncompatibilities : 1);
+    protected override bool IsDone => _problems.Count >= SchemaLimits.MaxIncompatibilities;
 
     public static List<Incompatibility> Of(Subschema writer, Subschema reader, Comparison comparison)
     {
         var shapes = new ShapeBuilder();
         var budget = new WorkBudget("The comparison");
-        var report = new Report(shapes, budget, new Verdicts(shapes, budget, comparison.IsLenient), comparison, 0);
+        var report = new Report(shapes, budget, new Verdicts(shapes, budget, comparison.IsLenient), comparison);
         try
         {
             report.Walk(shapes.Of(writer), shapes.Of(reader));
@@ -50,7 +45,7 @@ internal sealed class Report : Rules
         return report._problems;
     }
 
-    public override bool Reads(Shape writer, Shape reader) => _verdicts.IsCompatible(writer, reader);
+    public override bool Reads(Shape writer, Shape reader) => _verdicts.Refutation(writer, reader) is null;
 
     protected override void Found(Change change)
     {
@@ -103,27 +98,31 @@ internal sealed class Report : Rules
     }
 
     /// <summary>Why a branch does not fit. Confluent's kinds stop at the combination, but the change to undo is usually inside it.</summary>
-    private string Cause(Change change)
+    private string Cause(Change outer)
     {
-        Shape? writer = change.Writer;
-        Shape? reader = change.Reader;
-        if (change.Kind == "TYPE_CHANGED" && reader!.Kind is "anyOf" or "oneOf")
+        // By now, recursion may have refuted other branches too. The first refutation names the branch that began it.
+        Change change = _verdicts.Refutation(_place!.Pair!.Writer, _place.Pair.Reader) is { } first && first.Kind == outer.Kind ? first : outer;
+        Place place = _place;
+        int steps = 0;
+        for (; Inside(change) is { } inner; steps++)
         {
-            reader = reader.Branches.Find(branch => Shapes.Followed(branch).Kind == change.Writer!.Kind);
-        }
-        else if (change.Kind != "COMBINED_TYPE_SUBSCHEMAS_CHANGED")
-        {
-            return "";
-        }
-
-        if (reader is null || _nesting == MaxNesting)
-        {
-            return "";
+            place = new Place(place, change.Keyword, change.Name, null);
+            change = inner;
         }
 
-        var inner = new Report(Shapes, Budget, _verdicts, _comparison, _nesting + 1) { _place = _place };
-        inner.Walk(writer!, reader);
-        return inner._problems is [var first] ? " In the closest branch: " + first.Description : "";
+        return steps == 0 ? "" : " In the closest branch: " + new Advice(change, PathOf(new Place(place, change.Keyword, change.Name, null)), _comparison).Text;
+    }
+
+    private Change? Inside(Change change)
+    {
+        Shape? reader = change.Kind is Change.Below or "COMBINED_TYPE_SUBSCHEMAS_CHANGED" ? change.Reader : null;
+        if (change is { Kind: "TYPE_CHANGED", Reader.Kind: "anyOf" or "oneOf" })
+        {
+            Budget.Spend(change.Reader.Branches.Count);
+            reader = change.Reader.Branches.Find(branch => Shapes.Followed(branch).Kind == change.Writer!.Kind);
+        }
+
+        return reader is null ? null : _verdicts.Refutation(change.Writer!, reader);
     }
 
     /// <summary>A pair, and the steps by which the walk reached it.</summary>

@@ -213,6 +213,9 @@ internal abstract partial class Rules(ShapeBuilder shapes, WorkBudget budget, bo
 /// <param name="name">The second step: the name of a property, or the index of an item.</param>
 internal sealed class Change(string kind, string keyword = "", string? name = null)
 {
+    /// <summary>The kind of a step to an incompatible pair below, which is never reported.</summary>
+    public const string Below = "";
+
     public string Kind => kind;
 
     public string Keyword => keyword;

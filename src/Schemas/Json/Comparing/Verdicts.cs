@@ -20,8 +20,8 @@ internal sealed class Verdicts(ShapeBuilder shapes, WorkBudget budget, bool isLe
 
     protected override bool IsDone => _current!.IsRefuted;
 
-    /// <summary>The final verdict.</summary>
-    public bool IsCompatible(Shape writer, Shape reader)
+    /// <summary>The final verdict: the change that refuted the pair, or null if it is compatible.</summary>
+    public Change? Refutation(Shape writer, Shape reader)
     {
         ShapePair pair = PairOf(writer, reader);
         while (_waiting.TryDequeue(out ShapePair? next))
@@ -33,7 +33,7 @@ internal sealed class Verdicts(ShapeBuilder shapes, WorkBudget budget, bool isLe
             }
         }
 
-        return !pair.IsRefuted;
+        return pair.Refutation;
     }
 
     /// <summary>The verdict so far.</summary>
@@ -49,12 +49,16 @@ internal sealed class Verdicts(ShapeBuilder shapes, WorkBudget budget, bool isLe
         return !pair.IsRefuted;
     }
 
-    protected override void Found(Change change) => _current!.IsRefuted = true;
+    protected override void Found(Change change) => _current!.Refutation ??= change;
 
     protected override bool Descend(string keyword, string? name, Shape writer, Shape reader)
     {
         bool isCompatible = !IsDone && Reads(writer, reader);
-        _current!.IsRefuted |= !isCompatible;
+        if (!isCompatible && !IsDone)
+        {
+            Found(new Change(Change.Below, keyword, name) { Writer = writer, Reader = reader });
+        }
+
         return isCompatible;
     }
 
@@ -125,7 +129,10 @@ internal sealed class ShapePair(Shape writer, Shape reader)
     /// <summary>True if the verdict is quick and depends on no other pair, so that it is not worth keeping.</summary>
     public bool IsLeaf => !writer.IsCombination && !reader.IsCombination && (writer.Kind != reader.Kind || writer.Kind is not ("object" or "array" or "enum" or "not" or "$ref"));
 
-    public bool IsRefuted { get; set; }
+    /// <summary>The first incompatible change. Any pair that it names was refuted earlier, so a chain of refutations has an end.</summary>
+    public Change? Refutation { get; set; }
+
+    public bool IsRefuted => Refutation is not null;
 
     public bool IsWaiting { get; set; }
 

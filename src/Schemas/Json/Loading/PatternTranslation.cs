@@ -16,11 +16,15 @@ internal sealed class PatternTranslation
 
     private readonly StringBuilder _result = new();
     private readonly string _text;
+    private readonly bool _isForSyntax;
     private int _position;
 
-    public PatternTranslation(string text)
+    /// <param name="text">The pattern.</param>
+    /// <param name="isForSyntax">True if the result only serves to check the syntax. It then stays short, because it does not spell out classes.</param>
+    public PatternTranslation(string text, bool isForSyntax)
     {
-        _text = text.Length <= SchemaPattern.MaxLength ? text : throw new SchemaException($"The pattern exceeds the limit of {SchemaPattern.MaxLength} characters.");
+        _text = text;
+        _isForSyntax = isForSyntax;
         bool hasLineFlags = text.Contains("(?s", StringComparison.Ordinal) || text.Contains("(?m", StringComparison.Ordinal);
         while (_position < text.Length)
         {
@@ -49,7 +53,7 @@ internal sealed class PatternTranslation
             {
                 _result.Append(
                     !hasLineFlags && Skip("$") ? @"\z"
-                    : !hasLineFlags && Skip(".") ? @"(?:[^\n\r\u2028\u2029\uD800-\uDBFF]|[\uD800-\uDBFF][\uDC00-\uDFFF])"
+                    : !hasLineFlags && !isForSyntax && Skip(".") ? @"(?:[^\n\r\u2028\u2029\uD800-\uDBFF]|[\uD800-\uDBFF][\uDC00-\uDFFF])"
                     : Skip(@"\R") ? @"(?:\r\n|[\n-\r\x85\u2028\u2029])"
                     : ReadNamedClass() is { } ranges ? $"[{ranges}]"
                     : ReadCodePoint() is >= 0 and var code ? (code > char.MaxValue ? $"(?:{char.ConvertFromUtf32(code)})" : Escaped(code))
@@ -60,7 +64,7 @@ internal sealed class PatternTranslation
 
     public string Result => _result.ToString();
 
-    /// <summary>Names a part that is valid but has no equivalent in .NET. <see cref="Result"/> then only serves to check the syntax.</summary>
+    /// <summary>Names a part that is valid but has no equivalent in .NET.</summary>
     public string? Unsupported { get; private set; }
 
     private ReadOnlySpan<char> Rest => _text.AsSpan(_position);
@@ -162,7 +166,7 @@ internal sealed class PatternTranslation
             : Skip(@"\w") ? "0-9A-Z_a-z"
             : Skip(@"\W") ? @"\0-/:-@\[-\^`{-\uFFFF"
             : Skip(@"\s") ? Space
-            : Skip(@"\S") ? NotSpace
+            : Skip(@"\S") ? (_isForSyntax ? @"\S" : NotSpace)
             : Skip(@"\h") ? @"\t\p{Zs}"
             : null;
     }
@@ -199,7 +203,7 @@ internal sealed class PatternTranslation
         };
         if (ascii is null && (category.Contains(' ') || !Categories.Contains($" {category} ", StringComparison.Ordinal)))
         {
-            Unsupported = $"the class \\{letter}{{{SchemaJson.Printable(name, 100)}}} is not supported. List its characters in brackets instead.";
+            Unsupported = $"The class \\{letter}{{{SchemaJson.Printable(name, 100)}}} is not supported. List its characters in brackets instead.";
             category = "L";
         }
 

@@ -139,7 +139,7 @@ internal sealed class SchemaLoader
             _patterns[text] = pattern = new SchemaPattern(text);
             if (_isStrict && pattern.SyntaxError() is { } error)
             {
-                Refuse(place, $"has the invalid regular expression {SchemaJson.Quote(text)}: {error}");
+                Refuse(place, $"has the invalid regular expression {SchemaJson.Quote(text)}. {error}");
             }
         }
 

@@ -5,42 +5,43 @@ namespace Compat.Schemas.Json.Loading;
 
 /// <summary>A regular expression of a schema, limited in time and memory. The first match compiles it. Thread-safe.</summary>
 /// <remarks>
-/// Matching runs on .NET's NonBacktracking engine, whose time is linear in the input. The backtracking engine takes over for lookarounds, back references and
-/// automata that are too large.
+/// A match makes attempts with growing time limits, and each timeout counts against the budget. So many slow matches end as surely as one endless match, and
+/// a pause of the process only costs a retry. The backtracking engine comes first, because it compiles quickly. The NonBacktracking engine takes over for patterns
+/// such as <c>(a+)+</c>: its time is linear in the input, but it lacks lookarounds and back references.
 /// </remarks>
 internal sealed class SchemaPattern(string text)
 {
     public const int MaxLength = 50_000;
 
+    private const int LinearAttempt = 3;
     private const long MaxAutomatonBytes = 32 << 20;
-    private const int TimeoutMs = 250;
+    private const int StepsPerMillisecond = 25_000;
 
-    // An attempt also times out when the process is paused or starved, which must not change the result.
-    private const int MaxAttempts = 4;
+    private Regex?[]? _engines;
+    private bool _startsLinear;
+    private long _automatonBytes;
 
-    private Regex? _regex;
-    private bool _backtracks;
-    private long _allocatedBytes;
-
-    public string Text => text;
+    private static ReadOnlySpan<int> TimeoutsMs => [1, 4, 16, 250, 64, 250, 250];
 
     /// <summary>Why the pattern is invalid; null if it is valid.</summary>
     public string? SyntaxError()
     {
+        if (text.Length > MaxLength)
+        {
+            return $"It exceeds the limit of {MaxLength} characters.";
+        }
+
         try
         {
-            _ = Compile(new PatternTranslation(text), RegexOptions.None);
+            // This option turns off the optimizations, which take most of the time.
+            _ = new Regex(new PatternTranslation(text, isForSyntax: true).Result, RegexOptions.RightToLeft | RegexOptions.CultureInvariant);
             return null;
         }
         catch (RegexParseException invalid)
         {
             // The message begins with the translated pattern, which the user has never seen.
             int offset = invalid.Message.LastIndexOf("' at offset ", StringComparison.Ordinal);
-            return offset < 0 ? "its syntax is wrong." : SchemaJson.Printable(invalid.Message[(invalid.Message.IndexOf('.', offset) + 1)..].Trim(), 100);
-        }
-        catch (SchemaException tooLong)
-        {
-            return tooLong.Message;
+            return offset < 0 ? "Its syntax is wrong." : SchemaJson.Printable(invalid.Message[(invalid.Message.IndexOf('.', offset) + 1)..].Trim(), 100);
         }
     }
 
@@ -48,68 +49,65 @@ internal sealed class SchemaPattern(string text)
     /// <exception cref="SchemaException">The pattern cannot be evaluated, or the budget is used up.</exception>
     public bool Matches(string input, WorkBudget budget)
     {
-        for (int attempt = 0; attempt < MaxAttempts; attempt++)
+        budget.Spend(2 + (input.Length / 16));
+        Regex?[] engines = _engines ??= new Regex?[TimeoutsMs.Length];
+        for (int attempt = _startsLinear ? LinearAttempt : 0; attempt < engines.Length; attempt++)
         {
-            long before = GC.GetAllocatedBytesForCurrentThread();
             try
             {
-                // The engines take turns, each with two attempts in a row.
-                if (attempt == MaxAttempts / 2)
-                {
-                    _backtracks = !_backtracks;
-                    _regex = null;
-                }
-
-                Regex regex = _regex ??= Compile();
-                if ((regex.Options & RegexOptions.NonBacktracking) == 0)
-                {
-                    budget.Spend(100);
-                    return regex.IsMatch(input);
-                }
-
-                // If this engine times out at the last character, it does not throw but ignores that character. So the first run only builds the states.
-                _ = regex.IsMatch(input);
-                return regex.IsMatch(input);
+                Regex regex = engines[attempt] ??= Compile(attempt, budget);
+                return attempt == LinearAttempt ? MatchLinearly(regex, input, budget) : regex.IsMatch(input);
             }
             catch (RegexMatchTimeoutException)
             {
-                budget.Spend(WorkBudget.MaxSteps / 20);
+                _startsLinear = false;
+                budget.Spend(TimeoutsMs[attempt] * StepsPerMillisecond);
             }
-            finally
+            catch (NotSupportedException)
             {
-                long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
-                if (Interlocked.Add(ref _allocatedBytes, allocated) > MaxAutomatonBytes)
-                {
-                    _regex = null;
-                    _allocatedBytes = 0;
-                }
-
-                // Building an automaton is the expensive part, and its memory is a measure of that work.
-                budget.Spend(1 + (input.Length / 16) + (allocated / 32));
+                // The linear engine refuses this pattern.
             }
         }
 
-        throw new SchemaException($"The pattern {SchemaJson.Quote(text)} takes longer than {TimeoutMs} ms for {SchemaJson.Quote(input)}. Simplify the pattern.");
+        throw new SchemaException($"The pattern {SchemaJson.Quote(text)} takes longer than {TimeoutsMs[^1]} ms for {SchemaJson.Quote(input)}. Simplify the pattern.");
     }
 
-    private static Regex Compile(PatternTranslation translation, RegexOptions options) =>
-        new(translation.Result, options | RegexOptions.CultureInvariant, TimeSpan.FromMilliseconds(TimeoutMs));
-
-    private Regex Compile()
+    private bool MatchLinearly(Regex regex, string input, WorkBudget budget)
     {
-        var translation = new PatternTranslation(text);
-        if ((translation.Unsupported ?? SyntaxError()) is { } problem)
-        {
-            throw new SchemaException($"The pattern {SchemaJson.Quote(text)} cannot be evaluated: {problem}");
-        }
-
+        long before = GC.GetAllocatedBytesForCurrentThread();
         try
         {
-            return Compile(translation, _backtracks ? RegexOptions.None : RegexOptions.NonBacktracking);
+            // If this engine times out at the last character, it does not throw but ignores that character. So the first run only builds the states.
+            _ = regex.IsMatch(input);
+            _startsLinear = true;
+            return regex.IsMatch(input);
         }
-        catch (NotSupportedException)
+        finally
         {
-            return Compile(translation, RegexOptions.None);
+            // The engine builds states while it matches. Their memory is a measure of that work.
+            long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+            if (Interlocked.Add(ref _automatonBytes, allocated) > MaxAutomatonBytes)
+            {
+                _engines![LinearAttempt] = null;
+                _automatonBytes = 0;
+            }
+
+            budget.Spend(allocated / 32);
         }
+    }
+
+    private Regex Compile(int attempt, WorkBudget budget)
+    {
+        string? problem = SyntaxError();
+        PatternTranslation? translation = problem is null ? new PatternTranslation(text, isForSyntax: false) : null;
+        if ((problem ?? translation!.Unsupported) is { } reason)
+        {
+            throw new SchemaException($"The pattern {SchemaJson.Quote(text)} cannot be evaluated. {reason}");
+        }
+
+        string translated = translation!.Result;
+        budget.Spend((attempt == LinearAttempt ? 50_000 : 200) + (5L * translated.Length));
+        RegexOptions engine = attempt == LinearAttempt ? RegexOptions.NonBacktracking : RegexOptions.None;
+        return new Regex(translated, engine | RegexOptions.CultureInvariant, TimeSpan.FromMilliseconds(TimeoutsMs[attempt]));
     }
 }

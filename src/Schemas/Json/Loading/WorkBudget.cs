@@ -2,7 +2,7 @@ using Compat.Schemas.Formats;
 
 namespace Compat.Schemas.Json.Loading;
 
-/// <summary>Limits the work of one comparison or validation. It counts steps and not time, so a busy machine gives the same result.</summary>
+/// <summary>Limits the work of one comparison or validation. Only slow patterns count by time, so a busy machine gives the same result.</summary>
 internal sealed class WorkBudget(string activity)
 {
     /// <summary>A few seconds of work. A step is about one look-up in a table.</summary>

@@ -67,7 +67,7 @@ internal sealed class JsonNumber
 
         // More zeros than the divisor has factors 2 or 5 make no difference, and it has fewer than four for each digit.
         int zeros = Math.Min(_exponent - divisor._exponent, 4 * divisor._digits.Length);
-        return (BigInteger.Parse(_digits + new string('0', zeros), CultureInfo.InvariantCulture) % BigInteger.Parse(divisor._digits, CultureInfo.InvariantCulture)).IsZero;
+        return (ToInteger(_digits + new string('0', zeros)) % ToInteger(divisor._digits)).IsZero;
     }
 
     /// <summary>The number as Java's BigDecimal prints it, which is part of a schema's stored text.</summary>
@@ -82,5 +82,17 @@ internal sealed class JsonNumber
             : scale > 0 && adjusted >= -6 ? "0." + unscaled.PadLeft(scale, '0')
             : (unscaled.Length > 1 ? unscaled.Insert(1, ".") : unscaled) + (adjusted < 0 ? "E" : "E+") + adjusted.ToString(CultureInfo.InvariantCulture);
         return Sign < 0 ? "-" + magnitude : magnitude;
+    }
+
+    // BigInteger.Parse would add its generic number parser to the native binary.
+    private static BigInteger ToInteger(string digits)
+    {
+        BigInteger value = 0;
+        foreach (char digit in digits)
+        {
+            value = (value * 10) + (digit - '0');
+        }
+
+        return value;
     }
 }
