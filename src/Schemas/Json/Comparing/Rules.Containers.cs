@@ -214,7 +214,7 @@ internal abstract partial class Rules
     }
 
     private static JsonNumber? MinContains(Shape shape) =>
-        shape["contains"] is { Schema.Draft: >= Draft.V2019 } ? shape["minContains"]?.Value.Number ?? new JsonNumber("1") : null;
+        shape["minContains"]?.Value.Number ?? (shape["contains"] is { Schema.Draft: >= Draft.V2019 } ? new JsonNumber("1") : null);
 
     private void CompareTuples(Shape writer, Shape reader)
     {

@@ -16,7 +16,7 @@ internal sealed class ShapeBuilder
     {
         if (!_shapes.TryGetValue(schema, out Shape? shape))
         {
-            shape = schema.Json.IsFalse ? new Shape("false") : schema.Draft < Draft.V2019 ? UpToDraft7(schema) : Since2019(schema);
+            shape = schema.Json.IsBoolean ? OfType(schema.Json.Text) : schema.Draft < Draft.V2019 ? UpToDraft7(schema) : Since2019(schema);
             Annotate(shape, schema);
             _shapes[schema] = shape;
         }
@@ -35,7 +35,8 @@ internal sealed class ShapeBuilder
         bool hidesKeywords = false;
         foreach (JsonTree member in schema.Json.IsObject ? schema.Json.Children : [])
         {
-            bool isUnknown = schema[member.Name] is null || (member.Name == "$defs" && member.Children.Length > 0);
+            bool isUnknown = schema[member.Name] is null || member.Name == "$recursiveRef" || (member.Name == "$defs" && member.Children.Length > 0)
+                || (member.Name == "additionalItems" && schema.Draft == Draft.V2019 && schema["items"] is not { Value.IsArray: true });
             hidesKeywords |= isUnknown;
             if (isUnknown || member.Name is "title" or "description" or "default" || (schema.Draft < Draft.V2019 && member.Name is "id" or "$id" or "readOnly" or "writeOnly"))
             {
@@ -46,14 +47,18 @@ internal sealed class ShapeBuilder
         // Confluent's registry sees neither a default beside a reference nor, since 2019-09, a default of null.
         shape.HasDefault = shape.Kind != "$ref" && schema["default"] is { } given && (schema.Draft < Draft.V2019 || given.Value.Kind != JsonValueKind.Null);
 
-        // It also loses these keywords in a schema that has definitions or an unknown keyword.
-        if (hidesKeywords)
+        // It keeps these keywords in one table with the unknown ones. Up to draft 7 it therefore compares two of them, although they have no effect there.
+        // Since 2019-09, definitions or an unknown keyword replace that table.
+        foreach (string name in (string[])["minContains", "maxContains", "contains", "unevaluatedItems", "unevaluatedProperties"])
         {
-            shape.Keywords.Remove("unevaluatedProperties");
-            shape.Keywords.Remove("unevaluatedItems");
-            shape.Keywords.Remove("minContains");
-            shape.Keywords.Remove("maxContains");
-            shape.Keywords.Remove("contains");
+            if (schema.Draft >= Draft.V2019 && hidesKeywords)
+            {
+                shape.Keywords.Remove(name);
+            }
+            else if (schema.Draft < Draft.V2019 && shape.Kind == "array" && name.StartsWith('m') && schema.Json[name] is { Number: not null } count)
+            {
+                shape.With(new Keyword(count));
+            }
         }
     }
 
@@ -158,6 +163,36 @@ internal sealed class ShapeBuilder
         return all;
     }
 
+    /// <summary>The keywords in the order of a Java HashMap. <see cref="Join"/> depends on the order, and Confluent's registry takes it from such a table.</summary>
+    private static List<Keyword> InConfluentsOrder(Subschema schema)
+    {
+        int buckets = 16;
+        while (schema.Json.Children.Length > buckets / 4 * 3)
+        {
+            buckets *= 2;
+        }
+
+        var ordered = new List<Keyword>(schema.Keywords.Count);
+        foreach (Keyword keyword in schema.Keywords.Values)
+        {
+            int bucket = JavaHash(keyword.Name) & (buckets - 1);
+            ordered.Insert(ordered.FindLastIndex(earlier => (JavaHash(earlier.Name) & (buckets - 1)) <= bucket) + 1, keyword);
+        }
+
+        return ordered;
+    }
+
+    private static int JavaHash(string name)
+    {
+        int hash = 0;
+        foreach (char unit in name)
+        {
+            hash = (31 * hash) + unit;
+        }
+
+        return hash ^ (hash >>> 16);
+    }
+
     private Shape UpToDraft7(Subschema schema)
     {
         var all = new Shape("allOf") { IsImplied = true };
@@ -186,12 +221,12 @@ internal sealed class ShapeBuilder
     private Shape Since2019(Subschema schema)
     {
         Shape? shape = null;
-        foreach (Keyword keyword in schema.Keywords.Values)
+        foreach (Keyword keyword in InConfluentsOrder(schema))
         {
             Shape? part = keyword.Name switch
             {
                 "properties" or "patternProperties" or "unevaluatedItems" or "unevaluatedProperties" or "minContains" or "maxContains" or "additionalItems" or "then" or "else" => null,
-                "format" or "readOnly" or "writeOnly" => new Shape("allOf") { IsImplied = true },
+                "format" or "readOnly" or "writeOnly" when !keyword.Value.IsFalse => new Shape("allOf") { IsImplied = true },
                 "type" => OfTypes(keyword.Value),
                 "contains" => new Shape("array").With(keyword).With(schema["minContains"]).With(schema["maxContains"]),
                 "items" => new Shape("array").With(keyword).With(keyword.Value.IsArray ? schema["additionalItems"] : null),
