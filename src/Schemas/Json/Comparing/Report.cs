@@ -38,7 +38,7 @@ internal sealed class Report : Rules
             // What has been found is true, and more useful than the limit.
             if (report._problems.Count == 0)
             {
-                report._problems.Add(new Incompatibility("COMPARISON_FAILED", "#/", $"The schemas cannot be compared. {limit.Message}"));
+                report._problems.Add(new Incompatibility("COMPARISON_FAILED", "#/", $"The schemas at path '#/' cannot be compared. {limit.Message}"));
             }
         }
 

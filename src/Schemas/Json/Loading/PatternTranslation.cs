@@ -74,8 +74,14 @@ internal sealed class PatternTranslation
     private void ReadClass()
     {
         _result.Append(Skip("^") ? "[^" : "[");
-        while (_position < _text.Length && !Skip("]"))
+        while (_position < _text.Length)
         {
+            if (Skip("]"))
+            {
+                _result.Append(']');
+                return;
+            }
+
             if (ReadNamedClass() is { } ranges)
             {
                 _result.Append(ranges);
@@ -94,8 +100,6 @@ internal sealed class PatternTranslation
             string last = ReadClassCharacter();
             _result.Append(first.Length == 0 ? @"\uD800-\uDFFF" : last.Length == 0 ? first + @"-\uFFFF\uD800-\uDFFF" : first + "-" + last);
         }
-
-        _result.Append(_text[_position - 1] == ']' ? "]" : "");
     }
 
     /// <summary>Reads one character of a class; empty if it is above U+FFFF.</summary>

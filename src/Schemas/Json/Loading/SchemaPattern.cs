@@ -21,7 +21,8 @@ internal sealed class SchemaPattern(string text)
     private bool _startsLinear;
     private long _automatonBytes;
 
-    private static ReadOnlySpan<int> TimeoutsMs => [1, 4, 16, 250, 64, 250, 250];
+    // The attempt after LinearAttempt continues with the states that this one has built.
+    private static ReadOnlySpan<int> TimeoutsMs => [1, 4, 16, 250, 250, 64, 250, 250];
 
     /// <summary>Why the pattern is invalid; null if it is valid.</summary>
     public string? SyntaxError()
@@ -55,8 +56,9 @@ internal sealed class SchemaPattern(string text)
         {
             try
             {
-                Regex regex = engines[attempt] ??= Compile(attempt, budget);
-                return attempt == LinearAttempt ? MatchLinearly(regex, input, budget) : regex.IsMatch(input);
+                int engine = attempt == LinearAttempt + 1 ? LinearAttempt : attempt;
+                Regex regex = engines[engine] ??= Compile(engine, budget);
+                return engine == LinearAttempt ? MatchLinearly(regex, input, budget) : regex.IsMatch(input);
             }
             catch (RegexMatchTimeoutException)
             {
@@ -65,7 +67,8 @@ internal sealed class SchemaPattern(string text)
             }
             catch (NotSupportedException)
             {
-                // The linear engine refuses this pattern.
+                // The linear engine refuses this pattern, so both of its attempts are over.
+                attempt = LinearAttempt + 1;
             }
         }
 
