@@ -17,7 +17,7 @@ public sealed class RegistryApiTests : IRegistryStore
     private readonly RegistryApi _api;
     private RegistryException? _failure;
 
-    public RegistryApiTests() => _api = new(this, new() { MaxRecordBytes = 50_000 }, "cluster-1");
+    public RegistryApiTests() => _api = new(this, new(), "cluster-1");
 
     [Fact]
     public async Task Each_path_has_its_form_of_response()
@@ -126,17 +126,6 @@ public sealed class RegistryApiTests : IRegistryStore
         Assert.Equal((status, type), (response.Status, response.Type));
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_body_has_a_limit_with_and_without_a_length(bool isChunked)
-    {
-        void Chunk(HttpRequest request) => request.ContentLength = isChunked ? null : request.ContentLength;
-
-        Assert.Equal(200, (await SendAsync("POST /subjects/s/versions", Int.PadLeft(_api.MaxBodyBytes), Chunk)).Status);
-        Assert.Equal(42209, (await SendAsync("POST /subjects/s/versions", Int.PadLeft(_api.MaxBodyBytes + 1), Chunk)).ErrorCode);
-    }
-
     [Fact]
     public async Task A_failed_commit_replaces_the_reply()
     {
@@ -206,6 +195,7 @@ public sealed class RegistryApiTests : IRegistryStore
         context.Response.Body = output;
         change?.Invoke(context.Request);
         await _api.HandleAsync(context, access: null);
+        Assert.Equal(output.Length, context.Response.ContentLength ?? output.Length);
         return new(context.Response.StatusCode, context.Response.ContentType, Encoding.UTF8.GetString(output.ToArray()));
     }
 

@@ -59,7 +59,8 @@ public static class Queries
         SchemaVersion? found = null;
         if (hint != prefix)
         {
-            SchemaVersion? WithId(Subject? subject) => subject?.FindLast(version => version.Id == id);
+            SchemaVersion? WithId(Subject? subject) =>
+                subject?.Context.Find(id) is not { } last ? null : last.Subject == subject.Name ? last : subject.FindLast(version => version.Id == id);
 
             found = WithId(call.State.FindSubject(hint)) ?? InOtherContexts(call, hint, WithId);
             if (found is not null && call.MayRead(found.Subject))

@@ -14,10 +14,16 @@ internal sealed class SchemaMatch(RegistryCall call, Subject? subject, Predicate
 
     public FoundSchema? Find(Candidate candidate) => FindSame(candidate.Content) ?? FindEquivalent(candidate);
 
-    private FoundSchema? FindSame(SchemaContent content) =>
-        subject?.Context.Find(content)?.Content is { } known && subject.FindLast(version => version.Content == known && admits(version)) is { } same
-            ? new(same, isDated: false)
-            : null;
+    private FoundSchema? FindSame(SchemaContent content)
+    {
+        if (subject?.Context.Find(content) is not { } newest)
+        {
+            return null;
+        }
+
+        bool IsSame(SchemaVersion version) => version.Content == newest.Content && version.Subject == subject.Name && admits(version);
+        return (IsSame(newest) ? newest : subject.FindLast(IsSame)) is { } same ? new(same, isDated: false) : null;
+    }
 
     /// <summary>Finds a version whose text differs but means the same, or that has a reference where the request has the definition.</summary>
     private FoundSchema? FindEquivalent(Candidate candidate)

@@ -11,15 +11,12 @@ namespace Compat.Web.Registry.Api;
 /// <param name="clusterId">The Kafka cluster's id, for <c>/v1/metadata/id</c>.</param>
 public sealed class RegistryApi(IRegistryStore store, RegistryOptions options, string clusterId)
 {
-    /// <summary>A longer list is sent in chunks of about this size.</summary>
+    /// <summary>A longer list is written in chunks of about this size, so that the caller can limit it before it is all in memory.</summary>
     private const int ChunkBytes = 64 * 1024;
 
     private readonly SchemaRegistry _registry = new(store, options);
 
-    /// <summary>The longest body. Blanks, comments and escapes can make it longer than the record.</summary>
-    public int MaxBodyBytes { get; } = (int)Math.Min(2L * options.MaxRecordBytes, 1 << 30);
-
-    /// <summary>Answers a request. It reads the body itself, and takes the path from the raw request target.</summary>
+    /// <summary>Answers a request. It takes the path from the raw request target. The caller limits the size of the body.</summary>
     /// <param name="context">The request.</param>
     /// <param name="access">The caller's rights, or null if everything is allowed.</param>
     public async Task HandleAsync(HttpContext context, IRegistryAccess? access)
@@ -32,7 +29,13 @@ public sealed class RegistryApi(IRegistryStore store, RegistryOptions options, s
         {
             var request = new ApiRequest(context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
             Handler handler = FindHandler(context, request);
-            request.Content = http.Method is "POST" or "PUT" ? await ReadBodyAsync(http) : [];
+            if (http.Method is "POST" or "PUT")
+            {
+                var body = new MemoryStream();
+                await http.Body.CopyToAsync(body, context.RequestAborted);
+                request.Content = body.GetBuffer().AsMemory(0, (int)body.Length);
+            }
+
             operation = handler(request);
             refusal = operation.Reply is null ? await _registry.RunAsync(operation.Run, operation.MayWrite, access, context.RequestAborted) : null;
         }
@@ -54,18 +57,25 @@ public sealed class RegistryApi(IRegistryStore store, RegistryOptions options, s
         }
 
         var json = new JsonBuffer();
+        bool isChunked = false;
         for (int part = 0; part < reply.Parts; part++)
         {
             if (json.Written.Length >= ChunkBytes)
             {
                 await response.Body.WriteAsync(json.Written, context.RequestAborted);
                 json.Clear();
+                isChunked = true;
             }
 
             write(json, part);
         }
 
-        await SendRestAsync(response, json);
+        if (!isChunked)
+        {
+            response.ContentLength = json.Written.Length;
+        }
+
+        await response.Body.WriteAsync(json.Written, context.RequestAborted);
     }
 
     /// <summary>Sends Confluent's error object.</summary>
@@ -73,17 +83,9 @@ public sealed class RegistryApi(IRegistryStore store, RegistryOptions options, s
     {
         context.Response.StatusCode = error.Status;
         context.Response.ContentType = MediaTypes.Choose(context.Request.Headers.Accept.ToString()) ?? MediaTypes.V1;
-        return SendRestAsync(context.Response, new JsonBuffer().Open('{').Member("error_code", error.ErrorCode).Name("message").Value(error.Message).Close('}'));
-    }
-
-    private static Task SendRestAsync(HttpResponse response, JsonBuffer json)
-    {
-        if (!response.HasStarted)
-        {
-            response.ContentLength = json.Written.Length;
-        }
-
-        return response.Body.WriteAsync(json.Written).AsTask();
+        ReadOnlyMemory<byte> body = new JsonBuffer().Open('{').Member("error_code", error.ErrorCode).Name("message").Value(error.Message).Close('}').Written;
+        context.Response.ContentLength = body.Length;
+        return context.Response.Body.WriteAsync(body).AsTask();
     }
 
     /// <summary>Checks the path, the method and the media types, in the order of Confluent's registry.</summary>
@@ -114,34 +116,5 @@ public sealed class RegistryApi(IRegistryStore store, RegistryOptions options, s
         context.Response.ContentType = MediaTypes.Choose(http.Headers.Accept.ToString())
             ?? throw new RegistryException(406, 406, $"HTTP 406 Not Acceptable. Accept {MediaTypes.V1} or application/json.");
         return handler;
-    }
-
-    /// <summary>The buffer grows with the bytes that arrive, whatever length the client announces.</summary>
-    private async Task<byte[]> ReadBodyAsync(HttpRequest request)
-    {
-        long expected = request.ContentLength ?? MaxBodyBytes + 1;
-        byte[] body = new byte[Math.Min(expected, 16 * 1024)];
-        int length = 0;
-        try
-        {
-            while (length < expected && !(request.ContentLength > MaxBodyBytes))
-            {
-                Array.Resize(ref body, length < body.Length ? body.Length : (int)Math.Min(expected, 4L * length));
-                int read = await request.Body.ReadAsync(body.AsMemory(length));
-                expected = read == 0 ? length : expected;
-                length += read;
-            }
-        }
-        catch (BadHttpRequestException e) when (e.StatusCode != StatusCodes.Status413PayloadTooLarge)
-        {
-            throw new RegistryException(e.StatusCode, e.StatusCode, "The request's body is incomplete or malformed.");
-        }
-        catch (BadHttpRequestException)
-        {
-            expected = long.MaxValue;
-        }
-
-        Array.Resize(ref body, length);
-        return expected <= MaxBodyBytes ? body : throw Errors.TooLarge("request", MaxBodyBytes);
     }
 }
