@@ -44,13 +44,13 @@ public sealed class ProtobufSchema : ParsedSchema
     /// <exception cref="SchemaException">The schema or one of its references is invalid.</exception>
     public static ParsedSchema Parse(SchemaSource source)
     {
-        var main = Read(source.Text);
+        var main = Read(source.Text, source.IsStrict);
         var references = new List<ProtoFile>();
         foreach (var reference in source.References)
         {
             try
             {
-                references.Add(Read(reference.Text));
+                references.Add(Read(reference.Text, isStrict: false));
                 references[^1].Name = reference.Name;
             }
             catch (SchemaException error)
@@ -85,12 +85,12 @@ public sealed class ProtobufSchema : ParsedSchema
     public override void Encode(JsonElement json, IBufferWriter<byte> payload, string? messageName = null) =>
         payload.Write(MessageEncoder.Encode(_files, json, messageName));
 
-    private static ProtoFile Read(string text)
+    private static ProtoFile Read(string text, bool isStrict)
     {
         // Every statement of a text has a character that base64 lacks. A text that starts with a slash is a comment.
         if (text.AsSpan().ContainsAny(';', '{', ' ') || text.AsSpan().TrimStart() is [] or ['/', ..] || Base64Text.Decode(text) is not { } descriptor)
         {
-            return ProtoParser.Parse(text);
+            return ProtoParser.Parse(text, isStrict);
         }
 
         try

@@ -13,20 +13,20 @@ internal sealed class DescriptorReader
     public static ProtoFile Read(byte[] descriptor) => new DescriptorReader().ReadFile(new WireReader(descriptor));
 
     // The last value of a singular field counts.
-    private static WireReader? Find(WireReader fields, int number, WireType type)
+    private static bool Find(WireReader fields, int number, WireType type, out WireReader found)
     {
-        WireReader? found = null;
+        found = default;
         while (fields.Next())
         {
             found = fields.Number == number && fields.Type == type ? fields : found;
         }
 
-        return found;
+        return found.Number == number;
     }
 
-    private static string? Text(WireReader fields, int number) => Find(fields, number, WireType.Delimited)?.Text;
+    private static string? Text(WireReader fields, int number) => Find(fields, number, WireType.Delimited, out var found) ? found.Text : null;
 
-    private static int? Integer(WireReader fields, int number) => Find(fields, number, WireType.Varint)?.Int32;
+    private static int? Integer(WireReader fields, int number) => Find(fields, number, WireType.Varint, out var found) ? found.Int32 : null;
 
     private static bool Next(ref WireReader fields, int number)
     {

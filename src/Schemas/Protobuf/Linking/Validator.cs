@@ -113,9 +113,10 @@ internal sealed class Validator
             throw UnknownType($"The field {Excerpt.Of(field.FullName)}", typed.TypeName);
         }
 
-        if (field.MapEntry is { } entry && (field.Oneof != null || !field.IsRepeated || entry.Value.MapEntry != null || field.Owner is not Message owner || (owner.Extends.Count > 0 && owner.Index.Find(field.Number) != field)))
+        if (field.MapEntry is { } entry && (field.Oneof != null || !field.IsRepeated || entry.Value.MapEntry != null || field.Owner.Scope.Child(field.Name)?.Extension == field))
         {
-            throw new SchemaException($"The field {Excerpt.Of(field.FullName)} cannot be a map. A map is a repeated entry outside of oneofs, extensions and other maps. Wrap it in a message.");
+            throw new SchemaException(
+                $"The field {Excerpt.Of(field.FullName)} cannot be a map. A map is a repeated entry outside of oneofs, extensions and other maps. Wrap it in a message.");
         }
 
         if (field.Kind == FieldKind.Group)

@@ -17,7 +17,7 @@ internal class Element
 
     public void Add(Option option) => (_options ??= []).Add(option);
 
-    public void ShareOptions(Element other) => _options = other._options;
+    public void SetOptions(List<Option> options) => _options = options;
 
     /// <summary>The value of a boolean option of the language, or null if it is not set.</summary>
     public bool? Flag(string name)

@@ -6,9 +6,8 @@ namespace Compat.Schemas.Protobuf.Model;
 internal sealed class Scope
 {
     /// <summary>The length of a full name. The normalized text repeats full names, so they multiply its size.</summary>
-    public const int MaxNameLength = 4096;
+    public const int MaxNameLength = 2048;
 
-    private readonly Scope? _parent;
     private readonly Func<string, Scope?>? _findBuiltIn;
     private readonly Scope? _builtIn;
     private readonly string _name = "";
@@ -21,7 +20,7 @@ internal sealed class Scope
 
     private Scope(Scope parent, string name)
     {
-        _parent = parent;
+        Parent = parent;
         _name = name;
         _builtIn = parent.BuiltInChild(name);
         _length = parent._length + 1 + name.Length;
@@ -31,9 +30,9 @@ internal sealed class Scope
         }
     }
 
-    public Scope? Parent => _parent;
+    public Scope? Parent { get; }
 
-    public string FullName => field ??= _parent?._parent == null ? _name : $"{_parent.FullName}.{_name}";
+    public string FullName => field ??= Parent?.Parent == null ? _name : $"{Parent.FullName}.{_name}";
 
     public Declaration? Type { get => field ?? _builtIn?.Type; set; }
 
@@ -59,9 +58,9 @@ internal sealed class Scope
     {
         bool isAbsolute = name.StartsWith('.');
         string[] parts = name.Split('.');
-        for (var start = this; start != null; start = start._parent)
+        for (var start = this; start != null; start = start.Parent)
         {
-            var found = isAbsolute && start._parent != null ? null : start;
+            var found = isAbsolute && start.Parent != null ? null : start;
             for (int i = isAbsolute ? 1 : 0; i < parts.Length && found != null; i++)
             {
                 found = found.Child(parts[i]);

@@ -14,7 +14,7 @@ internal static class NormalNumber
             return (isNegative && magnitude != 0 ? "-" : "") + magnitude.ToString(invariant);
         }
 
-        if (!text.AsSpan().ContainsAny('.', 'e', 'E')
+        if (text.AsSpan().IndexOfAny(".eEfF") < 0
             || !double.TryParse(text.AsSpan().TrimEnd("fF"), NumberStyles.Float, invariant, out double value) || !double.IsFinite(value))
         {
             return text;

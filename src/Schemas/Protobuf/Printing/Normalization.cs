@@ -31,31 +31,29 @@ internal static class Normalization
         var byName = new Dictionary<string, Element>();
         foreach (var extend in container.Extends)
         {
-            string name = extend.Extended == null ? extend.Name : "." + extend.Extended.FullName;
-            if (extend.Fields.Count > 0 && byName.TryAdd(name, new FieldBlock { Name = name }))
+            var block = new FieldBlock { Name = extend.Extended == null ? extend.Name : "." + extend.Extended.FullName };
+            if (byName.TryAdd(block.Name, block))
             {
-                merged.Add((FieldBlock)byName[name]);
+                merged.Add(block);
             }
 
-            if (extend.Fields.Count > 0)
-            {
-                ((FieldBlock)byName[name]).Fields.AddRange(extend.Fields);
-            }
+            ((FieldBlock)byName[block.Name]).Fields.AddRange(extend.Fields);
         }
 
-        return merged;
+        return merged.FindAll(static block => block.Fields.Count > 0);
     }
 
-    /// <summary>One statement for each range or name: numbers first, then names.</summary>
-    public static List<RangeList> Ranges(List<RangeList> lists)
+    /// <summary>One statement for each range or name, with normalized options: numbers first, then names.</summary>
+    public static List<RangeList> Ranges(List<RangeList> lists, Scope scope)
     {
         var single = new List<RangeList>();
         foreach (var list in lists)
         {
+            var options = NormalOptions.Of(list.Options, scope);
             foreach (var range in list.Ranges)
             {
                 single.Add(new RangeList { Number = range.Number, Name = range.Name, Ranges = { range } });
-                single[^1].ShareOptions(list);
+                single[^1].SetOptions(options);
             }
         }
 

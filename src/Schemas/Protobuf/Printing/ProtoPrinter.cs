@@ -151,7 +151,7 @@ internal sealed class ProtoPrinter
         int printed = 0;
         foreach (Field field in Ordered(fields))
         {
-            if (field.Kind == FieldKind.Group == groups)
+            if ((field.Kind == FieldKind.Group) == groups)
             {
                 Section(printed++ == 0 ? 1 : 0);
                 PrintField(field);
@@ -205,7 +205,7 @@ internal sealed class ProtoPrinter
 
     private void PrintRanges(string keyword, List<RangeList> lists)
     {
-        foreach (var list in IsNormal ? Normalization.Ranges(lists) : lists)
+        foreach (var list in IsNormal ? Normalization.Ranges(lists, _scope) : lists)
         {
             string separator = keyword;
             foreach (var range in list.Ranges)
@@ -219,7 +219,7 @@ internal sealed class ProtoPrinter
                 separator = ", ";
             }
 
-            _out.AddOptionList(OptionsOf(list.Options)).End(";");
+            _out.AddOptionList(IsNormal ? list.Options : OptionsOf(list.Options)).End(";");
         }
     }
 

@@ -1,3 +1,4 @@
+using Compat.Schemas.Formats;
 using Compat.Schemas.Protobuf.Model;
 
 namespace Compat.Schemas.Protobuf.Syntax;
@@ -8,9 +9,9 @@ internal sealed class ProtoParser
     private readonly ProtoFile _file = new();
     private readonly Scanner _in;
 
-    private ProtoParser(string text) => _in = new Scanner(text);
+    private ProtoParser(Scanner scanner) => _in = scanner;
 
-    public static ProtoFile Parse(string text) => new ProtoParser(text).ReadFile();
+    public static ProtoFile Parse(string text, bool isStrict = true) => new ProtoParser(new Scanner(text, isStrict)).ReadFile();
 
     private ProtoFile ReadFile()
     {
@@ -48,7 +49,7 @@ internal sealed class ProtoParser
 
         _file.Package = _file.Package != "" ? throw _in.Error("The file has a second package statement. Remove one")
             : _in.Next == '.' ? throw _in.Expected("a package name")
-            : _in.DottedName("a package name");
+            : _in.DottedName("a package name", SchemaLimits.MaxDepth);
         _in.Expect(';');
         return true;
     }
@@ -147,7 +148,7 @@ internal sealed class ProtoParser
         string? problem = field.Label switch
         {
             Label.None when oneof == null && !field.IsWrittenAsMap && !_file.IsProto3 =>
-                "A proto2 field needs the label optional, required or repeated. For proto3, begin the file with syntax = \"proto3\";",
+                "A proto2 field needs the label optional, required or repeated. For proto3, make syntax = \"proto3\"; the first statement",
             Label.None => null,
             _ when field.IsWrittenAsMap => "A map cannot have a label. Remove it",
             _ when oneof != null => "A field in a oneof cannot have a label. Remove it",

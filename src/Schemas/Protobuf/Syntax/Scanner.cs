@@ -5,7 +5,9 @@ using Compat.Schemas.Protobuf.Model;
 namespace Compat.Schemas.Protobuf.Syntax;
 
 /// <summary>Reads the tokens of a <c>.proto</c> text. Each method first skips white space and comments.</summary>
-internal sealed class Scanner(string text)
+/// <param name="text">The schema.</param>
+/// <param name="isStrict">If false, names may have hyphens and leading digits, because Confluent's registry stores such names.</param>
+internal sealed class Scanner(string text, bool isStrict)
 {
     // If the lines end in CR alone, the first comment must not swallow the rest of the schema.
     private readonly char _lineEnd = text.Contains('\n') ? '\n' : '\r';
@@ -28,7 +30,7 @@ internal sealed class Scanner(string text)
     public bool Take(string keyword, char unlessBefore = '\uFFFF')
     {
         int start = Skip(), end = start + keyword.Length;
-        if (!text.AsSpan(start).StartsWith(keyword) || (end < text.Length && (Literals.IsNamePart(text[end]) || text[end] == '.')))
+        if (!text.AsSpan(start).StartsWith(keyword) || (end < text.Length && (IsNamePart(text[end]) || text[end] == '.')))
         {
             return false;
         }
@@ -82,22 +84,22 @@ internal sealed class Scanner(string text)
     public string Name(string what)
     {
         int start = Skip(), end = start;
-        while (end < text.Length && Literals.IsNamePart(text[end]))
+        while (end < text.Length && IsNamePart(text[end]))
         {
             end++;
         }
 
-        if (end == start || char.IsAsciiDigit(text[start]))
+        if (end == start || (isStrict && char.IsAsciiDigit(text[start])))
         {
             throw Expected(what);
         }
 
         _position = end;
-        return text[start..end];
+        return end == text.Length || text[end] != '-' ? text[start..end] : throw Error("A name cannot have a hyphen. Use an underscore");
     }
 
     /// <summary>Names with dots between them, and possibly a leading dot.</summary>
-    public string DottedName(string what)
+    public string DottedName(string what, int maxParts = 2 * SchemaLimits.MaxDepth)
     {
         string first = Take('.') ? "." + Name(what) : Name(what);
         if (Next != '.')
@@ -108,7 +110,7 @@ internal sealed class Scanner(string text)
         var name = new StringBuilder(first);
         for (int parts = 2; Take('.'); parts++)
         {
-            name.Append('.').Append(parts <= 2 * SchemaLimits.MaxDepth ? Name(what) : throw Error($"The name has more than {2 * SchemaLimits.MaxDepth} parts. Use a shorter name"));
+            name.Append('.').Append(parts <= maxParts ? Name(what) : throw Error($"The name has more parts than the limit of {maxParts}. Use a shorter name"));
         }
 
         return name.ToString();
@@ -168,6 +170,8 @@ internal sealed class Scanner(string text)
         var before = text.AsSpan(0, _position);
         return new SchemaException($"Line {before.Count(_lineEnd) + 1}, column {_position - before.LastIndexOf(_lineEnd)}: {problem}.");
     }
+
+    private bool IsNamePart(char c) => Literals.IsNamePart(c) || (c == '-' && !isStrict);
 
     private int Skip()
     {
