@@ -57,7 +57,7 @@ internal static class Linker
         type.Scope.Type = type;
         if (type is Message message)
         {
-            message.IsMapEntry = message.Flag("map_entry") == true && message.Oneofs.Count == 0
+            message.IsMapEntry = message.Flag("map_entry") == true && message is { Oneofs: [], Messages: [], Enums: [], Extends: [] }
                 && message.Fields is [{ Name: "key" }, { Name: "value" }] or [{ Name: "value" }, { Name: "key" }]
                 && message.Key is { Number: 1, IsRepeated: false } && message.Key.Kind.IsMapKey()
                 && message.Value is { Number: 2, IsRepeated: false, Kind: not FieldKind.Group };

@@ -84,6 +84,11 @@ internal sealed class Validator
         foreach (var field in Linker.DeclaredFields(container))
         {
             Unique(names, field.Name, container);
+            if (field is { Kind: FieldKind.Group, Type: { } group } && group.Name != field.Name)
+            {
+                Unique(names, group.Name, container);
+            }
+
             CheckField(field);
         }
 
@@ -127,9 +132,9 @@ internal sealed class Validator
 
     private void CheckMessageType(Declaration? type, string name, string user)
     {
-        if (type is not Message)
+        if (type is not Message { IsMapEntry: false })
         {
-            throw type == null ? UnknownType(user, name) : new SchemaException($"{user} needs a message, but {type.FullName} is an enum.");
+            throw type == null ? UnknownType(user, name) : new SchemaException($"{user} needs a message, but {type.FullName} is {(type is EnumType ? "an enum" : "the entry of a map")}.");
         }
     }
 
