@@ -179,6 +179,10 @@ public class ProtobufTextTests
     }
 
     [Fact]
+    public void A_name_is_found_further_out_if_an_inner_scope_has_only_its_start() =>
+        Assert.Contains(".a.T t = 1;", Three("package a; message T {} message M { message a {} a.T t = 1; }").NormalizedText);
+
+    [Fact]
     public void A_reference_hides_a_built_in_file_only_for_its_own_schema()
     {
         const string Text = "import 'google/type/date.proto'; message A { google.type.Date d = 1; }";

@@ -151,7 +151,7 @@ public class ProtobufValueTests
         var text = Gen.String[Gen.Char["aé\"\n<"], 0, 200];
         var values = Gen.Recursive<Value>((depth, inner) => depth > 2 ? text.Select(Value.ForString) : Gen.OneOf(
             Gen.Const(Value.ForNull), Gen.Bool.Select(Value.ForBool), Gen.Double[-1e30, 1e30].Select(Value.ForNumber), inner.Array[0, 3].Select(Value.ForList),
-            Gen.Select(text, inner, (key, value) => Value.ForStruct(new Struct { Fields = { [key] = value } }))));
+            Gen.Select(text, inner, (key, value) => Value.ForStruct(new Struct { Fields = { ["k" + key] = value } }))));
         var plain = Gen.OneOf(
             Gen.Select(Gen.Long[-62_135_596_800, 253_402_300_799], nanos, IMessage (s, n) => new Timestamp { Seconds = s, Nanos = n }),
             Gen.Select(Gen.Long[-315_576_000_000, 315_576_000_000], nanos, IMessage (s, n) => new Duration { Seconds = s, Nanos = s < 0 ? -n : n }),

@@ -8,6 +8,9 @@ internal sealed class Scope
     /// <summary>The length of a full name. The normalized text repeats full names, so they multiply its size.</summary>
     public const int MaxNameLength = 2048;
 
+    /// <summary>The scopes that may have the start of a name but not all of it. Protoc gives up after one. Without a limit, each could cost the name's length.</summary>
+    private const int MaxPartialMatches = 16;
+
     private readonly Func<string, Scope?>? _findBuiltIn;
     private readonly Scope? _builtIn;
     private readonly string _name = "";
@@ -58,12 +61,14 @@ internal sealed class Scope
     {
         bool isAbsolute = name.StartsWith('.');
         string[] parts = name.Split('.');
-        for (var start = this; start != null; start = start.Parent)
+        int partialMatches = 0;
+        for (var start = this; start != null && partialMatches < MaxPartialMatches; start = start.Parent)
         {
             var found = isAbsolute && start.Parent != null ? null : start;
             for (int i = isAbsolute ? 1 : 0; i < parts.Length && found != null; i++)
             {
                 found = found.Child(parts[i]);
+                partialMatches += i == 1 ? 1 : 0;
             }
 
             if (isExtension ? found?.Extension != null : found?.Type != null)
