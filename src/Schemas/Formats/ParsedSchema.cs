@@ -33,6 +33,9 @@ public abstract class ParsedSchema
     /// <exception cref="SchemaException">The payload does not fit the schema.</exception>
     public abstract void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json);
 
+    /// <summary>Like <see cref="Decode"/>, but Protobuf fields keep their declared names, as with the console consumer's <c>preserve.json.field.name</c>.</summary>
+    public virtual void DecodeWithDeclaredNames(ReadOnlySpan<byte> payload, Utf8JsonWriter json) => Decode(payload, json);
+
     /// <summary>Turns the JSON that Confluent's console producer reads into a record's payload.</summary>
     /// <param name="json">The value.</param>
     /// <param name="payload">Receives the bytes after the schema id.</param>

@@ -62,7 +62,7 @@ public sealed class ProtobufSchema : ParsedSchema
         var files = new FileSet(main, references);
         if (source.IsStrict)
         {
-            Validator.Check(files);
+            ProtoValidator.Check(files);
         }
 
         return new ProtobufSchema(files);
@@ -79,7 +79,10 @@ public sealed class ProtobufSchema : ParsedSchema
         ProtobufCompatibility.Problems(_files.Main, ((ProtobufSchema)writer)._files.Main, comparison);
 
     /// <inheritdoc/>
-    public override void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json) => MessageDecoder.Decode(_files, payload, json);
+    public override void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json) => MessageDecoder.Decode(_files, payload, json, usesJsonNames: true);
+
+    /// <inheritdoc/>
+    public override void DecodeWithDeclaredNames(ReadOnlySpan<byte> payload, Utf8JsonWriter json) => MessageDecoder.Decode(_files, payload, json, usesJsonNames: false);
 
     /// <inheritdoc/>
     public override void Encode(JsonElement json, IBufferWriter<byte> payload, string? messageName = null) =>

@@ -129,6 +129,20 @@ public class ProtobufValueTests
     }
 
     [Fact]
+    public void Fields_can_keep_their_declared_names()
+    {
+        var schema = Three("message A { bool is_new = 1; bool b = 2 [json_name = 'other']; }");
+        using var stream = new MemoryStream();
+        using (var json = new System.Text.Json.Utf8JsonWriter(stream))
+        {
+            schema.DecodeWithDeclaredNames([0], json);
+        }
+
+        Assert.Equal("""{"isNew":false,"other":false}""", schema.ToJson([0]));
+        Assert.Equal("""{"is_new":false,"b":false}"""u8, stream.ToArray());
+    }
+
+    [Fact]
     public void The_message_index_selects_the_message()
     {
         var schema = Three("package p; enum E { Z = 0; } message A { bool a = 1; } message B { map<bool, bool> m = 1; message C { bool c = 1; } }");

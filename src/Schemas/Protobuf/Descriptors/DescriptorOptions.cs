@@ -17,7 +17,7 @@ internal static class DescriptorOptions
     /// <param name="content">The encoded options.</param>
     /// <param name="typeName">Their message in <c>descriptor.proto</c>, such as FieldOptions.</param>
     /// <param name="owner">The element.</param>
-    public static void Read(WireReader content, string typeName, Element owner)
+    public static void Read(ProtoReader content, string typeName, Element owner)
     {
         if (content.IsAtEnd)
         {
@@ -44,12 +44,12 @@ internal static class DescriptorOptions
     }
 
     /// <summary>Writes an element's options as the field <paramref name="number"/>. It omits the field if no option remains.</summary>
-    public static void Write(WireWriter output, int number, string typeName, Element owner, bool evenIfEmpty = false)
+    public static void Write(ProtoWriter output, int number, string typeName, Element owner, bool evenIfEmpty = false)
     {
         int before = output.Length, start = output.Open(number);
         if (owner.Options.Count > 0)
         {
-            var options = new List<Option>();
+            var options = new List<ProtoOption>();
             foreach (var option in owner.Options)
             {
                 // Confluent's registry reads a path only after a custom option.
@@ -77,9 +77,9 @@ internal static class DescriptorOptions
         BuiltInFiles.FindFile("confluent/meta.proto")!.Extends.Find(extend => extend.Extended!.Name == typeName)?.Fields[0];
 
     // The built-in types that this reaches are not recursive, so they limit the depth.
-    private static List<Option> ReadValues(WireReader content, Field field)
+    private static List<ProtoOption> ReadValues(ProtoReader content, Field field)
     {
-        var values = new List<Option>();
+        var values = new List<ProtoOption>();
         while (content.Next())
         {
             if (content.Number == field.Number && content.Type == field.Kind.OnWire() && ReadValue(content, field) is { } value)
@@ -92,28 +92,28 @@ internal static class DescriptorOptions
         return field.IsRepeated || values.Count < 2 ? values : [NormalOptions.Merge(values, field)];
     }
 
-    private static Option? ReadValue(WireReader value, Field field) => field.Type switch
+    private static ProtoOption? ReadValue(ProtoReader value, Field field) => field.Type switch
     {
         Message type => ReadMembers(value.Content, type),
-        EnumType type => type.Find(value.Int32) is { } constant ? new Option { Kind = OptionKind.Word, Text = constant.Name } : null,
-        _ when field.Kind == FieldKind.String => value.Start == value.End && IsOmittedIfEmpty(field) ? null : new Option { Kind = OptionKind.String, Text = value.Text },
-        _ when field.Kind == FieldKind.Bool => new Option { Kind = OptionKind.Word, Text = value.Bits != 0 ? "true" : "false" },
-        _ => new Option { Kind = OptionKind.Number, Text = value.Int32.ToString(CultureInfo.InvariantCulture) },
+        EnumType type => type.Find(value.Int32) is { } constant ? new ProtoOption { Kind = OptionKind.Word, Text = constant.Name } : null,
+        _ when field.Kind == FieldKind.String => value.Start == value.End && IsOmittedIfEmpty(field) ? null : new ProtoOption { Kind = OptionKind.String, Text = value.Text },
+        _ when field.Kind == FieldKind.Bool => new ProtoOption { Kind = OptionKind.Word, Text = value.Bits != 0 ? "true" : "false" },
+        _ => new ProtoOption { Kind = OptionKind.Number, Text = value.Int32.ToString(CultureInfo.InvariantCulture) },
     };
 
-    private static Option ReadMembers(WireReader content, Message type)
+    private static ProtoOption ReadMembers(ProtoReader content, Message type)
     {
-        var members = new List<Option>();
+        var members = new List<ProtoOption>();
         foreach (var field in type.Fields)
         {
             var values = ReadValues(content, field);
             if (values.Count > 0)
             {
-                members.Add(field.IsRepeated ? new Option { Name = field.Name, Kind = OptionKind.List, Items = values } : values[0]);
+                members.Add(field.IsRepeated ? new ProtoOption { Name = field.Name, Kind = OptionKind.List, Items = values } : values[0]);
             }
             else if (type.IsMapEntry)
             {
-                members.Add(new Option { Name = field.Name, Kind = OptionKind.String });
+                members.Add(new ProtoOption { Name = field.Name, Kind = OptionKind.String });
             }
         }
 
@@ -123,14 +123,14 @@ internal static class DescriptorOptions
             members = [members[1], members[0]];
         }
 
-        return new Option { Kind = OptionKind.Message, Items = members };
+        return new ProtoOption { Kind = OptionKind.Message, Items = members };
     }
 
-    private static void WriteMembers(WireWriter output, Message type, IReadOnlyList<Option> members)
+    private static void WriteMembers(ProtoWriter output, Message type, IReadOnlyList<ProtoOption> members)
     {
         foreach (var field in type.Index.Fields)
         {
-            var values = new List<Option>();
+            var values = new List<ProtoOption>();
             foreach (var member in members)
             {
                 if (member.Name == field.Name && IsKept(field))
@@ -147,7 +147,7 @@ internal static class DescriptorOptions
     }
 
     // A value that does not fit its declaration is left out.
-    private static void WriteValue(WireWriter output, Field field, Option value)
+    private static void WriteValue(ProtoWriter output, Field field, ProtoOption value)
     {
         if (field.Type is Message type)
         {

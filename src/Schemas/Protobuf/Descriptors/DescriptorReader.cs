@@ -10,10 +10,10 @@ internal sealed class DescriptorReader
 {
     private readonly ProtoFile _file = new();
 
-    public static ProtoFile Read(byte[] descriptor) => new DescriptorReader().ReadFile(new WireReader(descriptor));
+    public static ProtoFile Read(byte[] descriptor) => new DescriptorReader().ReadFile(new ProtoReader(descriptor));
 
     // The last value of a singular field counts.
-    private static bool Find(WireReader fields, int number, WireType type, out WireReader found)
+    private static bool Find(ProtoReader fields, int number, WireType type, out ProtoReader found)
     {
         found = default;
         while (fields.Next())
@@ -24,11 +24,11 @@ internal sealed class DescriptorReader
         return found.Number == number;
     }
 
-    private static string? Text(WireReader fields, int number) => Find(fields, number, WireType.Delimited, out var found) ? found.Text : null;
+    private static string? Text(ProtoReader fields, int number) => Find(fields, number, WireType.Delimited, out var found) ? found.Text : null;
 
-    private static int? Integer(WireReader fields, int number) => Find(fields, number, WireType.Varint, out var found) ? found.Int32 : null;
+    private static int? Integer(ProtoReader fields, int number) => Find(fields, number, WireType.Varint, out var found) ? found.Int32 : null;
 
-    private static bool Next(ref WireReader fields, int number)
+    private static bool Next(ref ProtoReader fields, int number)
     {
         while (fields.Next())
         {
@@ -42,7 +42,7 @@ internal sealed class DescriptorReader
     }
 
     // Names are printed without quotes, so other characters could change what the text declares.
-    private static string Name(WireReader fields, int number, bool isDotted = false)
+    private static string Name(ProtoReader fields, int number, bool isDotted = false)
     {
         string name = Text(fields, number) ?? "";
         foreach (string part in isDotted ? name[(name.StartsWith('.') ? 1 : 0)..].Split('.') : [name])
@@ -56,7 +56,7 @@ internal sealed class DescriptorReader
         return name;
     }
 
-    private static void ReadOptions(WireReader fields, int number, string typeName, Element owner)
+    private static void ReadOptions(ProtoReader fields, int number, string typeName, Element owner)
     {
         while (Next(ref fields, number))
         {
@@ -64,7 +64,7 @@ internal sealed class DescriptorReader
         }
     }
 
-    private static void ReadRanges(WireReader fields, int number, List<RangeList> lists, bool includesEnd, bool hasOptions = false)
+    private static void ReadRanges(ProtoReader fields, int number, List<RangeList> lists, bool includesEnd, bool hasOptions = false)
     {
         while (Next(ref fields, number))
         {
@@ -77,7 +77,7 @@ internal sealed class DescriptorReader
         }
     }
 
-    private static void ReadReservedNames(WireReader fields, int number, List<RangeList> lists)
+    private static void ReadReservedNames(ProtoReader fields, int number, List<RangeList> lists)
     {
         while (Next(ref fields, number))
         {
@@ -85,7 +85,7 @@ internal sealed class DescriptorReader
         }
     }
 
-    private static EnumType ReadEnum(WireReader fields)
+    private static EnumType ReadEnum(ProtoReader fields)
     {
         var type = new EnumType { Name = Name(fields, 1) };
         for (var values = fields; Next(ref values, 2);)
@@ -100,7 +100,7 @@ internal sealed class DescriptorReader
         return type;
     }
 
-    private static Service ReadService(WireReader fields)
+    private static Service ReadService(ProtoReader fields)
     {
         var service = new Service { Name = Name(fields, 1) };
         for (var methods = fields; Next(ref methods, 2);)
@@ -119,7 +119,7 @@ internal sealed class DescriptorReader
         return service;
     }
 
-    private ProtoFile ReadFile(WireReader fields)
+    private ProtoFile ReadFile(ProtoReader fields)
     {
         _file.Syntax = Text(fields, 12) is ("proto2" or "proto3") and var syntax ? syntax : null;
         _file.Package = Text(fields, 2) is null or "" ? "" : Name(fields, 2, isDotted: true);
@@ -137,7 +137,7 @@ internal sealed class DescriptorReader
             ? throw new SchemaException("It declares nothing.") : _file;
     }
 
-    private void ReadImports(WireReader fields)
+    private void ReadImports(ProtoReader fields)
     {
         HashSet<int> isPublic = [], isWeak = [];
         for (var indexes = fields; indexes.Next();)
@@ -163,7 +163,7 @@ internal sealed class DescriptorReader
         }
     }
 
-    private void ReadMembers(WireReader fields, Container container, int messages, int enums, int extensions, int depth)
+    private void ReadMembers(ProtoReader fields, Container container, int messages, int enums, int extensions, int depth)
     {
         for (var each = fields; Next(ref each, messages);)
         {
@@ -189,7 +189,7 @@ internal sealed class DescriptorReader
         }
     }
 
-    private Message ReadMessage(WireReader fields, int depth)
+    private Message ReadMessage(ProtoReader fields, int depth)
     {
         var message = new Message { Name = Name(fields, 1) };
         for (var each = fields; Next(ref each, 8);)
@@ -220,7 +220,7 @@ internal sealed class DescriptorReader
         return message;
     }
 
-    private Field ReadField(WireReader fields)
+    private Field ReadField(ProtoReader fields)
     {
         var field = new Field { Name = Name(fields, 1), Number = Integer(fields, 3) ?? 0, DeclaredJsonName = Text(fields, 10) };
         field.SetType(Text(fields, 6) is not (null or "") ? Name(fields, 6, isDotted: true)

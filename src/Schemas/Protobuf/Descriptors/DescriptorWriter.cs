@@ -11,7 +11,7 @@ namespace Compat.Schemas.Protobuf.Descriptors;
 /// <summary>Writes the <c>FileDescriptorProto</c> that Confluent's registry returns for <c>format=serialized</c>. The field numbers are those of <c>descriptor.proto</c>.</summary>
 internal sealed class DescriptorWriter
 {
-    private readonly WireWriter _out = new();
+    private readonly ProtoWriter _out = new();
     private readonly Dependencies _dependencies;
 
     private DescriptorWriter(FileSet files) => _dependencies = new Dependencies(files);
@@ -216,7 +216,7 @@ internal sealed class DescriptorWriter
     {
         foreach (var list in lists)
         {
-            var options = new WireWriter();
+            var options = new ProtoWriter();
             if (hasOptions)
             {
                 DescriptorOptions.Write(options, 3, "ExtensionRangeOptions", list, evenIfEmpty: true);

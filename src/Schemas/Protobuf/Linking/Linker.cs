@@ -2,7 +2,7 @@ using Compat.Schemas.Protobuf.Model;
 
 namespace Compat.Schemas.Protobuf.Linking;
 
-/// <summary>Gives declarations their full names, and fields their types. It leaves unknown types to <see cref="Validator"/>.</summary>
+/// <summary>Gives declarations their full names, and fields their types. It leaves unknown types to <see cref="ProtoValidator"/>.</summary>
 internal static class Linker
 {
     /// <summary>Links files with each other. If two declare the same name, the later one wins.</summary>

@@ -3,21 +3,21 @@ namespace Compat.Schemas.Protobuf.Model;
 /// <summary>A part of a file. The reader and the linker fill it in, and nothing changes it afterwards.</summary>
 internal class Element
 {
-    private List<Option>? _options;
+    private List<ProtoOption>? _options;
 
     public string Name { get; set; } = "";
 
     /// <summary>The number of a field or an enum value, or the start of a range.</summary>
     public int Number { get; set; }
 
-    public IReadOnlyList<Option> Options => (IReadOnlyList<Option>?)_options ?? [];
+    public IReadOnlyList<ProtoOption> Options => (IReadOnlyList<ProtoOption>?)_options ?? [];
 
     /// <summary>A stable sort by number and name. All kinds of elements share it, because each sorted type enlarges the native binary.</summary>
     public static IEnumerable<Element> Sorted(IEnumerable<Element> elements) => elements.Order(new ByNumberAndName());
 
-    public void Add(Option option) => (_options ??= []).Add(option);
+    public void Add(ProtoOption option) => (_options ??= []).Add(option);
 
-    public void SetOptions(List<Option> options) => _options = options;
+    public void SetOptions(List<ProtoOption> options) => _options = options;
 
     /// <summary>The value of a boolean option of the language, or null if it is not set.</summary>
     public bool? Flag(string name)

@@ -6,16 +6,16 @@ namespace Compat.Schemas.Protobuf.Printing;
 internal static class NormalOptions
 {
     /// <summary>Qualifies and sorts the names, and merges the assignments to one custom option.</summary>
-    public static List<Option> Of(IReadOnlyList<Option> options, Scope scope)
+    public static List<ProtoOption> Of(IReadOnlyList<ProtoOption> options, Scope scope)
     {
-        var qualified = new List<Option>();
+        var qualified = new List<ProtoOption>();
         foreach (var option in options)
         {
             qualified.Add(option.IsCustom && scope.FindExtension(option.Name) is { } extension ? option.Named(extension.FullName).WithoutPath() : option);
         }
 
-        var normal = new List<Option>();
-        foreach (var group in Option.ByName(Sorted(qualified)))
+        var normal = new List<ProtoOption>();
+        foreach (var group in ProtoOption.ByName(Sorted(qualified)))
         {
             var extension = group[0].IsCustom ? scope.FindExtension("." + group[0].Name) : null;
             foreach (var option in extension is { IsRepeated: false } ? [Merge(group, extension)] : group)
@@ -30,7 +30,7 @@ internal static class NormalOptions
     /// <summary>The one value of a field that is assigned several times.</summary>
     /// <param name="values">The assignments, in order.</param>
     /// <param name="field">The declaration. An unknown field counts as repeated.</param>
-    public static Option Merge(List<Option> values, Field? field)
+    public static ProtoOption Merge(List<ProtoOption> values, Field? field)
     {
         var last = values[^1];
         if (values.Count == 1)
@@ -38,7 +38,7 @@ internal static class NormalOptions
             return last;
         }
 
-        var items = new List<Option>();
+        var items = new List<ProtoOption>();
         if (field == null || field.IsRepeated)
         {
             var seen = new HashSet<string>();
@@ -53,7 +53,7 @@ internal static class NormalOptions
                 }
             }
 
-            return new Option { Name = last.Name, Kind = OptionKind.List, Items = items };
+            return new ProtoOption { Name = last.Name, Kind = OptionKind.List, Items = items };
         }
 
         if (last.Kind != OptionKind.Message)
@@ -61,7 +61,7 @@ internal static class NormalOptions
             return last;
         }
 
-        var members = new List<Option>();
+        var members = new List<ProtoOption>();
         foreach (var value in values)
         {
             if (value.Kind == OptionKind.Message)
@@ -70,22 +70,22 @@ internal static class NormalOptions
             }
         }
 
-        foreach (var group in Option.ByName(members))
+        foreach (var group in ProtoOption.ByName(members))
         {
             items.Add(Merge(group, (field.Type as Message)?.Index.Find(group[0].Name)));
         }
 
-        return new Option { Name = last.Name, IsCustom = last.IsCustom, Kind = OptionKind.Message, Items = items };
+        return new ProtoOption { Name = last.Name, IsCustom = last.IsCustom, Kind = OptionKind.Message, Items = items };
     }
 
-    private static Option Normalize(Option value, Scope scope, bool isNested)
+    private static ProtoOption Normalize(ProtoOption value, Scope scope, bool isNested)
     {
         if (isNested && value is { Kind: OptionKind.List, Items: [var only] })
         {
             return Normalize(only, scope, isNested).Named(value.Name);
         }
 
-        var items = new List<Option>();
+        var items = new List<ProtoOption>();
         foreach (var item in value.Items)
         {
             if (value.Kind != OptionKind.Message)
@@ -99,7 +99,7 @@ internal static class NormalOptions
             }
         }
 
-        return new Option
+        return new ProtoOption
         {
             Name = value.Name,
             IsCustom = value.IsCustom,
@@ -109,10 +109,10 @@ internal static class NormalOptions
         };
     }
 
-    private static List<Option> Sorted(List<Option> options)
+    private static List<ProtoOption> Sorted(List<ProtoOption> options)
     {
-        var sorted = new List<Option>(options.Count);
-        foreach (Option option in Element.Sorted(options))
+        var sorted = new List<ProtoOption>(options.Count);
+        foreach (ProtoOption option in Element.Sorted(options))
         {
             sorted.Add(option);
         }

@@ -7,7 +7,7 @@ namespace Compat.Schemas.Protobuf.Printing;
 internal static class OptionPrinter
 {
     /// <summary>Prints <c>name = value</c>.</summary>
-    public static IndentedText AddOption(this IndentedText text, Option option)
+    public static IndentedText AddOption(this IndentedText text, ProtoOption option)
     {
         _ = option.IsCustom ? text.Add("(").Add(option.Name).Add(")") : text.Add(option.Name);
         return option.Kind switch
@@ -19,14 +19,14 @@ internal static class OptionPrinter
     }
 
     /// <summary>Prints the options of a field, an enum value or a range, in brackets.</summary>
-    public static IndentedText AddOptionList(this IndentedText text, IReadOnlyList<Option> options) => options switch
+    public static IndentedText AddOptionList(this IndentedText text, IReadOnlyList<ProtoOption> options) => options switch
     {
         [] => text,
         [var only] => text.Add(" [").AddOption(only).Add("]"),
         _ => Lines(text, " [", options, "]", static (text, option) => text.AddOption(option)),
     };
 
-    public static IndentedText AddValue(this IndentedText text, Option value) => value.Kind switch
+    public static IndentedText AddValue(this IndentedText text, ProtoOption value) => value.Kind switch
     {
         OptionKind.String => text.AddQuoted(value.Text),
         OptionKind.Message => Lines(text, "{", value.Items, "}", static (text, member) => text.Add(member.Name).Add(": ").AddValue(member)),
@@ -36,7 +36,7 @@ internal static class OptionPrinter
 
     public static IndentedText AddQuoted(this IndentedText text, string content) => text.Add("\"").Add(Literals.Escape(content)).Add("\"");
 
-    private static IndentedText Lines(IndentedText text, string open, IReadOnlyList<Option> items, string close, Action<IndentedText, Option> print)
+    private static IndentedText Lines(IndentedText text, string open, IReadOnlyList<ProtoOption> items, string close, Action<IndentedText, ProtoOption> print)
     {
         text.End(open);
         text.Level++;

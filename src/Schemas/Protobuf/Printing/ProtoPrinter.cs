@@ -183,21 +183,21 @@ internal sealed class ProtoPrinter
         }
     }
 
-    private static List<Option> WithPseudoOptions(Field field)
+    private static List<ProtoOption> WithPseudoOptions(Field field)
     {
-        List<Option> options = [.. field.Options];
+        List<ProtoOption> options = [.. field.Options];
         if (field.Default is { } value)
         {
             // Confluent's registry quotes only the default of a string. Other defaults get quotes here if they could not be read without.
             var kind = field.Kind == FieldKind.String || !Literals.IsWord(value) ? OptionKind.String
                 : field.Kind is FieldKind.Bytes or FieldKind.Bool || field.Kind.Keyword() == null ? OptionKind.Word
                 : OptionKind.Number;
-            options.Add(new Option { Name = "default", Kind = kind, Text = value });
+            options.Add(new ProtoOption { Name = "default", Kind = kind, Text = value });
         }
 
         if (field.DeclaredJsonName != null)
         {
-            options.Add(new Option { Name = "json_name", Kind = OptionKind.String, Text = field.DeclaredJsonName });
+            options.Add(new ProtoOption { Name = "json_name", Kind = OptionKind.String, Text = field.DeclaredJsonName });
         }
 
         return options;
@@ -254,7 +254,7 @@ internal sealed class ProtoPrinter
         PrintOptionLines(options);
     }
 
-    private void PrintOptionLines(IReadOnlyList<Option> options)
+    private void PrintOptionLines(IReadOnlyList<ProtoOption> options)
     {
         foreach (var option in options)
         {
@@ -262,9 +262,9 @@ internal sealed class ProtoPrinter
         }
     }
 
-    private IReadOnlyList<Option> OptionsOf(IReadOnlyList<Option> options) => options.Count == 0 || _form == TextForm.Stored ? options
+    private IReadOnlyList<ProtoOption> OptionsOf(IReadOnlyList<ProtoOption> options) => options.Count == 0 || _form == TextForm.Stored ? options
         : IsNormal ? NormalOptions.Of(options, _scope)
-        : new List<Option>(options).FindAll(static option => !option.IsCustom || option.Name.StartsWith("confluent.", StringComparison.Ordinal));
+        : new List<ProtoOption>(options).FindAll(static option => !option.IsCustom || option.Name.StartsWith("confluent.", StringComparison.Ordinal));
 
     private string TypeOf(Field field) => IsNormal ? field.QualifiedTypeName : field.TypeName;
 

@@ -50,7 +50,7 @@ internal static class OptionParser
         scanner.Expect(']');
     }
 
-    private static Option Assignment(Scanner scanner)
+    private static ProtoOption Assignment(Scanner scanner)
     {
         bool isCustom = scanner.Take('(');
         string name = isCustom ? scanner.DottedName("an option name") : scanner.Name("an option name");
@@ -59,11 +59,11 @@ internal static class OptionParser
             scanner.Expect(')');
         }
 
-        Option option;
+        ProtoOption option;
         if (scanner.Take('.'))
         {
             scanner.Enter();
-            option = new Option { Kind = OptionKind.Path, Items = new[] { Assignment(scanner) } };
+            option = new ProtoOption { Kind = OptionKind.Path, Items = new[] { Assignment(scanner) } };
             scanner.Leave();
         }
         else
@@ -77,17 +77,17 @@ internal static class OptionParser
         return option;
     }
 
-    private static Option Value(Scanner scanner)
+    private static ProtoOption Value(Scanner scanner)
     {
         if (scanner.Next is '"' or '\'')
         {
-            return new Option { Kind = OptionKind.String, Text = scanner.Quoted("a string") };
+            return new ProtoOption { Kind = OptionKind.String, Text = scanner.Quoted("a string") };
         }
 
         if (scanner.Next is not ('{' or '<' or '['))
         {
             string word = scanner.Word("a value");
-            return new Option { Kind = char.IsAsciiDigit(word[0]) || word[0] == '-' ? OptionKind.Number : OptionKind.Word, Text = word };
+            return new ProtoOption { Kind = char.IsAsciiDigit(word[0]) || word[0] == '-' ? OptionKind.Number : OptionKind.Word, Text = word };
         }
 
         scanner.Enter();
@@ -96,9 +96,9 @@ internal static class OptionParser
         return value;
     }
 
-    private static Option List(Scanner scanner)
+    private static ProtoOption List(Scanner scanner)
     {
-        var items = new List<Option>();
+        var items = new List<ProtoOption>();
         while (!scanner.Take(']'))
         {
             items.Add(Value(scanner));
@@ -108,12 +108,12 @@ internal static class OptionParser
             }
         }
 
-        return new Option { Kind = OptionKind.List, Items = items };
+        return new ProtoOption { Kind = OptionKind.List, Items = items };
     }
 
-    private static Option Members(Scanner scanner, char end)
+    private static ProtoOption Members(Scanner scanner, char end)
     {
-        var written = new List<Option>();
+        var written = new List<ProtoOption>();
         while (!scanner.Take(end))
         {
             string name = MemberName(scanner);
@@ -128,19 +128,19 @@ internal static class OptionParser
         }
 
         // A member that is written several times is a list.
-        var members = new List<Option>();
-        foreach (var group in Option.ByName(written))
+        var members = new List<ProtoOption>();
+        foreach (var group in ProtoOption.ByName(written))
         {
-            var items = new List<Option>();
+            var items = new List<ProtoOption>();
             foreach (var value in group)
             {
                 items.AddRange(value.Values);
             }
 
-            members.Add(group.Count == 1 ? group[0] : new Option { Name = group[0].Name, Kind = OptionKind.List, Items = items });
+            members.Add(group.Count == 1 ? group[0] : new ProtoOption { Name = group[0].Name, Kind = OptionKind.List, Items = items });
         }
 
-        return new Option { Kind = OptionKind.Message, Items = members };
+        return new ProtoOption { Kind = OptionKind.Message, Items = members };
     }
 
     private static string MemberName(Scanner scanner)

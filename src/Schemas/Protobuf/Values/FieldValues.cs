@@ -30,7 +30,7 @@ internal sealed class FieldValues
         var chosen = type.Oneofs.Count > 0 ? new Dictionary<Element, Element>() : null;
         foreach (var part in parts)
         {
-            for (var reader = new WireReader(data, part.Start, part.End); reader.Next();)
+            for (var reader = new ProtoReader(data, part.Start, part.End); reader.Next();)
             {
                 if (_index.Find(reader.Number) is not { } field || !Fits(field, reader.Type))
                 {

@@ -9,17 +9,17 @@ using Compat.Schemas.Protobuf.Model;
 namespace Compat.Schemas.Protobuf.Values;
 
 /// <summary>Writes a payload in Protobuf's JSON mapping. Like Confluent's console consumer, it includes the defaults of absent fields.</summary>
-internal sealed class MessageDecoder(FileSet files, byte[] data, Utf8JsonWriter json)
+internal sealed class MessageDecoder(FileSet files, byte[] data, Utf8JsonWriter json, bool usesJsonNames)
 {
     private readonly long _maxBytes = json.BytesCommitted + json.BytesPending + SchemaLimits.MaxDecodedBytes;
     private readonly int _maxDepth = json.CurrentDepth + SchemaLimits.MaxDepth;
 
-    public static void Decode(FileSet files, ReadOnlySpan<byte> payload, Utf8JsonWriter json)
+    public static void Decode(FileSet files, ReadOnlySpan<byte> payload, Utf8JsonWriter json, bool usesJsonNames)
     {
         byte[] data = payload.ToArray();
-        var reader = new WireReader(data);
+        var reader = new ProtoReader(data);
         var type = MessageIndexes.Read(ref reader, files.Effective);
-        new MessageDecoder(files, data, json).WriteMessage(type, new[] { new Occurrence { Start = reader.Position, End = data.Length } });
+        new MessageDecoder(files, data, json, usesJsonNames).WriteMessage(type, new[] { new Occurrence { Start = reader.Position, End = data.Length } });
     }
 
     private void WriteMessage(Message type, IReadOnlyList<Occurrence> parts)
@@ -39,7 +39,7 @@ internal sealed class MessageDecoder(FileSet files, byte[] data, Utf8JsonWriter 
     {
         foreach (Field field in values.Printed())
         {
-            json.WritePropertyName(field.JsonName);
+            json.WritePropertyName(usesJsonNames ? field.JsonName : field.Name);
             WriteField(field, values[field]);
         }
     }
@@ -66,7 +66,7 @@ internal sealed class MessageDecoder(FileSet files, byte[] data, Utf8JsonWriter 
                     continue;
                 }
 
-                for (var packed = new WireReader(data, value.Start, value.End); !packed.IsAtEnd; CheckSize())
+                for (var packed = new ProtoReader(data, value.Start, value.End); !packed.IsAtEnd; CheckSize())
                 {
                     Scalars.Write(json, field, packed.ReadNumber(field.Kind.OnWire()));
                 }

@@ -9,7 +9,7 @@ namespace Compat.Schemas.Protobuf.Values;
 /// <summary>Turns Protobuf's JSON mapping into a payload. Fields are written in the order of their numbers, as the runtimes do.</summary>
 internal sealed class MessageEncoder(FileSet files)
 {
-    private readonly WireWriter _out = new();
+    private readonly ProtoWriter _out = new();
     private int _depth;
 
     public static ReadOnlySpan<byte> Encode(FileSet files, JsonElement json, string? messageName)

@@ -7,7 +7,7 @@ namespace Compat.Schemas.Protobuf.Values;
 /// <summary>The start of a payload: the position of its message in the file, and then within each enclosing message.</summary>
 internal static class MessageIndexes
 {
-    public static Message Read(ref WireReader payload, ProtoFile file)
+    public static Message Read(ref ProtoReader payload, ProtoFile file)
     {
         long count = payload.IsAtEnd ? throw new SchemaException("The Protobuf payload is empty. It must begin with a message index.") : Next(ref payload);
         if (count == 0)
@@ -27,7 +27,7 @@ internal static class MessageIndexes
     }
 
     /// <summary>Writes the index of the message with this name, with or without its package. Null means the first message.</summary>
-    public static Message Write(WireWriter payload, ProtoFile file, string? name)
+    public static Message Write(ProtoWriter payload, ProtoFile file, string? name)
     {
         var message = name == null ? First(file) : file.Scope.FindType("." + name.TrimStart('.')) as Message ?? file.Scope.FindType(name) as Message;
         string[] parts = message?.File == file ? message.LocalName.Split('.') : throw NoSuchMessage(file, name);
@@ -37,19 +37,19 @@ internal static class MessageIndexes
             return message;
         }
 
-        payload.Number(WireType.Varint, WireWriter.ZigZag(parts.Length));
+        payload.Number(WireType.Varint, ProtoWriter.ZigZag(parts.Length));
         Container container = file;
         foreach (string part in parts)
         {
             int index = container.Messages.FindIndex(nested => nested.Name == part);
             container = index >= 0 ? container.Messages[index] : throw NoSuchMessage(file, name);
-            payload.Number(WireType.Varint, WireWriter.ZigZag(index));
+            payload.Number(WireType.Varint, ProtoWriter.ZigZag(index));
         }
 
         return message;
     }
 
-    private static long Next(ref WireReader payload) => WireReader.UnZigZag(payload.ReadNumber(WireType.Varint));
+    private static long Next(ref ProtoReader payload) => ProtoReader.UnZigZag(payload.ReadNumber(WireType.Varint));
 
     private static Message First(ProtoFile file) => file.Messages is [var first, ..] ? first : throw new SchemaException("The schema declares no message.");
 

@@ -20,8 +20,8 @@ internal static class Scalars
         var kind => (kind switch
         {
             FieldKind.Int64 or FieldKind.SFixed64 => (long)bits,
-            FieldKind.SInt64 => WireReader.UnZigZag(bits),
-            FieldKind.SInt32 => WireReader.UnZigZag((uint)bits),
+            FieldKind.SInt64 => ProtoReader.UnZigZag(bits),
+            FieldKind.SInt32 => ProtoReader.UnZigZag((uint)bits),
             FieldKind.UInt32 or FieldKind.Fixed32 => (uint)bits,
             _ => (long)(int)bits,
         }).ToString(CultureInfo.InvariantCulture),
@@ -90,7 +90,7 @@ internal static class Scalars
         int width = kind.Is64Bit() ? 64 : 32;
         ulong limit = kind.IsUnsigned() ? (isNegative ? 0 : ulong.MaxValue >> (64 - width)) : (1UL << (width - 1)) - (isNegative ? 0u : 1u);
         long signed = isNegative ? -(long)magnitude : (long)magnitude;
-        bits = kind is FieldKind.SInt32 or FieldKind.SInt64 ? WireWriter.ZigZag(signed) : (ulong)signed;
+        bits = kind is FieldKind.SInt32 or FieldKind.SInt64 ? ProtoWriter.ZigZag(signed) : (ulong)signed;
 
         // Only a proto3 enum takes numbers that it does not declare.
         return isInteger && magnitude <= limit && (type == null || type.File.IsProto3 || type.Find((int)signed) != null);

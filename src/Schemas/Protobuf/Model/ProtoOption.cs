@@ -20,7 +20,7 @@ internal enum OptionKind : byte
 }
 
 /// <summary>An option as it was written, or a part of its value.</summary>
-internal sealed class Option : Element
+internal sealed class ProtoOption : Element
 {
     public OptionKind Kind { get; init; }
 
@@ -29,18 +29,18 @@ internal sealed class Option : Element
 
     public string Text { get; init; } = "";
 
-    public IReadOnlyList<Option> Items { get; init; } = [];
+    public IReadOnlyList<ProtoOption> Items { get; init; } = [];
 
     public bool IsTrue => Text.Equals("true", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The items of a list, or else this value alone.</summary>
-    public IReadOnlyList<Option> Values => Kind == OptionKind.List ? Items : new[] { this };
+    public IReadOnlyList<ProtoOption> Values => Kind == OptionKind.List ? Items : new[] { this };
 
     /// <summary>Groups options by name, in the order of each name's first appearance.</summary>
-    public static List<List<Option>> ByName(IEnumerable<Option> options)
+    public static List<List<ProtoOption>> ByName(IEnumerable<ProtoOption> options)
     {
-        var groups = new List<List<Option>>();
-        var named = new Dictionary<string, List<Option>>();
+        var groups = new List<List<ProtoOption>>();
+        var named = new Dictionary<string, List<ProtoOption>>();
         foreach (var option in options)
         {
             if (!named.TryGetValue(option.Name, out var group))
@@ -54,9 +54,9 @@ internal sealed class Option : Element
         return groups;
     }
 
-    public Option Named(string name) => new() { Name = name, IsCustom = IsCustom, Kind = Kind, Text = Text, Items = Items };
+    public ProtoOption Named(string name) => new() { Name = name, IsCustom = IsCustom, Kind = Kind, Text = Text, Items = Items };
 
     /// <summary>Turns <c>(rule).min = 1</c> into <c>(rule) = { min: 1 }</c>.</summary>
-    public Option WithoutPath() => Kind != OptionKind.Path ? this
-        : new Option { Name = Name, IsCustom = IsCustom, Kind = OptionKind.Message, Items = new[] { Items[0].WithoutPath() } };
+    public ProtoOption WithoutPath() => Kind != OptionKind.Path ? this
+        : new ProtoOption { Name = Name, IsCustom = IsCustom, Kind = OptionKind.Message, Items = new[] { Items[0].WithoutPath() } };
 }

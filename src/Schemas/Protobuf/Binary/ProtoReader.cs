@@ -30,11 +30,11 @@ internal static class WireTypes
 }
 
 /// <summary>Steps through the fields of a message in Protobuf's binary format.</summary>
-internal struct WireReader(byte[] data, int position, int end)
+internal struct ProtoReader(byte[] data, int position, int end)
 {
     private int _position = position;
 
-    public WireReader(byte[] data)
+    public ProtoReader(byte[] data)
         : this(data, 0, data.Length)
     {
     }
@@ -59,7 +59,7 @@ internal struct WireReader(byte[] data, int position, int end)
 
     public readonly string Text => Encoding.UTF8.GetString(data, Start, End - Start);
 
-    public readonly WireReader Content => new(data, Start, End);
+    public readonly ProtoReader Content => new(data, Start, End);
 
     public static long UnZigZag(ulong bits) => (long)(bits >> 1) ^ -(long)(bits & 1);
 

@@ -4,15 +4,15 @@ using Compat.Schemas.Protobuf.Model;
 namespace Compat.Schemas.Protobuf.Linking;
 
 /// <summary>Refuses a linked file that no Protobuf runtime could use.</summary>
-internal sealed class Validator
+internal sealed class ProtoValidator
 {
     private readonly FileSet _files;
 
-    private Validator(FileSet files) => _files = files;
+    private ProtoValidator(FileSet files) => _files = files;
 
     public static void Check(FileSet files)
     {
-        var validator = new Validator(files);
+        var validator = new ProtoValidator(files);
         var file = files.Main;
         var names = validator.CheckMembers(file);
         foreach (var service in file.Services)

@@ -5,7 +5,7 @@ using System.Text;
 namespace Compat.Schemas.Protobuf.Binary;
 
 /// <summary>Writes Protobuf's binary format.</summary>
-internal sealed class WireWriter
+internal sealed class ProtoWriter
 {
     private byte[] _buffer = new byte[256];
 
