@@ -9,7 +9,7 @@ namespace Compat.Load.Model;
 /// <param name="BrokerUsage">The broker's memory at the end.</param>
 internal sealed record ScenarioResult(Scenario Scenario, TimeSpan Elapsed, double? BrokerCpuSeconds, ProcessUsage? BrokerUsage)
 {
-    public double RatePerSecond(Step step) => step.Count / Elapsed.TotalSeconds;
+    public double RatePerSecond(Step step) => step.Count / (step.Duration ?? Elapsed).TotalSeconds;
 
-    public double MegabytesPerSecond(Step step) => step.Bytes / (1024.0 * 1024.0) / Elapsed.TotalSeconds;
+    public double MegabytesPerSecond(Step step) => step.Bytes / (1024.0 * 1024.0) / (step.Duration ?? Elapsed).TotalSeconds;
 }

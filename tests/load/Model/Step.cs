@@ -27,6 +27,9 @@ internal sealed class Step
 
     public long Failures => Interlocked.Read(ref _failures);
 
+    /// <summary>The time that its rates refer to, if it is one phase of a scenario; null for the whole time.</summary>
+    public TimeSpan? Duration { get; set; }
+
     /// <summary>The last failure's text, for the report.</summary>
     public string? LastFailure { get; private set; }
 

@@ -125,8 +125,7 @@ internal sealed class RegistryScenario : Scenario
             }
         }
 
-        // The table's rates refer to the time of all phases together.
-        Figures[$"{step.Name} a second"] = step.Count / Stopwatch.GetElapsedTime(started).TotalSeconds;
+        step.Duration = Stopwatch.GetElapsedTime(started);
         Figures[$"{step.Name}, µs of broker CPU each"] = (broker.Usage.CpuSeconds - cpuBefore) * 1e6 / order.Length;
     }
 
