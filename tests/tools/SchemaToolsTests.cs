@@ -50,6 +50,15 @@ public sealed class SchemaToolsTests(SharedKafka shared) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Text_is_printed_without_needless_escapes()
+    {
+        const string Text = "\"ü😀\u00A0\\\\u00E4\\u0001\\n\"";
+        (await ProduceAsync("avro", Text, "value.schema=\"string\"")).Succeeded();
+
+        Assert.Equal($"{Text}\n", (await ConsumeAsync("avro", 1)).Out);
+    }
+
+    [Fact]
     public async Task A_header_holds_the_guid_and_the_message_index()
     {
         string inHeader = $"value.schema.id.serializer={Confluent}schema.id.HeaderSchemaIdSerializer";

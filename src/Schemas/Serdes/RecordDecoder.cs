@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Compat.Schemas.Formats;
@@ -13,12 +14,13 @@ public sealed class RecordDecoder(ISchemaLookup schemas, bool isKey)
 {
     private readonly ArrayBufferWriter<byte> _buffer = new();
     private Utf8JsonWriter? _json;
+    private int _length;
 
     /// <summary>The schema id of the last record that was decoded; null if it had none, or if decoding failed.</summary>
     public SchemaId? Id { get; private set; }
 
     /// <summary>The JSON of the last record, if it has an <see cref="Id"/>. It is valid until the next call.</summary>
-    public ReadOnlySpan<byte> Json => _buffer.WrittenSpan;
+    public ReadOnlySpan<byte> Json => _buffer.WrittenSpan[.._length];
 
     /// <summary>False if the key or value is null or has no schema id.</summary>
     /// <exception cref="SchemaException">The schema is unknown, or the bytes do not fit it.</exception>
@@ -55,6 +57,7 @@ public sealed class RecordDecoder(ISchemaLookup schemas, bool isKey)
         {
             schema.Decode(payload, _json);
             _json.Flush();
+            _length = UnicodeEscapes.Remove(MemoryMarshal.AsMemory(_buffer.WrittenMemory).Span);
             return null;
         }
         catch (SchemaException e)

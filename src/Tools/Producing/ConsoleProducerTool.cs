@@ -27,7 +27,7 @@ internal sealed class ConsoleProducerTool(ToolRun run, RecordSender sender, Line
     public static Command Declare() => Declare("Sends each line of standard input to a topic.", LineReaderClass, []);
 
     public static Command DeclareFor(SchemaType type) => Declare(
-        $"Sends each line of JSON on standard input to a topic, as a record with a schema in {ConfluentClasses.TitleOf(type)}.",
+        $"Sends lines of JSON to a topic as {ConfluentClasses.TitleOf(type)} records, and registers their schema.",
         ConfluentClasses.Reader(type),
         ["schema.registry.url=", "value.schema=", "value.schema.file=", "value.schema.id=", "key.schema=", "key.serializer=", "auto.register=false", "use.latest.version=true"]);
 

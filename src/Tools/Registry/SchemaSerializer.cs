@@ -94,7 +94,7 @@ internal sealed class SchemaSerializer
         }
         catch (RegistryClientException e)
         {
-            string title = ConfluentClasses.TitleOf(_schema.Type);
+            string title = _schema.Type == SchemaType.Json ? "JSON" : ConfluentClasses.TitleOf(_schema.Type);
             throw new ToolException($"Error {(_settings.Registers ? "registering" : "retrieving")} {title} schema for subject {_subject}. {e.Message}", ConfluentClasses.SerializationException);
         }
     }
