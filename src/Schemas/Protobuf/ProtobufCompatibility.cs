@@ -43,6 +43,18 @@ internal sealed class ProtobufCompatibility
     // Confluent's registry does not compare groups.
     private static Field? Find(Message message, int number) => message.Index.Find(number) is { Kind: not FieldKind.Group } field ? field : null;
 
+    // A stored schema may declare a name twice. The last declaration counts.
+    private static Dictionary<string, Element> ByName(Container container)
+    {
+        var messages = new Dictionary<string, Element>();
+        foreach (var message in container.Messages)
+        {
+            messages[message.Name] = message;
+        }
+
+        return messages;
+    }
+
     private static string TypeOf(Field field) =>
         field.MapEntry is { } entry ? $"map<{entry.Key.TypeName}, {entry.Value.QualifiedTypeName.TrimStart('.')}>" : field.QualifiedTypeName.TrimStart('.');
 
@@ -87,13 +99,8 @@ internal sealed class ProtobufCompatibility
 
     private void CompareMessages(Pair? pair, Container reader, Container writer)
     {
-        var readers = new Dictionary<string, Element>();
-        foreach (var message in reader.Messages)
-        {
-            readers[message.Name] = message;
-        }
-
-        foreach (var written in writer.Messages)
+        var readers = ByName(reader);
+        foreach (Message written in ByName(writer).Values)
         {
             if (readers.TryGetValue(written.Name, out var read))
             {
@@ -229,7 +236,7 @@ internal sealed class ProtobufCompatibility
             int independent = 0;
             foreach (var read in oneof.Fields)
             {
-                if (read.Kind != FieldKind.Group && Find(pair.Writer, read.Number) is { } written && origins.Add((Element?)written.Oneof ?? written))
+                if (Find(pair.Reader, read.Number) == read && Find(pair.Writer, read.Number) is { } written && origins.Add((Element?)written.Oneof ?? written))
                 {
                     names.Add(read.Name);
                     independent += written.Oneof == null ? 1 : 0;

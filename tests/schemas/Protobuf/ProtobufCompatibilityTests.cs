@@ -39,6 +39,11 @@ public class ProtobufCompatibilityTests
         Assert.Equal(forward, Problems(old, changed));
     }
 
+    [Theory]
+    [InlineData("message A { optional bool a = 1; oneof o { bool b = 1; bool c = 2; } }")]
+    [InlineData("message A { message B { optional bool a = 1; } message B { optional string a = 1; } }")]
+    public void A_stored_schema_with_duplicates_is_compatible_with_itself(string text) => Assert.Equal("", Problems(Stored(text), Stored(text)));
+
     [Fact]
     public void The_advice_for_a_required_field_depends_on_the_direction()
     {
