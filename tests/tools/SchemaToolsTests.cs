@@ -59,6 +59,23 @@ public sealed class SchemaToolsTests(SharedKafka shared) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Protobuf_fields_can_keep_their_declared_names()
+    {
+        (await ProduceAsync("protobuf", """{"first_name":"a"}""", """value.schema=syntax = "proto3"; message M { string first_name = 1; }""")).Succeeded();
+
+        Assert.Equal("{\"firstName\":\"a\"}\n", (await ConsumeAsync("protobuf", 1)).Out);
+        Assert.Equal("{\"first_name\":\"a\"}\n", (await ConsumeAsync("protobuf", 1, "preserve.json.field.name=true")).Out);
+    }
+
+    [Fact]
+    public async Task The_null_of_avro_is_a_tombstone()
+    {
+        (await ProduceAsync("avro", "null\n{\"int\":1}", """value.schema=["null","int"]""")).Succeeded();
+
+        Assert.Equal([null, $"00{await LatestIdAsync($"{_topic}-value"):X8}0202"], (await ReadAsync()).Select(record => Hex(record.ValueBytes)));
+    }
+
+    [Fact]
     public async Task A_header_holds_the_guid_and_the_message_index()
     {
         string inHeader = $"value.schema.id.serializer={Confluent}schema.id.HeaderSchemaIdSerializer";

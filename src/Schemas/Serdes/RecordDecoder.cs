@@ -16,6 +16,9 @@ public sealed class RecordDecoder(ISchemaLookup schemas, bool isKey)
     private Utf8JsonWriter? _json;
     private int _length;
 
+    /// <summary>Whether Protobuf fields have their declared names instead of their JSON names.</summary>
+    public bool KeepsFieldNames { get; init; }
+
     /// <summary>The schema id of the last record that was decoded; null if it had none, or if decoding failed.</summary>
     public SchemaId? Id { get; private set; }
 
@@ -55,7 +58,15 @@ public sealed class RecordDecoder(ISchemaLookup schemas, bool isKey)
         _buffer.ResetWrittenCount();
         try
         {
-            schema.Decode(payload, _json);
+            if (KeepsFieldNames)
+            {
+                schema.DecodeWithDeclaredNames(payload, _json);
+            }
+            else
+            {
+                schema.Decode(payload, _json);
+            }
+
             _json.Flush();
             _length = UnicodeEscapes.Remove(MemoryMarshal.AsMemory(_buffer.WrittenMemory).Span);
             return null;
