@@ -14,7 +14,7 @@ internal sealed class SchemaPattern(string text)
     public const int MaxLength = 50_000;
 
     private const int LinearAttempt = 3;
-    private const long MaxAutomatonBytes = 32 << 20;
+    private const long MaxAutomatonBytes = 8 << 20;
     private const int StepsPerMillisecond = 25_000;
 
     private Regex?[]? _engines;
@@ -95,7 +95,7 @@ internal sealed class SchemaPattern(string text)
                 _automatonBytes = 0;
             }
 
-            budget.Spend(allocated / 32);
+            budget.Spend(allocated / 8);
         }
     }
 
