@@ -1,5 +1,4 @@
 using Compat.Brokers.Configuration.Sources;
-using Compat.Platform;
 using Compat.Platform.Settings;
 using Compat.Security.Configuration;
 using Compat.Security.Jaas;

@@ -37,6 +37,8 @@ public class StrimziTests
     [InlineData($"{Keys} {Issuer} oauth.check.audience=\"ture\"", "true or false")]
     [InlineData($"{Keys} {Issuer} oauth.username.claim=\"['a'].b\"", "a path is not supported")]
     [InlineData($"{Keys} {Issuer}", "KeycloakAuthorizer", "KAFKA_AUTHORIZER_CLASS_NAME=io.strimzi.kafka.oauth.server.authorizer.KeycloakAuthorizer")]
+    [InlineData($"{Keys} {Issuer}", "OverPlain", "KAFKA_LISTENER_NAME_CLIENT_SASL_ENABLED_MECHANISMS=OAUTHBEARER,PLAIN",
+        "KAFKA_LISTENER_NAME_CLIENT_PLAIN_SASL_SERVER_CALLBACK_HANDLER_CLASS=io.strimzi.kafka.oauth.server.plain.JaasServerOauthOverPlainValidatorCallbackHandler")]
     public void A_restriction_without_a_translation_stops_the_start(string options, string expected, params string[] variables)
     {
         string refusal = Start(options, variables).Refusal;
