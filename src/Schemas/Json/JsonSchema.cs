@@ -36,10 +36,10 @@ public sealed class JsonSchema : ParsedSchema
     /// <summary>Parses and checks a schema.</summary>
     /// <exception cref="SchemaException">The schema is invalid, or exceeds a limit.</exception>
     public static ParsedSchema Parse(SchemaSource source) =>
-        new JsonSchema(SchemaLoader.Load(JsonTree.From(SchemaJson.Parse(source.Text, allowTrailingText: !source.IsStrict)), source));
+        new JsonSchema(SchemaLoader.Load(JsonValue.From(SchemaJson.Parse(source.Text, allowTrailingText: !source.IsStrict)), source));
 
     /// <inheritdoc/>
-    public override IReadOnlyList<Incompatibility> ProblemsReading(ParsedSchema writer, Comparison comparison) => Report.Of(((JsonSchema)writer)._root, _root, comparison);
+    public override IReadOnlyList<Incompatibility> ProblemsReading(ParsedSchema writer, Comparison comparison) => ProblemReport.Of(((JsonSchema)writer)._root, _root, comparison);
 
     /// <inheritdoc/>
     /// <remarks>The payload is not validated, so that a consumer can show what a producer has really sent.</remarks>
@@ -56,7 +56,7 @@ public sealed class JsonSchema : ParsedSchema
     /// <inheritdoc/>
     public override void Encode(JsonElement json, IBufferWriter<byte> payload, string? messageName = null)
     {
-        JsonTree value = JsonTree.From(json);
+        JsonValue value = JsonValue.From(json);
         Validator.Validate(_root, value);
         payload.Write(Encoding.UTF8.GetBytes(value.ToJson(JsonStyle.AsWritten)));
     }

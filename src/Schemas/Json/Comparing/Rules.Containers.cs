@@ -148,9 +148,9 @@ internal abstract partial class Rules
 
     private void CompareDependencies(Keyword? written, Keyword? read)
     {
-        foreach (JsonTree now in IsDone ? [] : read?.Value.Children ?? [])
+        foreach (JsonValue now in IsDone ? [] : read?.Value.Children ?? [])
         {
-            JsonTree? was = written?.Value[now.Name] is { IsArray: true, Children.Length: > 0 } names ? names : null;
+            JsonValue? was = written?.Value[now.Name] is { IsArray: true, Children.Length: > 0 } names ? names : null;
             budget.Spend(1 + now.Children.Length + (was?.Children.Length ?? 0));
             if (now.IsArray && FirstMissing(now, SameJson.SetOf(was?.Children ?? [])) is { } added)
             {

@@ -137,7 +137,7 @@ internal abstract partial class Rules(ShapeBuilder shapes, WorkBudget budget, bo
     {
         CompareLimit("maxLength", "MAX_LENGTH", writer, reader);
         CompareLimit("minLength", "MIN_LENGTH", writer, reader);
-        JsonTree? was = writer["pattern"]?.Value;
+        JsonValue? was = writer["pattern"]?.Value;
         if (reader["pattern"]?.Value is { } now && was?.IsSameAs(now) != true)
         {
             Found(new Change(was is null ? "PATTERN_ADDED" : "PATTERN_CHANGED", "pattern") { Was = was, Is = now });
@@ -150,7 +150,7 @@ internal abstract partial class Rules(ShapeBuilder shapes, WorkBudget budget, bo
         CompareLimit("minimum", "MINIMUM", writer, reader);
         CompareLimit("exclusiveMaximum", "EXCLUSIVE_MAXIMUM", writer, reader);
         CompareLimit("exclusiveMinimum", "EXCLUSIVE_MINIMUM", writer, reader);
-        JsonTree? was = writer["multipleOf"]?.Value;
+        JsonValue? was = writer["multipleOf"]?.Value;
         if (reader["multipleOf"]?.Value is { } now)
         {
             budget.Spend(now.Text.Length + (was?.Text.Length ?? 0));
@@ -176,14 +176,14 @@ internal abstract partial class Rules(ShapeBuilder shapes, WorkBudget budget, bo
         }
 
         bool isUpper = kind.Contains("MAX", StringComparison.Ordinal);
-        JsonTree? was = writer[keyword]?.Value is { Number: not null } number ? number : null;
+        JsonValue? was = writer[keyword]?.Value is { Number: not null } number ? number : null;
         if (was is null || (isUpper ? limit.CompareTo(was.Number!) < 0 : limit.CompareTo(was.Number!) > 0))
         {
             Found(new Change(kind + (was is null ? "_ADDED" : isUpper ? "_DECREASED" : "_INCREASED"), keyword) { Was = was, Is = now });
         }
     }
 
-    private void CompareSets(JsonTree written, Keyword read)
+    private void CompareSets(JsonValue written, Keyword read)
     {
         budget.Spend(written.Children.Length + read.Value.Children.Length);
         if (FirstMissing(written, read.Set) is { } lost)
@@ -193,9 +193,9 @@ internal abstract partial class Rules(ShapeBuilder shapes, WorkBudget budget, bo
         }
     }
 
-    private static JsonTree? FirstMissing(JsonTree values, HashSet<JsonTree> set)
+    private static JsonValue? FirstMissing(JsonValue values, HashSet<JsonValue> set)
     {
-        foreach (JsonTree value in values.Children)
+        foreach (JsonValue value in values.Children)
         {
             if (!set.Contains(value))
             {
@@ -223,10 +223,10 @@ internal sealed class Change(string kind, string keyword = "", string? name = nu
     public string? Name => name;
 
     /// <summary>The writer's value.</summary>
-    public JsonTree? Was { get; init; }
+    public JsonValue? Was { get; init; }
 
     /// <summary>The reader's value.</summary>
-    public JsonTree? Is { get; init; }
+    public JsonValue? Is { get; init; }
 
     public Shape? Writer { get; init; }
 

@@ -29,7 +29,7 @@ internal sealed class Shape(string kind)
     public Subschema? Source { get; set; }
 
     /// <summary>The members of the schema that constrain nothing. They only tell otherwise equal branches apart.</summary>
-    public List<JsonTree> Annotations { get; } = [];
+    public List<JsonValue> Annotations { get; } = [];
 
     public bool HasDefault { get; set; }
 
@@ -64,7 +64,7 @@ internal sealed class Shape(string kind)
             hash = HashCode.Combine(hash, branch.Hash);
         }
 
-        foreach (JsonTree member in Members())
+        foreach (JsonValue member in Members())
         {
             hash += HashCode.Combine(member.Name.GetHashCode(), member.Hash);
         }
@@ -72,9 +72,9 @@ internal sealed class Shape(string kind)
         return hash;
     }
 
-    private List<JsonTree> Members()
+    private List<JsonValue> Members()
     {
-        var members = new List<JsonTree>(Annotations);
+        var members = new List<JsonValue>(Annotations);
         foreach (Keyword keyword in Keywords.Values)
         {
             members.Add(keyword.Value);
@@ -101,7 +101,7 @@ internal sealed class Shape(string kind)
                 }
             }
 
-            foreach (JsonTree member in x.Members())
+            foreach (JsonValue member in x.Members())
             {
                 if ((y[member.Name]?.Value ?? y.Source?.Json[member.Name])?.IsSameAs(member) != true)
                 {

@@ -33,7 +33,7 @@ internal sealed class ShapeBuilder
     {
         shape.Source = schema;
         bool hidesKeywords = false;
-        foreach (JsonTree member in schema.Json.IsObject ? schema.Json.Children : [])
+        foreach (JsonValue member in schema.Json.IsObject ? schema.Json.Children : [])
         {
             bool isUnknown = schema[member.Name] is null || member.Name == "$recursiveRef" || (member.Name == "$defs" && member.Children.Length > 0)
                 || (member.Name == "additionalItems" && schema.Draft == Draft.V2019 && schema["items"] is not { Value.IsArray: true });
@@ -64,7 +64,7 @@ internal sealed class ShapeBuilder
 
     private static Shape OfType(string type) => new(type == "integer" ? "number" : type) { Type = type };
 
-    private static Shape OfTypes(JsonTree types)
+    private static Shape OfTypes(JsonValue types)
     {
         if (types.IsString)
         {
@@ -72,7 +72,7 @@ internal sealed class ShapeBuilder
         }
 
         var any = new Shape("anyOf") { IsImplied = true };
-        foreach (JsonTree type in types.Children)
+        foreach (JsonValue type in types.Children)
         {
             any.Branches.Add(OfType(type.Text));
         }

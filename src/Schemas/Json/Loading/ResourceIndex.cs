@@ -11,14 +11,14 @@ internal sealed class ResourceIndex
     private const int MaxUriCharacters = 32 << 20;
 
     private readonly Dictionary<string, Resource> _byUri = [];
-    private readonly Dictionary<JsonTree, Resource> _byRoot = [];
+    private readonly Dictionary<JsonValue, Resource> _byRoot = [];
     private readonly Dictionary<string, ReferencedText> _references = [];
     private readonly Dictionary<string, Resource> _opened = [];
     private readonly IReadOnlyList<ReferencedText> _all;
     private readonly Resource _main;
     private int _uriCharacters;
 
-    public ResourceIndex(JsonTree schema, IReadOnlyList<ReferencedText> references)
+    public ResourceIndex(JsonValue schema, IReadOnlyList<ReferencedText> references)
     {
         _all = references;
         _main = AddDocument(schema, "", null, Draft.V7);
@@ -34,10 +34,10 @@ internal sealed class ResourceIndex
     }
 
     /// <summary>The subschemas with a dynamic anchor that the loader has not taken yet.</summary>
-    public List<JsonTree> DynamicAnchors { get; } = [];
+    public List<JsonValue> DynamicAnchors { get; } = [];
 
     /// <summary>The innermost resource that contains a value.</summary>
-    public Resource ResourceOf(JsonTree value) => _byRoot.TryGetValue(value, out Resource? resource) ? resource : ResourceOf(value.Parent!);
+    public Resource ResourceOf(JsonValue value) => _byRoot.TryGetValue(value, out Resource? resource) ? resource : ResourceOf(value.Parent!);
 
     /// <summary>The resource that the part of a reference before its fragment names; null if there is none.</summary>
     public Resource? FindResource(Resource from, string reference)
@@ -69,16 +69,16 @@ internal sealed class ResourceIndex
     }
 
     /// <summary>The value that a fragment names. Like Confluent's registry, it also tries the whole document if an embedded resource lacks it.</summary>
-    public static JsonTree? FindFragment(Resource resource, string fragment) =>
+    public static JsonValue? FindFragment(Resource resource, string fragment) =>
         Follow(resource.Root, fragment)
-        ?? (resource.Anchors.TryGetValue(fragment, out JsonTree? anchored) ? anchored : null)
+        ?? (resource.Anchors.TryGetValue(fragment, out JsonValue? anchored) ? anchored : null)
         ?? (fragment.StartsWith("/$defs/", StringComparison.Ordinal) ? Follow(resource.Root, "/definitions" + fragment["/$defs".Length..]) : null)
         ?? (resource.Document == resource ? null : FindFragment(resource.Document, fragment));
 
-    private static JsonTree? Follow(JsonTree root, string pointer)
+    private static JsonValue? Follow(JsonValue root, string pointer)
     {
         string[] steps = pointer.Split('/');
-        JsonTree? value = steps[0].Length == 0 ? root : null;
+        JsonValue? value = steps[0].Length == 0 ? root : null;
         for (int i = 1; i < steps.Length && value is not null; i++)
         {
             value = !value.IsArray ? value[steps[i].Replace("~1", "/").Replace("~0", "~")]
@@ -93,14 +93,14 @@ internal sealed class ResourceIndex
     {
         if (!_opened.TryGetValue(reference.Name, out Resource? document))
         {
-            JsonTree json = JsonTree.From(SchemaJson.Parse(reference.Text, $"The reference {SchemaJson.Quote(reference.Name)}"));
+            JsonValue json = JsonValue.From(SchemaJson.Parse(reference.Text, $"The reference {SchemaJson.Quote(reference.Name)}"));
             _opened[reference.Name] = document = AddDocument(json, Resolve(_main.Uri, reference.Name), reference.Name, _main.Draft);
         }
 
         return document;
     }
 
-    private Resource AddDocument(JsonTree json, string location, string? name, Draft defaultDraft)
+    private Resource AddDocument(JsonValue json, string location, string? name, Draft defaultDraft)
     {
         Draft draft = Drafts.Of(json.StringAt("$schema"), defaultDraft);
         var document = new Resource(Resolve(location, json.StringAt(draft.IdKeyword()) ?? ""), json, draft, null, name);
@@ -115,7 +115,7 @@ internal sealed class ResourceIndex
         _byRoot[resource.Root] = resource;
     }
 
-    private void Scan(JsonTree json, Resource resource)
+    private void Scan(JsonValue json, Resource resource)
     {
         // Up to draft 7, a $ref hides its siblings.
         if (json.StringAt(resource.Draft.IdKeyword()) is { } id && (resource.Draft >= Draft.V2019 || json["$ref"] is null))
@@ -139,11 +139,11 @@ internal sealed class ResourceIndex
             }
         }
 
-        foreach (JsonTree child in json.Children)
+        foreach (JsonValue child in json.Children)
         {
             if (child.Name is "properties" or "patternProperties" or "definitions" or "$defs" or "dependencies" or "dependentSchemas")
             {
-                foreach (JsonTree named in child.Children)
+                foreach (JsonValue named in child.Children)
                 {
                     Scan(named, resource);
                 }

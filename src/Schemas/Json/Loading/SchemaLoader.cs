@@ -6,20 +6,20 @@ namespace Compat.Schemas.Json.Loading;
 /// <summary>Checks a schema and links its references. It works through a list, so a long chain of references needs no stack.</summary>
 internal sealed class SchemaLoader
 {
-    private readonly Dictionary<JsonTree, Subschema> _known = [];
+    private readonly Dictionary<JsonValue, Subschema> _known = [];
     private readonly Dictionary<string, SchemaPattern> _patterns = [];
     private readonly List<Subschema> _found = [];
     private readonly ResourceIndex _index;
     private readonly bool _isStrict;
 
-    private SchemaLoader(JsonTree json, SchemaSource source)
+    private SchemaLoader(JsonValue json, SchemaSource source)
     {
         _index = new ResourceIndex(json, source.References);
         _isStrict = source.IsStrict;
     }
 
     /// <summary>Loads a schema. If the source is not strict, invalid keywords are ignored and references may lack a target.</summary>
-    public static Subschema Load(JsonTree json, SchemaSource source)
+    public static Subschema Load(JsonValue json, SchemaSource source)
     {
         if (!Vocabulary.IsSchema(json))
         {
@@ -42,7 +42,7 @@ internal sealed class SchemaLoader
         return root;
     }
 
-    private Subschema At(JsonTree json)
+    private Subschema At(JsonValue json)
     {
         if (!_known.TryGetValue(json, out Subschema? schema))
         {
@@ -54,7 +54,7 @@ internal sealed class SchemaLoader
 
     private void TakeDynamicAnchors()
     {
-        foreach (JsonTree anchored in _index.DynamicAnchors)
+        foreach (JsonValue anchored in _index.DynamicAnchors)
         {
             Subschema schema = At(anchored);
             schema.Resource.DynamicAnchors.TryAdd(anchored.StringAt("$dynamicAnchor") ?? "", schema);
@@ -65,7 +65,7 @@ internal sealed class SchemaLoader
 
     private void Read(Subschema schema)
     {
-        JsonTree json = schema.Json;
+        JsonValue json = schema.Json;
         if (!json.IsObject)
         {
             // Up to draft 7, Confluent's registry overlooks an id that was put among the properties.
@@ -78,7 +78,7 @@ internal sealed class SchemaLoader
         }
 
         bool isOnlyReference = schema.Draft < Draft.V2019 && json["$ref"] is not null;
-        foreach (JsonTree value in json.Children)
+        foreach (JsonValue value in json.Children)
         {
             Syntax syntax = Vocabulary.SyntaxOf(value.Name, schema.Draft);
             if (syntax == Syntax.Unknown || (isOnlyReference && value.Name is not ("$ref" or "title" or "description")))
@@ -97,9 +97,9 @@ internal sealed class SchemaLoader
         }
     }
 
-    private static bool IsMisplacedId(JsonTree json, Draft draft) => draft < Draft.V2019 && json.Name == draft.IdKeyword() && json.Parent!.Name == "properties";
+    private static bool IsMisplacedId(JsonValue json, Draft draft) => draft < Draft.V2019 && json.Name == draft.IdKeyword() && json.Parent!.Name == "properties";
 
-    private Keyword ReadKeyword(Syntax syntax, JsonTree value, Subschema owner)
+    private Keyword ReadKeyword(Syntax syntax, JsonValue value, Subschema owner)
     {
         var keyword = new Keyword(value) { Schemas = Array.ConvertAll(Vocabulary.SchemasIn(syntax, value), At) };
         switch (syntax)
@@ -132,7 +132,7 @@ internal sealed class SchemaLoader
         return keyword;
     }
 
-    private SchemaPattern PatternOf(string text, JsonTree place)
+    private SchemaPattern PatternOf(string text, JsonValue place)
     {
         if (!_patterns.TryGetValue(text, out SchemaPattern? pattern))
         {
@@ -146,7 +146,7 @@ internal sealed class SchemaLoader
         return pattern;
     }
 
-    private JsonTree? TargetOf(JsonTree reference, Resource from)
+    private JsonValue? TargetOf(JsonValue reference, Resource from)
     {
         string address = UriReference.Address(reference.Text);
         if (_index.FindResource(from, reference.Text) is not { } resource)
@@ -160,7 +160,7 @@ internal sealed class SchemaLoader
             return null;
         }
 
-        JsonTree? target = ResourceIndex.FindFragment(resource, UriReference.Fragment(reference.Text));
+        JsonValue? target = ResourceIndex.FindFragment(resource, UriReference.Fragment(reference.Text));
         if (target is null)
         {
             Refuse(reference, $"refers to {reference}, but {(address.Length == 0 ? "the" : "that")} schema has no such path or anchor. Add the definition, or correct the reference.");
@@ -169,7 +169,7 @@ internal sealed class SchemaLoader
         return target;
     }
 
-    private void Refuse(JsonTree value, string problem)
+    private void Refuse(JsonValue value, string problem)
     {
         if (_isStrict)
         {

@@ -3,9 +3,9 @@ using Compat.Schemas.Json.Values;
 namespace Compat.Schemas.Json.Loading;
 
 /// <summary>A schema at one place of a document, with its references resolved. It does not change after loading.</summary>
-internal sealed class Subschema(JsonTree json, Resource resource)
+internal sealed class Subschema(JsonValue json, Resource resource)
 {
-    public JsonTree Json => json;
+    public JsonValue Json => json;
 
     public Resource Resource => resource;
 
@@ -18,13 +18,13 @@ internal sealed class Subschema(JsonTree json, Resource resource)
 }
 
 /// <summary>A keyword whose value has the right syntax.</summary>
-internal sealed class Keyword(JsonTree value)
+internal sealed class Keyword(JsonValue value)
 {
-    private HashSet<JsonTree>? _set;
+    private HashSet<JsonValue>? _set;
 
     public string Name => value.Name;
 
-    public JsonTree Value => value;
+    public JsonValue Value => value;
 
     /// <summary>The subschemas in the value, or the target of a reference. A reference to a document that the registry does not have has none.</summary>
     public Subschema[] Schemas { get; set; } = [];
@@ -38,17 +38,17 @@ internal sealed class Keyword(JsonTree value)
     public SchemaPattern[] Patterns { get; set; } = [];
 
     /// <summary>The items of the value.</summary>
-    public HashSet<JsonTree> Set => _set ??= SameJson.SetOf(value.Children);
+    public HashSet<JsonValue> Set => _set ??= SameJson.SetOf(value.Children);
 
     public Subschema? this[string name] => Named is not null && Named.TryGetValue(name, out Subschema? schema) ? schema : null;
 }
 
 /// <summary>A document, or a subschema with its own <c>$id</c>: what a reference's fragment is relative to.</summary>
-internal sealed class Resource(string uri, JsonTree root, Draft draft, Resource? document, string? documentName)
+internal sealed class Resource(string uri, JsonValue root, Draft draft, Resource? document, string? documentName)
 {
     public string Uri => uri;
 
-    public JsonTree Root => root;
+    public JsonValue Root => root;
 
     public Draft Draft => draft;
 
@@ -57,7 +57,7 @@ internal sealed class Resource(string uri, JsonTree root, Draft draft, Resource?
     /// <summary>The name of the registry's reference that has this resource; null in the schema itself.</summary>
     public string? DocumentName => documentName;
 
-    public Dictionary<string, JsonTree> Anchors { get; } = [];
+    public Dictionary<string, JsonValue> Anchors { get; } = [];
 
     /// <summary>The targets of dynamic references. <c>$recursiveAnchor</c> has the empty name.</summary>
     public Dictionary<string, Subschema> DynamicAnchors { get; } = [];

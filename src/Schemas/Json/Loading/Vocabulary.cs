@@ -89,10 +89,10 @@ internal static class Vocabulary
         _ => null,
     };
 
-    public static bool IsSchema(JsonTree value) => value.IsObject || value.IsBoolean;
+    public static bool IsSchema(JsonValue value) => value.IsObject || value.IsBoolean;
 
     /// <summary>What a keyword's value must be; null if it is that. Subschemas are checked on their own.</summary>
-    public static string? Expectation(Syntax syntax, JsonTree value, Draft draft) => syntax switch
+    public static string? Expectation(Syntax syntax, JsonValue value, Draft draft) => syntax switch
     {
         Syntax.Text or Syntax.Pattern or Syntax.Reference when !value.IsString => "a string",
         Syntax.Id when !value.IsString || value.Text.AsSpan().IndexOfAny(" \t\r\n\"<>\\^`{|}") >= 0 => "a URI, in which spaces and other special characters are percent-encoded",
@@ -116,7 +116,7 @@ internal static class Vocabulary
     };
 
     /// <summary>The subschemas in a keyword's value.</summary>
-    public static JsonTree[] SchemasIn(Syntax syntax, JsonTree value) => syntax switch
+    public static JsonValue[] SchemasIn(Syntax syntax, JsonValue value) => syntax switch
     {
         Syntax.Schema => [value],
         Syntax.SchemaOrSchemas => value.IsArray ? value.Children : [value],
@@ -125,7 +125,7 @@ internal static class Vocabulary
         _ => [],
     };
 
-    private static bool IsNames(JsonTree value) => value.IsArray && Array.TrueForAll(value.Children, name => name.IsString);
+    private static bool IsNames(JsonValue value) => value.IsArray && Array.TrueForAll(value.Children, name => name.IsString);
 
-    private static bool IsType(JsonTree value) => value is { IsString: true, Text: "string" or "number" or "integer" or "boolean" or "null" or "array" or "object" };
+    private static bool IsType(JsonValue value) => value is { IsString: true, Text: "string" or "number" or "integer" or "boolean" or "null" or "array" or "object" };
 }

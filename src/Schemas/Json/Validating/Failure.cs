@@ -7,7 +7,7 @@ namespace Compat.Schemas.Json.Validating;
 /// <param name="rule">The keyword or schema that refuses it.</param>
 /// <param name="problem">The predicate of a sentence about the value.</param>
 /// <param name="detail">A value that ends the sentence.</param>
-internal sealed class Failure(JsonTree value, JsonTree rule, string problem, JsonTree? detail = null)
+internal sealed class Failure(JsonValue value, JsonValue rule, string problem, JsonValue? detail = null)
 {
     /// <summary>The failure of the branch that came closest.</summary>
     public Failure? Cause { get; init; }

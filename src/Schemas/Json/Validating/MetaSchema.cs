@@ -8,20 +8,20 @@ namespace Compat.Schemas.Json.Validating;
 internal static class MetaSchema
 {
     /// <exception cref="SchemaException">The reference names another document, which only an imported schema can do.</exception>
-    public static Failure? Check(JsonTree reference, JsonTree value, WorkBudget budget) =>
+    public static Failure? Check(JsonValue reference, JsonValue value, WorkBudget budget) =>
         !Drafts.TryFind(UriReference.Address(reference.Text), out Draft draft)
             ? throw new SchemaException($"The value at {value.Path} cannot be checked, because the registry does not have {reference}. Add it to the schema's references.")
             : UriReference.Fragment(reference.Text).Length > 0 ? null
             : Check(reference, value, draft, budget);
 
-    private static Failure? Check(JsonTree reference, JsonTree schema, Draft draft, WorkBudget budget)
+    private static Failure? Check(JsonValue reference, JsonValue schema, Draft draft, WorkBudget budget)
     {
         if (!Vocabulary.IsSchema(schema))
         {
             return new Failure(schema, reference, "must be a schema");
         }
 
-        foreach (JsonTree value in schema.Children)
+        foreach (JsonValue value in schema.Children)
         {
             budget.Spend(1 + value.Children.Length);
             Syntax syntax = value.Name == "definitions" ? Syntax.SchemasByName : Vocabulary.SyntaxOf(value.Name, draft);
@@ -30,7 +30,7 @@ internal static class MetaSchema
                 return new Failure(value, reference, "must be " + expected);
             }
 
-            foreach (JsonTree subschema in Vocabulary.SchemasIn(syntax, value))
+            foreach (JsonValue subschema in Vocabulary.SchemasIn(syntax, value))
             {
                 if (Check(reference, subschema, draft, budget) is { } failure)
                 {

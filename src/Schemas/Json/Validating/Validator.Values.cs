@@ -7,9 +7,9 @@ namespace Compat.Schemas.Json.Validating;
 /// <summary>The keywords for each type of value.</summary>
 internal sealed partial class Validator
 {
-    private static Failure? Unless(bool fits, JsonTree value, Keyword keyword, string problem) => fits ? null : new Failure(value, keyword.Value, problem, keyword.Value);
+    private static Failure? Unless(bool fits, JsonValue value, Keyword keyword, string problem) => fits ? null : new Failure(value, keyword.Value, problem, keyword.Value);
 
-    private static bool HasType(JsonTree value, string type, Draft draft) => value.Kind switch
+    private static bool HasType(JsonValue value, string type, Draft draft) => value.Kind switch
     {
         JsonValueKind.Object => type == "object",
         JsonValueKind.Array => type == "array",
@@ -21,7 +21,7 @@ internal sealed partial class Validator
         _ => type == "boolean",
     };
 
-    private Failure? CheckAnyValue(Subschema schema, Keyword keyword, JsonTree value)
+    private Failure? CheckAnyValue(Subschema schema, Keyword keyword, JsonValue value)
     {
         if (keyword.Name != "type")
         {
@@ -32,7 +32,7 @@ internal sealed partial class Validator
 
         bool fits = keyword.Value.IsString && HasType(value, keyword.Value.Text, schema.Draft);
         _budget.Spend(keyword.Value.Children.Length);
-        foreach (JsonTree type in keyword.Value.Children)
+        foreach (JsonValue type in keyword.Value.Children)
         {
             fits |= HasType(value, type.Text, schema.Draft);
         }
@@ -40,7 +40,7 @@ internal sealed partial class Validator
         return Unless(fits, value, keyword, "must have the type");
     }
 
-    private Failure? CheckNumber(Subschema schema, Keyword keyword, JsonTree value)
+    private Failure? CheckNumber(Subschema schema, Keyword keyword, JsonValue value)
     {
         if (keyword.Value.Number is not { } limit)
         {
@@ -66,7 +66,7 @@ internal sealed partial class Validator
         }
     }
 
-    private Failure? CheckString(Subschema schema, Keyword keyword, JsonTree value)
+    private Failure? CheckString(Subschema schema, Keyword keyword, JsonValue value)
     {
         _budget.Spend(keyword.Name is "minLength" or "maxLength" or "format" ? value.Text.Length / 32 : 0);
         return keyword.Name switch
@@ -91,11 +91,11 @@ internal sealed partial class Validator
         return count;
     }
 
-    private static Failure? CheckCount(Keyword keyword, JsonTree value, int count) => keyword.Name.StartsWith("min", StringComparison.Ordinal)
+    private static Failure? CheckCount(Keyword keyword, JsonValue value, int count) => keyword.Name.StartsWith("min", StringComparison.Ordinal)
         ? Unless(keyword.Value.Number!.CompareTo(count) <= 0, value, keyword, "must have a size of at least")
         : Unless(keyword.Value.Number!.CompareTo(count) >= 0, value, keyword, "must have a size of at most");
 
-    private Failure? CheckObject(Subschema schema, Keyword keyword, JsonTree value, HashSet<JsonTree>? evaluated)
+    private Failure? CheckObject(Subschema schema, Keyword keyword, JsonValue value, HashSet<JsonValue>? evaluated)
     {
         switch (keyword.Name)
         {
@@ -104,7 +104,7 @@ internal sealed partial class Validator
             case "required":
                 return CheckRequired(keyword.Value, value);
             case "properties" or "patternProperties" or "additionalProperties" or "propertyNames" or "dependencies" or "dependentRequired" or "dependentSchemas":
-                foreach (JsonTree member in value.Children)
+                foreach (JsonValue member in value.Children)
                 {
                     _budget.Spend(1);
                     if (CheckMember(schema, keyword, member, evaluated) is { } failure)
@@ -119,9 +119,9 @@ internal sealed partial class Validator
         }
     }
 
-    private Failure? CheckRequired(JsonTree names, JsonTree value)
+    private Failure? CheckRequired(JsonValue names, JsonValue value)
     {
-        foreach (JsonTree name in names.Children)
+        foreach (JsonValue name in names.Children)
         {
             _budget.Spend(1);
             if (value[name.Text] is null)
@@ -133,7 +133,7 @@ internal sealed partial class Validator
         return null;
     }
 
-    private Failure? CheckMember(Subschema schema, Keyword keyword, JsonTree member, HashSet<JsonTree>? evaluated)
+    private Failure? CheckMember(Subschema schema, Keyword keyword, JsonValue member, HashSet<JsonValue>? evaluated)
     {
         switch (keyword.Name)
         {
@@ -169,13 +169,13 @@ internal sealed partial class Validator
         return isListed;
     }
 
-    private Failure? CheckChild(Subschema schema, JsonTree child, HashSet<JsonTree>? evaluated)
+    private Failure? CheckChild(Subschema schema, JsonValue child, HashSet<JsonValue>? evaluated)
     {
         evaluated?.Add(child);
         return Check(schema, child, null);
     }
 
-    private Failure? CheckArray(Subschema schema, Keyword keyword, JsonTree value, HashSet<JsonTree>? evaluated) => keyword.Name switch
+    private Failure? CheckArray(Subschema schema, Keyword keyword, JsonValue value, HashSet<JsonValue>? evaluated) => keyword.Name switch
     {
         "minItems" or "maxItems" => CheckCount(keyword, value, value.Children.Length),
         "uniqueItems" when keyword.Value.IsTrue => CheckUnique(keyword, value),
@@ -185,7 +185,7 @@ internal sealed partial class Validator
         _ => null,
     };
 
-    private Failure? CheckItems(Keyword keyword, JsonTree value, int start, HashSet<JsonTree>? evaluated)
+    private Failure? CheckItems(Keyword keyword, JsonValue value, int start, HashSet<JsonValue>? evaluated)
     {
         bool isTuple = keyword.Value.IsArray;
         int end = isTuple ? Math.Min(keyword.Schemas.Length, value.Children.Length) : value.Children.Length;
@@ -198,11 +198,11 @@ internal sealed partial class Validator
         return failure;
     }
 
-    private Failure? CheckUnique(Keyword keyword, JsonTree value)
+    private Failure? CheckUnique(Keyword keyword, JsonValue value)
     {
         _budget.Spend(value.Children.Length);
-        var seen = new HashSet<JsonTree>(new SameJson());
-        foreach (JsonTree item in value.Children)
+        var seen = new HashSet<JsonValue>(new SameJson());
+        foreach (JsonValue item in value.Children)
         {
             if (!seen.Add(item))
             {
@@ -213,10 +213,10 @@ internal sealed partial class Validator
         return null;
     }
 
-    private Failure? CheckContains(Subschema schema, Keyword keyword, JsonTree value, HashSet<JsonTree>? evaluated)
+    private Failure? CheckContains(Subschema schema, Keyword keyword, JsonValue value, HashSet<JsonValue>? evaluated)
     {
         int count = 0;
-        foreach (JsonTree item in value.Children)
+        foreach (JsonValue item in value.Children)
         {
             if (Check(keyword.Schema, item, null) is null)
             {

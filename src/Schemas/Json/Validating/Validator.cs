@@ -21,7 +21,7 @@ internal sealed partial class Validator
     private int _nesting;
 
     /// <exception cref="SchemaException">The value does not fit, or checking it exceeds a limit.</exception>
-    public static void Validate(Subschema schema, JsonTree value)
+    public static void Validate(Subschema schema, JsonValue value)
     {
         if (new Validator().Check(schema, value, null) is { } failure)
         {
@@ -29,7 +29,7 @@ internal sealed partial class Validator
         }
     }
 
-    private Failure? Check(Subschema schema, JsonTree value, HashSet<JsonTree>? evaluated)
+    private Failure? Check(Subschema schema, JsonValue value, HashSet<JsonValue>? evaluated)
     {
         _budget.Spend(2 + schema.Keywords.Count);
         if (schema.Json.IsFalse)
@@ -46,7 +46,7 @@ internal sealed partial class Validator
         Scope? outer = _scope;
         _scope = schema.Resource.DynamicAnchors.Count > 0 ? Enter(schema.Resource) : outer;
         Keyword? unevaluated = value.IsObject ? schema["unevaluatedProperties"] : value.IsArray ? schema["unevaluatedItems"] : null;
-        HashSet<JsonTree>? own = unevaluated is null ? evaluated : [];
+        HashSet<JsonValue>? own = unevaluated is null ? evaluated : [];
         Failure? failure = null;
         foreach (Keyword keyword in schema.Keywords.Values)
         {
@@ -56,7 +56,7 @@ internal sealed partial class Validator
             }
         }
 
-        foreach (JsonTree child in unevaluated is null ? [] : value.Children)
+        foreach (JsonValue child in unevaluated is null ? [] : value.Children)
         {
             failure ??= own!.Contains(child) ? null : Check(unevaluated!.Schema, child, null);
             evaluated?.Add(child);
@@ -67,7 +67,7 @@ internal sealed partial class Validator
         return failure;
     }
 
-    private Failure? CheckKeyword(Subschema schema, Keyword keyword, JsonTree value, HashSet<JsonTree>? evaluated) => keyword.Name switch
+    private Failure? CheckKeyword(Subschema schema, Keyword keyword, JsonValue value, HashSet<JsonValue>? evaluated) => keyword.Name switch
     {
         "$ref" or "$dynamicRef" or "$recursiveRef" => CheckReference(keyword, value, evaluated),
         "allOf" => CheckAll(keyword, value, evaluated),
@@ -86,15 +86,15 @@ internal sealed partial class Validator
     };
 
     /// <summary>Applies a schema whose failure need not fail the value. What it has covered counts only if it fits.</summary>
-    private Failure? Try(Subschema schema, JsonTree value, HashSet<JsonTree>? evaluated)
+    private Failure? Try(Subschema schema, JsonValue value, HashSet<JsonValue>? evaluated)
     {
-        HashSet<JsonTree>? own = evaluated is null ? null : [];
+        HashSet<JsonValue>? own = evaluated is null ? null : [];
         Failure? failure = Check(schema, value, own);
         AddAll(failure is null ? evaluated : null, own);
         return failure;
     }
 
-    private void AddAll(HashSet<JsonTree>? evaluated, HashSet<JsonTree>? more)
+    private void AddAll(HashSet<JsonValue>? evaluated, HashSet<JsonValue>? more)
     {
         if (evaluated is not null)
         {
@@ -103,7 +103,7 @@ internal sealed partial class Validator
         }
     }
 
-    private Failure? CheckAll(Keyword keyword, JsonTree value, HashSet<JsonTree>? evaluated)
+    private Failure? CheckAll(Keyword keyword, JsonValue value, HashSet<JsonValue>? evaluated)
     {
         Failure? failure = null;
         for (int i = 0; i < keyword.Schemas.Length && failure is null; i++)
@@ -114,7 +114,7 @@ internal sealed partial class Validator
         return failure;
     }
 
-    private Failure? CheckChoice(Keyword keyword, JsonTree value, HashSet<JsonTree>? evaluated)
+    private Failure? CheckChoice(Keyword keyword, JsonValue value, HashSet<JsonValue>? evaluated)
     {
         Subschema? fitting = null;
         Failure? closest = null;
@@ -142,7 +142,7 @@ internal sealed partial class Validator
     }
 
     /// <summary>Applies a reference's target. The result is remembered, because branches that share definitions would repeat the work exponentially.</summary>
-    private Failure? CheckReference(Keyword keyword, JsonTree value, HashSet<JsonTree>? evaluated)
+    private Failure? CheckReference(Keyword keyword, JsonValue value, HashSet<JsonValue>? evaluated)
     {
         if (keyword.Schemas.Length == 0)
         {
@@ -211,14 +211,14 @@ internal sealed partial class Validator
     }
 
     /// <summary>One application of a reference's target to a value.</summary>
-    private sealed class Visit(Subschema schema, JsonTree value, Scope? scope, HashSet<JsonTree>? evaluated)
+    private sealed class Visit(Subschema schema, JsonValue value, Scope? scope, HashSet<JsonValue>? evaluated)
     {
-        private readonly JsonTree _value = value;
+        private readonly JsonValue _value = value;
         private readonly Scope? _scope = scope;
 
         public Subschema Schema => schema;
 
-        public HashSet<JsonTree>? Evaluated => evaluated;
+        public HashSet<JsonValue>? Evaluated => evaluated;
 
         public bool IsFinished { get; set; }
 

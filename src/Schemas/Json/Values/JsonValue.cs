@@ -9,14 +9,14 @@ namespace Compat.Schemas.Json.Values;
 /// An immutable JSON value. Unlike <see cref="JsonElement"/>, it finds members and items in constant time, knows its path, and has an identity. Of two members
 /// with one name, the last one counts.
 /// </summary>
-internal sealed class JsonTree
+internal sealed class JsonValue
 {
-    private readonly JsonTree[]? _items;
-    private readonly Dictionary<string, JsonTree>? _members;
+    private readonly JsonValue[]? _items;
+    private readonly Dictionary<string, JsonValue>? _members;
     private readonly int _index;
     private int _hash;
 
-    private JsonTree(JsonElement element, JsonTree? parent, string? name, int index)
+    private JsonValue(JsonElement element, JsonValue? parent, string? name, int index)
     {
         Kind = element.ValueKind;
         Parent = parent;
@@ -36,17 +36,17 @@ internal sealed class JsonTree
                 foreach (JsonProperty member in element.EnumerateObject())
                 {
                     string key = member.Name;
-                    _members[key] = new JsonTree(member.Value, this, key, 0);
+                    _members[key] = new JsonValue(member.Value, this, key, 0);
                 }
 
-                _items = new JsonTree[_members.Count];
+                _items = new JsonValue[_members.Count];
                 _members.Values.CopyTo(_items, 0);
                 break;
             case JsonValueKind.Array:
-                _items = new JsonTree[element.GetArrayLength()];
+                _items = new JsonValue[element.GetArrayLength()];
                 foreach (JsonElement item in element.EnumerateArray())
                 {
-                    _items[count] = new JsonTree(item, this, null, count);
+                    _items[count] = new JsonValue(item, this, null, count);
                     count++;
                 }
 
@@ -65,7 +65,7 @@ internal sealed class JsonTree
     }
 
     // A member's name as a value of its own, at the member's path.
-    private JsonTree(JsonTree member)
+    private JsonValue(JsonValue member)
     {
         Kind = JsonValueKind.String;
         Parent = member.Parent;
@@ -75,7 +75,7 @@ internal sealed class JsonTree
 
     public JsonValueKind Kind { get; }
 
-    public JsonTree? Parent { get; }
+    public JsonValue? Parent { get; }
 
     /// <summary>The name under which the parent has this value. Only members of objects have one.</summary>
     public string Name { get; }
@@ -88,7 +88,7 @@ internal sealed class JsonTree
     public JsonNumber? Number { get; }
 
     /// <summary>The items of an array, or the members of an object in their order.</summary>
-    public JsonTree[] Children => _items ?? [];
+    public JsonValue[] Children => _items ?? [];
 
     public bool IsObject => Kind == JsonValueKind.Object;
 
@@ -109,14 +109,14 @@ internal sealed class JsonTree
     /// <summary>A hash code that agrees with <see cref="IsSameAs"/>.</summary>
     public int Hash => _hash != 0 ? _hash : _hash = ComputeHash() | 1;
 
-    public JsonTree? this[string name] => _members is not null && _members.TryGetValue(name, out JsonTree? member) ? member : null;
+    public JsonValue? this[string name] => _members is not null && _members.TryGetValue(name, out JsonValue? member) ? member : null;
 
     /// <exception cref="SchemaException">The value exceeds a limit, or has a string that is not Unicode.</exception>
-    public static JsonTree From(JsonElement element)
+    public static JsonValue From(JsonElement element)
     {
         try
         {
-            return new JsonTree(element, null, null, 0);
+            return new JsonValue(element, null, null, 0);
         }
         catch (InvalidOperationException)
         {
@@ -124,13 +124,13 @@ internal sealed class JsonTree
         }
     }
 
-    public JsonTree NameAsValue() => new(this);
+    public JsonValue NameAsValue() => new(this);
 
     /// <summary>The member's text, if it is a string.</summary>
     public string? StringAt(string name) => this[name] is { IsString: true } member ? member.Text : null;
 
     /// <summary>Equality as JSON Schema defines it: numbers by value, and members in any order.</summary>
-    public bool IsSameAs(JsonTree other)
+    public bool IsSameAs(JsonValue other)
     {
         if (Kind != other.Kind || Hash != other.Hash || Children.Length != other.Children.Length)
         {
@@ -167,7 +167,7 @@ internal sealed class JsonTree
         json.Append(IsArray ? '[' : '{');
         for (int i = 0; i < _items.Length && json.Length <= enough; i++)
         {
-            JsonTree child = sorted is null ? _items[i] : _members![sorted[i]];
+            JsonValue child = sorted is null ? _items[i] : _members![sorted[i]];
             json.Append(i == 0 ? "" : ",");
             child.Write(IsArray ? json : json.AppendJsonString(child.Name.AsSpan(0, Math.Min(child.Name.Length, enough))).Append(':'), style, enough);
         }
@@ -178,7 +178,7 @@ internal sealed class JsonTree
     private int ComputeHash()
     {
         int hash = Number?.Hash ?? Text.GetHashCode();
-        foreach (JsonTree child in Children)
+        foreach (JsonValue child in Children)
         {
             hash = IsArray ? HashCode.Combine(hash, child.Hash) : hash + HashCode.Combine(child.Name.GetHashCode(), child.Hash);
         }
@@ -201,12 +201,12 @@ internal enum JsonStyle
 }
 
 /// <summary>Compares values by their content.</summary>
-internal sealed class SameJson : IEqualityComparer<JsonTree>
+internal sealed class SameJson : IEqualityComparer<JsonValue>
 {
-    public static HashSet<JsonTree> SetOf(JsonTree[] values)
+    public static HashSet<JsonValue> SetOf(JsonValue[] values)
     {
-        var set = new HashSet<JsonTree>(values.Length, new SameJson());
-        foreach (JsonTree value in values)
+        var set = new HashSet<JsonValue>(values.Length, new SameJson());
+        foreach (JsonValue value in values)
         {
             set.Add(value);
         }
@@ -214,7 +214,7 @@ internal sealed class SameJson : IEqualityComparer<JsonTree>
         return set;
     }
 
-    public bool Equals(JsonTree? x, JsonTree? y) => x!.IsSameAs(y!);
+    public bool Equals(JsonValue? x, JsonValue? y) => x!.IsSameAs(y!);
 
-    public int GetHashCode(JsonTree obj) => obj.Hash;
+    public int GetHashCode(JsonValue obj) => obj.Hash;
 }

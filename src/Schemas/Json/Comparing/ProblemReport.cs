@@ -4,7 +4,7 @@ using Compat.Schemas.Json.Loading;
 namespace Compat.Schemas.Json.Comparing;
 
 /// <summary>Lists the incompatibilities of two schemas. It visits each incompatible pair once, so a shared definition is reported at its shortest path.</summary>
-internal sealed class Report : Rules
+internal sealed class ProblemReport : Rules
 {
     private const int MaxPathLength = 1000;
 
@@ -15,7 +15,7 @@ internal sealed class Report : Rules
     private readonly Comparison _comparison;
     private Place? _place;
 
-    private Report(ShapeBuilder shapes, WorkBudget budget, Verdicts verdicts, Comparison comparison)
+    private ProblemReport(ShapeBuilder shapes, WorkBudget budget, Verdicts verdicts, Comparison comparison)
         : base(shapes, budget, comparison.IsLenient)
     {
         _verdicts = verdicts;
@@ -28,7 +28,7 @@ internal sealed class Report : Rules
     {
         var shapes = new ShapeBuilder();
         var budget = new WorkBudget("The comparison");
-        var report = new Report(shapes, budget, new Verdicts(shapes, budget, comparison.IsLenient), comparison);
+        var report = new ProblemReport(shapes, budget, new Verdicts(shapes, budget, comparison.IsLenient), comparison);
         try
         {
             report.Walk(shapes.Of(writer), shapes.Of(reader));
