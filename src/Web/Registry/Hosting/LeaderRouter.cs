@@ -46,6 +46,9 @@ internal sealed partial class LeaderRouter
         _api = new RegistryApi(_store, options, host.ClusterId);
     }
 
+    /// <summary>Whether this broker has the only replica. No request is then forwarded or repeated, so none needs a copy in memory.</summary>
+    public bool HasOnlyReplica => _host.FindPartition() is { Registration.Replicas.Length: 1, IsSureToLead: true };
+
     private int NodeId => _host.Options.Config.Node.NodeId;
 
     /// <summary>Whether no other broker can have created the topic.</summary>
@@ -97,7 +100,7 @@ internal sealed partial class LeaderRouter
         context.RequestAborted = cancellation;
         try
         {
-            await _api.HandleAsync(context, _host.HasAuthorizer ? new AclAccess(_host, new Principal("User", request.User), new IPAddress(request.ClientAddress.Span)) : null);
+            await RunAsync(context, new Principal("User", request.User), new IPAddress(request.ClientAddress.Span));
         }
         catch (Exception e) when (!cancellation.IsCancellationRequested)
         {
@@ -111,6 +114,10 @@ internal sealed partial class LeaderRouter
             ? new RegistryResponse { Problem = "The leader of the topic _schemas changed.", MayHaveRun = true }
             : RegistryMessages.ToMessage(context.Response, output);
     }
+
+    /// <summary>Runs the API on this broker, with a user's rights.</summary>
+    public Task RunAsync(HttpContext context, Principal principal, IPAddress client) =>
+        _api.HandleAsync(context, _host.HasAuthorizer ? new AclAccess(_host, principal, client) : null);
 
     /// <summary>The error that a client gets for an exception. An unexpected one is logged.</summary>
     public RegistryException ToError(Exception failure)

@@ -70,9 +70,17 @@ internal sealed class RegistryFront(RegistryHost host, LeaderRouter router) : IH
                 }
 
                 body = buffer.GetBuffer().AsMemory(0, (int)buffer.Length);
+                buffer.Position = 0;
+                request.Body = buffer;
             }
 
             connection.IsBusy = true;
+            if (host.Options.Faults is not { All.Count: > 0 } && router.HasOnlyReplica)
+            {
+                await router.RunAsync(context, principal, connection.RemoteEndPoint.Address);
+                return;
+            }
+
             RegistryRequest message = RegistryMessages.ToMessage(context, body, principal, connection.RemoteEndPoint.Address);
             await (RegistryFaults.Find(host.Options.Faults, host.Options.Config.Node.NodeId, message) is { } fault
                 ? RegistryFaults.AnswerAsync(fault, context, connection, () => router.AnswerAsync(message, connection.Aborted), host.Options.Time)

@@ -9,7 +9,7 @@ using static Compat.Wire.Messages.DescribeClusterResponse;
 
 namespace Compat.Web.Registry.Hosting;
 
-/// <summary>Converts between HTTP and messages in memory, which can be repeated and forwarded. Local requests take the same form.</summary>
+/// <summary>Converts between HTTP and messages in memory, which can be repeated and forwarded.</summary>
 internal static class RegistryMessages
 {
     /// <summary>The message for an authenticated request. Credentials are not forwarded.</summary>
