@@ -1,3 +1,4 @@
+using Compat.Schemas.Values;
 using Compat.Tools.Framework;
 
 namespace Compat.Tools.Tests;
@@ -114,7 +115,7 @@ public sealed class FrameworkTests
     [InlineData(9_999_999, "9999999.0")]
     [InlineData(2e7, "2.0E7")]
     [InlineData(1.25e300, "1.25E300")]
-    public void Doubles_look_as_in_Java(double number, string expected) => Assert.Equal(expected, JavaText.Of(number));
+    public void Doubles_look_as_in_Java(double number, string expected) => Assert.Equal(expected, JavaNumber.Print(number));
 
     [Fact]
     public void Fixed_numbers_round_a_half_up() => Assert.Equal(("0.13", "Infinity"), (JavaText.Fixed(0.125, 2), JavaText.Fixed(double.PositiveInfinity, 2)));

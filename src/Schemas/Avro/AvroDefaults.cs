@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Compat.Schemas.Formats;
+using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Avro;
 
@@ -10,7 +11,7 @@ namespace Compat.Schemas.Avro;
 internal sealed class AvroDefaults
 {
     // Without this table, records inside unions would take time exponential in the default's depth.
-    private readonly Dictionary<JsonTree, Dictionary<AvroType, string?>> _recordMismatches = [];
+    private readonly Dictionary<JsonValue, Dictionary<AvroType, string?>> _recordMismatches = [];
     private int _steps;
 
     /// <exception cref="SchemaException">The default of one of the record's fields does not fit.</exception>
@@ -27,9 +28,9 @@ internal sealed class AvroDefaults
     }
 
     /// <summary>The position of the first branch that a default fits, or -1.</summary>
-    public int BranchOf(AvroType union, JsonTree value) => BranchOf(union, value, 0);
+    public int BranchOf(AvroType union, JsonValue value) => BranchOf(union, value, 0);
 
-    private int BranchOf(AvroType union, JsonTree value, int depth)
+    private int BranchOf(AvroType union, JsonValue value, int depth)
     {
         for (int i = 0; i < union.Branches.Length; i++)
         {
@@ -43,7 +44,7 @@ internal sealed class AvroDefaults
         return -1;
     }
 
-    private string? Mismatch(AvroType type, JsonTree value, int depth)
+    private string? Mismatch(AvroType type, JsonValue value, int depth)
     {
         Step(depth);
         bool fits = type.Kind switch
@@ -69,7 +70,7 @@ internal sealed class AvroDefaults
         return type.Kind == AvroKind.Record ? RecordMismatch(type, value, depth) : null;
     }
 
-    private string? RecordMismatch(AvroType record, JsonTree value, int depth)
+    private string? RecordMismatch(AvroType record, JsonValue value, int depth)
     {
         if (!_recordMismatches.TryGetValue(value, out Dictionary<AvroType, string?>? known))
         {

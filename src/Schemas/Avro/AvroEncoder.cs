@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Compat.Schemas.Formats;
+using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Avro;
 
@@ -22,7 +23,7 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload)
     // Counts bytes and values. Defaults that contain defaults can turn a short input into billions of them.
     private long _size;
 
-    public void Encode(AvroType root, JsonTree value)
+    public void Encode(AvroType root, JsonValue value)
     {
         if (root.Kind == AvroKind.Bytes && Accepts(root, value))
         {
@@ -36,7 +37,7 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload)
     }
 
     /// <summary>Whether a value fits a type, without a look at the values inside it.</summary>
-    private static bool Accepts(AvroType type, JsonTree value) => type.Kind switch
+    private static bool Accepts(AvroType type, JsonValue value) => type.Kind switch
     {
         AvroKind.Int => TryGetWhole(value, out long number) && number == (int)number,
         AvroKind.Long => TryGetWhole(value, out _),
@@ -51,7 +52,7 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload)
     private static bool IsLatin1(string text) => !text.AsSpan().ContainsAnyExceptInRange('\0', '\u00FF');
 
     // Many programs write 1 as 1.0 or 1e3. A double holds every whole number up to 2^53 exactly.
-    private static bool TryGetWhole(JsonTree value, out long number)
+    private static bool TryGetWhole(JsonValue value, out long number)
     {
         if (value.TryGetLong(out number) || value.Kind != JsonValueKind.Number)
         {
@@ -78,12 +79,12 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload)
         _ => "an object",
     };
 
-    private static JsonTree? UnknownMember(AvroType record, JsonTree value) => Array.Find(value.Children, member => record.PositionOf(member.Key) < 0);
+    private static JsonValue? UnknownMember(AvroType record, JsonValue value) => Array.Find(value.Children, member => record.PositionOf(member.Name) < 0);
 
-    private static bool HasFieldsOf(AvroType record, JsonTree value) =>
+    private static bool HasFieldsOf(AvroType record, JsonValue value) =>
         UnknownMember(record, value) is null && Array.TrueForAll(record.Fields, field => field.Default is not null || value[field.Name] is not null);
 
-    private void Write(AvroType type, JsonTree value)
+    private void Write(AvroType type, JsonValue value)
     {
         Count(1);
         if (_path.Depth > SchemaLimits.MaxDepth)
@@ -137,9 +138,9 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload)
     }
 
     /// <summary>Chooses the branch, or gives -1. If the value names its branch, it is replaced by its content.</summary>
-    private int BranchOf(AvroType union, ref JsonTree value)
+    private int BranchOf(AvroType union, ref JsonValue value)
     {
-        if (value is { Kind: JsonValueKind.Object, Children: [var content] } && union.PositionOf(content.Key) is >= 0 and var named)
+        if (value is { Kind: JsonValueKind.Object, Children: [var content] } && union.PositionOf(content.Name) is >= 0 and var named)
         {
             value = content;
             return named;
@@ -167,16 +168,16 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload)
         return chosen < 0 && similarCount == 1 ? similar : chosen;
     }
 
-    private void WriteRecord(AvroType record, JsonTree value)
+    private void WriteRecord(AvroType record, JsonValue value)
     {
         // Java ignores an unknown member. Beside a missing field it is likely a misspelling, which a default would hide.
-        JsonTree? unknown = _isDefault ? null : UnknownMember(record, value);
+        JsonValue? unknown = _isDefault ? null : UnknownMember(record, value);
         foreach (AvroField field in record.Fields)
         {
-            JsonTree? member = value[field.Name];
+            JsonValue? member = value[field.Name];
             if (member is null && unknown is not null)
             {
-                throw Mismatch($"the {record} has no field {SchemaJson.Quote(unknown.Key)}, and its field {SchemaJson.Quote(field.Name)} is missing");
+                throw Mismatch($"the {record} has no field {SchemaJson.Quote(unknown.Name)}, and its field {SchemaJson.Quote(field.Name)} is missing");
             }
 
             _path.EnterField(field.Name);
@@ -195,14 +196,14 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload)
 
     private void WriteDefault(AvroField field)
     {
-        JsonTree value = field.Default ?? throw Mismatch("the field is missing and has no default");
+        JsonValue value = field.Default ?? throw Mismatch("the field is missing and has no default");
         bool wasDefault = _isDefault;
         _isDefault = true;
         Write(field.Type, value);
         _isDefault = wasDefault;
     }
 
-    private void WriteBlock(AvroType type, JsonTree[] children)
+    private void WriteBlock(AvroType type, JsonValue[] children)
     {
         if (children.Length > 0)
         {
@@ -213,8 +214,8 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload)
         {
             if (type.Kind == AvroKind.Map)
             {
-                WriteSized(Encoding.UTF8.GetBytes(children[i].Key));
-                _path.EnterKey(children[i].Key);
+                WriteSized(Encoding.UTF8.GetBytes(children[i].Name));
+                _path.EnterKey(children[i].Name);
             }
             else
             {
@@ -228,7 +229,7 @@ internal sealed class AvroEncoder(IBufferWriter<byte> payload)
         WriteLong(0);
     }
 
-    private void WriteFraction(AvroType type, JsonTree value)
+    private void WriteFraction(AvroType type, JsonValue value)
     {
         string text = value.Text.Replace("INF", "Infinity", StringComparison.Ordinal);
         double number = type.Kind == AvroKind.Float ? float.Parse(text, CultureInfo.InvariantCulture) : double.Parse(text, CultureInfo.InvariantCulture);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Compat.Schemas.Formats;
+using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Avro;
 
@@ -19,7 +20,7 @@ internal sealed class AvroParser(bool isStrict)
     public AvroType Parse(string text)
     {
         // A text that was read from a file may begin with a byte order mark.
-        var json = JsonTree.Of(SchemaJson.Parse(text.TrimStart('\uFEFF'), allowComments: true, allowTrailingText: !isStrict));
+        var json = JsonValue.From(SchemaJson.Parse(text.TrimStart('\uFEFF'), allowComments: true, allowTrailingText: !isStrict));
         AvroType root;
         try
         {
@@ -40,20 +41,20 @@ internal sealed class AvroParser(bool isStrict)
         return _names.FirstDefinitionOf(root);
     }
 
-    private static SchemaException Needs(string owner, string member, string content, JsonTree json) =>
+    private static SchemaException Needs(string owner, string member, string content, JsonValue json) =>
         new($"{owner} needs \"{member}\" with {content}{(json[member] is { } found ? $", not {found}" : "")}.");
 
-    private static JsonTree[] ArrayOf(string owner, string member, string content, JsonTree json) =>
+    private static JsonValue[] ArrayOf(string owner, string member, string content, JsonValue json) =>
         json[member] is { Kind: JsonValueKind.Array } array ? array.Children : throw Needs(owner, member, content, json);
 
-    private static JsonTree[] PropertiesOf(JsonTree json, AvroKind kind) => Array.FindAll(json.Children, member => member.Key switch
+    private static JsonValue[] PropertiesOf(JsonValue json, AvroKind kind) => Array.FindAll(json.Children, member => member.Name switch
     {
         "type" or "name" or "namespace" or "doc" or "aliases" or "fields" or "symbols" or "size" or "items" or "values" => false,
         "default" => kind != AvroKind.Enum,
         _ => true,
     });
 
-    private AvroType ParseType(JsonTree json, string? space) => json.Kind switch
+    private AvroType ParseType(JsonValue json, string? space) => json.Kind switch
     {
         JsonValueKind.String => _names.Find(json.Text, space),
         JsonValueKind.Array => ParseUnion(json, space),
@@ -61,7 +62,7 @@ internal sealed class AvroParser(bool isStrict)
         _ => throw new SchemaException($"A type must be a name in quotes, an object or a list of types, not {json}."),
     };
 
-    private AvroType ParseUnion(JsonTree json, string? space)
+    private AvroType ParseUnion(JsonValue json, string? space)
     {
         var union = new AvroType(AvroKind.Union) { Branches = new AvroType[json.Children.Length] };
         for (int i = 0; i < union.Branches.Length; i++)
@@ -81,9 +82,9 @@ internal sealed class AvroParser(bool isStrict)
         return union;
     }
 
-    private AvroType ParseObject(JsonTree json, string? space)
+    private AvroType ParseObject(JsonValue json, string? space)
     {
-        string keyword = json.StringOf("type") ?? throw Needs("An object that defines a type", "type", "a name such as \"record\" or \"string\"", json);
+        string keyword = json.StringAt("type") ?? throw Needs("An object that defines a type", "type", "a name such as \"record\" or \"string\"", json);
         AvroKind kind = keyword == "error" ? AvroKind.Record : AvroType.KindOf(keyword);
         switch (kind)
         {
@@ -93,28 +94,28 @@ internal sealed class AvroParser(bool isStrict)
                 return ParseNamed(json, kind, space);
             case AvroKind.Array or AvroKind.Map:
                 string member = kind == AvroKind.Array ? "items" : "values";
-                JsonTree element = json[member] ?? throw Needs($"The {keyword}", member, $"the type of its {member}", json);
+                JsonValue element = json[member] ?? throw Needs($"The {keyword}", member, $"the type of its {member}", json);
                 return new AvroType(kind) { Element = ParseType(element, space), Properties = PropertiesOf(json, kind) };
             default:
                 return new AvroType(kind) { Properties = PropertiesOf(json, kind) };
         }
     }
 
-    private AvroType ParseNamed(JsonTree json, AvroKind kind, string? space)
+    private AvroType ParseNamed(JsonValue json, AvroKind kind, string? space)
     {
-        string name = json.StringOf("name") ?? throw Needs($"The {AvroType.Keyword(kind)}", "name", "a string", json);
-        AvroType type = _names.Begin(kind, name, json.StringOf("namespace") ?? space);
+        string name = json.StringAt("name") ?? throw Needs($"The {AvroType.Keyword(kind)}", "name", "a string", json);
+        AvroType type = _names.Begin(kind, name, json.StringAt("namespace") ?? space);
         AvroType? outerOwner = _owner;
         string? outerField = _field;
         _owner = type;
         _field = null;
-        type.Doc = json.StringOf("doc");
+        type.Doc = json.StringAt("doc");
         type.Properties = PropertiesOf(json, kind);
         type.Aliases = ParseAliases(json, type);
         switch (kind)
         {
             case AvroKind.Record:
-                type.IsError = json.StringOf("type") == "error";
+                type.IsError = json.StringAt("type") == "error";
                 type.Fields = Array.ConvertAll(ArrayOf("A record", "fields", "a list of fields", json), field => ParseField(field, type));
                 _records.Add(type);
                 break;
@@ -133,7 +134,7 @@ internal sealed class AvroParser(bool isStrict)
         return type;
     }
 
-    private void ParseSymbols(JsonTree json, AvroType type)
+    private void ParseSymbols(JsonValue json, AvroType type)
     {
         type.Symbols = Array.ConvertAll(
             ArrayOf("An enum", "symbols", "a list of strings", json),
@@ -146,21 +147,21 @@ internal sealed class AvroParser(bool isStrict)
             }
         }
 
-        type.DefaultSymbol = json.StringOf("default");
+        type.DefaultSymbol = json.StringAt("default");
         if (isStrict && type.DefaultSymbol is { } fallback && type.PositionOf(fallback) < 0)
         {
             throw new SchemaException($"The default {SchemaJson.Quote(fallback)} must be one of the symbols {Wording.List(type.Symbols, type.Symbols.Length)}.");
         }
     }
 
-    private AvroField ParseField(JsonTree json, AvroType record)
+    private AvroField ParseField(JsonValue json, AvroType record)
     {
         if (json.Kind != JsonValueKind.Object)
         {
             throw new SchemaException($"A field must be an object with \"name\" and \"type\", not {json}.");
         }
 
-        string name = _names.Check(json.StringOf("name") ?? throw Needs("A field", "name", "a string", json), "field name");
+        string name = _names.Check(json.StringAt("name") ?? throw Needs("A field", "name", "a string", json), "field name");
         if (!record.TryAddPosition(name))
         {
             throw new SchemaException($"The field {SchemaJson.Quote(name)} occurs twice. Rename or remove one.");
@@ -172,17 +173,17 @@ internal sealed class AvroParser(bool isStrict)
         {
             Name = name,
             Type = type,
-            Doc = json.StringOf("doc"),
+            Doc = json.StringAt("doc"),
             Default = ParseDefault(json["default"], type),
             Order = ParseOrder(json["order"]),
             Aliases = ParseAliases(json, null),
-            Properties = Array.FindAll(json.Children, member => member.Key is not ("name" or "type" or "doc" or "default" or "order" or "aliases")),
+            Properties = Array.FindAll(json.Children, member => member.Name is not ("name" or "type" or "doc" or "default" or "order" or "aliases")),
         };
         _field = null;
         return field;
     }
 
-    private static string? ParseOrder(JsonTree? order) => order?.Text.ToLowerInvariant() switch
+    private static string? ParseOrder(JsonValue? order) => order?.Text.ToLowerInvariant() switch
     {
         null or "ascending" => null,
         "descending" => "descending",
@@ -191,7 +192,7 @@ internal sealed class AvroParser(bool isStrict)
     };
 
     // JSON has no NaN or infinity, so Java reads a string as the default of a float or a double.
-    private static JsonTree? ParseDefault(JsonTree? value, AvroType type)
+    private static JsonValue? ParseDefault(JsonValue? value, AvroType type)
     {
         if (value?.Kind != JsonValueKind.String || type.Kind is not (AvroKind.Float or AvroKind.Double))
         {
@@ -202,12 +203,12 @@ internal sealed class AvroParser(bool isStrict)
         bool isWord = text.TrimStart('+', '-') is "NaN" or "Infinity";
         text = text is [.., 'f' or 'F' or 'd' or 'D'] ? text[..^1] : text;
         return (isWord || text is [.., '.' or (>= '0' and <= '9')]) && double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number)
-            ? new JsonTree(JsonValueKind.Number, value.Key, JavaNumber.Print(number))
+            ? value.AsNumber(JavaNumber.Print(number))
             : throw new SchemaException($"The default of a {type} must be a number, \"NaN\", \"Infinity\" or \"-Infinity\", not {value}.");
     }
 
     /// <summary>The distinct aliases of a named type, or of a field if <paramref name="type"/> is null.</summary>
-    private string[] ParseAliases(JsonTree json, AvroType? type)
+    private string[] ParseAliases(JsonValue json, AvroType? type)
     {
         if (json["aliases"] is not { } list)
         {

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Compat.Schemas.Formats;
+using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Avro;
 
@@ -176,29 +177,29 @@ internal sealed class AvroPrinter
 
     private void WriteProperties(AvroType type)
     {
-        JsonTree[] properties = InOrder(type.Properties);
+        JsonValue[] properties = InOrder(type.Properties);
         if (_style == Style.Normalized)
         {
             // The logical type's properties lead, and their alphabetical order is the right one.
             string[] leading = LogicalTypes.PropertiesOf(type);
-            WriteMembers(Array.FindAll(properties, property => Array.IndexOf(leading, property.Key) >= 0), null);
-            properties = Array.FindAll(properties, property => Array.IndexOf(leading, property.Key) < 0);
+            WriteMembers(Array.FindAll(properties, property => Array.IndexOf(leading, property.Name) >= 0), null);
+            properties = Array.FindAll(properties, property => Array.IndexOf(leading, property.Name) < 0);
         }
 
         WriteMembers(properties, null);
     }
 
-    private void WriteMembers(JsonTree[] members, AvroType? type)
+    private void WriteMembers(JsonValue[] members, AvroType? type)
     {
-        foreach (JsonTree member in members)
+        foreach (JsonValue member in members)
         {
-            WriteKey(member.Key);
-            WriteValue(member, type?.Kind == AvroKind.Record && type.PositionOf(member.Key) is >= 0 and var position ? type.Fields[position].Type : type?.Element);
+            WriteKey(member.Name);
+            WriteValue(member, type?.Kind == AvroKind.Record && type.PositionOf(member.Name) is >= 0 and var position ? type.Fields[position].Type : type?.Element);
         }
     }
 
     /// <summary>Writes a default or a property. If <paramref name="type"/> is known, it decides how numbers look.</summary>
-    private void WriteValue(JsonTree value, AvroType? type)
+    private void WriteValue(JsonValue value, AvroType? type)
     {
         if (type?.Kind == AvroKind.Union)
         {
@@ -214,7 +215,7 @@ internal sealed class AvroPrinter
                 break;
             case JsonValueKind.Array:
                 Open('[');
-                foreach (JsonTree item in value.Children)
+                foreach (JsonValue item in value.Children)
                 {
                     WriteValue(item, type?.Element);
                 }
@@ -234,7 +235,7 @@ internal sealed class AvroPrinter
         }
     }
 
-    private static string PrintNumber(JsonTree value, AvroKind kind)
+    private static string PrintNumber(JsonValue value, AvroKind kind)
     {
         if (value.IsInteger && kind is not (AvroKind.Float or AvroKind.Double))
         {
@@ -253,12 +254,12 @@ internal sealed class AvroPrinter
         return dot > 0 && fullName.AsSpan(0, dot).SequenceEqual(space) && AvroType.KindOf(name) == AvroKind.Undefined ? name : fullName;
     }
 
-    private JsonTree[] InOrder(JsonTree[] members)
+    private JsonValue[] InOrder(JsonValue[] members)
     {
         if (_style != Style.Stored && members.Length > 1)
         {
             members = [.. members];
-            Array.Sort(members, (left, right) => string.CompareOrdinal(left.Key, right.Key));
+            Array.Sort(members, (left, right) => string.CompareOrdinal(left.Name, right.Name));
         }
 
         return members;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text.Json;
 using Compat.Schemas.Formats;
+using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Avro;
 
@@ -72,5 +73,5 @@ public sealed class AvroSchema : ParsedSchema
     public override void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json) => AvroDecoder.Decode(_root, payload, json);
 
     /// <inheritdoc/>
-    public override void Encode(JsonElement json, IBufferWriter<byte> payload, string? messageName = null) => new AvroEncoder(payload).Encode(_root, JsonTree.Of(json));
+    public override void Encode(JsonElement json, IBufferWriter<byte> payload, string? messageName = null) => new AvroEncoder(payload).Encode(_root, JsonValue.From(json));
 }

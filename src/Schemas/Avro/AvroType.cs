@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Compat.Schemas.Formats;
+using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Avro;
 
@@ -45,7 +46,7 @@ internal sealed class AvroType(AvroKind kind)
     public string[] Aliases { get; set; } = [];
 
     /// <summary>The members that the specification does not reserve, such as <c>logicalType</c>.</summary>
-    public JsonTree[] Properties { get; set; } = [];
+    public JsonValue[] Properties { get; set; } = [];
 
     /// <summary>The type of an array's items or a map's values.</summary>
     public AvroType Element { get; init; } = null!;
@@ -107,7 +108,7 @@ internal sealed class AvroType(AvroKind kind)
     public bool TryAddPosition(string name) => (_positions ??= []).TryAdd(name, _positions.Count);
 
     /// <summary>Whether a JSON value has the form of this type's values, whatever its content.</summary>
-    public bool HasFormOf(JsonTree value) => value.Kind switch
+    public bool HasFormOf(JsonValue value) => value.Kind switch
     {
         JsonValueKind.Null => Kind == AvroKind.Null,
         JsonValueKind.Number => Kind is >= AvroKind.Int and <= AvroKind.Double,
@@ -134,12 +135,12 @@ internal sealed class AvroField
 
     public required string? Doc { get; init; }
 
-    public required JsonTree? Default { get; init; }
+    public required JsonValue? Default { get; init; }
 
     /// <summary>Null for the usual order, ascending.</summary>
     public required string? Order { get; init; }
 
     public required string[] Aliases { get; init; }
 
-    public required JsonTree[] Properties { get; init; }
+    public required JsonValue[] Properties { get; init; }
 }

@@ -1,3 +1,5 @@
+using Compat.Schemas.Values;
+
 namespace Compat.Schemas.Avro;
 
 /// <summary>Recognizes valid logical types. Only the order of a normalized text depends on them; invalid ones are plain properties.</summary>
@@ -35,5 +37,5 @@ internal static class LogicalTypes
         return isValid ? ["logicalType"] : [];
     }
 
-    private static JsonTree? Property(AvroType type, string name) => Array.Find(type.Properties, property => property.Key == name);
+    private static JsonValue? Property(AvroType type, string name) => Array.Find(type.Properties, property => property.Name == name);
 }

@@ -5,7 +5,7 @@ using Compat.Schemas.Formats;
 using Compat.Schemas.Json.Comparing;
 using Compat.Schemas.Json.Loading;
 using Compat.Schemas.Json.Validating;
-using Compat.Schemas.Json.Values;
+using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Json;
 

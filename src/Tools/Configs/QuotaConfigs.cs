@@ -1,5 +1,6 @@
 using System.Globalization;
 using Compat.Client.Cluster;
+using Compat.Schemas.Values;
 using Compat.Tools.Framework;
 using Compat.Wire.Messages;
 
@@ -17,7 +18,7 @@ internal static class QuotaConfigs
         foreach (DescribeClientQuotasResponse.EntryData entry in (await FindAsync(run, client, entities)).OrderBy(Describe, StringComparer.Ordinal))
         {
             entry.Values.SortInPlace((one, other) => string.CompareOrdinal(one.Key, other.Key));
-            run.Print($"Quota configs for {run.OneLine(Describe(entry))} are {string.Join(", ", entry.Values.Select(quota => $"{quota.Key}={JavaText.Of(quota.Value)}"))}", new()
+            run.Print($"Quota configs for {run.OneLine(Describe(entry))} are {string.Join(", ", entry.Values.Select(quota => $"{quota.Key}={JavaNumber.Print(quota.Value)}"))}", new()
             {
                 ["entity"] = entry.Entity.ToDictionary(part => part.EntityType, part => part.EntityName),
                 ["quotas"] = entry.Values.ToDictionary(quota => quota.Key, quota => (object)quota.Value),

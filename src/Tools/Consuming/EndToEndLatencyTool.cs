@@ -2,6 +2,7 @@ using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Producing;
 using Compat.Client.Reading;
+using Compat.Schemas.Values;
 using Compat.Tools.Framework;
 using Compat.Tools.Membership;
 using Compat.Wire.Records;
@@ -55,7 +56,7 @@ internal static class EndToEndLatencyTool
         while (latencies.Count < count)
         {
             double elapsedMs = await MeasureAsync(run, producer, reader, nextRecord());
-            run.Out.Print(latencies.Count % ReportEvery == 0 ? $"{latencies.Count}\t{JavaText.Of(elapsedMs)}\n" : "");
+            run.Out.Print(latencies.Count % ReportEvery == 0 ? $"{latencies.Count}\t{JavaNumber.Print(elapsedMs)}\n" : "");
             latencies.Add((int)elapsedMs);
             totalMs += elapsedMs;
         }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using System.Text.Unicode;
+using Compat.Schemas.Values;
 using Compat.Tools.Framework;
 
 namespace Compat.Tools.Formatting;
@@ -25,8 +26,8 @@ internal static class Deserializers
         "ShortDeserializer" => (bytes, output) => output.Write(BinaryPrimitives.ReadInt16BigEndian(Sized(bytes, 2, "Short"))),
         "IntegerDeserializer" => (bytes, output) => output.Write(BinaryPrimitives.ReadInt32BigEndian(Sized(bytes, 4, "Integer"))),
         "LongDeserializer" => (bytes, output) => output.Write(BinaryPrimitives.ReadInt64BigEndian(Sized(bytes, 8, "Long"))),
-        "FloatDeserializer" => (bytes, output) => output.Write(JavaText.Of(BinaryPrimitives.ReadSingleBigEndian(Sized(bytes, 4, "")))),
-        "DoubleDeserializer" => (bytes, output) => output.Write(JavaText.Of(BinaryPrimitives.ReadDoubleBigEndian(Sized(bytes, 8, "")))),
+        "FloatDeserializer" => (bytes, output) => output.Write(JavaNumber.Print(BinaryPrimitives.ReadSingleBigEndian(Sized(bytes, 4, "")))),
+        "DoubleDeserializer" => (bytes, output) => output.Write(JavaNumber.Print(BinaryPrimitives.ReadDoubleBigEndian(Sized(bytes, 8, "")))),
         _ => null,
     };
 

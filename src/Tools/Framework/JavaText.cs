@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Compat.Schemas.Values;
 using Compat.Wire;
 
 namespace Compat.Tools.Framework;
@@ -7,14 +8,8 @@ namespace Compat.Tools.Framework;
 /// <summary>Numbers, patterns and exception names as Java reads and prints them.</summary>
 public static class JavaText
 {
-    /// <summary><c>Double.toString</c>: 1024.0, 12.5, 2.0E7.</summary>
-    public static string Of(double number) => double.IsFinite(number) ? OfShortest(DigitsOf(number)) : OfSpecial(number);
-
-    /// <summary><c>Float.toString</c>.</summary>
-    public static string Of(float number) => float.IsFinite(number) ? OfShortest(DigitsOf(number)) : OfSpecial(number);
-
     /// <summary><c>%.2f</c> and the like, which round a half up.</summary>
-    public static string Fixed(double number, int decimals) => !double.IsFinite(number) ? OfSpecial(number)
+    public static string Fixed(double number, int decimals) => !double.IsFinite(number) ? JavaNumber.Print(number)
         : Math.Abs(number) < 1e15 ? ((decimal)number).ToString($"F{decimals}", CultureInfo.InvariantCulture)
         : number.ToString($"F{decimals}", CultureInfo.InvariantCulture);
 
@@ -97,26 +92,4 @@ public static class JavaText
     };
 
     private static ToolException NotANumber(string text) => new($"For input string: \"{text}\"", "java.lang.NumberFormatException");
-
-    private static string OfSpecial(double number) => double.IsNaN(number) ? "NaN" : number > 0 ? "Infinity" : "-Infinity";
-
-    /// <summary>Java chooses the closest of at least two digits, which matters for the smallest numbers: 1.4E-45 instead of 1.0E-45.</summary>
-    private static string DigitsOf(IFormattable number) =>
-        number.ToString("R", CultureInfo.InvariantCulture) is var text && text.TrimStart('-') is [_, 'E', ..] ? number.ToString("E1", CultureInfo.InvariantCulture) : text;
-
-    /// <summary>Rewrites .NET's shortest digits. Java uses an exponent below 0.001 and from ten million on.</summary>
-    private static string OfShortest(string text)
-    {
-        string sign = text[0] == '-' ? "-" : "";
-        string[] parts = text.TrimStart('-').Split('E');
-        string[] halves = parts[0].Split('.');
-        string all = string.Concat(halves), digits = all.Trim('0');
-        int exponent = (parts.Length > 1 ? ParseInt(parts[1]) : 0) + halves[0].Length - 1 - (all.Length - all.TrimStart('0').Length);
-        return digits.Length == 0 ? $"{sign}0.0" : exponent switch
-        {
-            < -3 or >= 7 => $"{sign}{digits[0]}.{digits[1..].PadRight(1, '0')}E{exponent}",
-            < 0 => $"{sign}0.{new string('0', -exponent - 1)}{digits}",
-            _ => sign + digits.PadRight(exponent + 2, '0').Insert(exponent + 1, "."),
-        };
-    }
 }

@@ -2,6 +2,7 @@ using System.Collections;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using Compat.Schemas.Values;
 
 namespace Compat.Tools.Framework;
 
@@ -194,7 +195,7 @@ public sealed class Table(TableLayout layout, params IReadOnlyList<Column> colum
         string text => text,
         Cell cell => cell.Text,
         bool flag => flag ? "true" : "false",
-        double number => JavaText.Of(number),
+        double number => JavaNumber.Print(number),
         IDictionary members => string.Join(',', members.Keys.Cast<object>().Select(key => $"{key}={TextOf(members[key])}")),
         IEnumerable items => string.Join(',', items.Cast<object?>().Select(TextOf)),
         _ => value.ToString() ?? "",

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Compat.Client.Producing;
+using Compat.Schemas.Values;
 using Compat.Tools.Framework;
 
 namespace Compat.Tools.Producing;
@@ -65,7 +66,7 @@ internal sealed class VerifiableProducerTool(ToolRun run, RecordSender sender)
             await sender.DisposeAsync();
             Print("shutdown_complete");
             double average = _acked / run.Time.GetElapsedTime(_start).TotalSeconds;
-            Print("tool_data", $",\"sent\":{_sent},\"acked\":{_acked},\"target_throughput\":{throughput},\"avg_throughput\":{JavaText.Of(_acked == 0 ? 0 : average)}");
+            Print("tool_data", $",\"sent\":{_sent},\"acked\":{_acked},\"target_throughput\":{throughput},\"avg_throughput\":{JavaNumber.Print(_acked == 0 ? 0 : average)}");
         }
 
         return _acked == _sent ? 0 : run.LenientExitCode;

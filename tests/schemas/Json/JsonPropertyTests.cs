@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Compat.Schemas.Formats;
-using Compat.Schemas.Json.Values;
+using Compat.Schemas.Values;
 using CsCheck;
 using static Compat.Schemas.Tests.Json.JsonText;
 

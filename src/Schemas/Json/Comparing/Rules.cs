@@ -1,5 +1,5 @@
 using Compat.Schemas.Json.Loading;
-using Compat.Schemas.Json.Values;
+using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Json.Comparing;
 

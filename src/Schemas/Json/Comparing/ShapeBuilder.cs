@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Compat.Schemas.Json.Loading;
-using Compat.Schemas.Json.Values;
+using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Json.Comparing;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Compat.Schemas.Formats;
-using Compat.Schemas.Json.Values;
+using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Json.Loading;
 

@@ -1,4 +1,4 @@
-using Compat.Schemas.Json.Values;
+using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Json.Loading;
 

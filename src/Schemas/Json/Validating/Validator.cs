@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Json.Loading;
-using Compat.Schemas.Json.Values;
+using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Json.Validating;
 

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Compat.Schemas.Protobuf.Binary;
 using Compat.Schemas.Protobuf.Model;
 using Compat.Schemas.Protobuf.Syntax;
+using Compat.Schemas.Values;
 
 namespace Compat.Schemas.Protobuf.Values;
 
@@ -13,8 +14,8 @@ internal static class Scalars
     public static string Print(Field field, ulong bits) => field.Kind switch
     {
         FieldKind.Bool => bits != 0 ? "true" : "false",
-        FieldKind.Double => Avro.JavaNumber.Print(BitConverter.UInt64BitsToDouble(bits)),
-        FieldKind.Float => Avro.JavaNumber.Print(BitConverter.UInt32BitsToSingle((uint)bits)),
+        FieldKind.Double => JavaNumber.Print(BitConverter.UInt64BitsToDouble(bits)),
+        FieldKind.Float => JavaNumber.Print(BitConverter.UInt32BitsToSingle((uint)bits)),
         FieldKind.UInt64 or FieldKind.Fixed64 => bits.ToString(CultureInfo.InvariantCulture),
         FieldKind.Enum when ((EnumType)field.Type!).Find((int)bits) is { } value => value.Name,
         var kind => (kind switch

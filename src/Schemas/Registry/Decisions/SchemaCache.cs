@@ -3,7 +3,7 @@ namespace Compat.Schemas.Registry.Decisions;
 /// <summary>Recently parsed schemas, in two generations. When the young one is full, the old one is dropped. Several threads may use it.</summary>
 internal sealed class SchemaCache
 {
-    /// <summary>The texts of one generation. A parsed schema takes about ten times its text.</summary>
+    /// <summary>The texts of one generation. A parsed schema takes 10 to 30 times its text.</summary>
     private const int MaxBytes = 1 << 20;
 
     private const int EntryBytes = 256;

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Compat.Schemas.Formats;
 
-namespace Compat.Schemas.Json.Values;
+namespace Compat.Schemas.Values;
 
 /// <summary>
 /// An immutable JSON value. Unlike <see cref="JsonElement"/>, it finds members and items in constant time, knows its path, and has an identity. Of two members
@@ -73,6 +73,13 @@ internal sealed class JsonValue
         Depth = member.Depth;
     }
 
+    private JsonValue(JsonValue original, string number)
+        : this(original)
+    {
+        Kind = JsonValueKind.Number;
+        Text = number;
+    }
+
     public JsonValueKind Kind { get; }
 
     public JsonValue? Parent { get; }
@@ -102,6 +109,11 @@ internal sealed class JsonValue
 
     public bool IsFalse => Kind == JsonValueKind.False;
 
+    /// <summary>Whether the value is a number that is written without a fraction or an exponent.</summary>
+    public bool IsInteger => Number is not null && Text.AsSpan().IndexOfAny(".eE") < 0;
+
+    public double AsDouble => double.Parse(Text, CultureInfo.InvariantCulture);
+
     /// <summary>The JSON pointer of this value, for a message.</summary>
     public string Path => Parent is null ? "#"
         : Parent.Path + "/" + (Parent.IsArray ? _index.ToString(CultureInfo.InvariantCulture) : SchemaJson.Printable(Name, 100).Replace("~", "~0").Replace("/", "~1"));
@@ -125,6 +137,18 @@ internal sealed class JsonValue
     }
 
     public JsonValue NameAsValue() => new(this);
+
+    /// <summary>A fraction that takes this member's place. It may be NaN or an infinity, so it has no exact <see cref="Number"/>.</summary>
+    public JsonValue AsNumber(string number) => new(this, number);
+
+    public bool TryGetLong(out long value)
+    {
+        value = 0;
+        return IsInteger && long.TryParse(Text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out value);
+    }
+
+    /// <summary>The value if it is an integer from 0 to <see cref="int.MaxValue"/>, or else -1.</summary>
+    public int AsCount() => TryGetLong(out long value) && value is >= 0 and <= int.MaxValue ? (int)value : -1;
 
     /// <summary>The member's text, if it is a string.</summary>
     public string? StringAt(string name) => this[name] is { IsString: true } member ? member.Text : null;

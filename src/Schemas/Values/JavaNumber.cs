@@ -1,12 +1,14 @@
 using System.Globalization;
 
-namespace Compat.Schemas.Avro;
+namespace Compat.Schemas.Values;
 
-/// <summary>Prints fractions as Java does: <c>1.0</c>, <c>0.001</c>, <c>1.0E-4</c>, <c>1.0E7</c>. The text decides a schema's GUID.</summary>
-internal static class JavaNumber
+/// <summary>Prints fractions as Java does: <c>1.0</c>, <c>0.001</c>, <c>1.0E-4</c>, <c>1.0E7</c>. The text is part of a schema's GUID and of the tools' output.</summary>
+public static class JavaNumber
 {
+    /// <summary><c>Double.toString</c>.</summary>
     public static string Print(double value) => Print(value, value.ToString("R", CultureInfo.InvariantCulture));
 
+    /// <summary><c>Float.toString</c>.</summary>
     public static string Print(float value) => Print(value, value.ToString("R", CultureInfo.InvariantCulture));
 
     /// <summary>Whether a printed number is NaN or an infinity, which JSON holds as a string.</summary>

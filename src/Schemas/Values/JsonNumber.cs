@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Numerics;
 using Compat.Schemas.Formats;
 
-namespace Compat.Schemas.Json.Values;
+namespace Compat.Schemas.Values;
 
 /// <summary>A JSON number as an exact decimal. A double would make 0.3 no multiple of 0.1, and two 64-bit ids equal.</summary>
 internal sealed class JsonNumber
