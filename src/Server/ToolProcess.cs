@@ -5,6 +5,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
+using Compat.Images.LegacyTools;
 using Compat.Platform;
 using Compat.Tools;
 using Compat.Tools.Framework;
@@ -38,7 +39,11 @@ internal static class ToolProcess
     // Inlining would make every broker load the tools' assembly.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static Task<int>? StartNamed(string name, string[] arguments) =>
-        ToolList.Find(ToolList.NameOfLink(name) ?? name) is { } tool ? RunAsync(context => tool.RunAsync(arguments, context)) : null;
+        ToolList.Find(ToolList.NameOfLink(name) ?? name) is { } tool ? RunAsync(context => RunAsync(tool, arguments, context)) : null;
+
+    private static Task<int> RunAsync(Tool tool, string[] arguments, ToolContext context) => LegacyTool.Applies(arguments, context.Variable)
+        ? new LegacyTool(context.Dialer, context.Time, Console.Out, Console.Error).RunAsync(tool.Name, arguments, current => tool.RunAsync(current, context), context.Interrupted)
+        : tool.RunAsync(arguments, context);
 
     private static async Task<int> RunAsync(Func<ToolContext, Task<int>> run)
     {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Client.Peers;
 using Compat.Platform;
@@ -9,6 +10,21 @@ namespace Compat.Images.ZooKeeper;
 /// <summary>The znode <c>/brokers/ids/ID</c> as Apache Kafka 2.7 to 3.9 writes it, for schema registries and managers that look for brokers there.</summary>
 internal static class KafkaRegistration
 {
+    /// <summary>The addresses in a registration that need no TLS and no login; none if it is damaged.</summary>
+    public static List<Address> PlaintextEndpointsIn(byte[] registration) => Json.Read(registration, json =>
+    {
+        List<Address> addresses = [];
+        foreach (JsonElement endpoint in json.GetProperty("endpoints").EnumerateArray())
+        {
+            if (endpoint.GetString()?.Split("://", 2) is [var listener, var address] && json.GetProperty("listener_security_protocol_map").Text(listener) == "PLAINTEXT")
+            {
+                addresses.Add(Address.Parse(address));
+            }
+        }
+
+        return addresses;
+    }) ?? [];
+
     public static byte[] Of(BrokerRegistration broker, ListenerConfig listeners, DateTimeOffset now)
     {
         BrokerEndpoint[] endpoints = listeners.Advertised.Count == 0 ? [.. broker.Endpoints] : [.. listeners.Advertised.Keys.Select(broker.Endpoint).OfType<BrokerEndpoint>()];

@@ -74,6 +74,10 @@ internal sealed class Registry(ZooKeeperClient client)
         }
     }
 
+    /// <summary>The registered addresses that need no TLS and no login; null if no broker is registered.</summary>
+    public async Task<List<Address>?> ReadPlaintextEndpointsAsync() =>
+        await ReadChildrenAsync(RegistrationsPath) is [_, ..] brokers ? [.. brokers.SelectMany(broker => KafkaRegistration.PlaintextEndpointsIn(broker.Node.Data))] : null;
+
     /// <summary>The id in Kafka's znode; null if there is none.</summary>
     public async Task<string?> ReadClusterIdAsync() => await client.GetAsync(ClusterIdPath) is { } node ? IdIn(node) : null;
 

@@ -46,6 +46,46 @@ internal static class StoredUsers
         return credentials;
     }
 
+    /// <summary>Reads the credentials of one user.</summary>
+    public static async Task<List<UserScramCredentialRecord>> ReadAsync(ZooKeeperClient client, string user) =>
+        (await client.GetAsync(PathOf(user)) is { } node ? Parse(user, node.Data) : null) ?? [];
+
+    /// <summary>Sets credentials of a user and keeps the other entries. Returns false if another client has changed the user meanwhile.</summary>
+    public static async Task<bool> TryWriteAsync(ZooKeeperClient client, string user, List<UserScramCredentialRecord> credentials)
+    {
+        ZNode? node = await client.GetAsync(PathOf(user));
+        Dictionary<string, string> config = Json.Read(node?.Data ?? [], ReadConfig) ?? [];
+        foreach (UserScramCredentialRecord each in credentials)
+        {
+            config[ScramHash.Find(each.Mechanism)!.Name] = $"salt={Convert.ToBase64String(each.Salt.Span)},stored_key={Convert.ToBase64String(each.StoredKey.Span)},"
+                + $"server_key={Convert.ToBase64String(each.ServerKey.Span)},iterations={each.Iterations}";
+        }
+
+        byte[] data = Json.Write(json =>
+        {
+            json.WriteNumber("version", 1);
+            json.WriteStartObject("config");
+            foreach ((string name, string value) in config)
+            {
+                json.WriteString(name, value);
+            }
+
+            json.WriteEndObject();
+        });
+        return await (node is null ? client.CreateAsync(PathOf(user), data, isEphemeral: false) : client.SetAsync(PathOf(user), data, node.Version));
+
+        static Dictionary<string, string> ReadConfig(JsonElement json)
+        {
+            Dictionary<string, string> entries = [];
+            foreach (JsonProperty entry in json.GetProperty("config").EnumerateObject())
+            {
+                entries[entry.Name] = entry.Value.GetString() ?? "";
+            }
+
+            return entries;
+        }
+    }
+
     /// <summary>The credentials in a user's znode; null if it is damaged.</summary>
     public static List<UserScramCredentialRecord>? Parse(string user, byte[] data) => Json.Read(data, json =>
     {
@@ -74,6 +114,8 @@ internal static class StoredUsers
         storage.DeleteDirectory(scratch);
         storage.FlushDirectory(directory);
     }
+
+    private static string PathOf(string user) => $"{Root}/{Uri.EscapeDataString(user)}";
 
     /// <summary>Reads <c>salt=…,stored_key=…,server_key=…,iterations=…</c>.</summary>
     private static UserScramCredentialRecord ParseCredential(string user, ScramHash hash, string[] parts)

@@ -45,6 +45,8 @@ internal sealed class ComposeProject(int zooKeeperPort) : IHostNames, IAsyncDisp
 
     public List<string> ClientSettings { get; } = [];
 
+    public string ZooKeeperConnect => $"{Loopback}:{zooKeeperPort}{_chroot}";
+
     public Broker this[int service] => _running[service].Broker;
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -62,7 +64,7 @@ internal sealed class ComposeProject(int zooKeeperPort) : IHostNames, IAsyncDisp
     {
         Dictionary<string, string> values = Parse(
         [
-            $"broker.id={service}", $"zookeeper.connect={Loopback}:{zooKeeperPort}{_chroot}", "zookeeper.connection.timeout.ms=600000",
+            $"broker.id={service}", $"zookeeper.connect={ZooKeeperConnect}", "zookeeper.connection.timeout.ms=600000",
             $"listeners=PLAINTEXT://{Loopback}:{PortOf(service)}", $"log.dirs={VolumeOf(service)}", .. Settings, .. settings,
         ]);
         var broker = new Broker(new BrokerOptions
