@@ -85,7 +85,7 @@ internal static class BrokerProcess
         // Only disposal waits for the last lines.
         var levels = new LoggerLevels(LogLevel.Information);
         using var log = new LineLoggerProvider(output, HostMachine.Time, levels);
-        IReadOnlyList<Broker> brokers = CreateBrokers(configs, image, temporary is not null, log, levels, onMachine ?? (options => options));
+        IReadOnlyList<Broker> brokers = CreateBrokers(configs, image, container, temporary is not null, log, levels, onMachine ?? (options => options));
         using var host = new ProcessHost();
         var service = new BrokerService(brokers, host.Lifetime, host.Signals, log.CreateLogger<BrokerService>(), log, image, secure, container);
         host.Add(service);
@@ -133,7 +133,7 @@ internal static class BrokerProcess
         SecureUsers.Read(line, HostMachine.ReadEnvironment()) is { Count: > 0 } users ? new SecureStart(users, new SettingFiles(), HostMachine.Time) : null;
 
     private static IReadOnlyList<Broker> CreateBrokers(
-        IReadOnlyList<BrokerConfig> configs, ImageSettings image, bool isEphemeral, ILoggerFactory loggers, LoggerLevels levels, Func<BrokerOptions, BrokerOptions> onMachine) =>
+        IReadOnlyList<BrokerConfig> configs, ImageSettings image, ContainerStart? container, bool isEphemeral, ILoggerFactory loggers, LoggerLevels levels, Func<BrokerOptions, BrokerOptions> onMachine) =>
     [
         .. configs.Select(config => new Broker(onMachine(new BrokerOptions
         {
@@ -150,6 +150,7 @@ internal static class BrokerProcess
             CreateDiscovery = static (options, dialer) => new ZooKeeperDiscovery(options, dialer),
             IsEphemeral = isEphemeral,
             NewClusterId = image.NewClusterId,
+            IsLocalClient = container?.FindLocalClients(config),
             MaxOpenFiles = OpenFiles.Limit / configs.Count,
         }))),
     ];

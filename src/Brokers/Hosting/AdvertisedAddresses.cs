@@ -30,6 +30,9 @@ internal sealed class AdvertisedAddresses
         _machine = new Lazy<string>(() => FindMachine(findMachineName));
     }
 
+    /// <inheritdoc cref="BrokerOptions.IsLocalClient"/>
+    public Func<IPAddress, IPAddress, bool>? IsLocalClient { get; init; }
+
     /// <summary>The host and port that the client of a connection is told.</summary>
     public (string Host, int Port) For(ConnectionInfo connection)
     {
@@ -37,7 +40,7 @@ internal sealed class AdvertisedAddresses
         string host = HostOf(dialled.Address, _bound.GetValueOrDefault(connection.ListenerName)?.Host is null or Localhost);
         return _config.Listeners.Advertised.TryGetValue(connection.ListenerName, out ListenerEndpoint? advertised)
             ? (advertised.Host ?? host, advertised.Port == 0 ? dialled.Port : advertised.Port)
-            : (host, dialled.Port);
+            : (IsLocalClient?.Invoke(connection.RemoteEndPoint.Address, dialled.Address) == true ? Localhost : host, dialled.Port);
     }
 
     /// <summary>What the cluster's metadata says of a listener, of clients or of controllers, for those who dialled nothing.</summary>

@@ -1,3 +1,4 @@
+using System.Net;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Faults;
 using Compat.Brokers.Http;
@@ -47,6 +48,9 @@ public sealed record BrokerOptions
 
     /// <summary>The cluster id if neither cluster.id nor a data directory has one; null for a random id.</summary>
     public string? NewClusterId { get; init; }
+
+    /// <summary>Decides from a client's address and the dialled one whether a listener without an advertised address tells that client localhost.</summary>
+    public Func<IPAddress, IPAddress, bool>? IsLocalClient { get; init; }
 
     /// <summary>Creates the discovery for zookeeper.connect from these options and the broker's dialer. Without it the broker runs alone.</summary>
     public Func<BrokerOptions, IChannelDialer, IClusterDiscovery>? CreateDiscovery { get; init; }

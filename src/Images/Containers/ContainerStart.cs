@@ -13,18 +13,17 @@ public sealed class ContainerStart : IDisposable
 
     private readonly List<string> _warnings = [];
     private readonly SettingFiles _files = new();
+    private readonly bool _isPod;
     private IDisposable? _reservation;
 
-    private ContainerStart()
-    {
-    }
+    private ContainerStart(bool isPod) => _isPod = isPod;
 
     /// <summary>Lines for the log.</summary>
     public IReadOnlyList<string> Warnings => _warnings;
 
     /// <summary>Null outside the default image, which sets <c>COMPAT_IMAGE</c>.</summary>
     public static ContainerStart? Detect(IReadOnlyDictionary<string, string> environment) =>
-        environment.GetValueOrDefault("COMPAT_IMAGE") is { Length: > 0 } && OperatingSystem.IsLinux() ? new ContainerStart() : null;
+        environment.GetValueOrDefault("COMPAT_IMAGE") is { Length: > 0 } && OperatingSystem.IsLinux() ? new ContainerStart(environment.ContainsKey("KUBERNETES_SERVICE_HOST")) : null;
 
     /// <summary>One line with the words that Testcontainers and scripts wait for in the log of the replaced images.</summary>
     public static string DescribeReady(int nodeId) =>
@@ -55,6 +54,22 @@ public sealed class ContainerStart : IDisposable
 
         _warnings.Add($"Port {MetricsPort} is taken, so health and metrics are served on a free port; set KAFKA_METRICS_PORT to choose one");
         return inputs with { Overrides = [.. inputs.Overrides, new("metrics.port", "0", Origin)] };
+    }
+
+    /// <summary>
+    /// Decides from a client's address and the dialled one whether the client is told localhost; null if the settings configure addresses. Without them,
+    /// Apache's image advertises localhost to everybody. Other containers cannot use that, so they are told the address that they dialled.
+    /// </summary>
+    public Func<IPAddress, IPAddress, bool>? FindLocalClients(BrokerConfig config)
+    {
+        if (config.IsSet("listeners") || config.IsSet("advertised.listeners") || config.IsSet("zookeeper.connect"))
+        {
+            return null;
+        }
+
+        // A pod's gateway also forwards the connections of other pods.
+        const string Routes = "/proc/net/route";
+        return new PublishedPorts(_isPod || !_files.Exists(Routes) ? "" : _files.ReadText(Routes)).IsLocal;
     }
 
     /// <summary>Changes to a user without privileges who owns the data directories. Does nothing if the container was given a user, including root.</summary>

@@ -19,7 +19,7 @@ internal sealed class NodeContext
         Options = options;
         Security = SecurityModule.Create(options);
         _dialer = dialer;
-        Advertised = new AdvertisedAddresses(Config, listeners.Select(listener => listener.Endpoint), options.FindMachineName);
+        Advertised = new AdvertisedAddresses(Config, listeners.Select(listener => listener.Endpoint), options.FindMachineName) { IsLocalClient = options.IsLocalClient };
         Endpoints = [.. listeners.Select(listener => Advertised.Of(listener.Endpoint))];
         ControllerEndpoints = [.. controllerListeners.Select(listener => Advertised.Of(listener.Endpoint))];
         IncarnationId = Uuid.Create(options.CreateRandom());
