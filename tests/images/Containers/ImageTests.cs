@@ -24,6 +24,9 @@ public class ImageTests
             netstat -ltn | grep 9092
             pgrep --full kafka.Kafka --list-name | grep compat
             cub kafka-ready -b localhost:9092 1 100
+            echo hello | kafka-console-producer --broker-list localhost:9092 --topic legacy
+            kafka-broker-api-versions --bootstrap-server 127.0.0.1:9092 | grep '^localhost:9092 '
+            kafka-broker-api-versions --bootstrap-server broker:9092 | grep '^127.0.0.2:9092 '
             dub wait localhost 9092 100
             dub path /etc/kafka/ writable
             KAFKA_CREATE_TOPICS='a:2:1, b:1:1:compact,' create-topics.sh
