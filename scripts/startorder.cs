@@ -21,7 +21,7 @@ if (args.Length == 0)
 }
 
 List<string> profiles = [];
-using Process broker = Profile("--ephemeral", "--override", "listeners=PLAINTEXT://127.0.0.1:0");
+using Process broker = Profile("--ephemeral", "--override", "listeners=PLAINTEXT://127.0.0.1:0", "--override", "schema.registry.listeners=http://127.0.0.1:0");
 string address = "";
 while (address.Length == 0 && broker.StandardOutput.ReadLine() is { } line)
 {

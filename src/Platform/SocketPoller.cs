@@ -24,24 +24,27 @@ public sealed unsafe partial class SocketPoller : IDisposable
 
     private readonly int _epoll;
     private readonly int _stopEvent;
+    private readonly string _name;
 
     // The owner, and every receiver that may still be armed: the threads serve until all are gone.
     private int _users = 1;
     private int _threads;
+    private int _unstartedThreads;
 
     // How many more threads may wait for one client each. The other half is there for everybody.
     private int _freeInlineWaits;
 
-    private SocketPoller(int threads)
+    private SocketPoller(int threads, string name, bool startsAtOnce)
     {
+        _name = name;
         _epoll = Checked(Epoll.Create(Epoll.CloseOnExec));
         _stopEvent = Checked(Epoll.CreateEvent(0, Epoll.CloseOnExec));
         Checked(Epoll.Control(_epoll, Epoll.Add, _stopEvent, Epoll.Readable, Stop));
-        _threads = threads;
+        _threads = _unstartedThreads = threads;
         _freeInlineWaits = threads / 2;
-        for (int i = 0; i < threads; i++)
+        if (startsAtOnce)
         {
-            new Thread(Serve) { IsBackground = true, Name = $"{ThreadName} {i + 1}" }.Start();
+            StartThreads();
         }
     }
 
@@ -49,10 +52,17 @@ public sealed unsafe partial class SocketPoller : IDisposable
     public static int DefaultThreads => Math.Max(LeastThreads, 2 * Environment.ProcessorCount);
 
     /// <summary>Starts the threads; null where there is no epoll, and the runtime's own sockets have to do.</summary>
-    public static SocketPoller? TryStart(int threads) => OperatingSystem.IsLinux() ? new SocketPoller(threads) : null;
+    public static SocketPoller? TryStart(int threads) => OperatingSystem.IsLinux() ? new SocketPoller(threads, ThreadName, startsAtOnce: true) : null;
+
+    /// <summary>Like <see cref="TryStart"/>, but the threads have another name and start with the first receiver.</summary>
+    public static SocketPoller? TryPrepare(int threads, string name) => OperatingSystem.IsLinux() ? new SocketPoller(threads, name, startsAtOnce: false) : null;
 
     /// <summary>Counts a receiver that may be armed from now on.</summary>
-    public void AddUser() => Interlocked.Increment(ref _users);
+    public void AddUser()
+    {
+        Interlocked.Increment(ref _users);
+        StartThreads();
+    }
 
     /// <summary>Has one thread call the receiver once there is something to receive, even if there is already.</summary>
     /// <param name="socket">The receiver's socket.</param>
@@ -86,7 +96,16 @@ public sealed unsafe partial class SocketPoller : IDisposable
     /// <summary>Counts a receiver out that will never be armed again.</summary>
     public void ReleaseUser()
     {
-        if (Interlocked.Decrement(ref _users) == 0)
+        if (Interlocked.Decrement(ref _users) != 0)
+        {
+            return;
+        }
+
+        if (_unstartedThreads > 0)
+        {
+            Close();
+        }
+        else
         {
             // Stays readable, so that every thread sees it.
             ulong one = 1;
@@ -99,6 +118,15 @@ public sealed unsafe partial class SocketPoller : IDisposable
 
     private static ulong Token(GCHandle<PolledReceiver> receiver) => (ulong)GCHandle<PolledReceiver>.ToIntPtr(receiver);
 
+    private void StartThreads()
+    {
+        int count = Interlocked.Exchange(ref _unstartedThreads, 0);
+        for (int i = 0; i < count; i++)
+        {
+            new Thread(Serve) { IsBackground = true, Name = $"{_name} {i + 1}" }.Start();
+        }
+    }
+
     private void Serve()
     {
         // One at a time: what a thread took and has not come to yet, no other could serve.
@@ -110,9 +138,14 @@ public sealed unsafe partial class SocketPoller : IDisposable
 
         if (Interlocked.Decrement(ref _threads) == 0)
         {
-            _ = Epoll.Close(_stopEvent);
-            _ = Epoll.Close(_epoll);
+            Close();
         }
+    }
+
+    private void Close()
+    {
+        _ = Epoll.Close(_stopEvent);
+        _ = Epoll.Close(_epoll);
     }
 
     private static int Checked(int result) =>

@@ -24,7 +24,9 @@ public partial class BudgetTests
     private const int PageBytes = 4096;
     private const int DisableHugePages = 41;
 
-    private static readonly string[] Arguments = ["--ephemeral", "--override", "listeners=PLAINTEXT://127.0.0.1:0"];
+    // A broker without configuration also opens the schema registry's port.
+    private static readonly string[] Arguments =
+        ["--ephemeral", "--override", "listeners=PLAINTEXT://127.0.0.1:0", "--override", "schema.registry.listeners=http://127.0.0.1:0"];
 
     [Fact]
     public void The_binary_stays_small() => AssertWithin(MaxBinaryBytes, new FileInfo(RequireBinary()).Length, "bytes in the binary");

@@ -14,7 +14,7 @@ public class RegistryScenarioTests
         var (broker, registry) = ($"127.0.0.1:{ports[0]}", $"http://127.0.0.1:{ports[1]}");
         var command = $"dotnet {Path.Combine(AppContext.BaseDirectory, "compat.dll")} --override listeners=PLAINTEXT://{broker} "
             + $"--override schema.registry.listeners={registry} --override log.dirs={directory.Path}";
-        var options = Options.Parse(["--command", command, "--registry", registry, "--schemas", "10", "--lookups", "50", "--connections", "16"]);
+        var options = Options.Parse(["--command", command, "--registry", registry, "--schemas", "10", "--lookups", "50", "--connections", "16", "--pipeline", "3"]);
         var scenario = new RegistryScenario();
 
         await scenario.RunAsync(new LoadContext(broker, options, LoadSimulation.KeepConstant(1, TimeSpan.Zero, TimeSpan.Zero), CancellationToken.None), 0);

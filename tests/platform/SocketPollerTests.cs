@@ -158,6 +158,34 @@ public sealed class SocketPollerTests : IDisposable
         Assert.Equal(1, await receiving.AsTask().WaitAsync(Patience));
     }
 
+    [Fact]
+    public async Task A_prepared_poller_starts_its_threads_for_the_first_receiver()
+    {
+        const string Name = "prepared";
+        using SocketPoller poller = SocketPoller.TryPrepare(threads: 1, Name)!;
+        Assert.False(HasThread($"{Name} 1"));
+
+        (Socket client, SocketChannel channel) = await ConnectAsync(poller);
+        ValueTask<int> receiving = channel.ReceiveAsync(new byte[1]);
+        await client.SendAsync(new byte[] { 1 });
+
+        Assert.Equal(1, await receiving.AsTask().WaitAsync(Patience));
+        Assert.True(HasThread($"{Name} 1"));
+    }
+
+    private static bool HasThread(string name) => Directory.GetDirectories("/proc/self/task").Any(thread =>
+    {
+        try
+        {
+            return File.ReadAllText($"{thread}/comm").TrimEnd() == name;
+        }
+        catch (IOException)
+        {
+            // The thread has ended.
+            return false;
+        }
+    });
+
     private static async Task FloodAsync(Socket client, CancellationToken stop)
     {
         byte[] bytes = new byte[64 * 1024];

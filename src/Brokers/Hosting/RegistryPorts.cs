@@ -25,7 +25,12 @@ internal sealed partial class RegistryPorts(BrokerOptions options, ILogger logge
 
     /// <summary>A port for a registry that is not bound yet. Its connections may use a quarter of the broker's files.</summary>
     public static HttpPort CreatePort(BrokerOptions options, Func<IHttpServer?> server) =>
-        new(server, options.Time, options.Loggers.CreateLogger<HttpPort>()) { ConnectionLimit = Math.Min(MaxConnections, options.MaxOpenFiles / 4), OwnsServer = false };
+        new(server, options.Time, options.Loggers.CreateLogger<HttpPort>())
+        {
+            ConnectionLimit = Math.Min(MaxConnections, options.MaxOpenFiles / 4),
+            OwnsServer = false,
+            ThreadName = "registry",
+        };
 
     /// <summary>Takes the ports. Clients are refused until <see cref="Listen"/>.</summary>
     /// <exception cref="BrokerStartException">A port that the user has set is not available.</exception>

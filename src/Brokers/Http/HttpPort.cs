@@ -21,6 +21,7 @@ internal sealed partial class HttpPort(Func<IHttpServer?> createServer, TimeProv
     private readonly List<HttpConnection> _connections = [];
     private List<SocketChannelListener> _sockets = [];
     private Task _accepting = Task.CompletedTask;
+    private SocketPoller? _poller;
     private IHttpServer? _server;
     private bool _isStopped;
 
@@ -32,6 +33,9 @@ internal sealed partial class HttpPort(Func<IHttpServer?> createServer, TimeProv
 
     /// <summary>Whether the server is disposed with this port. Several ports may share a server.</summary>
     public bool OwnsServer { get; init; } = true;
+
+    /// <summary>Names threads of this port that receive and answer, which saves a wake-up for each request. Null uses the thread pool.</summary>
+    public string? ThreadName { get; init; }
 
     /// <summary>The bound port.</summary>
     public int Port => _sockets[0].EndPoint.Port;
@@ -48,7 +52,8 @@ internal sealed partial class HttpPort(Func<IHttpServer?> createServer, TimeProv
     /// <exception cref="SocketException">The port is in use, or this machine has none of the addresses.</exception>
     public void Bind(IReadOnlyList<IPAddress> addresses, int port)
     {
-        var options = new SocketOptions(ReceiveBufferBytes: -1, SendBufferBytes: -1, ConnectionLimit);
+        _poller ??= ThreadName is null ? null : SocketPoller.TryPrepare(Math.Max(2, Environment.ProcessorCount), ThreadName);
+        var options = new SocketOptions(ReceiveBufferBytes: -1, SendBufferBytes: -1, ConnectionLimit, _poller);
         _sockets = SharedPort.Bind(addresses, port, endPoint => SocketChannelListener.Bind(endPoint, options), socket => socket.EndPoint.Port);
     }
 
@@ -71,6 +76,7 @@ internal sealed partial class HttpPort(Func<IHttpServer?> createServer, TimeProv
             Array.ForEach([.. _connections], connection => connection.Abort());
         }
 
+        Interlocked.Exchange(ref _poller, null)?.Dispose();
         await (OwnsServer && _server is not null ? _server.DisposeAsync() : ValueTask.CompletedTask);
     }
 

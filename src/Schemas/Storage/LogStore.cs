@@ -13,7 +13,10 @@ public sealed class LogStore(ISchemaTopic topic, TimeProvider time) : IRegistryS
     /// <summary>A decision is repeated if a client writes to the topic while it runs.</summary>
     private const int MaxAttempts = 100;
 
-    // Waiting callers hold no thread, because a replay can take a second. The connection limit bounds their number.
+    /// <summary>Most turns take microseconds. An asynchronous wait would pass each of them to another thread.</summary>
+    private const int BlockingWaitMs = 1;
+
+    // After that, waiting callers hold no thread, because a replay can take a second. The connection limit bounds their number.
     private readonly SemaphoreSlim _turn = new(1);
     private volatile Replay? _replay;
 
@@ -32,7 +35,11 @@ public sealed class LogStore(ISchemaTopic topic, TimeProvider time) : IRegistryS
         {
             ISchemaLog? log = null;
             long seen = 0;
-            await _turn.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+            if (!_turn.Wait(BlockingWaitMs, CancellationToken.None))
+            {
+                await _turn.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+            }
+
             try
             {
                 cancellation.ThrowIfCancellationRequested();

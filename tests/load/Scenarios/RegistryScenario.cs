@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Text;
 using System.Diagnostics;
 using System.Text;
@@ -9,8 +10,8 @@ using Compat.Load.Protocol;
 namespace Compat.Load.Scenarios;
 
 /// <summary>
-/// Registers different schemas, each under a subject of its own, looks them up in random order, and restarts the broker. One thread keeps a request in
-/// flight on every connection. Each response is checked, so a fast error does not count.
+/// Registers different schemas, each under a subject of its own, looks them up in random order, and restarts the broker. One thread keeps --pipeline
+/// requests in flight on every connection. Each response is checked, so a fast error does not count.
 /// </summary>
 internal sealed class RegistryScenario : Scenario
 {
@@ -32,7 +33,7 @@ internal sealed class RegistryScenario : Scenario
     public override bool EndsByItself => true;
 
     public override string Summary =>
-        "registry --command \"PROGRAM ARGS\" --bootstrap HOST:PORT --registry URL [--type AVRO|JSON|PROTOBUF] --schemas 100000 --lookups 500000 --connections 32: "
+        "registry --command \"PROGRAM ARGS\" --bootstrap HOST:PORT --registry URL [--type AVRO|JSON|PROTOBUF] --schemas 100000 --lookups 500000 --connections 32 --pipeline 1: "
         + "registrations and lookups a second, and loading after a restart";
 
     public override async Task RunAsync(LoadContext context, int copy)
@@ -51,7 +52,7 @@ internal sealed class RegistryScenario : Scenario
         await using (var broker = StartedBroker.Start(context))
         {
             await UntilAsync(broker, url, HttpConnection.Request(url, "/subjects?limit=1"));
-            using var load = new Connections(url, connections);
+            using var load = new Connections(url, connections, Positive(context, "pipeline", 1));
             Measure(_registered, broker, load, Posts("/versions"), all, (schema, body) => (ids[schema] = IdOf(body)) > 0);
             byId = Array.ConvertAll(ids, id => HttpConnection.Request(url, $"/schemas/ids/{id}"));
             Measure(_byId, broker, load, byId, shuffled, (schema, body) => body.IndexOf(names[schema]) >= 0);
@@ -103,13 +104,15 @@ internal sealed class RegistryScenario : Scenario
     private void Measure(Step step, StartedBroker broker, Connections load, byte[][] requests, int[] order, Check isRight)
     {
         var (started, cpuBefore) = (Stopwatch.GetTimestamp(), broker.Usage.CpuSeconds);
-        var connections = load.All;
-        for (var i = 0; i < order.Length + connections.Length; i++)
+        var (connections, depth) = (load.All, load.Depth);
+        var groups = order.Chunk(depth).ToArray();
+        var sending = new ArrayBufferWriter<byte>();
+        for (var i = 0; i < groups.Length + connections.Length; i++)
         {
             var connection = connections[i % connections.Length];
-            if (i >= connections.Length)
+            foreach (var schema in i >= connections.Length ? groups[i - connections.Length] : [])
             {
-                if (connection.Receive(out var body) && isRight(order[i - connections.Length], body))
+                if (connection.Receive(out var body) && isRight(schema, body))
                 {
                     step.Record(connection.SentTimestamp, body.Length);
                 }
@@ -119,9 +122,11 @@ internal sealed class RegistryScenario : Scenario
                 }
             }
 
-            if (i < order.Length)
+            if (i < groups.Length)
             {
-                connection.Send(requests[order[i]]);
+                sending.ResetWrittenCount();
+                Array.ForEach(groups[i], schema => sending.Write(requests[schema]));
+                connection.Send(sending.WrittenSpan);
             }
         }
 
@@ -129,8 +134,10 @@ internal sealed class RegistryScenario : Scenario
         Figures[$"{step.Name}, µs of broker CPU each"] = (broker.Usage.CpuSeconds - cpuBefore) * 1e6 / order.Length;
     }
 
-    private sealed class Connections(Uri url, int count) : IDisposable
+    private sealed class Connections(Uri url, int count, int depth) : IDisposable
     {
+        public int Depth => depth;
+
         public HttpConnection[] All { get; } = [.. Enumerable.Range(0, count).Select(_ => new HttpConnection(url))];
 
         public void Dispose() => Array.ForEach(All, connection => connection.Dispose());

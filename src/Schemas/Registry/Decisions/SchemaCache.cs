@@ -6,7 +6,10 @@ internal sealed class SchemaCache
     /// <summary>The texts of one generation. A parsed schema takes 10 to 30 times its text.</summary>
     private const int MaxBytes = 1 << 20;
 
-    private const int EntryBytes = 256;
+    /// <summary>Small schemas count as this much. They parse in less time than the garbage collector needs to keep thousands of them.</summary>
+    private const int MinBytes = 16 << 10;
+
+    private const int ImportBytes = 256;
 
     private readonly Lock _lock = new();
     private Dictionary<ResolvedSchema, ParseResult> _young = [];
@@ -52,6 +55,6 @@ internal sealed class SchemaCache
         }
 
         _young[input] = result;
-        _youngBytes += input.Bytes + (input.Content.Metadata?.Json.Length ?? 0) + (input.Content.RuleSet?.Json.Length ?? 0) + (EntryBytes * (1 + input.Imports.Count));
+        _youngBytes += Math.Max(MinBytes, input.Bytes + (input.Content.Metadata?.Json.Length ?? 0) + (input.Content.RuleSet?.Json.Length ?? 0) + (ImportBytes * input.Imports.Count));
     }
 }

@@ -16,12 +16,17 @@ public sealed class SchemaRegistry(IRegistryStore store, RegistryOptions options
     {
         var work = new SchemaWork(_cache);
         RegistryException? refusal = null;
-        do
+        while (true)
         {
             await (mayWrite ? store.DecideAsync(Run, cancellation) : store.QueryAsync(state => Run(state), cancellation));
+            if (work.Deferred is not { } job)
+            {
+                return refusal;
+            }
+
+            // The caller's thread also serves other connections.
+            await Task.Run(job, cancellation);
         }
-        while (work.RunDeferred(cancellation));
-        return refusal;
 
         IReadOnlyList<RegistryRecord> Run(RegistryState state)
         {

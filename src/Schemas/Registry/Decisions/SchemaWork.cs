@@ -19,6 +19,9 @@ internal sealed class SchemaWork(SchemaCache cache)
 
     public SchemaCache Cache => cache;
 
+    /// <summary>Runs the job that ended the last run of the request; null if there is none.</summary>
+    public Action? Deferred => _jobs is [.., { Result: null } job] ? job.Run : null;
+
     public ParseResult Parse(ResolvedSchema input) => cache.Find(input) ?? (ParseResult)Run("parse", [input], () => cache.Parse(input));
 
     public byte[] Normalize(ResolvedSchema input, ParseResult parsed) => parsed.Normalized ?? (byte[])Run("normalize", [input], parsed.Normalize);
@@ -40,19 +43,6 @@ internal sealed class SchemaWork(SchemaCache cache)
         }
 
         return job.Result is SchemaException invalid ? throw Errors.InvalidSchema(inputs[0].Content.Type, invalid.Message) : job.Result!;
-    }
-
-    /// <summary>Runs the job that ended the last run of the request. Returns false if there is none.</summary>
-    public bool RunDeferred(CancellationToken cancellation)
-    {
-        if (_jobs is not [.., { Result: null } job])
-        {
-            return false;
-        }
-
-        cancellation.ThrowIfCancellationRequested();
-        job.Run();
-        return true;
     }
 
     internal sealed class DeferredException : Exception;
