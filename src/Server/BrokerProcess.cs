@@ -38,7 +38,7 @@ internal static class BrokerProcess
             Task<bool> running = arguments switch
             {
                 [] => RunBrokerAsync(new CommandLine(), output, onMachine),
-                ["redrive", ..] => RedriveArguments.RunAsync([.. arguments.Skip(1)], output),
+                ["redrive", ..] => RedriveArguments.RunAsync([.. arguments.Drop(1)], output),
                 _ => CommandLine.Parse(arguments, output) switch
                 {
                     null => Task.FromResult(true),

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Compat.Brokers.Hosting;
 using Compat.Images.Commands;
+using Compat.Platform;
 
 namespace Compat.Server;
 
@@ -52,7 +53,7 @@ internal sealed record CommandLine
         Option<bool> health = command.AddFlag("--health", "exit with 0 if the broker of this configuration is ready, with 1 if not");
         Option<bool> version = command.AddFlag("--version", "print the version");
         int own = StartCommand.IndexIn(arguments, name => command.Options.Any(option => option is Option<string[]> && option.Name == name));
-        if (Arguments.Parse(command, [.. arguments.Take(own)], output, unknown => DescribeUnknown(unknown, arguments.Contains(secure.Name))) is not { } result)
+        if (Arguments.Parse(command, [.. arguments.Limit(own)], output, unknown => DescribeUnknown(unknown, arguments.Contains(secure.Name))) is not { } result)
         {
             ToolProcess.ListTools(output);
             return null;
@@ -69,7 +70,7 @@ internal sealed record CommandLine
             UserFiles = Array.ConvertAll(result.GetValue(userFiles) ?? [], name => ParseFile(userFiles.Name, name)),
             Users = Array.ConvertAll(result.GetValue(users) ?? [], user => SecureUsers.Parse(user, users.Name)),
             ChecksHealth = result.GetValue(health),
-            ImageCommand = [.. arguments.Skip(own)],
+            ImageCommand = [.. arguments.Drop(own)],
         };
         if (!line.IsSecure && line.Users.Count + line.UserFiles.Count > 0)
         {

@@ -1,6 +1,7 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Peers;
+using Compat.Platform;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -21,7 +22,7 @@ public sealed class KafkaScope : IAsyncDisposable
         _kafka = kafka;
 
         // Letters and digits alone, whatever a name may have in it elsewhere.
-        _suffix = "." + string.Concat(id.ToString().Where(char.IsAsciiLetterOrDigit).Take(IdLength));
+        _suffix = "." + string.Concat(id.ToString().Where(char.IsAsciiLetterOrDigit).Limit(IdLength));
     }
 
     /// <summary>The addresses for a client's <c>bootstrap.servers</c>: those of the shared Kafka.</summary>

@@ -1,6 +1,7 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Log;
+using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Testing.Cluster;
@@ -96,7 +97,7 @@ public sealed partial class TestKafka
         {
             var request = new AlterPartitionReassignmentsRequest
             {
-                Topics = [new() { Name = topic, Partitions = [new() { PartitionIndex = partition, Replicas = [.. replicas.Take(count)] }] }],
+                Topics = [new() { Name = topic, Partitions = [new() { PartitionIndex = partition, Replicas = [.. replicas.Limit(count)] }] }],
             };
             AlterPartitionReassignmentsResponse response = await Client.Requests.SendAsync(Destination.Any, request);
 

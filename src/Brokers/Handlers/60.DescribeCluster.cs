@@ -2,6 +2,7 @@ using Compat.Brokers.Cluster;
 using Compat.Brokers.Http;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;
 using Compat.Wire;
@@ -41,7 +42,7 @@ internal sealed class DescribeClusterHandler(ClusterView cluster, Func<IEnumerab
     /// <summary>The most recently active connections. Clients choose their ids and software names, so those are cut.</summary>
     internal static List<DescribeClusterResponse.ConnectedClient> ListClients(IEnumerable<Connection> connections) =>
     [
-        .. connections.OrderByDescending(connection => connection.LastActiveAt).Take(MaxClients).Select(connection => new DescribeClusterResponse.ConnectedClient
+        .. connections.OrderByDescending(connection => connection.LastActiveAt).Limit(MaxClients).Select(connection => new DescribeClusterResponse.ConnectedClient
         {
             ClientId = Cut(connection.ClientId ?? ""),
             SoftwareName = Cut(connection.Info.SoftwareName),

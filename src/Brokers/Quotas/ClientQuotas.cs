@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using Compat.Brokers.Requests;
+using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 
@@ -89,7 +90,7 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, TimeProvider time,
         TimeSpan now = time.GetElapsedTime(0);
         return _rates.All.Select(pair => (pair.Key, pair.Value.Measure(now)))
             .Concat(_changes.All.Select(pair => (pair.Key, pair.Value.Measure(now))))
-            .OrderByDescending(each => each.Item2.WaitMs).Take(most);
+            .OrderByDescending(each => each.Item2.WaitMs).Limit(most);
     }
 
     private static QuotaKey SharedBy(string quota) => new(quota, null, null);

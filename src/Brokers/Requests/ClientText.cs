@@ -1,4 +1,5 @@
 using Compat.Brokers.Transport;
+using Compat.Platform;
 
 namespace Compat.Brokers.Requests;
 
@@ -11,7 +12,7 @@ internal static class ClientText
     public static string Describe(string? clientId, ConnectionInfo connection)
     {
         // An id is whatever the client sent: it may neither fill the log nor begin a line of its own.
-        string id = string.Concat((clientId ?? "").Take(MaxIdLength).Where(character => !char.IsControl(character)));
+        string id = string.Concat((clientId ?? "").Limit(MaxIdLength).Where(character => !char.IsControl(character)));
         string name = id.Length == 0 ? "A client without an id" : $"Client {id}";
         return connection.SoftwareName == ConnectionInfo.UnknownSoftware ? name : $"{name} ({connection.SoftwareName} {connection.SoftwareVersion})";
     }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using Compat.Platform;
 
 namespace Compat.Brokers.Transport;
 
@@ -171,7 +172,7 @@ internal sealed class ConnectionTable(ConnectionLimits limits)
 
         // Those that are closed and have not left yet are among them.
         foreach (Connection connection in _connections.Values
-            .Where(connection => connection.Info.ListenerName != current.ProtectedListener).OrderBy(connection => connection.LastActiveAt).Take(Count - current.MaxConnections))
+            .Where(connection => connection.Info.ListenerName != current.ProtectedListener).OrderBy(connection => connection.LastActiveAt).Limit(Count - current.MaxConnections))
         {
             connection.Abort();
         }

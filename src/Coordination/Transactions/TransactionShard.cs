@@ -1,4 +1,5 @@
 using Compat.Coordination.Runtime;
+using Compat.Platform;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Wire;
@@ -132,7 +133,7 @@ internal sealed partial class TransactionShard(
     private void RemoveExpired(Turn turn)
     {
         long before = turn.RetentionNowMs - config.IdExpirationMs;
-        TransactionEntry[] expired = [.. _transactions.Values.Where(entry => entry.State.IsOver && entry.State.LastUpdateMs <= before).Take(MaxExpired)];
+        TransactionEntry[] expired = [.. _transactions.Values.Where(entry => entry.State.IsOver && entry.State.LastUpdateMs <= before).Limit(MaxExpired)];
         foreach (TransactionEntry entry in expired)
         {
             turn.Append(new TransactionRecord(entry.TransactionalId, null));

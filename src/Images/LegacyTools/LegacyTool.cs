@@ -101,7 +101,7 @@ public sealed class LegacyTool(IChannelDialer dialer, TimeProvider time, TextWri
                 {
                     null => "no broker is registered in ZooKeeper",
                     [] => throw new InvalidDataException($"--zookeeper needs a broker with a PLAINTEXT listener. {Advice}, and --command-config with a login"),
-                    _ => $"no broker is reachable at {string.Join(", ", endpoints.Take(3))}",
+                    _ => $"no broker is reachable at {string.Join(", ", endpoints.Limit(3))}",
                 };
             }
             catch (ZooKeeperException e)
@@ -123,7 +123,7 @@ public sealed class LegacyTool(IChannelDialer dialer, TimeProvider time, TextWri
         const int MostProbes = 10;
 
         // An address on the loopback interface is meant for the host, and leads elsewhere in a container.
-        foreach (Address endpoint in endpoints.Where(each => !IsLoopback(each)).Take(MostProbes).Concat(endpoints.Where(IsLoopback).Take(MostProbes)))
+        foreach (Address endpoint in endpoints.Where(each => !IsLoopback(each)).Limit(MostProbes).Concat(endpoints.Where(IsLoopback).Limit(MostProbes)))
         {
             using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(2), time);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, interrupted);

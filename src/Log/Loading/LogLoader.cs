@@ -5,6 +5,7 @@ using Compat.Log.Epochs;
 using Compat.Log.Producers;
 using Compat.Log.Segments;
 using Compat.Log.Storage;
+using Compat.Platform;
 using Compat.Wire;
 using Compat.Wire.Records;
 
@@ -260,7 +261,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
     private void CutOff(int index, InvalidEnd end)
     {
         Segment segment = _segments[index];
-        Segment[] behind = [.. _segments.Skip(index + 1).Where(each => each.Size > 0)];
+        Segment[] behind = [.. _segments.Drop(index + 1).Where(each => each.Size > 0)];
         if (behind.Length == 0 && !end.IsFollowedByBatch)
         {
             LogMessages.RecordsCutOff(context.Logger, segment, segment.Size - end.Position, end.NextOffset, end.Problem);
@@ -344,7 +345,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
 
     private void DeleteSegmentsFrom(int index)
     {
-        foreach (Segment segment in _segments.Skip(index))
+        foreach (Segment segment in _segments.Drop(index))
         {
             segment.DeleteFiles();
         }

@@ -1,6 +1,7 @@
 using Compat.Log.Checkpoints;
 using Compat.Log.Configuration;
 using Compat.Log.Storage;
+using Compat.Platform;
 using Compat.Wire;
 
 namespace Compat.Log;
@@ -96,7 +97,7 @@ public sealed partial class LogManager
     private HashSet<string> FindDuplicates(List<(LogDirectory Directory, string Name)> found, Func<FoundLog, LogConfig?> configOf, HashSet<FoundLog> outdated)
     {
         HashSet<string> twice = [];
-        foreach (IGrouping<string, (LogDirectory Directory, string Name)> same in found.GroupBy(each => UsualName(each.Name)).Where(same => same.Skip(1).Any()))
+        foreach (IGrouping<string, (LogDirectory Directory, string Name)> same in found.GroupBy(each => UsualName(each.Name)).Where(same => same.Drop(1).Any()))
         {
             if (!LogDirectoryName.TryParse(same.Key, out TopicPartition partition, out LogDirectoryKind kind) || kind != LogDirectoryKind.Current)
             {

@@ -1,3 +1,4 @@
+using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -94,7 +95,7 @@ public static class DelegationTokens
     /// <summary>Removes tokens that have expired; the answer says whether there are more.</summary>
     internal static Decision<bool> DecideExpired(ControllerTurn turn, long now)
     {
-        MetadataRecord[] records = [.. turn.Image.Retained.Of<DelegationTokenRecord>().Where(token => HasExpired(token, now)).Take(MostRemovals).Select(Remove)];
+        MetadataRecord[] records = [.. turn.Image.Retained.Of<DelegationTokenRecord>().Where(token => HasExpired(token, now)).Limit(MostRemovals).Select(Remove)];
         return new Decision<bool>(records, records.Length == MostRemovals);
     }
 

@@ -193,7 +193,7 @@ public sealed class DirectoryAssignments(
         lock (_lock)
         {
             _isTelling = _untold.Count > 0;
-            return [.. _untold.Take(MaxPerRequest).Select(each => (each.Key.TopicId, each.Value))];
+            return [.. _untold.Limit(MaxPerRequest).Select(each => (each.Key.TopicId, each.Value))];
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Net.Security;
+using Compat.Platform;
 using Compat.Security.Tls;
 
 namespace Compat.Security.OAuth;
@@ -73,7 +74,7 @@ internal sealed class ProviderClient(TlsSettings? tls, TimeProvider time, TimeSp
         }
 
         string word = JsonText.TryReadObject(body)?.Text("error") ?? "";
-        word = string.Concat(word.Take(MostErrorCharacters).Where(character => char.IsAsciiLetterOrDigit(character) || character is '_' or '-' or '.'));
+        word = string.Concat(word.Limit(MostErrorCharacters).Where(character => char.IsAsciiLetterOrDigit(character) || character is '_' or '-' or '.'));
         return status is >= 300 and < 400 ? $"it answers with {status}, and redirections are not followed" : $"it answers with {status}{(word.Length > 0 ? $" ({word})" : "")}";
     }
 }

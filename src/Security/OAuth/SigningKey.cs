@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text.Json;
+using Compat.Platform;
 
 namespace Compat.Security.OAuth;
 
@@ -19,7 +20,7 @@ internal sealed class SigningKey(JsonElement key, string? curve, RSAParameters r
     /// <exception cref="FormatException">It is no key set.</exception>
     public static IReadOnlyList<SigningKey> ReadSet(ReadOnlyMemory<byte> json) =>
         JsonText.TryReadObject(json) is { } set && set.TryGetProperty("keys", out JsonElement keys) && keys.ValueKind == JsonValueKind.Array
-            ? [.. keys.EnumerateArray().Select(TryRead).OfType<SigningKey>().Take(MostKeys)]
+            ? [.. keys.EnumerateArray().Select(TryRead).OfType<SigningKey>().Limit(MostKeys)]
             : throw new FormatException("it is no JSON web key set");
 
     /// <summary>Whether a token may be signed with it.</summary>

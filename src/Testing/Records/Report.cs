@@ -1,4 +1,5 @@
 using System.Text;
+using Compat.Platform;
 using Compat.Replication.Metadata;
 
 namespace Compat.Testing.Records;
@@ -41,7 +42,7 @@ internal static class Report
     // Whoever finds a name that is almost the same has found the mistake.
     private static string Others(TopicsImage topics)
     {
-        string[] others = [.. topics.ByName.Keys.Where(topic => !topic.StartsWith("__", StringComparison.Ordinal)).Order(StringComparer.Ordinal).Take(MostLines)];
+        string[] others = [.. topics.ByName.Keys.Where(topic => !topic.StartsWith("__", StringComparison.Ordinal)).Order(StringComparer.Ordinal).Limit(MostLines)];
         return others.Length == 0 ? "" : $", but {string.Join(", ", others)}";
     }
 
@@ -50,7 +51,7 @@ internal static class Report
     private static string Lines<T>(IEnumerable<T> items)
     {
         var text = new StringBuilder();
-        foreach (T item in items.Take(MostLines))
+        foreach (T item in items.Limit(MostLines))
         {
             text.Append("  ").Append(item).Append('\n');
         }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Compat.Platform;
 using Compat.Replication.Metadata;
 
 namespace Compat.Tools.Features;
@@ -29,7 +30,7 @@ internal static class FeatureVersions
     /// <summary>The level of metadata.version for 4.0-IV1, or the last level of a release for 4.0 or 4.0.1.</summary>
     public static short ParseRelease(string release)
     {
-        string name = string.Join('.', release.Split('.').Take(2));
+        string name = string.Join('.', release.Split('.').Limit(2));
         int index = Array.FindLastIndex(Releases, each => each == name || each.StartsWith($"{name}-", StringComparison.Ordinal));
         return index >= 0
             ? (short)(MetadataVersion.MinLevel + index)

@@ -1,4 +1,5 @@
 using System.Text;
+using Compat.Platform;
 
 namespace Compat.Tools.Framework;
 
@@ -49,7 +50,7 @@ internal static class HelpText
         string[] similar =
         [
             .. options.Where(option => option.RemovalAdvice is null && name.Length > 2 && (option.Name.StartsWith(name, StringComparison.Ordinal) || Distance(name, option.Name) <= 2))
-                .Take(2).Select(option => $"--{option.Name}"),
+                .Limit(2).Select(option => $"--{option.Name}"),
         ];
         return similar.Length > 0 ? $"Did you mean {string.Join(" or ", similar)}?" : null;
     }

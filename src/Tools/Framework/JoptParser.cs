@@ -1,3 +1,5 @@
+using Compat.Platform;
+
 namespace Compat.Tools.Framework;
 
 /// <summary>Parses arguments with the syntax and the error messages of jopt-simple.</summary>
@@ -11,7 +13,7 @@ internal static class JoptParser
             string word = words[i];
             if (word == "--" || (tool.StopsAtFirstWord && !IsOption(word)))
             {
-                result.Words.AddRange(words.Skip(word == "--" ? i + 1 : i));
+                result.Words.AddRange(words.Drop(word == "--" ? i + 1 : i));
                 return;
             }
 

@@ -1,6 +1,7 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Reading;
+using Compat.Platform;
 using Compat.Wire;
 using Compat.Wire.Records;
 
@@ -60,7 +61,7 @@ internal sealed class TopicRanges(KafkaClient client, ReaderOptions options, Can
         }
 
         Dictionary<TopicPartition, long> starts = [];
-        foreach (Mark mark in tails.Values.SelectMany(tail => tail).OrderByDescending(mark => mark.Time).Take((int)Math.Min(count, int.MaxValue)))
+        foreach (Mark mark in tails.Values.SelectMany(tail => tail).OrderByDescending(mark => mark.Time).Limit((int)Math.Min(count, int.MaxValue)))
         {
             starts[mark.Partition] = mark.Offset;
         }

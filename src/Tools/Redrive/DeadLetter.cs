@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Compat.Platform;
 using Compat.Wire;
 
 namespace Compat.Tools.Redrive;
@@ -44,7 +45,7 @@ internal sealed record DeadLetter(
                 errors.GetValueOrDefault("group", ""),
                 int.TryParse(errors.GetValueOrDefault("delivery.count"), CultureInfo.InvariantCulture, out int deliveries) ? deliveries : 0,
                 errors.GetValueOrDefault("message", ""),
-                record with { Headers = [.. record.Headers.Take(own)] })
+                record with { Headers = [.. record.Headers.Limit(own)] })
             : null;
     }
 

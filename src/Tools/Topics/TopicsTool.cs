@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
+using Compat.Platform;
 using Compat.Tools.Framework;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -192,7 +193,7 @@ internal static class TopicsTool
                 Count = count,
                 Assignments = assignment.Count == 0
                     ? null
-                    : [.. assignment.Skip(topic.Partitions.Count).Select(brokers => new CreatePartitionsRequest.CreatePartitionsAssignment { BrokerIds = brokers })],
+                    : [.. assignment.Drop(topic.Partitions.Count).Select(brokers => new CreatePartitionsRequest.CreatePartitionsAssignment { BrokerIds = brokers })],
             });
         }
 

@@ -1,3 +1,5 @@
+using Compat.Platform;
+
 namespace Compat.Coordination.Groups.Assignors;
 
 /// <summary>Which member is in which rack, and which partition has a replica there. Racks without a member do not count.</summary>
@@ -12,7 +14,7 @@ internal sealed class RackMap(int[] rackOfMember, ulong[] racksOfPartition, int 
     /// <summary>The map of a table; null when racks make no difference.</summary>
     public static RackMap? Of(AssignmentTable table, ITopicDescriptions topics)
     {
-        string[] racks = [.. table.Members.Select(member => member.RackId).OfType<string>().Distinct().Order(StringComparer.Ordinal).Take(MaxRacks)];
+        string[] racks = [.. table.Members.Select(member => member.RackId).OfType<string>().Distinct().Order(StringComparer.Ordinal).Limit(MaxRacks)];
         if (racks.Length == 0)
         {
             return null;

@@ -1,3 +1,4 @@
+using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Wire.Messages;
 using Subtopology = Compat.Wire.Messages.StreamsGroupTopologyValue.Subtopology;
@@ -188,7 +189,7 @@ internal sealed class TopologyConfigurator(Topology topology, TopicsImage topics
     };
 
     private static string Some(string[] topics) =>
-        string.Join(", ", topics.Take(MostNamed)) + (topics.Length > MostNamed ? $" and {topics.Length - MostNamed} additional topics" : "");
+        string.Join(", ", topics.Limit(MostNamed)) + (topics.Length > MostNamed ? $" and {topics.Length - MostNamed} additional topics" : "");
 
     private static IEnumerable<TopicInfo> InternalTopicsOf(Subtopology subtopology) => subtopology.RepartitionSourceTopics.Concat(subtopology.StateChangelogTopics);
 
