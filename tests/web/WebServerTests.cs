@@ -51,6 +51,14 @@ public sealed class WebServerTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_response_does_not_wait_for_the_pipelined_request_behind_it()
+    {
+        TcpClient client = await SendAsync(Get + "POST / HTTP/1.1\r\nHost: x\r\n");
+
+        Assert.Equal("HTTP/1.1 200 OK", await new StreamReader(client.GetStream()).ReadLineAsync().WaitAsync(Eventually.Patience));
+    }
+
+    [Fact]
     public async Task A_response_arrives_while_it_is_written()
     {
         using StreamReader stream = new(await _http.GetStreamAsync("/stream"));

@@ -9,12 +9,17 @@ public sealed class HttpConnection : IDuplexPipe
 {
     // Readers continue on the writer's thread, which saves two thread switches for each request.
     private readonly Pipe _requests = new(new PipeOptions(readerScheduler: PipeScheduler.Inline, useSynchronizationContext: false));
-    private readonly Pipe _responses = new(new PipeOptions(readerScheduler: PipeScheduler.Inline, useSynchronizationContext: false));
+    private readonly Pipe _responses;
+    private readonly SendScheduler _sends = new();
     private readonly CancellationTokenSource _aborted = new();
     private readonly IByteChannel _channel;
     private volatile bool _isBusy;
 
-    internal HttpConnection(IByteChannel channel) => _channel = channel;
+    internal HttpConnection(IByteChannel channel)
+    {
+        _channel = channel;
+        _responses = new Pipe(new PipeOptions(readerScheduler: _sends, useSynchronizationContext: false));
+    }
 
     /// <inheritdoc/>
     public PipeReader Input => _requests.Reader;
@@ -95,7 +100,7 @@ public sealed class HttpConnection : IDuplexPipe
             received = await _channel.ReceiveAsync(writer.GetMemory());
             writer.Advance(Math.Max(received, 0));
         }
-        while (received > 0 && !(await writer.FlushAsync()).IsCompleted);
+        while (received > 0 && !(await PassToServerAsync()).IsCompleted);
 
         if (received == IByteChannel.Failed)
         {
@@ -103,6 +108,19 @@ public sealed class HttpConnection : IDuplexPipe
         }
 
         await writer.CompleteAsync();
+    }
+
+    private ValueTask<FlushResult> PassToServerAsync()
+    {
+        _sends.Hold();
+        try
+        {
+            return _requests.Writer.FlushAsync();
+        }
+        finally
+        {
+            _sends.Release();
+        }
     }
 
     private async Task SendAsync()

@@ -7,7 +7,7 @@ namespace Compat.Schemas.Registry;
 /// <summary>Writes JSON with the bytes that Confluent's registry writes. <c>Utf8JsonWriter</c> escapes other characters, and compaction compares keys by their bytes.</summary>
 public sealed class JsonBuffer
 {
-    private readonly ArrayBufferWriter<byte> _bytes = new(512);
+    private readonly ArrayBufferWriter<byte> _bytes = new(1024);
     private bool _needsComma;
 
     /// <summary>What was written since the last <see cref="Clear"/>.</summary>
@@ -92,7 +92,8 @@ public sealed class JsonBuffer
     /// <summary>Writes a string that is given as valid UTF-8.</summary>
     public JsonBuffer Value(ReadOnlySpan<byte> text)
     {
-        const int Piece = 4096;
+        // Each byte may need six, and the buffer reserves that much for a piece.
+        const int Piece = 64;
         Separate();
         Put('"');
         for (int i = 0; i < text.Length;)

@@ -21,6 +21,20 @@ public sealed class SerializerTests : IAsyncLifetime
         _port.Dispose();
     }
 
+    [Fact]
+    public async Task The_web_server_is_loaded_by_the_first_request()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "the loaded files come from /proc");
+        Assert.False(HasKestrel());
+
+        using var http = new HttpClient();
+        Assert.Equal("[]", await http.GetStringAsync($"{Url}/subjects", TestContext.Current.CancellationToken));
+
+        Assert.True(HasKestrel());
+
+        bool HasKestrel() => File.ReadAllText($"/proc/{_broker.ProcessId}/maps").Contains("Kestrel.Core.dll", StringComparison.Ordinal);
+    }
+
     [Theory]
     [MemberData(nameof(Libraries))]
     public async Task A_schema_changes_after_a_restart_and_all_records_stay_readable(string library)
