@@ -55,6 +55,15 @@ internal sealed class OpenTransactions
         return null;
     }
 
+    /// <summary>Adds the first offset of each open transaction, by producer id.</summary>
+    public void CopyTo(Dictionary<long, long> openSince)
+    {
+        for (int index = 0; index < (_openProducers?.Count ?? 0); index++)
+        {
+            openSince[_openProducers!.GetValueAtIndex(index)] = _openProducers.GetKeyAtIndex(index);
+        }
+    }
+
     public void Clear()
     {
         _openProducers = null;

@@ -40,6 +40,9 @@ internal sealed class ProducerStates
     public bool HasOpenTransaction(long producerId, short epoch) =>
         _producers.TryGetValue(producerId, out ProducerState? state) && state.IsInTransaction && state.Epoch == epoch;
 
+    /// <inheritdoc cref="OpenTransactions.CopyTo"/>
+    public void CopyOpenTransactions(Dictionary<long, long> openSince) => _transactions.CopyTo(openSince);
+
     /// <summary>What is known of a producer, or null.</summary>
     public ProducerState? Find(long producerId) => _producers.GetValueOrDefault(producerId);
 

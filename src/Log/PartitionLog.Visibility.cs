@@ -1,0 +1,38 @@
+using Compat.Log.Segments;
+
+namespace Compat.Log;
+
+/// <summary>What <see cref="LogVisibility"/> reads.</summary>
+public sealed partial class PartitionLog
+{
+    internal long NowMs => _context.NowMs;
+
+    internal HiddenRecords Hidden => FindHidden();
+
+    /// <summary>The aborted transactions that overlap the offsets from <paramref name="from"/> to below <paramref name="to"/>, in the order of their markers.</summary>
+    /// <exception cref="IOException">The device fails.</exception>
+    public List<AbortedTransaction> AbortedTransactions(long from, long to)
+    {
+        List<AbortedTransaction> aborted = [];
+        SegmentList segments = Volatile.Read(ref _segments);
+        int index = Math.Max(0, segments.FloorIndex(from));
+        while (index < segments.Count && !segments[index].TransactionIndex.Collect(from, to, aborted))
+        {
+            index++;
+        }
+
+        return aborted;
+    }
+
+    /// <summary>Reads the bounds and the open transactions of one moment, and returns the log end offset.</summary>
+    internal long ReadBounds(Dictionary<long, long> openSince, out long highWatermark, out long stableOffset)
+    {
+        lock (_lock)
+        {
+            openSince.Clear();
+            _producers.CopyOpenTransactions(openSince);
+            (highWatermark, stableOffset) = (HighWatermark, LastStableOffset);
+            return LogEndOffset;
+        }
+    }
+}
