@@ -26,7 +26,8 @@ internal sealed class RefusedWrites(TimeProvider time, ILogger logger)
             Refusals before = _byDirectory.GetValueOrDefault(directory);
             count = before.Unsaid + 1;
             bool isSaid = before.SaidAt is not { } saidAt || time.GetElapsedTime(saidAt) >= SayAgain;
-            _byDirectory[directory] = isSaid ? new Refusals(time.GetTimestamp(), 0) : before with { Unsaid = count };
+            long now = time.GetTimestamp();
+            _byDirectory[directory] = isSaid ? new Refusals(now, 0, now, reason.Message) : new Refusals(before.SaidAt, count, now, reason.Message);
             if (!isSaid)
             {
                 return;
@@ -36,5 +37,14 @@ internal sealed class RefusedWrites(TimeProvider time, ILogger logger)
         LogMessages.WritesRefused(logger, directory, count, partition, reason.Message);
     }
 
-    private readonly record struct Refusals(long? SaidAt, int Unsaid);
+    /// <summary>Why a directory refused a write within the last <paramref name="window"/>; null if it refused none.</summary>
+    public string? RecentReason(string directory, TimeSpan window)
+    {
+        lock (_lock)
+        {
+            return _byDirectory.TryGetValue(directory, out Refusals last) && time.GetElapsedTime(last.At) < window ? last.Reason : null;
+        }
+    }
+
+    private readonly record struct Refusals(long? SaidAt, int Unsaid, long At, string Reason);
 }

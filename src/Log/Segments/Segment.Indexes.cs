@@ -153,6 +153,7 @@ internal sealed partial class Segment
         }
 
         Records.CutAt(position);
+        ResetCount();
         ForgetDamage();
         TransactionIndex.TruncateTo(offset);
         TruncateIndexes(offset);

@@ -31,6 +31,7 @@ internal sealed partial class Segment
         file.File.Truncate(end.Position);
         file.File.Flush();
         Records.Size = end.Position;
+        ResetCount();
         _files.EmptyIndexFiles();
     }
 

@@ -29,6 +29,7 @@ internal sealed partial class Segment
         _context = context;
         _files = new SegmentFiles(context.Storage, folder, baseOffset, suffix);
         Records = new RecordFile(context, _files, size);
+        _sizeBeforeAppends = size;
         CreatedMs = context.NowMs;
         OffsetIndex = new OffsetIndex(_files);
         TimeIndex = new TimeIndex(_files);
@@ -98,7 +99,9 @@ internal sealed partial class Segment
         Records.Write(batches.Span, position, config);
         foreach (RecordBatch batch in new RecordBatches(batches))
         {
-            Index(batch.Header, position, config.IndexIntervalBytes);
+            RecordBatchHeader header = batch.Header;
+            Index(header, position, config.IndexIntervalBytes);
+            _appendedRecords += header.IsControl ? 0 : header.RecordCount;
             position += batch.SizeInBytes;
         }
 

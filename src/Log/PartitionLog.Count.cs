@@ -1,0 +1,56 @@
+using Compat.Log.Segments;
+
+namespace Compat.Log;
+
+/// <summary>Figures for people: how many records there are, and how many are recent. A failing file makes them estimates.</summary>
+public sealed partial class PartitionLog
+{
+    /// <summary>Adds the records between the log start offset and the log end offset.</summary>
+    public void CountRecords(RecordCount count)
+    {
+        long start = LogStartOffset;
+        long end = LogEndOffset;
+        SegmentList segments = Segments;
+        for (int index = Math.Max(0, segments.FloorIndex(start)); index < segments.Count && start < end; index++)
+        {
+            long next = index + 1 < segments.Count ? segments[index + 1].BaseOffset : end;
+            try
+            {
+                segments[index].CountRecords(count, start, next);
+            }
+            catch (Exception exception) when (IsUnreadable(exception))
+            {
+                count.Records += Math.Max(0, next - Math.Max(start, segments[index].BaseOffset));
+                count.IsEstimate = true;
+            }
+        }
+    }
+
+    /// <summary>How many offsets at the end of the log have a time at or after <paramref name="timestamp"/>, in whole batches.</summary>
+    public long OffsetsSince(long timestamp)
+    {
+        long end = LogEndOffset;
+        long first = end;
+        SegmentList segments = Segments;
+        try
+        {
+            for (int index = segments.Count - 1; index >= 0; index--)
+            {
+                long found = segments[index].FirstBatchAtOrAfter(timestamp);
+                first = found < 0 ? first : found;
+                if (segments[index].Size > 0 && found != segments[index].BaseOffset)
+                {
+                    break;
+                }
+            }
+        }
+        catch (Exception exception) when (IsUnreadable(exception))
+        {
+            // The later segments still count.
+        }
+
+        return Math.Max(0, end - first);
+    }
+
+    private static bool IsUnreadable(Exception exception) => exception is IOException or ObjectDisposedException or UnauthorizedAccessException;
+}
