@@ -1,0 +1,59 @@
+import {
+    Button, copied, Dialog, formatWhen, html, redraw, refresh, send, session, Status, useLayoutEffect, usePoll, useState,
+} from '../ui/index.js';
+
+/** The lines below the menu: a broker that is gone, and faults that are on. */
+export const Banners = () => html`
+    ${session.goneSince > 0 && html`
+        <div class="banner is-bad" role="alert">
+            <${Status} tone="bad">The broker has not answered since ${formatWhen(session.goneSince)}.<//>
+            <span>The page shows the last data, and continues when the broker is back.</span>
+        </div>`}
+    ${session.info?.faults && html`<${FaultBar} />`}`;
+
+function FaultBar() {
+    const { data } = usePoll('faults', {}, { quiet: true });
+    const [error, setError] = useState('');
+    /** @type {{hits: number, times?: number}[]} */
+    const faults = (data?.faults ?? []).filter((/** @type {any} */ fault) => !(fault.hits >= fault.times));
+    const end = () => send({ method: 'DELETE', path: 'faults' }).then(() => setError(''), failure => setError(failure.message)).then(refresh);
+    return faults.length > 0 && html`
+        <aside class="banner is-wait" aria-label="Faults">
+            <a href="#/faults"><${Status} tone="wait">${faults.length === 1 ? '1 fault is on' : `${faults.length} faults are on`}<//></a>
+            <span>${error}</span>
+            <${Button} write onClick=${end}>${faults.length === 1 ? 'End' : 'End all'}<//>
+        </aside>`;
+}
+
+/** The lower edge of the window: the outcome of a copy, and the whole text of a cut name that has the focus. */
+export function Footnotes() {
+    const [wholeName, setWholeName] = useState('');
+    useLayoutEffect(() => {
+        const update = () => requestAnimationFrame(() => setWholeName(cutNameInFocus()));
+        for (const type of ['focusin', 'focusout', 'keydown', 'keyup']) addEventListener(type, update);
+    }, []);
+    const dismiss = () => {
+        copied.refused = null;
+        redraw();
+    };
+    // As a popover, the note is above an open dialog.
+    const raise = (/** @type {HTMLElement | null} */ note) => void (note?.isConnected && note.showPopover());
+    return html`
+        <div role="status">${copied.message && html`<div class="footnote copied" popover="manual" ref=${raise}><${Status} tone="good">${copied.message}<//></div>`}</div>
+        ${wholeName && html`<div class="footnote" role="tooltip">${wholeName}</div>`}
+        ${copied.refused !== null && html`
+            <${Dialog} title="Copying failed" onClose=${dismiss}>
+                <div class="stack">
+                    <p>The browser refused access to the clipboard. The text is selected, so you can copy it by hand.</p>
+                    <textarea class="mono" aria-label="Text to copy" rows="8" readonly value=${copied.refused}
+                        onFocus=${(/** @type {{currentTarget: HTMLTextAreaElement}} */ event) => event.currentTarget.select()} />
+                </div>
+            <//>`}`;
+}
+
+function cutNameInFocus() {
+    const focused = document.querySelector(':focus-visible:not(main)');
+    const scope = focused?.matches('.table') ? focused.querySelector('[aria-selected=true]') : focused;
+    const cut = [...scope?.querySelectorAll('.name > :first-child') ?? []].find(head => head.scrollWidth > head.clientWidth);
+    return cut?.parentElement?.title ?? '';
+}

@@ -1,0 +1,86 @@
+import { currentCommands, Dialog, get, go, html, mayWrite, Name, path, useLayoutEffect, useRepeat, useState } from '../ui/index.js';
+import { areas } from './areas.js';
+
+/** @typedef {{kind: string, label: string, href?: string, key?: string, run?: () => unknown}} Entry */
+
+const ENTRIES_PER_KIND = 8;
+
+/** @type {Record<string, (item: any) => Entry>} The lists of the API that the palette searches. */
+const lists = {
+    topics: ({ name }) => ({ kind: 'Topic', label: name, href: path`#/topics/${name}` }),
+    groups: ({ name }) => ({ kind: 'Group', label: name, href: path`#/groups/${name}` }),
+    clients: ({ id, name }) => ({ kind: 'Client', label: name, href: path`#/clients/${id}` }),
+};
+
+/**
+ * Finds pages, commands, topics, groups and clients by a part of their name.
+ * @param {{menu: {label: string, path: string}[], onClose: () => void}} props
+ */
+export function Palette({ menu, onClose }) {
+    const [text, setText] = useState('');
+    const [found, setFound] = useState({ q: /** @type {string | null} */ (null), entries: /** @type {Entry[]} */ ([]) });
+    const [cursor, setCursor] = useState(0);
+    const [isEntered, setEntered] = useState(false);
+    const q = text.trim(), wanted = q.toLowerCase();
+    useRepeat(async signal => {
+        const answers = await Promise.all(Object.entries(lists).map(([list, toEntry]) =>
+            get(list, { q, limit: 200 }, signal).then(answer => /** @type {Entry[]} */ (answer[list].map(toEntry))).catch(() => [])));
+        const best = answers.flatMap(entries => rank(entries, wanted).slice(0, ENTRIES_PER_KIND));
+        if (!signal.aborted) setFound({ q, entries: best });
+    }, [q], 0);
+
+    const entries = rank([
+        ...menu.map(entry => ({ kind: 'Page', label: entry.label, href: `#/${entry.path}` })),
+        ...found.entries,
+        ...areas.flatMap(area => area.links ?? []).filter(link => !link.write || mayWrite()).map(link => ({ kind: 'Action', ...link })),
+        ...currentCommands().flatMap(({ label, key, run }) => label ? { kind: 'Action', label, key, run } : []),
+    ].filter((entry, index, all) => entry.kind !== 'Action' || all.findLastIndex(other => other.label === entry.label) === index), wanted);
+    const index = Math.min(cursor, entries.length - 1);
+    const choose = (/** @type {Entry} */ { href, run }) => {
+        onClose();
+        // A command may move the focus, so it runs after the dialog has given the focus back.
+        queueMicrotask(() => href ? go(href) : run?.());
+    };
+    // Enter waits for the answer to what was typed.
+    useLayoutEffect(() => {
+        if (!isEntered || found.q !== q) return;
+        setEntered(false);
+        if (entries[index]) choose(entries[index]);
+    });
+    useLayoutEffect(() => void document.getElementById(`entry-${index}`)?.scrollIntoView({ block: 'nearest' }), [index]);
+
+    const onKeyDown = (/** @type {KeyboardEvent} */ event) => {
+        const step = { ArrowDown: 1, ArrowUp: -1, Enter: 0 }[event.key];
+        if (step === undefined || event.isComposing) return;
+        event.preventDefault();
+        if (step) setCursor((index + step + entries.length) % entries.length || 0);
+        else setEntered(true);
+    };
+    const onInput = (/** @type {{currentTarget: HTMLInputElement}} */ event) => {
+        setText(event.currentTarget.value);
+        setCursor(0);
+    };
+    return html`
+        <${Dialog} title="Go to" kind="palette" onClose=${onClose}>
+            <input role="combobox" aria-label="Topic, group, client or action" placeholder="Topic, group, client or action" aria-expanded="true"
+                aria-controls="entries" aria-activedescendant=${index < 0 ? undefined : `entry-${index}`} autocomplete="off" autocapitalize="off"
+                spellcheck=${false} value=${text} onInput=${onInput} onKeyDown=${onKeyDown} />
+            <div id="entries" role="listbox" aria-label="Results" tabindex="-1">
+                ${entries.map((entry, at) => html`
+                    <div id="entry-${at}" role="option" aria-selected=${at === index} onClick=${() => choose(entry)}>
+                        <small>${entry.kind}</small><${Name} text=${entry.label} />${entry.key && html`<kbd>${entry.key.replace('Escape', 'Esc')}</kbd>`}
+                    </div>`)}
+            </div>
+            ${entries.length === 0 && html`<p class="quiet" role="status">${found.q === q ? 'Nothing has such a name.' : 'Searching…'}</p>`}
+        <//>`;
+}
+
+/**
+ * Keeps the entries that contain the text. An equal name comes first, then those that begin with it.
+ * @param {Entry[]} entries
+ * @param {string} wanted
+ */
+function rank(entries, wanted) {
+    const distance = (/** @type {Entry} */ { label }) => label.toLowerCase() === wanted ? 0 : label.toLowerCase().startsWith(wanted) ? 1 : 2;
+    return entries.filter(entry => entry.label.toLowerCase().includes(wanted)).sort((a, b) => distance(a) - distance(b));
+}
