@@ -1,7 +1,7 @@
 import { redraw } from './html.js';
 import { withQuery } from './router.js';
 
-/** @typedef {import('./router.js').Query} Query */
+/** @import { Query } from './router.js' */
 /** @typedef {{method?: string, path: string, query?: Query, body?: unknown}} ApiRequest `path` is below `api/v1/`. `body` is sent as JSON; a Blob as NDJSON. */
 /** @typedef {{version: string, user: string | null, access: string, faults: boolean}} Info */
 

@@ -3,7 +3,7 @@ import { mayWrite } from './api.js';
 import { classes, html } from './html.js';
 import { focusContent, useCommands } from './keys.js';
 
-/** @typedef {import('./html.js').Children} Children */
+/** @import { Children } from './html.js' */
 
 /**
  * A button. `write` hides it in read-only mode. `shortcut` is its key. A button with either is also in the palette.

@@ -7,8 +7,8 @@ import { focusContent } from './keys.js';
 import { InlineError, Notice } from './layout.js';
 import { refresh } from './poll.js';
 
-/** @typedef {import('./html.js').Children} Children */
-/** @typedef {import('./api.js').ApiRequest} ApiRequest */
+/** @import { Children } from './html.js' */
+/** @import { ApiRequest } from './api.js' */
 
 const PLAN_DELAY_MS = 150;
 

@@ -3,7 +3,7 @@ import { classes, html } from './html.js';
 import { useCommands } from './keys.js';
 import { goBack } from './router.js';
 
-/** @typedef {import('./html.js').Children} Children */
+/** @import { Children } from './html.js' */
 /** @typedef {'good' | 'wait' | 'bad' | 'quiet'} Tone */
 
 const NAME_TAIL = 10;

@@ -2,7 +2,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { ApiError, fetchApi, parseJson } from './api.js';
 import { route, withQuery } from './router.js';
 
-/** @typedef {import('./router.js').Query} Query */
+/** @import { Query } from './router.js' */
 
 const POLL_MS = 500;
 

@@ -3,7 +3,7 @@ import { classes, html } from './html.js';
 import { useCommands } from './keys.js';
 import { go, route, useKept } from './router.js';
 
-/** @typedef {import('./html.js').Children} Children */
+/** @import { Children } from './html.js' */
 
 /**
  * @template Row

@@ -1,0 +1,183 @@
+// What the browser tests share: brokers, clients and pages that end with their test.
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { chromium } from 'playwright-core';
+
+/** @typedef {{after: (cleanUp: () => unknown) => void}} Scope A test's context, or `{ after }` of node:test for a whole file. */
+/** @typedef {Awaited<ReturnType<typeof startBroker>>} Broker */
+/** @typedef {import('playwright-core').Page} Page */
+
+export const BINARY = process.env.COMPAT_BINARY ?? fileURLToPath(new URL('../../src/Server/bin/Release/net10.0/compat', import.meta.url));
+
+const PAGE_SOURCE = fileURLToPath(new URL('../../src/Web/Console/Page', import.meta.url));
+
+/** Debian's Python, which has confluent_kafka. */
+export const PYTHON = '/usr/bin/python3';
+
+/** Only a failing test waits this long. */
+const PATIENCE_MS = 60_000;
+
+/**
+ * Waits until the condition returns a true value, and returns it. An exception counts as "not yet".
+ * @template T
+ * @param {string} what
+ * @param {() => T | Promise<T>} condition
+ * @returns {Promise<NonNullable<T>>}
+ */
+export async function until(what, condition) {
+    const end = Date.now() + PATIENCE_MS;
+    for (let cause; ; await pause(50)) {
+        try {
+            const value = await condition();
+            if (value) return value;
+        } catch (error) {
+            cause = error;
+        }
+        if (Date.now() > end) throw new Error(`timed out waiting for ${what}`, { cause });
+    }
+}
+
+/**
+ * Starts a process that is killed when the scope ends. `output()` has both streams, and `exited` gives the exit code.
+ * @param {Scope} scope
+ * @param {string} file
+ * @param {string[]} args
+ * @param {import('node:child_process').SpawnOptionsWithoutStdio} [options]
+ */
+export function start(scope, file, args, options) {
+    const child = spawn(file, args, options);
+    let output = '';
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', data => output += data);
+    child.on('error', error => output += error.message);
+    child.stdin.on('error', () => {});
+    /** @type {Promise<number | null>} */
+    const exited = new Promise(resolve => child.on('close', resolve));
+    const kill = (/** @type {NodeJS.Signals} */ signal = 'SIGKILL') => (child.kill(signal), exited);
+    scope.after(() => kill());
+    const printed = (/** @type {RegExp} */ pattern) => until(`${pattern} from ${file}`, () => pattern.exec(output) ?? assert.fail(output));
+    return { child, exited, kill, printed, output: () => output };
+}
+
+/**
+ * Runs a process to its end and returns its output. It fails unless the exit code is 0.
+ * @param {string} file
+ * @param {string[]} args
+ * @param {string | Uint8Array} [input]
+ */
+export async function run(file, args, input = '') {
+    const { child, exited, output } = start({ after() {} }, file, args, { timeout: 2 * PATIENCE_MS, killSignal: 'SIGKILL' });
+    child.stdin.end(input);
+    assert.equal(await exited, 0, `${file} ${args.join(' ')}\n${output()}`);
+    return output();
+}
+
+/**
+ * Starts a broker on a free port with an empty data directory. `args` are further arguments, such as `--brokers 3`.
+ * @param {Scope} scope
+ * @param {{settings?: Record<string, string | number | boolean>, args?: string[]}} [options]
+ */
+export async function startBroker(scope, { settings = {}, args = [] } = {}) {
+    const directory = mkdtempSync(join(tmpdir(), 'compat-console-'));
+    const overrides = Object.entries({ 'log.dirs': directory, 'schema.registry.listeners': '', 'group.initial.rebalance.delay.ms': 0, ...settings })
+        .flatMap(([name, value]) => ['--override', `${name}=${value}`]);
+    const launch = (/** @type {string} */ port) => start({ after() {} }, BINARY, ['--port', port, ...overrides, ...args]);
+    const listening = /\b(PLAINTEXT|SSL|SASL_[A-Z]+):\/\/([\w.-]+):([1-9]\d*)/;
+    let server = launch('0');
+    scope.after(async () => {
+        await server.kill();
+        rmSync(directory, { recursive: true, force: true });
+    });
+    const [, protocol, host, port] = await server.printed(listening);
+    const bootstrap = `${host}:${port}`, url = `${protocol.endsWith('SSL') ? 'https' : 'http'}://${bootstrap}/`;
+    return {
+        bootstrap, url, directory,
+        pid: () => server.child.pid,
+        log: () => server.output(),
+        stop: () => server.kill('SIGTERM'),
+        /** Starts the stopped broker again, on the same port and data. */
+        restart: async () => void await (server = launch(port)).printed(listening),
+
+        /**
+         * Sends a request below `api/v1/` and returns its JSON. It fails unless the request succeeds.
+         * @param {string} method
+         * @param {string} path
+         * @param {unknown} [body]
+         * @returns {Promise<any>}
+         */
+        async api(method, path, body) {
+            const response = await fetch(`${url}api/v1/${path}`, { method, headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) });
+            const text = await response.text();
+            assert.ok(response.ok, `${method} ${path}: ${response.status} ${text}`);
+            return text ? JSON.parse(text) : undefined;
+        },
+
+        /** Runs one of the program's tools, such as `topics`, against this broker. @param {string} name @param {string[]} rest */
+        tool: (name, ...rest) => run(BINARY, [name, '--bootstrap-server', bootstrap, ...rest]),
+
+        /** @param {string[]} rest @param {string | Uint8Array} [input] */
+        kcat: (rest, input) => run('kcat', ['-b', bootstrap, ...rest], input),
+
+        /** Starts a Python program in which `BOOTSTRAP` is this broker's address. @param {Scope} owner @param {string} program */
+        python: (owner, program) => start(owner, PYTHON, ['-u', '-c', `BOOTSTRAP = '${bootstrap}'\n${program}`]),
+    };
+}
+
+/** @type {Promise<import('playwright-core').Browser> | undefined} */
+let browser;
+
+/** The file's one browser. `closeBrowser` ends it. */
+function sharedBrowser() {
+    // The name gives the tests an origin that is not secure. The broker accepts it through `console.hosts`.
+    return browser ??= chromium.launch({
+        executablePath: process.env.COMPAT_CHROMIUM ?? '/usr/bin/chromium',
+        args: ['--host-resolver-rules=MAP console.test 127.0.0.1'],
+    });
+}
+
+export const closeBrowser = async () => (await browser)?.close();
+
+if (process.argv[1].endsWith('.test.mjs')) (await import('node:test')).after(closeBrowser);
+
+/**
+ * Opens a page in a new browser context of 1280 x 720 in UTC. When the scope ends, it fails if the page had an exception,
+ * a console error, a violation of its security policy, a missing file, or an answer with status 500.
+ * @param {Scope} scope
+ * @param {{url: string}} broker
+ * @param {string} [address] Such as `#/topics`.
+ * @param {import('playwright-core').BrowserContextOptions} [options]
+ */
+export async function openPage(scope, { url }, address = '', options = {}) {
+    const context = await (await sharedBrowser()).newContext({
+        viewport: { width: 1280, height: 720 }, timezoneId: 'UTC', ignoreHTTPSErrors: true, permissions: ['clipboard-read', 'clipboard-write'], ...options,
+    });
+    context.setDefaultTimeout(PATIENCE_MS);
+    /** @type {string[]} */
+    const problems = [];
+    context.on('weberror', error => problems.push(error.error().stack ?? error.error().message));
+    context.on('console', message => {
+        // The browser also logs the API's refusals, and requests to a stopped broker.
+        const isRefusal = message.location().url.includes('/api/v1/') && /^Failed to load resource(?!.* 500 )/.test(message.text());
+        if (message.type() === 'error' && !isRefusal) problems.push(`${message.text()} (${message.location().url})`);
+    });
+    scope.after(async () => {
+        await context.close();
+        // A hook that throws would skip the later ones, and leave their processes running.
+        if (problems.length > 0) scope.after(() => assert.deepEqual([...new Set(problems)], []));
+    });
+    if (process.env.COMPAT_PAGE_FROM_SOURCE === '1') {
+        await context.route(address => address.href.startsWith(url) && /^[\w/-]+\.(js|css)$/.test(address.href.slice(url.length)),
+            route => route.fulfill({ path: join(PAGE_SOURCE, route.request().url().slice(url.length)) }));
+    }
+    const page = await context.newPage();
+    await page.goto(url + address);
+    await page.locator('main > *').first().waitFor().catch(cause => assert.fail(`${cause.message}\n${problems.join('\n')}`));
+    return page;
+}
+
+/** @param {Page} page */
+export const clipboard = page => page.evaluate(() => navigator.clipboard.readText());
