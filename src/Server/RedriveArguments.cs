@@ -3,6 +3,7 @@ using System.Globalization;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
+using Compat.Client.Redrive;
 using Compat.Platform;
 using Compat.Tools.Redrive;
 

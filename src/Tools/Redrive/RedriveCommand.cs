@@ -1,5 +1,6 @@
+using System.Globalization;
 using Compat.Client.Cluster;
-using Compat.Client.Producing;
+using Compat.Client.Redrive;
 using Compat.Platform;
 
 namespace Compat.Tools.Redrive;
@@ -22,27 +23,25 @@ public static class RedriveCommand
 
         // Every record names its partition, so nothing is random.
         await using var client = KafkaClient.Create(new ClientSettings(options.ClientSettings), clientOptions, dialer, version, time, new Random(0));
-
-        // The run limits the size of a transaction itself, and its commit sends the batches.
-        await using var producer = new Producer(client, new ProducerOptions
-        {
-            TransactionalId = $"compat-redrive-{options.Topic}",
-            TransactionTimeout = TimeSpan.FromSeconds(30),
-            DeliveryTimeout = options.Timeout,
-            Linger = options.Timeout,
-            BufferBytes = int.MaxValue,
-            CreatesTopics = false,
-        });
         try
         {
             await client.ConnectAsync();
-            return await new RedriveRun(client, producer, options, output).RunAsync();
+            RedriveResult result = await RedriveRun.RunAsync(client, options with { OnListed = List });
+            await output.WriteLineAsync(options.IsDryRun
+                ? string.Create(CultureInfo.InvariantCulture, $"{result.Count} dead letters of {options.Topic} would be sent back")
+                : string.Create(CultureInfo.InvariantCulture, $"sent back {result.Count} dead letters of {options.Topic}"));
+            foreach ((string reason, int count) in result.Left)
+            {
+                await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"left {count}: {reason}"));
+            }
+
+            return result.Left.Count == 0;
         }
         catch (KafkaException e)
         {
-            throw new RedriveException(RedriveRun.IsFenced(e.Error)
-                ? "another process sends the same dead letters back, or a transaction took too long; what was committed stays, the rest is left for the next run"
-                : e.Message);
+            throw new RedriveException(e.Message);
         }
+
+        void List(DeadLetter letter, string? problem) => output.WriteLine(letter.Describe(options.Topic) + (problem is null ? "" : $" Cannot be sent: {problem}."));
     }
 }

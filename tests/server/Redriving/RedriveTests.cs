@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Compat.Client.Redrive;
 using Compat.Server.Tests.Hosting;
 using Compat.Server.Tests.Shares;
 using Compat.Server.Tests.Transactions;

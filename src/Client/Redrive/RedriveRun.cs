@@ -1,17 +1,16 @@
-using System.Globalization;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Producing;
 using Compat.Wire;
 using Compat.Wire.Records;
 
-namespace Compat.Tools.Redrive;
+namespace Compat.Client.Redrive;
 
 /// <summary>
 /// Sends dead letters back to where they came from. Each transaction holds some records and the note that they were sent, so that both are there or
 /// neither. A run begins by ending what a former one has left open.
 /// </summary>
-internal sealed class RedriveRun(KafkaClient client, Producer producer, RedriveOptions options, TextWriter output)
+public sealed class RedriveRun
 {
     /// <summary>Well below what topics accept in a batch unless told otherwise (max.message.bytes).</summary>
     private const int MaxBytes = 512 * 1024;
@@ -19,9 +18,11 @@ internal sealed class RedriveRun(KafkaClient client, Producer producer, RedriveO
     /// <summary>How many dead letters are remembered to find one that is there twice. A leader that takes over writes the last one or two again.</summary>
     private const int MaxRemembered = 10_000;
 
-    private static readonly TopicPartition ProgressPartition = new(RedriveProgress.TopicName, 0);
-
-    private readonly RecordSource _reader = new(client);
+    private readonly KafkaClient _client;
+    private readonly Producer _producer;
+    private readonly RedriveOptions _options;
+    private readonly RecordSource _reader;
+    private readonly HashSet<string> _lookedUp = [];
     private readonly SortedDictionary<string, int> _left = new(StringComparer.Ordinal);
     private readonly List<(DeadLetter Letter, StoredRecord? Record)> _waiting = [];
     private readonly HashSet<Identity> _remembered = [];
@@ -31,18 +32,50 @@ internal sealed class RedriveRun(KafkaClient client, Producer producer, RedriveO
     private long _chosen;
     private long _sent;
 
+    private RedriveRun(KafkaClient client, Producer producer, RedriveOptions options, CancellationToken cancellation)
+    {
+        _client = client;
+        _producer = producer;
+        _options = options;
+        _reader = new RecordSource(client, cancellation);
+    }
+
+    /// <summary>Sends what was chosen, or lists it. Cancellation takes effect between transactions.</summary>
+    /// <exception cref="RedriveException">The topic does not exist, or another run has taken over. What was committed stays.</exception>
+    /// <exception cref="KafkaException">The cluster cannot be reached or refuses.</exception>
+    public static async Task<RedriveResult> RunAsync(KafkaClient client, RedriveOptions options, CancellationToken cancellation = default)
+    {
+        // The run limits the size of a transaction itself, and its commit sends the batches.
+        await using var producer = new Producer(client, new ProducerOptions
+        {
+            TransactionalId = options.TransactionalId,
+            TransactionTimeout = TimeSpan.FromSeconds(30),
+            DeliveryTimeout = options.Timeout,
+            Linger = options.Timeout,
+            BufferBytes = int.MaxValue,
+            CreatesTopics = false,
+        });
+        try
+        {
+            return await new RedriveRun(client, producer, options, cancellation).RunAsync();
+        }
+        catch (KafkaException e) when (IsFenced(e.Error))
+        {
+            throw new RedriveException("another process sends the same dead letters back, or a transaction took too long; what was committed stays, the rest is left for the next run");
+        }
+    }
+
     /// <summary>Whether an error means that the transaction no longer belongs to this process.</summary>
-    public static bool IsFenced(ErrorCode error) =>
+    private static bool IsFenced(ErrorCode error) =>
         error is ErrorCode.ProducerFenced or ErrorCode.InvalidProducerEpoch or ErrorCode.InvalidProducerIdMapping or ErrorCode.InvalidTxnState or ErrorCode.UnknownProducerId
             or ErrorCode.OutOfOrderSequenceNumber;
 
-    /// <summary>Sends what was chosen, or lists it; true if nothing of it was left.</summary>
-    public async Task<bool> RunAsync()
+    private async Task<RedriveResult> RunAsync()
     {
-        TopicMetadata topic = await client.FindTopicAsync(options.Topic) ?? throw new RedriveException($"there is no topic {options.Topic}");
-        if (!options.IsDryRun)
+        TopicMetadata topic = await FindTopicAsync(_options.Topic) ?? throw new RedriveException($"there is no topic {_options.Topic}");
+        if (!_options.IsDryRun)
         {
-            await producer.InitializeAsync();
+            await _producer.InitializeAsync();
             await CreateProgressTopicAsync((short)topic.Partitions[0].ReplicaNodes.Count);
         }
 
@@ -50,8 +83,8 @@ internal sealed class RedriveRun(KafkaClient client, Producer producer, RedriveO
         for (int partition = 0; partition < topic.Partitions.Count; partition++)
         {
             // What dies again goes behind the end, and is left for the next run.
-            TopicPartition place = new(options.Topic, partition);
-            bounds[partition] = (await client.ListOffsetAsync(place, OffsetRequests.Earliest), await client.ListOffsetAsync(place, OffsetRequests.Latest, readCommitted: true));
+            TopicPartition place = new(_options.Topic, partition);
+            bounds[partition] = (await _client.ListOffsetAsync(place, OffsetRequests.Earliest), await _client.ListOffsetAsync(place, OffsetRequests.Latest, readCommitted: true));
         }
 
         await LoadProgressAsync(topic.Id, bounds.ToDictionary(each => each.Key, each => each.Value.Start));
@@ -61,20 +94,30 @@ internal sealed class RedriveRun(KafkaClient client, Producer producer, RedriveO
         }
 
         await SendWaitingAsync();
-        await ReportAsync();
-        return _left.Count == 0;
+        return new RedriveResult(_options.IsDryRun ? _chosen : _sent, _left);
+    }
+
+    /// <summary>Asks the cluster the first time, because a long-lived client may remember a former topic of this name.</summary>
+    private Task<TopicMetadata?> FindTopicAsync(string name)
+    {
+        if (_lookedUp.Add(name))
+        {
+            _client.Metadata.Invalidate(name);
+        }
+
+        return _client.FindTopicAsync(name);
     }
 
     private async Task RedriveAsync(int partition, long start, long end)
     {
-        await foreach (StoredRecord record in _reader.ReadAsync(new TopicPartition(options.Topic, partition), start, end))
+        await foreach (StoredRecord record in _reader.ReadAsync(new TopicPartition(_options.Topic, partition), start, end))
         {
-            if (_chosen >= options.Limit)
+            if (_chosen >= _options.Limit)
             {
                 return;
             }
 
-            if (!_progress.Contains(partition, record.Offset) && DeadLetter.TryRead(partition, record) is { } letter && letter.IsChosenBy(options))
+            if (!_progress.Contains(partition, record.Offset) && DeadLetter.TryRead(partition, record) is { } letter && letter.IsChosenBy(_options))
             {
                 await TakeAsync(letter);
             }
@@ -91,9 +134,9 @@ internal sealed class RedriveRun(KafkaClient client, Producer producer, RedriveO
             return;
         }
 
-        if (options.IsDryRun)
+        if (_options.IsDryRun)
         {
-            await output.WriteLineAsync(letter.Describe(options.Topic) + (problem is null ? "" : $" Cannot be sent: {problem}."));
+            _options.OnListed?.Invoke(letter, problem);
         }
 
         if (original is null)
@@ -124,13 +167,13 @@ internal sealed class RedriveRun(KafkaClient client, Producer producer, RedriveO
 
     private async Task AddAsync(DeadLetter letter, StoredRecord? record)
     {
-        if (options.IsDryRun)
+        if (_options.IsDryRun)
         {
             return;
         }
 
         int size = record?.Size ?? 0;
-        if (_waiting.Count == options.TransactionRecords || _waitingBytes + size > MaxBytes)
+        if (_waiting.Count == _options.TransactionRecords || _waitingBytes + size > MaxBytes)
         {
             await SendWaitingAsync();
         }
@@ -142,7 +185,12 @@ internal sealed class RedriveRun(KafkaClient client, Producer producer, RedriveO
     /// <summary>The record as it was, or why there is none to send.</summary>
     private async Task<(StoredRecord? Record, string? Problem)> RestoreAsync(DeadLetter letter)
     {
-        if (await client.FindTopicAsync(letter.Source.Topic) is not { } source)
+        if (_options.MayWrite?.Invoke(letter.Source.Topic) == false)
+        {
+            return (null, $"you may not write to topic {letter.Source.Topic}");
+        }
+
+        if (await FindTopicAsync(letter.Source.Topic) is not { } source)
         {
             return (null, $"there is no topic {letter.Source.Topic}");
         }
@@ -153,10 +201,11 @@ internal sealed class RedriveRun(KafkaClient client, Producer producer, RedriveO
         }
 
         // Kafka's copy setting keeps neither headers nor timestamp, so only a dead letter with headers is certainly complete.
-        StoredRecord? original = letter.Record.Headers.Count > 0 ? null : await FindOriginalAsync(letter);
+        bool mayRead = _options.MayRead?.Invoke(letter.Source.Topic) != false;
+        StoredRecord? original = letter.Record.Headers.Count > 0 || !mayRead ? null : await FindOriginalAsync(letter);
         return original is not null ? (original, null)
             : letter.HasRecord ? (letter.Record, null)
-            : (null, "the dead letter has no copy of the record, and its topic no longer has it");
+            : (null, $"the dead letter has no copy of the record, and {(mayRead ? "its topic no longer has it" : "you may not read its topic")}");
     }
 
     /// <summary>The record of a dead letter in its topic; null if it is gone, or if the topic was recreated and has another record at that offset.</summary>
@@ -176,7 +225,7 @@ internal sealed class RedriveRun(KafkaClient client, Producer producer, RedriveO
 
         // Either its producer's clock is ahead or the topic is newer than the dead letter. An older record in the partition rules out the second.
         return found.Timestamp <= diedMs + DeadLetterTimes.ClockSkewMs
-            && await _reader.FindAsync(letter.Source, await client.ListOffsetAsync(letter.Source, OffsetRequests.Earliest), isOptional: false) is { } first
+            && await _reader.FindAsync(letter.Source, await _client.ListOffsetAsync(letter.Source, OffsetRequests.Earliest), isOptional: false) is { } first
             && first.Timestamp <= diedMs ? found : null;
     }
 
@@ -202,7 +251,7 @@ internal sealed class RedriveRun(KafkaClient client, Producer producer, RedriveO
             return;
         }
 
-        await producer.AbortAsync();
+        await _producer.AbortAsync();
         if (letters.Length == 1)
         {
             Leave(refusal);
@@ -220,19 +269,19 @@ internal sealed class RedriveRun(KafkaClient client, Producer producer, RedriveO
         {
             foreach ((DeadLetter letter, StoredRecord? record) in letters.Where(each => each.Record is not null))
             {
-                await producer.SendAsync(record!.For(letter.Source));
+                await _producer.SendAsync(record!.For(letter.Source));
             }
 
             foreach (StoredRecord record in progress)
             {
-                await producer.SendAsync(record.For(ProgressPartition));
+                await _producer.SendAsync(record.For(RedriveProgress.Partition));
             }
 
-            await producer.CommitAsync();
+            await _producer.CommitAsync();
         }
         catch (KafkaException e) when (e.Partition is { } partition && !e.Error.IsRetriable() && !IsFenced(e.Error))
         {
-            return partition == ProgressPartition ? throw new RedriveException($"{partition} keeps what was sent: {e.Error.Message()}") : $"{partition}: {e.Error.Message()}";
+            return partition == RedriveProgress.Partition ? throw new RedriveException($"{partition} keeps what was sent: {e.Error.Message()}") : $"{partition}: {e.Error.Message()}";
         }
 
         progress.ForEach(_progress.Apply);
@@ -243,7 +292,7 @@ internal sealed class RedriveRun(KafkaClient client, Producer producer, RedriveO
 
     private async Task CreateProgressTopicAsync(short replicationFactor)
     {
-        if (await client.FindTopicAsync(RedriveProgress.TopicName) is not null)
+        if (await FindTopicAsync(RedriveProgress.TopicName) is not null)
         {
             return;
         }
@@ -252,42 +301,26 @@ internal sealed class RedriveRun(KafkaClient client, Producer producer, RedriveO
         {
             // This machine's clock may be ahead of what the broker accepts.
             var settings = new Dictionary<string, string> { ["cleanup.policy"] = "compact", ["message.timestamp.type"] = "LogAppendTime" };
-            await client.CreateTopicAsync(RedriveProgress.TopicName, partitions: 1, replicationFactor, settings);
+            await _client.CreateTopicAsync(RedriveProgress.TopicName, partitions: 1, replicationFactor, settings);
         }
         catch (KafkaException e) when (e.Error == ErrorCode.TopicAlreadyExists)
         {
             // Another run has created it.
         }
 
-        await client.WaitForTopicAsync(RedriveProgress.TopicName, create: false);
+        await _client.WaitForTopicAsync(RedriveProgress.TopicName, create: false);
     }
 
     private async Task LoadProgressAsync(Uuid topicId, Dictionary<int, long> starts)
     {
-        _progress = new RedriveProgress(options.Topic, topicId, starts);
-        if (options.IsDryRun && await client.FindTopicAsync(RedriveProgress.TopicName) is null)
+        _progress = new RedriveProgress(_options.Topic, topicId, starts);
+        if (_options.IsDryRun && await FindTopicAsync(RedriveProgress.TopicName) is null)
         {
             return;
         }
 
         // Up to the end of all, not of what is committed: behind a transaction for another dead-letter topic may be one of ours.
-        long start = await client.ListOffsetAsync(ProgressPartition, OffsetRequests.Earliest);
-        long end = await client.ListOffsetAsync(ProgressPartition, OffsetRequests.Latest);
-        await foreach (StoredRecord record in _reader.ReadAsync(ProgressPartition, start, end))
-        {
-            _progress.Apply(record);
-        }
-    }
-
-    private async Task ReportAsync()
-    {
-        await output.WriteLineAsync(options.IsDryRun
-            ? string.Create(CultureInfo.InvariantCulture, $"{_chosen} dead letters of {options.Topic} would be sent back")
-            : string.Create(CultureInfo.InvariantCulture, $"sent back {_sent} dead letters of {options.Topic}"));
-        foreach ((string reason, int count) in _left)
-        {
-            await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"left {count}: {reason}"));
-        }
+        await _progress.LoadAsync(_reader, await _client.ListOffsetAsync(RedriveProgress.Partition, OffsetRequests.Latest));
     }
 
     /// <summary>What two dead letters of one record have in common. The place alone is not enough, because a recreated topic uses the same offsets.</summary>

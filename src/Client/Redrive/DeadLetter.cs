@@ -3,7 +3,7 @@ using System.Text;
 using Compat.Platform;
 using Compat.Wire;
 
-namespace Compat.Tools.Redrive;
+namespace Compat.Client.Redrive;
 
 /// <summary>A dead letter of a share group (KIP-1191), and the record that it stands for.</summary>
 /// <param name="Partition">The partition of the dead-letter topic.</param>
@@ -14,7 +14,7 @@ namespace Compat.Tools.Redrive;
 /// <param name="Deliveries">How often it was delivered.</param>
 /// <param name="Reason">Why it was given up.</param>
 /// <param name="Record">What the dead letter has of the record.</param>
-internal sealed record DeadLetter(
+public sealed record DeadLetter(
     int Partition, long Offset, TopicPartition Source, long SourceOffset, string Group, int Deliveries, string Reason, StoredRecord Record)
 {
     private const string Prefix = "__dlq.errors.";

@@ -1,6 +1,6 @@
-namespace Compat.Tools.Redrive;
+namespace Compat.Client.Redrive;
 
-/// <summary>Which dead letters <c>compat redrive</c> sends back. What is not set chooses all.</summary>
+/// <summary>Which dead letters a <see cref="RedriveRun"/> sends back. What is not set chooses all.</summary>
 public sealed record RedriveOptions
 {
     /// <summary>The dead-letter topic.</summary>
@@ -42,9 +42,21 @@ public sealed record RedriveOptions
     /// <summary>True to list them and send nothing.</summary>
     public bool IsDryRun { get; init; }
 
+    /// <summary>Receives each chosen dead letter of a dry run, with the reason if it cannot be sent.</summary>
+    public Action<DeadLetter, string?>? OnListed { get; init; }
+
+    /// <summary>Whether the user may write to a topic. It is for a client that has more rights than its user.</summary>
+    public Func<string, bool>? MayWrite { get; init; }
+
+    /// <summary>Whether the user may read a topic.</summary>
+    public Func<string, bool>? MayRead { get; init; }
+
+    /// <summary>The transactional id of all runs for this topic, so that they fence each other.</summary>
+    public string TransactionalId => $"compat-redrive-{Topic}";
+
     /// <summary>The most records of a transaction.</summary>
-    internal int TransactionRecords { get; init; } = 500;
+    public int TransactionRecords { get; init; } = 500;
 
     /// <summary>How long a temporary failure is retried. A transaction that another process has left open may last as long.</summary>
-    internal TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(90);
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(90);
 }

@@ -5,10 +5,10 @@ using Compat.Wire;
 using Compat.Wire.Messages;
 using Compat.Wire.Records;
 
-namespace Compat.Tools.Redrive;
+namespace Compat.Client.Redrive;
 
 /// <summary>Reads ranges and single records. It uses single fetches, because prefetching beyond a range would only wait.</summary>
-internal sealed class RecordSource(KafkaClient client)
+public sealed class RecordSource(KafkaClient client, CancellationToken cancellation)
 {
     private static readonly ReaderOptions Committed = new() { ReadCommitted = true };
     private static readonly ReaderOptions OneBatch = new() { MaxWaitMs = 0, MaxBytes = 1, MaxPartitionBytes = 1 };
@@ -23,7 +23,7 @@ internal sealed class RecordSource(KafkaClient client)
         while (from < to)
         {
             (ErrorCode error, List<StoredRecord> records, long next) = await FetchAsync(Committed, partition, from);
-            if (error == ErrorCode.OffsetOutOfRange && await client.ListOffsetAsync(partition, OffsetRequests.Earliest) is { } earliest && earliest > from)
+            if (error == ErrorCode.OffsetOutOfRange && await client.ListOffsetAsync(partition, OffsetRequests.Earliest, cancellation: cancellation) is { } earliest && earliest > from)
             {
                 (error, next) = (ErrorCode.None, earliest);
             }
@@ -69,7 +69,7 @@ internal sealed class RecordSource(KafkaClient client)
 
     private async Task<(ErrorCode Error, List<StoredRecord> Records, long Next)> FetchAsync(ReaderOptions options, TopicPartition partition, long offset)
     {
-        FetchResponse response = await client.SendAsync(new Destination.Leader(partition), options.RequestFor(client, partition, offset), ErrorOf);
+        FetchResponse response = await client.SendAsync(new Destination.Leader(partition), options.RequestFor(client, partition, offset), ErrorOf, cancellation);
         if (ErrorOf(response) is not ErrorCode.None and var error)
         {
             return (error, [], offset);

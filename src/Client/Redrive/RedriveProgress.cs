@@ -3,13 +3,13 @@ using System.Text;
 using Compat.Wire;
 using Compat.Wire.Records;
 
-namespace Compat.Tools.Redrive;
+namespace Compat.Client.Redrive;
 
 /// <summary>
 /// Which dead letters of a topic were sent back: a bit for each, in pieces that are records of a compacted topic. An offset of a consumer group could not
 /// say it, because any may be chosen, and because brokers forget the offsets of a group that is away for a week.
 /// </summary>
-internal sealed class RedriveProgress(string topic, Uuid topicId, IReadOnlyDictionary<int, long> starts)
+public sealed class RedriveProgress(string topic, Uuid topicId, IReadOnlyDictionary<int, long> starts)
 {
     /// <summary>The topic that keeps it, for all dead-letter topics of a cluster.</summary>
     public const string TopicName = "__redriven_dead_letters";
@@ -21,6 +21,18 @@ internal sealed class RedriveProgress(string topic, Uuid topicId, IReadOnlyDicti
 
     private readonly Dictionary<(int Partition, long Piece), byte[]> _pieces = [];
     private readonly HashSet<string> _obsolete = [];
+
+    /// <summary>The only partition of <see cref="TopicName"/>.</summary>
+    public static TopicPartition Partition => new(TopicName, 0);
+
+    /// <summary>Applies the records of <see cref="Partition"/> up to an offset.</summary>
+    public async Task LoadAsync(RecordSource reader, long end)
+    {
+        await foreach (StoredRecord record in reader.ReadAsync(Partition, 0, end))
+        {
+            Apply(record);
+        }
+    }
 
     /// <summary>Takes over a record of the topic.</summary>
     public void Apply(StoredRecord record)

@@ -1,7 +1,7 @@
-using Compat.Tools.Redrive;
+using Compat.Client.Redrive;
 using Compat.Wire;
 
-namespace Compat.Tools.Tests;
+namespace Compat.Client.Tests;
 
 public class RedriveProgressTests
 {

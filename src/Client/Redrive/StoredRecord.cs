@@ -2,7 +2,7 @@ using Compat.Client.Producing;
 using Compat.Wire;
 using Compat.Wire.Records;
 
-namespace Compat.Tools.Redrive;
+namespace Compat.Client.Redrive;
 
 /// <summary>A record with memory of its own.</summary>
 /// <param name="Offset">Its offset.</param>
@@ -10,7 +10,7 @@ namespace Compat.Tools.Redrive;
 /// <param name="Key">The key, or null.</param>
 /// <param name="Value">The value, or null.</param>
 /// <param name="Headers">The headers, in order.</param>
-internal sealed record StoredRecord(long Offset, long Timestamp, byte[]? Key, byte[]? Value, IReadOnlyList<RecordHeader> Headers)
+public sealed record StoredRecord(long Offset, long Timestamp, byte[]? Key, byte[]? Value, IReadOnlyList<RecordHeader> Headers)
 {
     /// <summary>How the batch was compressed that it was in. Topics limit a batch as it is compressed, so it may not fit otherwise.</summary>
     public CompressionType Compression { get; init; }
@@ -51,6 +51,7 @@ internal sealed record StoredRecord(long Offset, long Timestamp, byte[]? Key, by
         Compression = Wire.Records.Compression.Of(Compression),
     };
 
+    /// <summary>Copies a record out of its batch.</summary>
     public static StoredRecord Of(in Record record, CompressionType compression = CompressionType.None)
     {
         var headers = new List<RecordHeader>();
