@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Text;
+using Compat.Web.Console.Connect;
+using static Compat.Web.Console.Connect.SourceText;
 
 namespace Compat.Server;
 
@@ -18,20 +20,19 @@ internal sealed class ClientInstructions(string bootstrapServers, string authori
     /// <summary>One text for each kind of client.</summary>
     public IEnumerable<string> All => [Java, Librdkafka, Python, CSharp, JavaScript, Go];
 
+    private ClientAccess Access => new(bootstrapServers, authority, "PLAIN", user);
+
     private string Java => string.Join('\n',
     [
         "Java, in client.properties:",
         $"bootstrap.servers={bootstrapServers}",
-        "security.protocol=SASL_SSL",
-        "sasl.mechanism=PLAIN",
-        $"sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username=\"{ForProperties(WithBackslashes(user, '"'))}\" password=\"{Password}\";",
-        "ssl.truststore.type=PEM",
-        $"ssl.truststore.location={ForProperties(authority)}",
+        $"sasl.jaas.config={Access.LoginModule} required username={ForProperties(Quoted(user))} password=\"{Password}\";",
+        .. Access.Java.Select(setting => $"{setting.Name}={ForProperties(setting.Value)}"),
     ]);
 
     private string Librdkafka =>
-        $"librdkafka: kcat -L -b {bootstrapServers} -X security.protocol=SASL_SSL -X sasl.mechanisms=PLAIN"
-        + $" -X {ForShell($"ssl.ca.location={authority}")} -X {ForShell($"sasl.username={user}")} -X sasl.password={Password}";
+        $"librdkafka: kcat -L -b {bootstrapServers}"
+        + string.Concat(Access.Librdkafka.Select(setting => $" -X {ForShell($"{setting.Name}={(setting.IsVariable ? Password : setting.Value)}", isWindows)}"));
 
     private string Python =>
         $"Python: KafkaProducer(bootstrap_servers='{bootstrapServers}', security_protocol='SASL_SSL', sasl_mechanism='PLAIN', "
@@ -42,7 +43,7 @@ internal sealed class ClientInstructions(string bootstrapServers, string authori
         + $"SslCaLocation = {Quoted(authority)}, SaslUsername = {Quoted(user)}, SaslPassword = {Quoted(Password)} }}";
 
     private string JavaScript =>
-        $"JavaScript, KafkaJS: new Kafka({{ brokers: [{QuotedServers}], ssl: {{ ca: [fs.readFileSync({Quoted(authority)})] }}, "
+        $"JavaScript, KafkaJS: new Kafka({{ brokers: [{Access.QuotedServers}], ssl: {{ ca: [fs.readFileSync({Quoted(authority)})] }}, "
         + $"sasl: {{ mechanism: \"plain\", username: {Quoted(user)}, password: {Quoted(Password)} }} }})";
 
     private string Go => $$"""
@@ -53,16 +54,8 @@ internal sealed class ClientInstructions(string bootstrapServers, string authori
         config := sarama.NewConfig()
         config.Net.TLS.Enable, config.Net.TLS.Config = true, &tls.Config{RootCAs: roots}
         config.Net.SASL.Enable, config.Net.SASL.User, config.Net.SASL.Password = true, {{Quoted(user)}}, {{Quoted(Password)}}
-        client, err := sarama.NewClient([]string{{{QuotedServers}}}, config)
+        client, err := sarama.NewClient([]string{{{Access.QuotedServers}}}, config)
         """.ReplaceLineEndings("\n");
-
-    private string QuotedServers => string.Join(", ", bootstrapServers.Split(',').Select(Quoted));
-
-    /// <summary>A string literal of C#, JavaScript and Go.</summary>
-    private static string Quoted(string text) => $"\"{WithBackslashes(text, '"')}\"";
-
-    private static string WithBackslashes(string text, char quote) =>
-        text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace($"{quote}", $"\\{quote}", StringComparison.Ordinal);
 
     /// <summary>Java reads such a file as Latin-1, and a backslash as the beginning of an escape.</summary>
     private static string ForProperties(string text)
@@ -77,9 +70,4 @@ internal sealed class ClientInstructions(string bootstrapServers, string authori
 
         return escaped.ToString();
     }
-
-    private string ForShell(string text) =>
-        text.All(letter => char.IsLetterOrDigit(letter) || "_-+=:,./@%".Contains(letter, StringComparison.Ordinal) || (isWindows && letter == '\\')) ? text
-        : isWindows ? $"\"{text}\""
-        : $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 }
