@@ -45,11 +45,8 @@ public sealed record RedriveOptions
     /// <summary>Receives each chosen dead letter of a dry run, with the reason if it cannot be sent.</summary>
     public Action<DeadLetter, string?>? OnListed { get; init; }
 
-    /// <summary>Whether the user may write to a topic. It is for a client that has more rights than its user.</summary>
+    /// <summary>Whether the user may write to a topic, if that is known. Otherwise a dry run cannot foresee a refusal.</summary>
     public Func<string, bool>? MayWrite { get; init; }
-
-    /// <summary>Whether the user may read a topic.</summary>
-    public Func<string, bool>? MayRead { get; init; }
 
     /// <summary>The transactional id of all runs for this topic, so that they fence each other.</summary>
     public string TransactionalId => $"compat-redrive-{Topic}";

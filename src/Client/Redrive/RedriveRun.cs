@@ -201,11 +201,10 @@ public sealed class RedriveRun
         }
 
         // Kafka's copy setting keeps neither headers nor timestamp, so only a dead letter with headers is certainly complete.
-        bool mayRead = _options.MayRead?.Invoke(letter.Source.Topic) != false;
-        StoredRecord? original = letter.Record.Headers.Count > 0 || !mayRead ? null : await FindOriginalAsync(letter);
+        StoredRecord? original = letter.Record.Headers.Count > 0 ? null : await FindOriginalAsync(letter);
         return original is not null ? (original, null)
             : letter.HasRecord ? (letter.Record, null)
-            : (null, $"the dead letter has no copy of the record, and {(mayRead ? "its topic no longer has it" : "you may not read its topic")}");
+            : (null, "the dead letter has no copy of the record, and its topic no longer has it");
     }
 
     /// <summary>The record of a dead letter in its topic; null if it is gone, or if the topic was recreated and has another record at that offset.</summary>
