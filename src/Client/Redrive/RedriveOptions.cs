@@ -45,6 +45,9 @@ public sealed record RedriveOptions
     /// <summary>Receives each chosen dead letter of a dry run, with the reason if it cannot be sent.</summary>
     public Action<DeadLetter, string?>? OnListed { get; init; }
 
+    /// <summary>Receives each dead letter whose record is committed.</summary>
+    public Action<DeadLetter>? OnSent { get; init; }
+
     /// <summary>Whether the user may write to a topic, if that is known. Otherwise a dry run cannot foresee a refusal.</summary>
     public Func<string, bool>? MayWrite { get; init; }
 

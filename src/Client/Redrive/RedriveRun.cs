@@ -246,7 +246,12 @@ public sealed class RedriveRun
         string? refusal = await TrySendAsync(letters);
         if (refusal is null)
         {
-            _sent += letters.Count(each => each.Record is not null);
+            foreach ((DeadLetter letter, _) in letters.Where(each => each.Record is not null))
+            {
+                _sent++;
+                _options.OnSent?.Invoke(letter);
+            }
+
             return;
         }
 
