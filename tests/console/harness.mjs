@@ -83,17 +83,19 @@ export async function run(file, args, input = '') {
  */
 export async function startBroker(scope, { settings = {}, args = [] } = {}) {
     const directory = mkdtempSync(join(tmpdir(), 'compat-console-'));
-    const overrides = Object.entries({ 'log.dirs': directory, 'schema.registry.listeners': '', 'group.initial.rebalance.delay.ms': 0, ...settings })
+    // Inside a container, the default is to listen on all interfaces. `--secure` and `--brokers` choose their own listeners.
+    const loopback = args.includes('--secure') || args.includes('--brokers') ? {} : { listeners: 'PLAINTEXT://127.0.0.1:0' };
+    const overrides = Object.entries({ ...loopback, 'log.dirs': directory, 'schema.registry.listeners': '', 'group.initial.rebalance.delay.ms': 0, ...settings })
         .flatMap(([name, value]) => ['--override', `${name}=${value}`]);
     const launch = (/** @type {string} */ port) => start({ after() {} }, BINARY, ['--port', port, ...overrides, ...args]);
-    const listening = /\b(PLAINTEXT|SSL|SASL_[A-Z]+):\/\/([\w.-]+):([1-9]\d*)/;
+    const listening = /\b(PLAINTEXT|SSL|SASL_[A-Z]+):\/\/([\w.-]*):([1-9]\d*)/;
     let server = launch('0');
     scope.after(async () => {
         await server.kill();
         rmSync(directory, { recursive: true, force: true });
     });
     const [, protocol, host, port] = await server.printed(listening);
-    const bootstrap = `${host}:${port}`, url = `${protocol.endsWith('SSL') ? 'https' : 'http'}://${bootstrap}/`;
+    const bootstrap = `${host || 'localhost'}:${port}`, url = `${protocol.endsWith('SSL') ? 'https' : 'http'}://${bootstrap}/`;
     return {
         bootstrap, url, directory,
         pid: () => server.child.pid,
