@@ -12,6 +12,7 @@ using Compat.Log;
 using Compat.Platform;
 using Compat.Platform.Settings;
 using Compat.Web;
+using Compat.Web.Console.Hosting;
 using Compat.Web.Registry.Hosting;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -147,6 +148,7 @@ internal static class BrokerProcess
             // A lambda, because a method group would load the assembly now.
             CreateHttpServer = static broker => MetricsSite.Create(broker),
             CreateRegistry = static host => RegistrySite.Create(host),
+            CreateConsole = static host => ConsoleSite.Create(host),
             CreateDiscovery = static (options, dialer) => new ZooKeeperDiscovery(options, dialer),
             IsEphemeral = isEphemeral,
             NewClusterId = image.NewClusterId,

@@ -9,14 +9,16 @@ namespace Compat.Web;
 /// machine (DNS rebinding). It cannot forge Origin or Host, and it cannot send JSON to another origin without a preflight, which is never granted.
 /// </summary>
 /// <param name="configuredHosts">The host names in the broker's configuration.</param>
-internal sealed class CrossSiteGuard(IReadOnlyCollection<string?> configuredHosts)
+/// <param name="listedHosts">The names in console.hosts.</param>
+internal sealed class CrossSiteGuard(IReadOnlyCollection<string?> configuredHosts, IReadOnlyList<string>? listedHosts = null)
 {
     /// <summary>Domains that public DNS does not delegate: those of this machine, of container runtimes and of Kubernetes.</summary>
     private static readonly string[] PrivateDomains = [".localhost", ".localdomain", ".internal", ".svc", ".cluster.local"];
 
     /// <summary>The guard for a broker's host names.</summary>
-    public static CrossSiteGuard For(BrokerConfig config) =>
-        new([config.Metrics.Host, .. config.Listeners.Listeners.Concat(config.Listeners.Advertised.Values).Concat(config.Registry.Listeners).Select(listener => listener.Host)]);
+    public static CrossSiteGuard For(BrokerConfig config, IEnumerable<string>? registeredHosts = null) => new(
+        [config.Metrics.Host, .. registeredHosts ?? [], .. config.Listeners.Listeners.Concat(config.Listeners.Advertised.Values).Concat(config.Registry.Listeners).Select(listener => listener.Host)],
+        config.Console.Hosts);
 
     /// <summary>
     /// A check for services whose clients use any host name and content type. Browsers send Origin with every request that can change something, and
@@ -56,15 +58,22 @@ internal sealed class CrossSiteGuard(IReadOnlyCollection<string?> configuredHost
             : null;
     }
 
-    private bool IsOwn(string authority)
+    /// <summary>Whether console.hosts names the host of <c>host:port</c>.</summary>
+    public bool IsListed(string authority) => listedHosts?.Any(listed => HostOf(listed).Equals(HostOf(authority), StringComparison.OrdinalIgnoreCase)) == true;
+
+    /// <summary>Whether no foreign site can have the host of <c>host:port</c>.</summary>
+    public bool IsOwn(string authority)
     {
-        int port = authority.LastIndexOf(':');
-        string host = (port > authority.LastIndexOf(']') ? authority[..port] : authority).TrimEnd('.');
+        string host = HostOf(authority);
 
         // A name without a dot, such as localhost or a container's, is no public domain.
         return IPAddress.TryParse(host, out _)
             || !host.Contains('.', StringComparison.Ordinal)
             || PrivateDomains.Any(domain => host.EndsWith(domain, StringComparison.OrdinalIgnoreCase))
-            || configuredHosts.Contains(host, StringComparer.OrdinalIgnoreCase);
+            || configuredHosts.Contains(host, StringComparer.OrdinalIgnoreCase)
+            || listedHosts?.Contains("*") == true
+            || IsListed(authority);
     }
+
+    private static string HostOf(string authority) => (authority.LastIndexOf(':') is var port && port > authority.LastIndexOf(']') ? authority[..port] : authority).TrimEnd('.');
 }

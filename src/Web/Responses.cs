@@ -31,7 +31,7 @@ internal static class Responses
         writer.WriteEndObject();
     });
 
-    private static Task SendAsync(this HttpResponse response, int status, string contentType, ReadOnlyMemory<byte> body)
+    public static Task SendAsync(this HttpResponse response, int status, string contentType, ReadOnlyMemory<byte> body)
     {
         (response.StatusCode, response.ContentType, response.ContentLength) = (status, contentType, body.Length);
         return response.Body.WriteAsync(body).AsTask();

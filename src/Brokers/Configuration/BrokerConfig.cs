@@ -66,10 +66,11 @@ public sealed class BrokerConfig
         Transactions = new TransactionCoordinatorConfig(Read);
         Replication = new ReplicationConfig(Read);
         Metrics = new MetricsConfig(Read);
+        Console = new ConsoleConfig(Read);
         Registry = RegistryConfig.From(Values, Node, Listeners, Security);
-        if (Metrics is { TakesFaults: true, Port: null })
+        if (Metrics is { TakesFaults: true, Port: null } && !Console.AllowsChanges)
         {
-            throw new ConfigException("faults.enable", "true", "tests ask for faults on metrics.port, which is not set");
+            throw new ConfigException("faults.enable", "true", "faults are requested on metrics.port or in the web console; set metrics.port, or console.access=write");
         }
     }
 
@@ -120,6 +121,9 @@ public sealed class BrokerConfig
 
     /// <inheritdoc cref="MetricsConfig"/>
     public MetricsConfig Metrics { get; }
+
+    /// <inheritdoc cref="ConsoleConfig"/>
+    public ConsoleConfig Console { get; }
 
     /// <inheritdoc cref="RegistryConfig"/>
     public RegistryConfig Registry { get; }

@@ -60,6 +60,7 @@ public static class BrokerConfigs
         _ = OAuthConfig.From(read, isServed: false);
         _ = new MetricsConfig(read);
         _ = new RegistryConfig(read);
+        _ = new ConsoleConfig(read);
         _ = new ZooKeeperConfig(read);
         UnusedSettings.Declare(read);
         TopicConfigs.DeclareUnused(read);

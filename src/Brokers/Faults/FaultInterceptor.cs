@@ -22,7 +22,8 @@ internal sealed class FaultInterceptor(
     /// <inheritdoc/>
     public InterceptedRequest? Intercept(ConnectionInfo connection, in RequestHeader header, ApiHandler handler, ReadOnlyMemory<byte> body)
     {
-        if (faults.IsEmpty || connection.SoftwareName == PeerOptions.SoftwareName)
+        // The console must be able to show a fault and to end it. Only the records that it sends are hit.
+        if (faults.IsEmpty || connection.SoftwareName == PeerOptions.SoftwareName || (connection.IsOfConsole && header.Key != ApiKey.Produce))
         {
             return null;
         }

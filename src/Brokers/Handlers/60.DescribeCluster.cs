@@ -13,11 +13,18 @@ namespace Compat.Brokers.Handlers;
 /// <summary>
 /// DescribeCluster: the cluster's id, the node to send what is the controller's, and the brokers where this client can
 /// reach them. From v1 on a client can ask for controllers, which listeners for clients do not answer (KIP-919); from v2 on
-/// also for brokers that are fenced (KIP-1073). Tagged fields of our own ask for this broker's clients, or carry a request to its schema registry.
+/// also for brokers that are fenced (KIP-1073). Tagged fields of our own ask for this broker's clients, or carry a request to its schema registry or its console.
 /// </summary>
-internal sealed class DescribeClusterHandler(ClusterView cluster, Func<IEnumerable<Connection>> connections, Func<ConnectionInfo, IRegistryServer?> openRegistry)
+internal sealed class DescribeClusterHandler(
+    ClusterView cluster,
+    Func<IEnumerable<Connection>> connections,
+    Func<ConnectionInfo, IRegistryServer?> openRegistry,
+    Func<DescribeClusterRequest.RegistryRequest, RequestContext, Task<DescribeClusterResponse.RegistryResponse>> answerConsole)
     : ApiHandler<DescribeClusterRequest, DescribeClusterResponse>(DescribeClusterRequest.UpToV2)
 {
+    /// <summary>Begins the method of a forwarded request for the console. No HTTP client can send a method with a space.</summary>
+    internal const string ConsolePrefix = "console ";
+
     private const int MaxClients = 10_000;
     private const int MaxClientText = 255;
     private const sbyte Brokers = 1;
@@ -70,6 +77,12 @@ internal sealed class DescribeClusterHandler(ClusterView cluster, Func<IEnumerab
 
         // A replay or a large schema must not occupy the thread that receives other clients' requests.
         await Task.Yield();
+        if (request.Method.StartsWith(ConsolePrefix, StringComparison.Ordinal))
+        {
+            request.Method = request.Method[ConsolePrefix.Length..];
+            return new DescribeClusterResponse { RegistryResponses = [await answerConsole(request, context)] };
+        }
+
         return openRegistry(context.Connection) is { } registry
             ? new DescribeClusterResponse { RegistryResponses = [await registry.AnswerForwardedAsync(request, context.ConnectionClosed)] }
             : new DescribeClusterResponse { ErrorCode = ErrorCode.NotLeaderOrFollower };

@@ -72,6 +72,11 @@ public sealed partial class Broker : IAsyncDisposable
     /// <summary>The URLs of the schema registry; empty if it is off, or before the start.</summary>
     public IReadOnlyList<string> RegistryUrls => _registry?.Urls ?? [];
 
+    /// <summary>The address of the web console on the first client listener; null if it is off, or before the start.</summary>
+    public string? ConsoleUrl => _parts is { Console: { IsOn: true, Listeners: [var first, ..] } }
+        ? $"{(first.Protocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl ? "https" : "http")}://{HostToDial(first)}:{first.Port}"
+        : null;
+
     /// <summary>The metrics and health checks; null when metrics.port is not set, or before the start.</summary>
     public Monitoring? Monitoring => _monitoring;
 
@@ -190,6 +195,8 @@ public sealed partial class Broker : IAsyncDisposable
 
         if (Interlocked.Exchange(ref _server, null) is ConnectionServer server)
         {
+            await (_parts?.Console.StopAsync() ?? Task.CompletedTask);
+
             // While it still serves, so that whoever asks is sent to the new leaders. Without others it has nobody to send clients
             // to: told that nobody leads, some give up for good, where a connection that ends has them come back.
             bool hasSuccessors = _parts is { Lifecycle.HasSuccessors: true };
@@ -303,6 +310,12 @@ public sealed partial class Broker : IAsyncDisposable
         if (isForClients)
         {
             server.Quota = _connectionQuotas = new ConnectionQuotas(Parts.Quotas.Table, () => server.Connections.Limits, _options.Time, Parts.Quotas.Windows);
+
+            if (Parts.Console.IsOn)
+            {
+                Parts.Console.Start(dispatcher, Listeners, RegistryUrls);
+                server.ServeHttp = Parts.Console.ServeAsync;
+            }
 
             // Waiting requests end too. A JoinGroup would wait for members that have gone to the new coordinator.
             lifecycle.Withdrawn += () =>

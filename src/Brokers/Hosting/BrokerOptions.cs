@@ -46,6 +46,9 @@ public sealed record BrokerOptions
     /// <summary>Creates the schema registry, at its first request. Without it, the broker has none.</summary>
     public Func<RegistryHost, IRegistryServer>? CreateRegistry { get; init; }
 
+    /// <summary>Creates the web console, at an HTTP request on a client listener. Without it, the broker has none.</summary>
+    public Func<ConsoleHost, IConsoleServer>? CreateConsole { get; init; }
+
     /// <summary>The cluster id if neither cluster.id nor a data directory has one; null for a random id.</summary>
     public string? NewClusterId { get; init; }
 

@@ -48,6 +48,7 @@ internal sealed class BrokerParts : IAsyncDisposable
         Views = new ViewModule(_node, Metadata, Replication, Requests, Coordination);
         Sharing = new SharingModule(_node, Metadata, Requests, Coordination);
         Registry = new RegistryHost(_node, this);
+        Console = new ConsoleHost(_node, this);
 
         Partitions.AddListener(Replication.Directories);
         Partitions.AddListener(Coordinators);
@@ -83,6 +84,8 @@ internal sealed class BrokerParts : IAsyncDisposable
     public SharingModule Sharing { get; }
 
     public RegistryHost Registry { get; }
+
+    public ConsoleHost Console { get; }
 
     /// <summary>What protects the listeners; null if all are PLAINTEXT.</summary>
     public SecurityModule? Security => _node.Security;

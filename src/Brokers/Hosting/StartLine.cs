@@ -18,7 +18,7 @@ internal static class StartLine
         string registry = broker.RegistryUrls.Count > 0 ? $"; schema registry on {string.Join(", ", broker.RegistryUrls)}" : string.Empty;
         string startMs = age.TotalMilliseconds.ToString("F0", CultureInfo.InvariantCulture);
         return $"compat {Version} is ready on {listeners} after {startMs} ms{monitoring}{registry}; cluster {broker.ClusterId}{RolesOf(broker)}, data in {data}; "
-            + DurabilityPromise.Of(broker.Parts.Config.Current.Topics.Log);
+            + DurabilityPromise.Of(broker.Parts.Config.Current.Topics.Log) + (broker.ConsoleUrl is { } url ? $"; console {url}" : string.Empty);
     }
 
     /// <summary>What the node is among others and whom it has joined; nothing for a node alone.</summary>

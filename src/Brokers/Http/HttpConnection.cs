@@ -1,5 +1,7 @@
+using System.Buffers.Binary;
 using System.IO.Pipelines;
 using System.Net;
+using Compat.Brokers.Transport;
 using Compat.Platform;
 
 namespace Compat.Brokers.Http;
@@ -12,6 +14,7 @@ public sealed class HttpConnection : IDuplexPipe
     private readonly Pipe _responses;
     private readonly SendScheduler _sends = new();
     private readonly CancellationTokenSource _aborted = new();
+    private readonly CancellationTokenSource _closed = new();
     private readonly IByteChannel _channel;
     private volatile bool _isBusy;
 
@@ -20,6 +23,19 @@ public sealed class HttpConnection : IDuplexPipe
         _channel = channel;
         _responses = new Pipe(new PipeOptions(readerScheduler: _sends, useSynchronizationContext: false));
     }
+
+    /// <summary>A connection that a Kafka listener passes on, with the four bytes that it has read.</summary>
+    internal HttpConnection(IByteChannel channel, ConnectionInfo listener, int firstBytes)
+        : this(channel)
+    {
+        Listener = listener;
+        IsTls = listener.Protocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl;
+        BinaryPrimitives.WriteInt32BigEndian(_requests.Writer.GetSpan(sizeof(int)), firstBytes);
+        _requests.Writer.Advance(sizeof(int));
+    }
+
+    /// <summary>The Kafka listener that accepted it; null on a port for HTTP.</summary>
+    public ConnectionInfo? Listener { get; }
 
     /// <inheritdoc/>
     public PipeReader Input => _requests.Reader;
@@ -42,6 +58,9 @@ public sealed class HttpConnection : IDuplexPipe
     /// <summary>Cancelled when the connection fails or is aborted. A client that only closes its sending side still gets its responses.</summary>
     public CancellationToken Aborted => _aborted.Token;
 
+    /// <summary>Cancelled also when the client has only stopped sending. A client that has gone shows no more than that until something is sent to it.</summary>
+    public CancellationToken Closed => _closed.Token;
+
     /// <summary>Set by the server while it answers a request. A busy connection is not closed to admit a new one.</summary>
     public bool IsBusy
     {
@@ -54,6 +73,7 @@ public sealed class HttpConnection : IDuplexPipe
     {
         _channel.Abort();
         _ = _aborted.CancelAsync();
+        _ = _closed.CancelAsync();
     }
 
     /// <summary>Waits for the first request, passes the connection to the server, and sends what the server has left.</summary>
@@ -63,7 +83,7 @@ public sealed class HttpConnection : IDuplexPipe
     internal async Task RunAsync(Func<HttpConnection, Task> serve, TimeSpan timeout, TimeProvider time)
     {
         using ITimer deadline = time.CreateTimer(_ => Abort(), null, timeout, Timeout.InfiniteTimeSpan);
-        if (await _channel.AuthenticateAsync() is not { } principal)
+        if ((Listener?.Principal ?? await _channel.AuthenticateAsync()) is not { } principal)
         {
             return;
         }
@@ -107,6 +127,7 @@ public sealed class HttpConnection : IDuplexPipe
             Abort();
         }
 
+        _ = _closed.CancelAsync();
         await writer.CompleteAsync();
     }
 

@@ -31,7 +31,7 @@ internal sealed partial class HttpPort(Func<IHttpServer?> createServer, TimeProv
     /// <summary>The most open connections. The oldest one that is not busy is closed for a new one, so silent clients cannot block the port.</summary>
     public int ConnectionLimit { get; init; } = MaxConnections;
 
-    /// <summary>Whether the server is disposed with this port. Several ports may share a server.</summary>
+    /// <summary>Whether the server is disposed with this port. Otherwise each connection asks for the server, which may be shared or replaced.</summary>
     public bool OwnsServer { get; init; } = true;
 
     /// <summary>Names threads of this port that receive and answer, which saves a wake-up for each request. Null uses the thread pool.</summary>
@@ -77,7 +77,7 @@ internal sealed partial class HttpPort(Func<IHttpServer?> createServer, TimeProv
         }
 
         Interlocked.Exchange(ref _poller, null)?.Dispose();
-        await (OwnsServer && _server is not null ? _server.DisposeAsync() : ValueTask.CompletedTask);
+        await (_server?.DisposeAsync() ?? ValueTask.CompletedTask);
     }
 
     private async Task AcceptAsync(SocketChannelListener socket)
@@ -105,8 +105,16 @@ internal sealed partial class HttpPort(Func<IHttpServer?> createServer, TimeProv
             return;
         }
 
-        using IByteChannel channel = Security?.Protect(accepted) ?? accepted;
-        var connection = new HttpConnection(channel) { IsTls = channel != accepted };
+        IByteChannel channel = Security?.Protect(accepted) ?? accepted;
+        await RunAsync(channel, new HttpConnection(channel) { IsTls = channel != accepted });
+    }
+
+    /// <summary>The same for a connection of a Kafka listener, which has done the TLS handshake and read the first four bytes.</summary>
+    public Task RunAsync(IByteChannel channel, ConnectionInfo listener, int firstBytes) => RunAsync(channel, new HttpConnection(channel, listener, firstBytes));
+
+    private async Task RunAsync(IByteChannel channel, HttpConnection connection)
+    {
+        using IByteChannel owned = channel;
         Admit(connection);
         try
         {
@@ -141,7 +149,7 @@ internal sealed partial class HttpPort(Func<IHttpServer?> createServer, TimeProv
         IHttpServer? server;
         lock (_lock)
         {
-            server = _isStopped ? null : _server ??= createServer();
+            server = _isStopped ? null : OwnsServer ? _server ??= createServer() : createServer();
         }
 
         return server?.ServeAsync(connection) ?? Task.CompletedTask;

@@ -8,6 +8,9 @@ public interface IRegistryServer : IHttpServer
     /// <summary>Answers a request that another broker has authenticated and forwarded. It is not forwarded again.</summary>
     Task<DescribeClusterResponse.RegistryResponse> AnswerForwardedAsync(DescribeClusterRequest.RegistryRequest request, CancellationToken cancellation);
 
+    /// <summary>Answers a request of the console, on whichever broker leads the registry's topic.</summary>
+    Task<DescribeClusterResponse.RegistryResponse> AnswerAsync(DescribeClusterRequest.RegistryRequest request, CancellationToken cancellation);
+
     /// <summary>The HTTP responses so far whose status starts with a digit.</summary>
     long CountResponses(int firstDigit);
 }

@@ -41,6 +41,9 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, TimeProvider time,
     /// <summary>Counts what a client has written or read, and has it wait if that was too much.</summary>
     public void Count(string quota, RequestContext context, long bytes) => context.Throttle(Count(quota, context, bytes, ClientRate.LongestWait));
 
+    /// <summary>Counts bytes that a user gets without a Kafka request, and returns how long they must wait.</summary>
+    public TimeSpan Count(string quota, Principal user, string clientId, long bytes) => Count(Table.Find(quota, user.Name, clientId), quota, bytes, ClientRate.LongestWait);
+
     /// <summary>
     /// Counts the time from the start of a request until its thread had done with it or the answer was there. What goes on after a wait is not counted, nor is the sending.
     /// </summary>
@@ -98,7 +101,9 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, TimeProvider time,
     private static bool IsOfBroker(RequestContext request) =>
         request.IsOfBroker || OfBrokers.Contains(request.ApiKey) || (request.ApiKey == ApiKey.AddPartitionsToTxn && request.ApiVersion >= 4);
 
-    private TimeSpan Count(string quota, RequestContext context, double amount, TimeSpan longestWait) => Find(quota, context) is { } found
+    private TimeSpan Count(string quota, RequestContext context, double amount, TimeSpan longestWait) => Count(Find(quota, context), quota, amount, longestWait);
+
+    private TimeSpan Count((QuotaKey Key, double Limit)? applied, string quota, double amount, TimeSpan longestWait) => applied is { } found
         ? _rates.Get(found.Key, SharedBy(quota)).Count(time.GetElapsedTime(0), amount, found.Limit, longestWait)
         : TimeSpan.Zero;
 

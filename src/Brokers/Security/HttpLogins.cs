@@ -11,9 +11,7 @@ namespace Compat.Brokers.Security;
 /// Checks HTTP's Basic and Bearer credentials against the users of a SASL listener. HTTP sends them with every request, and a SCRAM password or a
 /// signature takes milliseconds to check. So accepted credentials are cached until a user or a setting changes.
 /// </summary>
-/// <param name="sasl">The listener's current mechanisms.</param>
-/// <param name="image">The current metadata, which has the SCRAM users.</param>
-internal sealed class HttpLogins(Func<SaslServer> sasl, Func<MetadataImage> image)
+public sealed class HttpLogins
 {
     private const int MaxCached = 10_000;
 
@@ -26,11 +24,27 @@ internal sealed class HttpLogins(Func<SaslServer> sasl, Func<MetadataImage> imag
     // Wrong passwords must not occupy all cores.
     private readonly SemaphoreSlim _hashing = new(1);
 
+    private readonly Func<SaslServer> _sasl;
+    private readonly Func<MetadataImage> _image;
+
+    /// <param name="sasl">The listener's current mechanisms.</param>
+    /// <param name="image">The current metadata, which has the SCRAM users.</param>
+    internal HttpLogins(Func<SaslServer> sasl, Func<MetadataImage> image) => (_sasl, _image) = (sasl, image);
+
+    /// <summary>Whether some user can log in with Basic credentials.</summary>
+    public bool TakesPasswords => _sasl().Find("PLAIN") is not null || (TakesScram && _sasl().ScramUsers.Count > 0);
+
+    /// <summary>Whether the listener has OAUTHBEARER.</summary>
+    public bool TakesTokens => _sasl().Find(OAuthConfig.Mechanism) is not null;
+
+    /// <summary>Whether the passwords of SCRAM users are accepted.</summary>
+    internal bool TakesScram { get; init; } = true;
+
     /// <summary>The user of an Authorization header; null if it is refused. A refusal takes connection.failed.authentication.delay.ms.</summary>
     public async Task<Principal?> CheckAsync(string authorization)
     {
-        SaslServer server = sasl();
-        RetainedRecordsImage users = image().Retained;
+        SaslServer server = _sasl();
+        RetainedRecordsImage users = _image().Retained;
 
         // The cache holds no passwords.
         string key = Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(authorization)));
@@ -49,7 +63,7 @@ internal sealed class HttpLogins(Func<SaslServer> sasl, Func<MetadataImage> imag
         else if (Decode(ValueOf(authorization, "Basic "))?.Split(':', 2) is [var user, var password] && !user.Contains('\0', StringComparison.Ordinal))
         {
             reply = await AskAsync(server, "PLAIN", $"\0{user}\0{password}");
-            if (reply.User is null)
+            if (reply.User is null && TakesScram)
             {
                 await _hashing.WaitAsync();
                 try

@@ -54,6 +54,11 @@ internal sealed class SaslLogin(Func<SaslServer> server, VersionsAnswer versions
 
         if (reader.RefusedBytes is int refused)
         {
+            if (!_hasVersions && _conversation is null && connection.LeaveToHttp(refused))
+            {
+                return false;
+            }
+
             connection.Close(ForeignProtocol.Describe(refused, connection.Info.Protocol)
                 ?? $"a message of {refused} bytes was announced before it was logged in, 1 to {_server.MaxReceiveBytes} are allowed by sasl.server.max.receive.size");
         }

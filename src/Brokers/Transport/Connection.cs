@@ -33,6 +33,12 @@ internal sealed partial class Connection(
     /// <summary>Counts the connection until its client has authenticated. Optional.</summary>
     public PendingLogins? Logins { get; init; }
 
+    /// <summary>Whether a client that begins with HTTP is left to the console.</summary>
+    public bool TakesHttp { get; init; }
+
+    /// <summary>The first four bytes of a client that speaks HTTP. If it is set, <see cref="RunAsync"/> has left the channel open.</summary>
+    public int? HttpStart { get; private set; }
+
     /// <summary>The largest request that is taken, in bytes.</summary>
     public int MaxFrameBytes => maxFrameBytes;
 
@@ -59,7 +65,7 @@ internal sealed partial class Connection(
     {
         try
         {
-            if (await IsLetInAsync())
+            if (Info.IsOfConsole || (await IsLetInAsync() && !(TakesHttp && await BeginsWithHttpAsync())))
             {
                 await ReceiveRequestsAsync();
             }
@@ -72,8 +78,18 @@ internal sealed partial class Connection(
         finally
         {
             // Also when there is no memory for a line in the log.
-            End();
+            if (HttpStart is null)
+            {
+                End();
+            }
         }
+    }
+
+    /// <summary>Sets <see cref="HttpStart"/> if the connection's first bytes are for the console.</summary>
+    public bool LeaveToHttp(int firstBytes)
+    {
+        HttpStart = TakesHttp && ForeignProtocol.IsHttp(firstBytes) ? firstBytes : null;
+        return HttpStart is not null;
     }
 
     /// <summary>
@@ -155,6 +171,22 @@ internal sealed partial class Connection(
                 Volatile.Write(ref _lastActiveAt, _time.GetTimestamp());
             }
         }
+    }
+
+    /// <summary>Receives the length of the first request, which the reader keeps. A SASL login has already looked at it.</summary>
+    private async ValueTask<bool> BeginsWithHttpAsync()
+    {
+        if (Info.Protocol is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl)
+        {
+            return false;
+        }
+
+        while (_reader is { IsBetweenFrames: true, RefusedBytes: null } && await _reader.ReceiveAsync() == ReceiveStatus.Received)
+        {
+            _reader.TryPeek(Math.Min(MaxFrameBytes, ForeignProtocol.BelowHttp), out _);
+        }
+
+        return _reader.RefusedBytes is int refused && LeaveToHttp(refused);
     }
 
     private async ValueTask ReceiveRequestsAsync()

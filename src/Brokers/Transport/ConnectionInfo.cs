@@ -22,6 +22,12 @@ public sealed class ConnectionInfo(long id, string listenerName, IPEndPoint loca
     /// <summary>Who is at the other end, once the connection is open.</summary>
     public Principal Principal { get; internal set; } = Principal.Anonymous;
 
+    /// <summary>Whether it is a connection in memory over which the web console acts for a user. Its id is negative.</summary>
+    public bool IsOfConsole { get; internal init; }
+
+    /// <summary>The console's connection that another broker reaches through this one.</summary>
+    internal IByteChannel? ConsoleTunnel { get; set; }
+
     /// <summary>Whether the client has come by a delegation token, and not by what only its user has.</summary>
     internal bool IsByToken { get; set; }
 

@@ -62,6 +62,9 @@ internal sealed class ConnectionServer : IAsyncDisposable
     /// <summary>How fast clients may connect; null for as fast as they like. Set before the start.</summary>
     public IConnectionQuota? Quota { get; set; }
 
+    /// <summary>Takes over a connection that begins with HTTP, with the four bytes that were read; null to close it. Set before the start.</summary>
+    public Func<IByteChannel, ConnectionInfo, int, Task>? ServeHttp { get; set; }
+
     /// <summary>Starts to accept connections from <paramref name="socket"/>, one of those of a listener, which it then owns.</summary>
     public void Start(
         string listenerName, IChannelListener socket, SecurityProtocol protocol = SecurityProtocol.Plaintext, IListenerSecurity? security = null)
@@ -208,6 +211,7 @@ internal sealed class ConnectionServer : IAsyncDisposable
             Warnings = _warnings,
             Protection = security,
             Logins = listener.Logins,
+            TakesHttp = ServeHttp is not null,
         };
         Connections.Add(connection);
         if (_stopping.IsCancellationRequested)
@@ -223,6 +227,12 @@ internal sealed class ConnectionServer : IAsyncDisposable
         {
             Connections.Remove(connection);
             Connections.Leave(listener.Name, address);
+        }
+
+        // The console has a limit of its own, so a browser takes no place from a Kafka client.
+        if (connection.HttpStart is int firstBytes)
+        {
+            await ServeHttp!(channel, info, firstBytes);
         }
     }
 

@@ -3,9 +3,12 @@ using Compat.Platform;
 
 namespace Compat.Brokers.Transport;
 
-/// <summary>Other protocols that clients speak to a Kafka port by mistake, told by their first four bytes.</summary>
+/// <summary>Other protocols that clients speak to a Kafka port, told by their first four bytes.</summary>
 internal static class ForeignProtocol
 {
+    /// <summary>Four capital letters, read as a length, are more than this.</summary>
+    public const int BelowHttp = 1 << 30;
+
     // The type of a handshake record, 22, and the major version, which is 3 from SSL 3.0 to TLS 1.3.
     private const int TlsHandshake = 0x1603;
 
@@ -20,7 +23,10 @@ internal static class ForeignProtocol
             return $"a TLS handshake arrived at a {name} listener (clients need security.protocol={name})";
         }
 
-        string text = Encoding.Latin1.GetString([(byte)(firstBytes >> 24), (byte)(firstBytes >> 16), (byte)(firstBytes >> 8), (byte)firstBytes]);
-        return HttpMethods.Contains(text) ? "an HTTP request arrived at a listener for the Kafka protocol; metrics and health are on metrics.port" : null;
+        return IsHttp(firstBytes) ? "an HTTP request arrived at a listener for the Kafka protocol; metrics and health are on metrics.port" : null;
     }
+
+    /// <summary>Whether the bytes begin an HTTP request.</summary>
+    public static bool IsHttp(int firstBytes) =>
+        HttpMethods.Contains(Encoding.Latin1.GetString([(byte)(firstBytes >> 24), (byte)(firstBytes >> 16), (byte)(firstBytes >> 8), (byte)firstBytes]));
 }

@@ -12,7 +12,7 @@ public sealed class MetricsConfig(SettingReader read)
         "Port of the HTTP listener for /metrics, /health/live and /health/ready. If not set, the listener is disabled. Port 0 selects a free port.");
 
     public bool TakesFaults { get; } = read.Bool("faults.enable", false,
-        "Whether /faults on metrics.port can inject failures into client requests. For tests only.");
+        "Whether the web console and /faults on metrics.port can inject failures into client requests. For tests only.");
 
     public string? Host { get; } = read.Text("metrics.host", null, NotEmpty(),
         "Address of the HTTP listener on metrics.port. If not set, it binds all addresses.");

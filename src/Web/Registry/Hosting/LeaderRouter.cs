@@ -95,8 +95,9 @@ internal sealed partial class LeaderRouter
             return new RegistryResponse { Problem = "The topic _schemas has no available leader. Check that its brokers and a majority of the controllers are running." };
         }
 
-        var output = new ResponseBuffer();
-        HttpContext context = RegistryMessages.ToContext(request, output);
+        var output = new ResponseBuffer(static () =>
+            new RegistryException(422, 42209, $"The response is too large: it exceeds the limit of {ResponseBuffer.MaxBytes} bytes. Request it in pages, with offset and limit."));
+        HttpContext context = HttpMessages.ToContext(request, output);
         context.RequestAborted = cancellation;
         try
         {
@@ -112,7 +113,7 @@ internal sealed partial class LeaderRouter
         await context.Response.CompleteAsync();
         return context.Response.StatusCode == StoreErrors.Status && partition is not null && (partition != _host.FindPartition() || partition.LeaderEpoch != epoch)
             ? new RegistryResponse { Problem = "The leader of the topic _schemas changed.", MayHaveRun = true }
-            : RegistryMessages.ToMessage(context.Response, output);
+            : HttpMessages.ToMessage(context.Response, output);
     }
 
     /// <summary>Runs the API on this broker, with a user's rights.</summary>

@@ -42,7 +42,7 @@ internal static class RegistryFaults
             return;
         }
 
-        await RegistryMessages.SendAsync(context.Response, response, fault.Effect == FaultEffect.CutAnswer ? fault.AnswerBytes : int.MaxValue);
+        await HttpMessages.SendAsync(context.Response, response, fault.Effect == FaultEffect.CutAnswer ? fault.AnswerBytes : int.MaxValue);
     }
 
     /// <summary>Whether a request has the subject in its path, or in its query as consumers send it.</summary>

@@ -1,4 +1,3 @@
-using System.IO.Pipelines;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Http;
@@ -18,11 +17,7 @@ internal sealed class RegistryFront(RegistryHost host, LeaderRouter router) : IH
     /// <summary>Twice the largest record, because JSON escapes the schema text.</summary>
     public const int MaxBodyBytes = 2 * SchemasTopic.MaxRecordBytes;
 
-    /// <summary>Larger bodies wait for one of <see cref="MaxLargeBodies"/> slots, which bounds the memory of all requests.</summary>
-    private const int SmallBodyBytes = 64 << 10;
-
     private const int MaxLargeBodies = 8;
-    private const int BodyTimeoutSeconds = 30;
 
     private readonly CrossSiteGuard _guard = CrossSiteGuard.For(host.Options.Config);
     private readonly SemaphoreSlim _largeBodies = new(MaxLargeBodies);
@@ -40,7 +35,7 @@ internal sealed class RegistryFront(RegistryHost host, LeaderRouter router) : IH
         HttpConnection connection = context.Features.GetRequiredFeature<HttpConnection>();
         HttpRequest request = context.Request;
         request.IsHttps = connection.IsTls;
-        bool hasSlot = false;
+        using var body = new RequestBody(_largeBodies);
         try
         {
             if (request.Method is not ("GET" or "HEAD") && _guard.FindForeignOrigin(request) is { } origin)
@@ -49,29 +44,16 @@ internal sealed class RegistryFront(RegistryHost host, LeaderRouter router) : IH
             }
 
             Principal principal = await host.AuthenticateAsync(connection, request.Headers.Authorization) ?? throw Unauthorized(context);
-            ReadOnlyMemory<byte> body = default;
-            if (request.ContentLength > 0 || request.Headers.TransferEncoding.Count > 0)
+            try
             {
-                if (request.ContentLength > MaxBodyBytes)
+                if (!await body.TryReadAsync(request, connection, MaxBodyBytes, host.Options.Time))
                 {
-                    throw TooLarge();
+                    throw new RegistryException(422, 42209, $"The request is too large: its body exceeds the limit of {MaxBodyBytes} bytes.");
                 }
-
-                var buffer = new MemoryStream((int)Math.Min(request.ContentLength ?? 0, SmallBodyBytes));
-                if (!await TryReadAsync(request, buffer, SmallBodyBytes))
-                {
-                    await _largeBodies.WaitAsync(connection.Aborted);
-                    hasSlot = true;
-                    using ITimer deadline = host.Options.Time.CreateTimer(_ => connection.Abort(), null, TimeSpan.FromSeconds(BodyTimeoutSeconds), Timeout.InfiniteTimeSpan);
-                    if (!await TryReadAsync(request, buffer, MaxBodyBytes))
-                    {
-                        throw TooLarge();
-                    }
-                }
-
-                body = buffer.GetBuffer().AsMemory(0, (int)buffer.Length);
-                buffer.Position = 0;
-                request.Body = buffer;
+            }
+            catch (IOException e)
+            {
+                throw new RegistryException(400, 400, $"The request body cannot be read: {e.Message}");
             }
 
             connection.IsBusy = true;
@@ -81,10 +63,10 @@ internal sealed class RegistryFront(RegistryHost host, LeaderRouter router) : IH
                 return;
             }
 
-            RegistryRequest message = RegistryMessages.ToMessage(context, body, principal, connection.RemoteEndPoint.Address);
+            RegistryRequest message = HttpMessages.ToMessage(context, body.Bytes, principal, connection.RemoteEndPoint.Address);
             await (RegistryFaults.Find(host.Options.Faults, host.Options.Config.Node.NodeId, message) is { } fault
                 ? RegistryFaults.AnswerAsync(fault, context, connection, () => router.AnswerAsync(message, connection.Aborted), host.Options.Time)
-                : RegistryMessages.SendAsync(context.Response, await router.AnswerAsync(message, connection.Aborted)));
+                : HttpMessages.SendAsync(context.Response, await router.AnswerAsync(message, connection.Aborted)));
         }
         catch (Exception e) when (!connection.Aborted.IsCancellationRequested && !context.Response.HasStarted)
         {
@@ -94,10 +76,6 @@ internal sealed class RegistryFront(RegistryHost host, LeaderRouter router) : IH
         {
             connection.IsBusy = false;
             Interlocked.Increment(ref _responses[context.Response.StatusCode / 100]);
-            if (hasSlot)
-            {
-                _largeBodies.Release();
-            }
         }
     }
 
@@ -105,33 +83,6 @@ internal sealed class RegistryFront(RegistryHost host, LeaderRouter router) : IH
     public void DisposeContext(HttpContext context, Exception? exception)
     {
     }
-
-    /// <summary>Reads the rest of the body. Returns false as soon as the buffer has more than <paramref name="maxBytes"/>.</summary>
-    private static async Task<bool> TryReadAsync(HttpRequest request, MemoryStream buffer, int maxBytes)
-    {
-        try
-        {
-            for (bool isComplete = false; !isComplete && buffer.Length <= maxBytes;)
-            {
-                ReadResult read = await request.BodyReader.ReadAsync();
-                foreach (ReadOnlyMemory<byte> segment in read.Buffer)
-                {
-                    buffer.Write(segment.Span);
-                }
-
-                isComplete = read.IsCompleted;
-                request.BodyReader.AdvanceTo(read.Buffer.End);
-            }
-
-            return buffer.Length <= maxBytes;
-        }
-        catch (IOException e)
-        {
-            throw new RegistryException(400, 400, $"The request body cannot be read: {e.Message}");
-        }
-    }
-
-    private static RegistryException TooLarge() => new(422, 42209, $"The request is too large: its body exceeds the limit of {MaxBodyBytes} bytes.");
 
     private static RegistryException Unauthorized(HttpContext context)
     {

@@ -1,5 +1,6 @@
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Http;
+using Compat.Schemas.Registry;
 using Microsoft.Extensions.Logging;
 using static Compat.Wire.Messages.DescribeClusterRequest;
 using static Compat.Wire.Messages.DescribeClusterResponse;
@@ -40,6 +41,19 @@ public sealed class RegistrySite : IRegistryServer
 
     /// <inheritdoc/>
     public Task<RegistryResponse> AnswerForwardedAsync(RegistryRequest request, CancellationToken cancellation) => _router.AnswerHereAsync(request, cancellation);
+
+    /// <inheritdoc/>
+    public async Task<RegistryResponse> AnswerAsync(RegistryRequest request, CancellationToken cancellation)
+    {
+        try
+        {
+            return await _router.AnswerAsync(request, cancellation);
+        }
+        catch (RegistryException e)
+        {
+            return new RegistryResponse { Problem = e.Message };
+        }
+    }
 
     /// <inheritdoc/>
     public long CountResponses(int firstDigit) => _front.CountResponses(firstDigit);

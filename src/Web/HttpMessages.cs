@@ -7,10 +7,10 @@ using Microsoft.Extensions.Primitives;
 using static Compat.Wire.Messages.DescribeClusterRequest;
 using static Compat.Wire.Messages.DescribeClusterResponse;
 
-namespace Compat.Web.Registry.Hosting;
+namespace Compat.Web;
 
 /// <summary>Converts between HTTP and messages in memory, which can be repeated and forwarded.</summary>
-internal static class RegistryMessages
+internal static class HttpMessages
 {
     /// <summary>The message for an authenticated request. Credentials are not forwarded.</summary>
     public static RegistryRequest ToMessage(HttpContext context, ReadOnlyMemory<byte> body, Principal principal, IPAddress client)

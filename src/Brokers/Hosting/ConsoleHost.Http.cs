@@ -1,0 +1,174 @@
+using System.Net;
+using Compat.Brokers.Configuration.Listeners;
+using Compat.Brokers.Http;
+using Compat.Brokers.Security;
+using Compat.Brokers.Transport;
+using Compat.Client.Cluster;
+using Compat.Client.Peers;
+using Compat.Platform;
+using Microsoft.Extensions.Logging;
+
+namespace Compat.Brokers.Hosting;
+
+/// <summary>This part takes over the HTTP connections of the client listeners, and creates and releases the console.</summary>
+public sealed partial class ConsoleHost
+{
+    /// <summary>How long the console outlives its last connection. A script that calls curl in a loop keeps it.</summary>
+    internal const int IdleSeconds = 30;
+
+    /// <summary>A browser opens up to six.</summary>
+    private const int MaxConnections = 256;
+
+    private readonly Lock _lock = new();
+    private IRequestDispatcher? _dispatcher;
+    private HttpPort? _port;
+    private Session? _session;
+    private ITimer? _idle;
+    private int _users;
+    private bool _isStopped;
+
+    /// <summary>Whether the broker has a console.</summary>
+    internal bool IsOn => Options is { CreateConsole: not null, Config: { Console.IsOn: true, Node.IsBroker: true } };
+
+    /// <summary>Whether the console's objects exist.</summary>
+    internal bool IsActive => _session is not null;
+
+    /// <summary>The passwords that a connection's listener takes; null if the connection's own principal applies.</summary>
+    public HttpLogins? LoginsOf(ConnectionInfo connection)
+    {
+        if (_parts.Security?.Find(connection.ListenerName)?.Sasl is not { } sasl)
+        {
+            return null;
+        }
+
+        // SCRAM never puts a password on the network, and Basic does.
+        (IPAddress client, IPAddress dialled) = (connection.RemoteEndPoint.Address, connection.LocalEndPoint.Address);
+        bool takesScram = connection.Protocol == SecurityProtocol.SaslSsl || IPAddress.IsLoopback(client) || client.Equals(dialled) || Options.IsLocalClient?.Invoke(client, dialled) == true;
+        string key = $"{connection.ListenerName} {takesScram}";
+        lock (_lock)
+        {
+            Dictionary<string, HttpLogins> all = Current.Logins;
+            return all.TryGetValue(key, out HttpLogins? logins) ? logins : all[key] = new HttpLogins(sasl, () => Image) { TakesScram = takesScram };
+        }
+    }
+
+    internal void Start(IRequestDispatcher dispatcher, IReadOnlyList<ListenerEndpoint> listeners, IReadOnlyList<string> registryUrls) =>
+        (Listeners, RegistryUrls, _dispatcher) = (listeners, registryUrls, dispatcher);
+
+    /// <summary>Serves a connection whose first four bytes, which are already read, begin an HTTP request.</summary>
+    internal async Task ServeAsync(IByteChannel channel, ConnectionInfo connection, int firstBytes)
+    {
+        if (!Enter())
+        {
+            channel.Dispose();
+            return;
+        }
+
+        try
+        {
+            await _port!.RunAsync(channel, connection, firstBytes);
+        }
+        finally
+        {
+            Leave();
+        }
+    }
+
+    /// <summary>Closes the HTTP connections and releases the console.</summary>
+    internal async Task StopAsync()
+    {
+        lock (_lock)
+        {
+            _isStopped = true;
+        }
+
+        if (_port is not null)
+        {
+            await _port.DisposeAsync();
+            await ReleaseAsync();
+        }
+    }
+
+    /// <summary>The state of a console that is in use. The caller holds the lock.</summary>
+    private Session Current => _session ?? throw new OperationCanceledException("The broker has stopped.");
+
+    private IConsoleServer? OpenServer()
+    {
+        lock (_lock)
+        {
+            return _session is null ? null : _session.Server ??= Options.CreateConsole!(this);
+        }
+    }
+
+    /// <summary>Keeps the console until <see cref="Leave"/>. Returns false if the broker does not serve.</summary>
+    private bool Enter()
+    {
+        lock (_lock)
+        {
+            if (_isStopped || _dispatcher is null)
+            {
+                return false;
+            }
+
+            _port ??= new HttpPort(OpenServer, Time, Options.Loggers.CreateLogger<HttpPort>())
+            {
+                ConnectionLimit = Math.Min(MaxConnections, Options.MaxOpenFiles / 8),
+                OwnsServer = false,
+            };
+            _session ??= new Session();
+            _idle?.Dispose();
+            _idle = null;
+            _users++;
+            return true;
+        }
+    }
+
+    private void Leave()
+    {
+        lock (_lock)
+        {
+            if (--_users == 0 && !_isStopped)
+            {
+                _idle = Time.CreateTimer(state => _ = ReleaseAsync(), null, TimeSpan.FromSeconds(IdleSeconds), Timeout.InfiniteTimeSpan);
+            }
+        }
+    }
+
+    private async Task ReleaseAsync()
+    {
+        Session? session;
+        lock (_lock)
+        {
+            if (_users > 0 && !_isStopped)
+            {
+                return;
+            }
+
+            _idle?.Dispose();
+            (session, _session, _idle) = (_session, null, null);
+        }
+
+        if (session is not null)
+        {
+            session.Ended.Cancel();
+            foreach (IAsyncDisposable? part in (IAsyncDisposable?[])[session.Server, .. session.Clients.Values, .. session.IdleChannels])
+            {
+                await (part?.DisposeAsync() ?? default);
+            }
+        }
+    }
+
+    /// <summary>Everything that is released when the console is idle.</summary>
+    private sealed class Session
+    {
+        public IConsoleServer? Server { get; set; }
+
+        public Dictionary<string, HttpLogins> Logins { get; } = [];
+
+        public Dictionary<string, KafkaClient> Clients { get; } = [];
+
+        public List<BrokerChannels> IdleChannels { get; } = [];
+
+        public CancellationTokenSource Ended { get; } = new();
+    }
+}

@@ -1,0 +1,34 @@
+using System.Text.Json;
+
+namespace Compat.Web.Console.Api;
+
+/// <summary>The response of a broker's console or of the schema registry.</summary>
+/// <param name="brokerId">The broker that was asked.</param>
+/// <param name="status">The HTTP status; 503 if there is no response.</param>
+/// <param name="body">The body.</param>
+/// <param name="problem">Why the broker did not answer; null if it did.</param>
+internal sealed class BrokerReply(int brokerId, int status, ReadOnlyMemory<byte> body, string? problem)
+{
+    private JsonDocument? _document;
+
+    public int BrokerId => brokerId;
+
+    public int Status => status;
+
+    public bool IsSuccess => status is >= 200 and < 300;
+
+    public ReadOnlyMemory<byte> Body => body;
+
+    /// <summary>A sentence that says why the broker did not answer; null if it did.</summary>
+    public string? Problem => problem;
+
+    /// <summary>The body of a successful response. Otherwise it throws the broker's error, or status 503.</summary>
+    public JsonElement Json => IsSuccess ? Parsed : throw ToException();
+
+    private JsonElement Parsed => (_document ??= JsonDocument.Parse(body, new JsonDocumentOptions { MaxDepth = 1000 })).RootElement;
+
+    /// <summary>The error of a response that is no success.</summary>
+    public ConsoleException ToException() => problem is not null
+        ? ConsoleException.Unavailable(problem)
+        : new ConsoleException(status >= 500 ? 503 : status, Parsed.Text("error") ?? "SCHEMA_REGISTRY_ERROR", Parsed.Text("message") ?? "") { Setting = Parsed.Text("setting") };
+}

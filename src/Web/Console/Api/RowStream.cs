@@ -1,0 +1,78 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Json;
+
+namespace Compat.Web.Console.Api;
+
+/// <summary>A response of any length: JSON objects as NDJSON lines or as server-sent events. Each flush first checks the caller's login and rights.</summary>
+internal sealed class RowStream
+{
+    /// <summary>Proxies close a response that is silent for a minute.</summary>
+    private const int HeartbeatSeconds = 15;
+
+    private readonly ConsoleCall _call;
+    private readonly Action _demand;
+    private readonly ArrayBufferWriter<byte> _buffer = new(4096);
+    private long _sentAt;
+
+    internal RowStream(ConsoleCall call, Action demand)
+    {
+        (_call, _demand) = (call, demand);
+        IsEvents = call.Accepts("text/event-stream");
+        call.Http.Response.ContentType = IsEvents ? "text/event-stream" : "application/x-ndjson";
+        call.Http.Response.Headers["X-Accel-Buffering"] = "no";
+    }
+
+    /// <summary>Whether the rows are server-sent events. Their client resumes with the header Last-Event-ID.</summary>
+    public bool IsEvents { get; }
+
+    /// <summary>Whether enough is buffered for a flush.</summary>
+    public bool IsFull => _buffer.WrittenCount >= 64 << 10;
+
+    /// <summary>Buffers an object. The id and the name appear only in events, and must not contain line breaks.</summary>
+    public void Write(Action<Utf8JsonWriter> members, string? id = null, string? name = null)
+    {
+        if (IsEvents)
+        {
+            Encoding.UTF8.GetBytes($"{(name is null ? "" : $"event: {name}\n")}{(id is null ? "" : $"id: {id}\n")}data: ", _buffer);
+        }
+
+        JsonReply.Write(_buffer, members);
+        _buffer.Write(IsEvents ? "\n\n"u8 : "\n"u8);
+    }
+
+    /// <summary>Sends the buffered rows. It waits while the client is slow, and throws when the client has gone. The rest is sent when the handler returns.</summary>
+    public async Task FlushAsync()
+    {
+        _call.Aborted.ThrowIfCancellationRequested();
+        await _call.CheckLoginAsync();
+        _demand();
+        TimeProvider time = _call.Host.Time;
+        if (_buffer.WrittenCount == 0 && IsEvents && time.GetElapsedTime(_sentAt).TotalSeconds >= HeartbeatSeconds)
+        {
+            _buffer.Write(":\n\n"u8);
+        }
+
+        if (_buffer.WrittenCount > 0 || !_call.Http.Response.HasStarted)
+        {
+            _sentAt = time.GetTimestamp();
+            await _call.Http.Response.Body.WriteAsync(_buffer.WrittenMemory, _call.Aborted);
+            _buffer.ResetWrittenCount();
+        }
+    }
+
+    /// <summary>Flushes and then pauses, for a stream that waits for new rows.</summary>
+    public async Task WaitAsync(int milliseconds)
+    {
+        await FlushAsync();
+        await Task.Delay(TimeSpan.FromMilliseconds(milliseconds), _call.Host.Time, _call.Aborted);
+    }
+
+    /// <summary>Ends the stream with an error as its last row. Buffered rows are dropped, because the caller may have lost the right to them.</summary>
+    internal Task FailAsync(ConsoleException error)
+    {
+        _buffer.ResetWrittenCount();
+        Write(error.Write, name: "error");
+        return _call.Http.Response.Body.WriteAsync(_buffer.WrittenMemory).AsTask();
+    }
+}

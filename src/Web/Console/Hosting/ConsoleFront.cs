@@ -1,0 +1,125 @@
+using Compat.Brokers.Hosting;
+using Compat.Brokers.Http;
+using Compat.Brokers.Transport;
+using Compat.Platform;
+using Compat.Web.Console.Api;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Compat.Web.Console.Hosting;
+
+/// <summary>Admits the console's HTTP requests: it checks their host, origin and user, reads the body, and passes them to the page's files or to the API.</summary>
+internal sealed class ConsoleFront(ConsoleHost host, ConsoleRouter router) : IHttpApplication<HttpContext>
+{
+    private const int MaxLargeBodies = 4;
+
+    private readonly BrowserRules _browsers = new(CrossSiteGuard.For(host.Options.Config, host.AdvertisedHosts));
+    private readonly PageFiles _page = new();
+    private readonly SemaphoreSlim _largeBodies = new(MaxLargeBodies);
+
+    /// <inheritdoc/>
+    public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
+
+    /// <inheritdoc/>
+    public async Task ProcessRequestAsync(HttpContext context)
+    {
+        // The thread that received the request also receives those of Kafka clients.
+        await Task.Yield();
+        HttpConnection connection = context.Features.GetRequiredFeature<HttpConnection>();
+        HttpRequest request = context.Request;
+        request.IsHttps = connection.IsTls;
+        BrowserRules.AddHeaders(context.Response.Headers);
+
+        // A read ends when its client closes the connection. A change is completed.
+        context.RequestAborted = request.Method is "GET" or "HEAD" ? connection.Closed : connection.Aborted;
+        try
+        {
+            var target = new RequestTarget(context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
+            _browsers.Check(request, isApi: target.ApiPath is not null);
+            Principal principal = await AuthenticateAsync(context, connection.Listener!);
+            await (target.ApiPath is null ? _page.SendAsync(context, target) : CallAsync(context, connection, target, principal));
+        }
+        catch (Exception e)
+        {
+            if (context.Response.HasStarted || context.RequestAborted.IsCancellationRequested)
+            {
+                // A download that is cut off must not look complete.
+                context.Abort();
+                return;
+            }
+
+            await router.SendErrorAsync(context.Response, e);
+        }
+        finally
+        {
+            connection.IsBusy = false;
+        }
+    }
+
+    /// <inheritdoc/>
+    public void DisposeContext(HttpContext context, Exception? exception)
+    {
+    }
+
+    private async Task CallAsync(HttpContext context, HttpConnection connection, RequestTarget target, Principal principal)
+    {
+        ConsoleRoute route = router.Find(context, target, isForwarded: false);
+        if (route.Method != "GET")
+        {
+            BrowserRules.DemandJson(context.Request);
+        }
+
+        using var body = new RequestBody(_largeBodies);
+        try
+        {
+            if (!await body.TryReadAsync(context.Request, connection, route.MaxBodyBytes, host.Time))
+            {
+                throw new ConsoleException(413, "REQUEST_TOO_LARGE", $"The body exceeds this route's limit of {route.MaxBodyBytes} bytes. Send it in several requests.");
+            }
+        }
+        catch (IOException e)
+        {
+            throw ConsoleException.BadRequest($"The body cannot be read: {e.Message}");
+        }
+
+        connection.IsBusy = true;
+        if (host.HasReadQuotas && route.Method == "GET" && route.Segments.Contains("records"))
+        {
+            context.Response.Body = new MeteredBody(context.Response.Body, host, principal, context.RequestAborted);
+        }
+
+        ConnectionInfo listener = connection.Listener!;
+        await router.RunAsync(route, new ConsoleCall(context, target, route, router.Routes, new Caller(host, principal, listener.RemoteEndPoint.Address))
+        {
+            Connection = listener,
+            Body = body.Bytes,
+            CheckLoginAsync = () => AuthenticateAsync(context, listener),
+        });
+    }
+
+    /// <summary>The user that a Kafka client of the listener would be with the same credentials. Throws status 401 if there is none.</summary>
+    private async Task<Principal> AuthenticateAsync(HttpContext context, ConnectionInfo listener)
+    {
+        if (host.LoginsOf(listener) is not { } logins)
+        {
+            return listener.Principal;
+        }
+
+        if ((string?)context.Request.Headers.Authorization is { } authorization && await logins.CheckAsync(authorization) is { } principal)
+        {
+            return principal;
+        }
+
+        // A browser asks for a password if it gets the Basic challenge, so a listener that would refuse every password must not send it.
+        if (!context.Response.HasStarted)
+        {
+            context.Response.Headers.WWWAuthenticate = $"{(logins.TakesPasswords ? "Basic" : "Bearer")} realm=\"Kafka\", charset=\"UTF-8\"";
+        }
+
+        throw new ConsoleException(401, "SASL_AUTHENTICATION_FAILED",
+            logins.TakesPasswords ? $"Log in as a user of the listener {listener.ListenerName}, with curl -u USER:PASSWORD or in the browser's dialog."
+            : logins.TakesTokens ? $"Send an OAuth token of the listener {listener.ListenerName} in the header Authorization: Bearer TOKEN."
+            : $"The listener {listener.ListenerName} has no TLS, so the console takes SCRAM passwords only from the broker's machine. Use a SASL_SSL listener.");
+    }
+}

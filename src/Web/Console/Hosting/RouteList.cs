@@ -1,0 +1,39 @@
+using Compat.Brokers.Hosting;
+using Compat.Web.Console.Api;
+using Compat.Web.Console.Broker;
+using Compat.Web.Console.Clients;
+using Compat.Web.Console.Connect;
+using Compat.Web.Console.DeadLetters;
+using Compat.Web.Console.Faults;
+using Compat.Web.Console.Groups;
+using Compat.Web.Console.Overview;
+using Compat.Web.Console.Records;
+using Compat.Web.Console.Schemas;
+using Compat.Web.Console.Topics;
+using Compat.Web.Console.Transactions;
+using Compat.Web.Console.Why;
+
+namespace Compat.Web.Console.Hosting;
+
+/// <summary>The routes of all areas.</summary>
+internal static class RouteList
+{
+    public static RouteTable Create(ConsoleHost host)
+    {
+        var routes = new RouteTable(host);
+        IndexRoute.Add(routes);
+        OverviewRoutes.Add(routes);
+        ConnectRoutes.Add(routes);
+        TopicRoutes.Add(routes);
+        RecordRoutes.Add(routes);
+        WhyRoutes.Add(routes);
+        GroupRoutes.Add(routes);
+        ClientRoutes.Add(routes);
+        TransactionRoutes.Add(routes);
+        DeadLetterRoutes.Add(routes);
+        FaultRoutes.Add(routes);
+        SchemaRoutes.Add(routes);
+        BrokerRoutes.Add(routes);
+        return routes;
+    }
+}
