@@ -1,11 +1,11 @@
 using System.Globalization;
 using System.Text.Json;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Transport;
 using Compat.Client.Cluster;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Microsoft.AspNetCore.Http;
+using ConnectionInfo = Compat.Brokers.Transport.ConnectionInfo;
 
 namespace Compat.Web.Console.Api;
 

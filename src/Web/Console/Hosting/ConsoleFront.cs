@@ -1,11 +1,11 @@
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Http;
-using Compat.Brokers.Transport;
 using Compat.Platform;
 using Compat.Web.Console.Api;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using ConnectionInfo = Compat.Brokers.Transport.ConnectionInfo;
 
 namespace Compat.Web.Console.Hosting;
 
