@@ -25,8 +25,7 @@ internal sealed class ConsoleFixture : IAsyncDisposable
         "sasl.mechanism.inter.broker.protocol=PLAIN", "connection.failed.authentication.delay.ms=1",
         """listener.name.sasl_plaintext.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="admin-pw" user_admin="admin-pw" user_alice="alice-pw" user_bob="bob-pw";""",
         "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-
-        // The controllers' listener is PLAINTEXT.
+        "listener.security.protocol.map=SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
         "super.users=User:admin;User:ANONYMOUS",
     ];
 
