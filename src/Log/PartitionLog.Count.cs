@@ -52,5 +52,19 @@ public sealed partial class PartitionLog
         return Math.Max(0, end - first);
     }
 
+    /// <summary>The greatest timestamp of the last segment that has records; -1 if there is none.</summary>
+    public long NewestTimestamp()
+    {
+        SegmentList segments = Segments;
+        try
+        {
+            return (segments.Active.Size == 0 && segments.Count > 1 ? segments[segments.Count - 2] : segments.Active) is { Size: > 0 } last ? last.Maximum.Timestamp : -1;
+        }
+        catch (Exception exception) when (IsUnreadable(exception))
+        {
+            return -1;
+        }
+    }
+
     private static bool IsUnreadable(Exception exception) => exception is IOException or ObjectDisposedException or UnauthorizedAccessException;
 }

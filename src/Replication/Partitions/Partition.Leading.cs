@@ -141,6 +141,15 @@ public sealed partial class Partition
     /// </summary>
     /// <param name="end">The end.</param>
     /// <param name="leaderEpoch">The only epoch in which to append; -1 for whichever it is.</param>
-    public AppendResult EndTransaction(in TransactionEnd end, int leaderEpoch = NoLeaderEpoch) => AppendAsLeader(
-        end.ToBatch(_environment.Time.GetUtcNow().ToUnixTimeMilliseconds()), LeaderRole.AllInSync, AppendOrigin.Coordinator, leaderEpoch, end.TransactionVersion);
+    public AppendResult EndTransaction(in TransactionEnd end, int leaderEpoch = NoLeaderEpoch)
+    {
+        AppendResult result = AppendAsLeader(
+            end.ToBatch(_environment.Time.GetUtcNow().ToUnixTimeMilliseconds()), LeaderRole.AllInSync, AppendOrigin.Coordinator, leaderEpoch, end.TransactionVersion);
+        if (result is { ErrorCode: ErrorCode.None, IsDuplicate: false })
+        {
+            Counters.CountMarker();
+        }
+
+        return result;
+    }
 }

@@ -13,6 +13,7 @@ public sealed class PartitionCounters
     private long _fetchRequests;
     private long _failedFetchRequests;
     private long _bytesOut;
+    private long _markers;
 
     /// <summary>Appends as a leader, failed ones included.</summary>
     public long ProduceRequests => Interlocked.Read(ref _produceRequests);
@@ -35,6 +36,9 @@ public sealed class PartitionCounters
     /// <summary>Bytes of batches sent to clients.</summary>
     public long BytesOut => Interlocked.Read(ref _bytesOut);
 
+    /// <summary>Transaction markers appended. <see cref="MessagesIn"/> includes them.</summary>
+    public long Markers => Interlocked.Read(ref _markers);
+
     /// <summary>Counts a read for a fetch.</summary>
     public void CountFetch() => Interlocked.Increment(ref _fetchRequests);
 
@@ -54,6 +58,7 @@ public sealed class PartitionCounters
         Interlocked.Add(ref _fetchRequests, other.FetchRequests);
         Interlocked.Add(ref _failedFetchRequests, other.FailedFetchRequests);
         Interlocked.Add(ref _bytesOut, other.BytesOut);
+        Interlocked.Add(ref _markers, other.Markers);
     }
 
     internal void CountAppend(long records, long bytes)
@@ -62,6 +67,8 @@ public sealed class PartitionCounters
         Interlocked.Add(ref _messagesIn, records);
         Interlocked.Add(ref _bytesIn, bytes);
     }
+
+    internal void CountMarker() => Interlocked.Increment(ref _markers);
 
     internal void CountFailedAppend()
     {
