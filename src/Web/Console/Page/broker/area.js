@@ -1,9 +1,7 @@
-import { Header, html } from '../ui/index.js';
-
-const Page = () => html`<${Header} title="Broker" />`;
+import { Brokers } from './brokers.js';
 
 /** @type {import('../ui/area.js').Area} */
 export default {
-    routes: { broker: Page },
+    routes: { broker: Brokers, 'broker/:id': Brokers },
     menu: { label: 'Broker', path: 'broker' },
 };

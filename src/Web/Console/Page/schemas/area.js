@@ -1,9 +1,7 @@
-import { Header, html } from '../ui/index.js';
-
-const Page = () => html`<${Header} title="Schemas" />`;
+import { Schema, Schemas } from './schemas.js';
 
 /** @type {import('../ui/area.js').Area} */
 export default {
-    routes: { schemas: Page },
+    routes: { schemas: Schemas, 'schemas/:subject': Schema },
     menu: { label: 'Schemas', path: 'schemas' },
 };

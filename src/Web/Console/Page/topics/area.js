@@ -1,9 +1,8 @@
-import { Header, html } from '../ui/index.js';
-
-const Page = () => html`<${Header} title="Topics" />`;
+import { Topics } from './list.js';
 
 /** @type {import('../ui/area.js').Area} */
 export default {
-    routes: { topics: Page },
+    routes: { topics: Topics },
     menu: { label: 'Topics', path: 'topics' },
+    links: [{ label: 'New topic', href: '#/topics?new=true', write: true }],
 };

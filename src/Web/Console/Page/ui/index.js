@@ -13,3 +13,4 @@ export * from './router.js';
 export * from './settings.js';
 export * from './table.js';
 export * from './time.js';
+export * from './window.js';

@@ -1,0 +1,117 @@
+import {
+    Button, Chart, formatCount, formatRate, Header, html, InlineError, path, Pending, plural, route, setQuery, Status, Table, Tabs, usePoll, useState, useWindow,
+} from '../ui/index.js';
+import { AddPartitionsDialog, CreateDialog, DeleteDialog, EmptyDialog, SettingDialog } from './dialogs.js';
+import { Missing, rateOf, Readers, recordsOf, sizeOf, troubleOf, unknown } from './facts.js';
+import { SettingList } from './settings.js';
+
+/** @import { Children } from '../ui/html.js' */
+/** @import { Partition, Setting, TopicDetails } from './api.js' */
+
+const SLOW_POLL_MS = 2000;
+
+/**
+ * A topic's page: its header, and the tab that the address names. The children are the tab of records.
+ * @param {{topic: string, children: Children}} props
+ */
+export function TopicPage({ topic, children }) {
+    const poll = usePoll(path`topics/${topic}`);
+    const data = /** @type {TopicDetails | undefined} */ (poll.data);
+    const tab = route.query.get('tab') ?? 'records';
+    const tabs = [{ id: 'records', label: 'Records' }, { id: 'partitions', label: 'Partitions' }, ...data?.may.seeSettings === false ? [] : [{ id: 'settings', label: 'Settings' }]];
+    const isRefused = !data && poll.error && poll.error.status !== 0;
+    return html`
+        <${TopicHeader} topic=${topic} data=${data}>
+            ${!isRefused && html`<${Tabs} label="Topic" tabs=${tabs} value=${tab} onChange=${(/** @type {string} */ id) => setQuery({ tab: id !== 'records' && id })} />`}
+        <//>
+        ${isRefused ? html`<${InlineError} error=${poll.error} />`
+        : tab === 'partitions' ? html`<${Partitions} topic=${topic} data=${data} />`
+        : tab === 'settings' ? html`<${Settings} topic=${topic} />`
+        : children}`;
+}
+
+/** @param {{topic: string, data?: TopicDetails, children: Children}} props */
+function TopicHeader({ topic, data, children }) {
+    const [action, setAction] = useState('');
+    const schemas = usePoll('schemas', { topic, limit: 1 }, { every: 5 * SLOW_POLL_MS, quiet: true }).data;
+    const Dialog = { clone: CreateDialog, empty: EmptyDialog, delete: DeleteDialog }[action];
+    const facts = !data ? [] : [
+        plural(data.partitions, 'partition'),
+        data.records !== null && `${data.estimate ? 'about ' : ''}${plural(data.records, 'record')}`,
+        data.size !== null && sizeOf(data),
+        data.compacted && 'compacted',
+        schemas?.total > 0 && html`<a href=${schemas.total === 1 ? path`#/schemas/${schemas.subjects[0].subject}` : path`#/schemas?topic=${topic}`}>${plural(schemas.total, 'schema')}</a>`,
+        troubleOf(data),
+        data.readerCount > 0 && html`read by <${Readers} topic=${data} most=${2} />`,
+        rateOf(data),
+    ];
+    return html`
+        <${Header} title=${topic} parent=${{ label: 'Topics', href: '#/topics' }} facts=${facts}>
+            <div class="topics-tabs">${children}</div>
+            ${data?.may.clone && html`<${Button} write onClick=${() => setAction('clone')}>Clone…<//>`}
+            ${data?.may.empty && html`<${Button} write onClick=${() => setAction('empty')}>Empty…<//>`}
+            ${data?.may.delete && html`<${Button} write onClick=${() => setAction('delete')}>Delete…<//>`}
+        <//>
+        ${Dialog && data && html`<${Dialog} topic=${data} onClose=${() => setAction('')} />`}`;
+}
+
+/** @param {number | null} offset */
+const offsetOf = offset => offset === null ? unknown() : formatCount(offset);
+
+/** @param {Partition} partition */
+function stateOf({ leader, replicas, isr, reassigning, stable, highWatermark, end }) {
+    if (leader === null) return html`<${Status} tone="bad">no leader<//>`;
+    if (end === null) return html`<${Status} tone="bad">leader does not answer<//>`;
+    if (reassigning) return html`<${Status} tone="wait">moving<//>`;
+    if (isr.length < replicas.length) return html`<${Status} tone="wait">under-replicated<//>`;
+    return stable === highWatermark ? html`<${Status} tone="good">online<//>` : html`<${Status} tone="wait">transaction open from ${offsetOf(stable)}<//>`;
+}
+
+/** @type {import('../ui/table.js').Column<Partition>[]} */
+const columns = [
+    { title: 'Partition', width: '68px', number: true, cell: row => row.partition },
+    { title: 'State', width: '2fr', cell: stateOf },
+    { title: 'Leader', width: '60px', number: true, cell: row => row.leader ?? unknown() },
+    { title: 'Replicas', optional: true, number: true, width: '84px', cell: row => row.replicas.join(', ') },
+    { title: 'In sync', optional: true, number: true, width: '84px', cell: row => row.leader === null ? unknown() : row.replicas.filter(id => row.isr.includes(id)).join(', ') },
+    { title: 'Start offset', optional: true, number: true, cell: row => offsetOf(row.start) },
+    { title: 'High watermark', optional: true, number: true, cell: row => offsetOf(row.highWatermark) },
+    { title: 'End offset', optional: true, number: true, cell: row => offsetOf(row.end) },
+    { title: 'Records', number: true, width: '1.3fr', cell: recordsOf },
+    { title: 'Size', optional: true, number: true, width: '76px', cell: sizeOf },
+    { title: 'Rate', optional: true, number: true, width: '90px', cell: rateOf },
+];
+
+/** @param {{topic: string, data?: TopicDetails}} props */
+function Partitions({ topic, data }) {
+    const [isAdding, setAdding] = useState(false);
+    const { query, onRange } = useWindow('Partitions');
+    const poll = usePoll(path`topics/${topic}/partitions`, query);
+    return html`
+        <${Throughput} topic=${topic} />
+        <${Pending} poll=${poll} what="the partitions" />
+        <${Missing} missing=${poll.data?.missing} />
+        ${poll.data && html`
+            <${Table} main label="Partitions" columns=${columns} rows=${poll.data.partitions} offset=${poll.data.offset} count=${poll.data.total} onRange=${onRange}
+                rowKey=${(/** @type {Partition} */ row) => row.partition} href=${(/** @type {Partition} */ row) => path`#/topics/${topic}?partition=${row.partition}`} />`}
+        ${data?.may.addPartitions && html`<div><${Button} write onClick=${() => setAdding(true)}>Add partitions…<//></div>`}
+        ${isAdding && data && html`<${AddPartitionsDialog} topic=${data} onClose=${() => setAdding(false)} />`}`;
+}
+
+/** @param {{topic: string}} props */
+function Throughput({ topic }) {
+    /** @type {{data?: {from: number, stepMs: number, records: number[]}}} */
+    const { data } = usePoll(path`topics/${topic}/throughput`, {}, { every: SLOW_POLL_MS });
+    const points = data?.records.map((records, step) => [data.from + (step + 1) * data.stepMs, 1000 * records / data.stepMs]) ?? [];
+    return html`<${Chart} label="Records written" series=${[{ label: 'written', points }]} format=${formatRate} />`;
+}
+
+/** @param {{topic: string}} props */
+function Settings({ topic }) {
+    const [changing, setChanging] = useState(/** @type {Setting | null} */ (null));
+    const poll = usePoll(path`topics/${topic}/settings`, {}, { every: SLOW_POLL_MS });
+    return html`
+        <${Pending} poll=${poll} what="the settings" />
+        ${poll.data && html`<${SettingList} settings=${poll.data.settings} onChange=${poll.data.mayChange ? setChanging : undefined} />`}
+        ${changing && html`<${SettingDialog} topic=${topic} setting=${changing} onClose=${() => setChanging(null)} />`}`;
+}
