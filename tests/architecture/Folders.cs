@@ -24,13 +24,14 @@ internal static class Folders
         ["Faults"] = ["Transport", "Requests"],
         ["Producing"] = ["Transport", "Cluster", "Requests"],
         ["Sharing"] = ["Platform", "Configuration", "Cluster", "Requests", "Fetching"],
+        ["Clients"] = ["Transport", "Configuration", "Cluster", "Requests", "Faults", "Fetching", "Producing"],
         ["Views"] = ["Sharing"],
-        ["Handlers"] = ["Platform", "Configuration", "Transport", "Security", "Http", "Cluster", "Requests", "Quotas", "Telemetry", "Fetching", "Producing", "Sharing"],
+        ["Handlers"] = ["Platform", "Configuration", "Transport", "Security", "Http", "Cluster", "Requests", "Quotas", "Telemetry", "Fetching", "Producing", "Sharing", "Clients"],
         ["Metrics"] = ["Platform", "Configuration", "Transport", "Views", "Health", "Requests", "Quotas", "Telemetry", "Fetching", "Producing"],
         ["Hosting"] =
         [
             "Platform", "Configuration", "Transport", "Security", "Http", "Views", "Health", "Cluster", "Requests", "Access", "Quotas", "Telemetry", "Faults",
-            "Fetching", "Producing", "Sharing", "Handlers", "Metrics",
+            "Fetching", "Producing", "Sharing", "Clients", "Handlers", "Metrics",
         ],
     };
 }

@@ -18,6 +18,9 @@ public sealed class Fault
     private int _matches;
     private int _hits;
 
+    /// <summary>Its number in its list, from 1 on; 0 until it is added.</summary>
+    public int Id { get; internal set; }
+
     /// <summary>The API of the requests it hits; null for any.</summary>
     public ApiKey? Api { get; init; }
 

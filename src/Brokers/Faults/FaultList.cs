@@ -8,6 +8,7 @@ public sealed class FaultList
 
     private readonly Lock _lock = new();
     private volatile Fault[] _all = [];
+    private int _lastId;
 
     /// <summary>The faults in the order in which they were added.</summary>
     public IReadOnlyList<Fault> All => _all;
@@ -33,6 +34,7 @@ public sealed class FaultList
         lock (_lock)
         {
             Fault[] kept = _all.Length < Limit ? _all : [.. _all.Where(other => !other.IsOver)];
+            fault.Id = ++_lastId;
             _all = kept.Length < Limit ? [.. kept, fault] : throw new InvalidOperationException($"there are {Limit} faults already");
         }
     }

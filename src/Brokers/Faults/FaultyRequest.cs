@@ -11,6 +11,9 @@ internal class FaultyRequest(Fault fault, ApiHandler handler, object request, Ti
     /// <inheritdoc/>
     public override ApiHandler Handler => handler;
 
+    /// <summary>The fault.</summary>
+    public Fault Fault => fault;
+
     /// <summary>What the fault does.</summary>
     public FaultEffect Effect => fault.Effect;
 
@@ -18,7 +21,7 @@ internal class FaultyRequest(Fault fault, ApiHandler handler, object request, Ti
     public bool TakesAnswer => fault.Effect is FaultEffect.LoseAnswer or FaultEffect.CutAnswer;
 
     /// <summary>The request.</summary>
-    protected object Request => request;
+    public object Request => request;
 
     /// <summary>Why its connection ends, for the log.</summary>
     protected string Reason => $"a fault was asked for: {fault.Effect} of {handler.Key}";

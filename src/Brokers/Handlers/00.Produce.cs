@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Compat.Brokers.Clients;
 using Compat.Brokers.Cluster;
 using Compat.Brokers.Producing;
 using Compat.Brokers.Requests;
@@ -142,6 +143,11 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
             timestamps.Log(context, partition.TopicPartition.Topic, result.ErrorMessage);
         }
 
+        if (result.ErrorCode == ErrorCode.None)
+        {
+            ConnectionActivity.Of(context).CountWritten(partition.TopicPartition.Topic, result.LastOffset - result.FirstOffset + 1, context.ReceivedAt);
+        }
+
         if (result.ErrorCode == ErrorCode.None && request.Acks != 0)
         {
             append.Add(partition, result, response);
@@ -159,6 +165,7 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
                 if (partition.ErrorCode != ErrorCode.None)
                 {
                     // The only way to tell a client that waits for no answer: it will ask for metadata when it is back.
+                    context.UnsentResponse = response;
                     context.CloseConnection($"it produced with acks=0 to {NameOf(topic)}-{partition.Index}, which failed with {partition.ErrorCode}");
                     return default;
                 }

@@ -1,3 +1,4 @@
+using Compat.Brokers.Clients;
 using Compat.Brokers.Cluster;
 using Compat.Brokers.Fetching;
 using Compat.Brokers.Platform;
@@ -61,6 +62,7 @@ internal sealed class FetchHandler(
 
     private async ValueTask<FetchResponse?> WaitAsync(FetchContext session, FetchPlan plan, TimeSpan maxWait, RequestContext context)
     {
+        context.Work = plan;
         var waiting = new WaitingFetch(_reader, plan, deadlines, deferredWork);
         if (plan.Replica is not null)
         {
@@ -90,6 +92,11 @@ internal sealed class FetchHandler(
     {
         context.Resources = read;
         read.CountBytesOut(plan.Replica is null ? null : throttle);
+        if (plan.Replica is null)
+        {
+            ConnectionActivity.Of(context).CountFetched(plan, read, partitions.Image.Topics, context.ReceivedAt);
+        }
+
         FetchResponse response = session.Answer(read.Results);
         foreach (int leader in read.NewLeaders ?? [])
         {

@@ -1,3 +1,4 @@
+using Compat.Brokers.Clients;
 using Compat.Brokers.Cluster;
 using Compat.Brokers.Platform;
 using Compat.Brokers.Requests;
@@ -139,6 +140,7 @@ internal sealed class ShareFetchHandler(
             data.CurrentLeader = new() { LeaderId = leader, LeaderEpoch = epoch };
         }
 
+        CountAcquired(partitions, context);
         var response = new ShareFetchResponse();
         foreach (IGrouping<Uuid, KeyValuePair<ShareTarget, PartitionData>> topic in partitions.GroupBy(each => each.Key.TopicId))
         {
@@ -154,6 +156,18 @@ internal sealed class ShareFetchHandler(
         }
 
         return response;
+    }
+
+    private void CountAcquired(Dictionary<ShareTarget, PartitionData> partitions, RequestContext context)
+    {
+        foreach ((ShareTarget target, PartitionData data) in partitions)
+        {
+            if (data.ErrorCode == ErrorCode.None)
+            {
+                long records = data.AcquiredRecords.Sum(static acquired => acquired.LastOffset - acquired.FirstOffset + 1);
+                ConnectionActivity.Of(context).CountAcquired(target.TopicId, records, lookup.Image.Topics, context.ReceivedAt);
+            }
+        }
     }
 
     private static IEnumerable<(ShareTarget Target, List<Acknowledgement> Acknowledgements)> Acknowledgements(ShareFetchRequest request) =>

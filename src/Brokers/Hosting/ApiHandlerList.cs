@@ -45,7 +45,7 @@ internal static class ApiHandlerList
                 LogDirs = parts.Options.Config.Storage.LogDirs,
                 Listeners = ListenerChanges(parts),
             },
-            new DescribeClusterHandler(ViewOf(parts), () => parts.Views.Connections, parts.Registry.OpenFor, parts.Console.AnswerBrokerAsync),
+            new DescribeClusterHandler(ViewOf(parts), () => parts.Views.Clients.Connections, parts.Registry.OpenFor, parts.Console.AnswerBrokerAsync),
         ]);
     }
 

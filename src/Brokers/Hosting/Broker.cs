@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Compat.Brokers.Clients;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Faults;
@@ -82,6 +83,9 @@ public sealed partial class Broker : IAsyncDisposable
 
     /// <summary>The injected faults; null unless a test or faults.enable asks for them.</summary>
     public FaultList? Faults => _options.Faults;
+
+    /// <summary>Its clients, with their waits and requests. The broker must be started.</summary>
+    public ConnectedClients Clients => Parts.Views.Clients;
 
     /// <summary>The options it was created with.</summary>
     public BrokerOptions Options => _options;
@@ -267,9 +271,9 @@ public sealed partial class Broker : IAsyncDisposable
 
     private void Serve(BrokerParts parts, ApiHandlers handlers)
     {
-        _server = Serve(handlers, _listeners, _options.ObserveRequests?.Invoke(parts), InterceptorOf(parts));
+        _server = Serve(handlers, _listeners, RequestObservers.Join(parts.Views.Clients.Recorder, _options.ObserveRequests?.Invoke(parts)), InterceptorOf(parts));
         ApplyLimits(parts.Config, _server.Connections);
-        parts.Views.Connections = _server.Connections.Connections;
+        parts.Views.Clients.Connections = _server.Connections.Connections;
         _monitoring?.Serve(
             parts.Views.View,
             MonitoredParts.Sources(parts, _server, _connectionQuotas!, Listeners),
@@ -309,6 +313,7 @@ public sealed partial class Broker : IAsyncDisposable
         var server = new ConnectionServer(LimitsOf(Config), dispatcher, _options.Time, _options.Loggers.CreateLogger<ConnectionServer>());
         if (isForClients)
         {
+            server.OnClosed = Clients.Recorder.OnClosed;
             server.Quota = _connectionQuotas = new ConnectionQuotas(Parts.Quotas.Table, () => server.Connections.Limits, _options.Time, Parts.Quotas.Windows);
 
             if (Parts.Console.IsOn)

@@ -33,12 +33,26 @@ internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitio
     /// <summary>Has the answer wait until an append may be acknowledged.</summary>
     public void Add(Partition partition, in AppendResult result, ProduceResponse.PartitionProduceResponse response)
     {
-        // In the epoch of the append: after another leader's, other records may be committed at the same offsets.
-        long reached = requiredAcks == AllInSync ? partition.HighWatermarkIn(result.LeaderEpoch) : partition.Log.AcknowledgeableOffset;
-        if (reached <= result.LastOffset)
+        if (Reached(partition, result.LeaderEpoch) <= result.LastOffset)
         {
             (_waiting ??= []).Add(new(partition, result.LastOffset + 1, result.LeaderEpoch, response));
         }
+    }
+
+    /// <summary>The first partition whose append cannot be acknowledged yet, and the offset that it must reach; null if there is none.</summary>
+    public Partition? FindAwaited(out long offset)
+    {
+        foreach (Unacknowledged append in _waiting ?? [])
+        {
+            offset = append.Offset;
+            if (Reached(append.Partition, append.LeaderEpoch) < offset)
+            {
+                return append.Partition;
+            }
+        }
+
+        offset = 0;
+        return null;
     }
 
     /// <summary>Completes with the answer once all appends may be acknowledged, or have failed to be within the time.</summary>
@@ -50,6 +64,8 @@ internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitio
         TimeSpan timeout,
         CancellationToken cancellationToken)
     {
+        context.Work = this;
+
         // All wait at once: the time is that of the request and not of each partition.
         Task<ErrorCode>[] waits = [.. waiting.Select(each => WaitAsync(each, timeout, cancellationToken).AsTask())];
         for (int i = 0; i < waits.Length; i++)
@@ -67,6 +83,9 @@ internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitio
 
         return Response;
     }
+
+    // In the epoch of the append: after another leader's, other records may be committed at the same offsets.
+    private long Reached(Partition partition, int leaderEpoch) => requiredAcks == AllInSync ? partition.HighWatermarkIn(leaderEpoch) : partition.Log.AcknowledgeableOffset;
 
     private static void Fail(ProduceResponse.PartitionProduceResponse response, ErrorCode code)
     {

@@ -39,7 +39,7 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, TimeProvider time,
     public bool IsSet => Table.Has(QuotaNames.ThreadTime);
 
     /// <summary>Counts what a client has written or read, and has it wait if that was too much.</summary>
-    public void Count(string quota, RequestContext context, long bytes) => context.Throttle(Count(quota, context, bytes, ClientRate.LongestWait));
+    public void Count(string quota, RequestContext context, long bytes) => context.Throttle(quota, Count(quota, context, bytes, ClientRate.LongestWait));
 
     /// <summary>Counts bytes that a user gets without a Kafka request, and returns how long they must wait.</summary>
     public TimeSpan Count(string quota, Principal user, string clientId, long bytes) => Count(Table.Find(quota, user.Name, clientId), quota, bytes, ClientRate.LongestWait);
@@ -57,7 +57,7 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, TimeProvider time,
         TimeSpan taken = time.GetElapsedTime(request.ReceivedAt, request.LeftAt != 0 ? request.LeftAt : time.GetTimestamp());
 
         // As in Kafka nobody waits for longer than a sample.
-        request.Throttle(Count(QuotaNames.ThreadTime, request, taken.TotalSeconds * Percent, windows.Sample));
+        request.Throttle(QuotaNames.ThreadTime, Count(QuotaNames.ThreadTime, request, taken.TotalSeconds * Percent, windows.Sample));
     }
 
     /// <summary>The most that a client may get at once: more would have it wait for longer than the rate is held for.</summary>
@@ -82,7 +82,7 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, TimeProvider time,
         return partitions =>
         {
             (bool isTaken, TimeSpan wait) = bucket.Take(time.GetElapsedTime(0), partitions, found.Limit, context.ApiVersion >= firstStrictVersion);
-            context.Throttle(wait);
+            context.Throttle(QuotaNames.TopicChanges, wait);
             return isTaken;
         };
     }

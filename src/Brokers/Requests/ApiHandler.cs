@@ -136,6 +136,7 @@ public abstract class ApiHandler<TRequest, TResponse> : ApiHandler
 
     private void Start(TRequest request, RequestContext context)
     {
+        context.Request = request;
         ValueTask<TResponse?> handling;
         try
         {

@@ -68,7 +68,7 @@ internal sealed class Forwarder(QuorumController local, IControllerChannel contr
                     TResponse decoded = Decode<TResponse>(data, TRequest.Key, context.ApiVersion);
 
                     // The controller knows how long the client has to wait, and this broker has its connection.
-                    context.Throttle(TimeSpan.FromMilliseconds(decoded.ThrottleTimeMs));
+                    context.Throttle(QuotaNames.TopicChanges, TimeSpan.FromMilliseconds(decoded.ThrottleTimeMs));
                     return decoded;
                 }
 

@@ -45,13 +45,39 @@ public sealed class RequestContext : PendingRequest
     /// Ends the connection without an answer to this request, as Kafka does for a failed produce with acks=0. The
     /// reason goes to the log.
     /// </summary>
-    public void CloseConnection(string reason) => _owner?.Close(reason);
+    public void CloseConnection(string reason)
+    {
+        ClosesConnection = Connection.IsClosedByRequest = true;
+        _owner?.Close(reason);
+    }
+
+    /// <summary>Whether it has ended its connection.</summary>
+    internal bool ClosesConnection { get; private set; }
+
+    /// <summary>The decoded request, once its handler has started.</summary>
+    internal object? Request { get; set; }
+
+    /// <summary>The handler's state while the request waits. It explains the wait to those who ask.</summary>
+    internal object? Work { get; set; }
+
+    /// <summary>The failed response of a request that gets none.</summary>
+    internal object? UnsentResponse { get; set; }
+
+    /// <summary>The quota that throttles the client the longest; null if none does.</summary>
+    internal string? Quota { get; private set; }
+
+    /// <summary>How long that quota throttles it.</summary>
+    internal TimeSpan ThrottleTime => _wait;
+
+    /// <summary>The operation of the first denial.</summary>
+    internal AclOperation DeniedOperation { get; set; }
 
     /// <summary>Has the client wait: the answer says for how long, and its connection is left alone for that time. Of several waits the longest counts.</summary>
-    internal void Throttle(TimeSpan time)
+    internal void Throttle(string quota, TimeSpan time)
     {
         if (time > TimeSpan.Zero)
         {
+            Quota = time > _wait ? quota : Quota;
             _wait = time > _wait ? time : _wait;
             _owner?.Mute(time);
         }

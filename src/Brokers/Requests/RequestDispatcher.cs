@@ -44,6 +44,7 @@ internal sealed class RequestDispatcher(
 
             var reader = new WireReader(frame.Memory);
             RequestHeader header = RequestHeader.Read(ref reader, connection.ClientId);
+            connection.Info.ClientId = header.ClientId;
             if (connection.Info.Session?.Refuse(header.Key) is { } refusal)
             {
                 connection.Close(refusal);
@@ -105,7 +106,6 @@ internal sealed class RequestDispatcher(
             TimeQuota = timeQuota is { IsSet: true } ? timeQuota : null,
             IsOfBroker = IsForNodes,
         };
-        connection.ClientId = header.ClientId;
         connection.Enqueue(context);
         return context;
     }

@@ -80,6 +80,7 @@ internal sealed class SaslLogin(Func<SaslServer> server, VersionsAnswer versions
 
         var request = new WireReader(frame);
         RequestHeader header = RequestHeader.Read(ref request);
+        connection.Info.ClientId = header.ClientId;
         bool isKnown = ApiCatalog.TryGet(header.Key, out ApiInfo api) && header.Version >= api.MinVersion && header.Version <= api.LatestStableVersion;
         return header.Key switch
         {

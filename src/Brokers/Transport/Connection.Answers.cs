@@ -65,6 +65,17 @@ internal sealed partial class Connection
         }
     }
 
+    /// <summary>The request whose response is due next; null if there is none.</summary>
+    /// <param name="isSending">Whether an earlier response is being sent.</param>
+    public PendingRequest? FindOldest(out bool isSending)
+    {
+        lock (_lock)
+        {
+            isSending = Is(ConnectionState.Draining);
+            return _head is { IsComplete: false } ? _head : null;
+        }
+    }
+
     /// <inheritdoc/>
     public void Complete(PendingRequest request)
     {
@@ -123,6 +134,7 @@ internal sealed partial class Connection
         {
             if (exception is not OperationCanceledException)
             {
+                Info.CloseReason ??= "a request failed inside the broker, whose log has the exception";
                 TransportLog.RequestFailed(logger, request, Info.RemoteEndPoint, exception);
             }
         }

@@ -42,8 +42,8 @@ internal sealed partial class Connection(
     /// <summary>The largest request that is taken, in bytes.</summary>
     public int MaxFrameBytes => maxFrameBytes;
 
-    /// <summary>The name that the client gave itself last; null if none. Used by the receiving side alone.</summary>
-    public string? ClientId { get; set; }
+    /// <summary>The name that the client gave itself last; null if none.</summary>
+    public string? ClientId => info.ClientId;
 
     /// <summary>When bytes last arrived or left, by the time provider's timestamps.</summary>
     public long LastActiveAt => Volatile.Read(ref _lastActiveAt);
@@ -67,6 +67,7 @@ internal sealed partial class Connection(
         {
             if (Info.IsOfConsole || (await IsLetInAsync() && !(TakesHttp && await BeginsWithHttpAsync())))
             {
+                Info.IsLetIn = true;
                 await ReceiveRequestsAsync();
             }
         }
@@ -250,6 +251,7 @@ internal sealed partial class Connection(
 
     private void LogClosed(string reason)
     {
+        Info.CloseReason ??= reason;
         LogLevel level = Warnings?.LevelOf(Info.RemoteEndPoint.Address, reason) ?? LogLevel.Warning;
         TransportLog.ConnectionClosed(logger, level, Info.RemoteEndPoint, Info.ListenerName, reason);
     }

@@ -10,6 +10,9 @@ public sealed class ConnectionInfo(long id, string listenerName, IPEndPoint loca
     /// <summary>The software name and version of a client that has not told them.</summary>
     public const string UnknownSoftware = "unknown";
 
+    /// <summary>What the request recorder has counted; null before the first request. A field, because it is set atomically.</summary>
+    internal object? Activity;
+
     /// <summary>A number that no other connection of this broker had or will have.</summary>
     public long Id => id;
 
@@ -27,6 +30,18 @@ public sealed class ConnectionInfo(long id, string listenerName, IPEndPoint loca
 
     /// <summary>The console's connection that another broker reaches through this one.</summary>
     internal IByteChannel? ConsoleTunnel { get; set; }
+
+    /// <summary>Whether the TLS handshake and the login are over, if the listener has them.</summary>
+    internal bool IsLetIn { get; set; }
+
+    /// <summary>The name that the client gave itself last; null if none. Only the receiving side sets it.</summary>
+    internal string? ClientId { get; set; }
+
+    /// <summary>Why the broker has closed the connection, as logged; null if it has not, or for an ordinary reason.</summary>
+    internal string? CloseReason { get; set; }
+
+    /// <summary>Whether a request has closed the connection in place of its response.</summary>
+    internal bool IsClosedByRequest { get; set; }
 
     /// <summary>Whether the client has come by a delegation token, and not by what only its user has.</summary>
     internal bool IsByToken { get; set; }

@@ -65,6 +65,9 @@ internal sealed class ConnectionServer : IAsyncDisposable
     /// <summary>Takes over a connection that begins with HTTP, with the four bytes that were read; null to close it. Set before the start.</summary>
     public Func<IByteChannel, ConnectionInfo, int, Task>? ServeHttp { get; set; }
 
+    /// <summary>Is told of each connection that has ended or was refused. Set before the start.</summary>
+    public Action<ConnectionInfo>? OnClosed { get; set; }
+
     /// <summary>Starts to accept connections from <paramref name="socket"/>, one of those of a listener, which it then owns.</summary>
     public void Start(
         string listenerName, IChannelListener socket, SecurityProtocol protocol = SecurityProtocol.Plaintext, IListenerSecurity? security = null)
@@ -191,6 +194,7 @@ internal sealed class ConnectionServer : IAsyncDisposable
         if (Quota?.CountOfAddress(listener.Name, address) is { Ticks: > 0 } wait)
         {
             Connections.Leave(listener.Name, null);
+            NoteRefusal(listener, channel, "its address connects more often than its connection_creation_rate allows");
             await CloseLaterAsync(channel, listener.Name, wait);
             return;
         }
@@ -198,6 +202,7 @@ internal sealed class ConnectionServer : IAsyncDisposable
         if (Connections.CountAddress(address) is (string setting, int limit))
         {
             TransportLog.ConnectionRefused(_logger, _warnings.LevelOf(address, setting), channel.RemoteEndPoint, listener.Name, limit, setting);
+            NoteRefusal(listener, channel, $"its address has the {limit} connections that {setting} allows");
             channel.Dispose();
             Connections.Leave(listener.Name, address);
             return;
@@ -227,6 +232,7 @@ internal sealed class ConnectionServer : IAsyncDisposable
         {
             Connections.Remove(connection);
             Connections.Leave(listener.Name, address);
+            OnClosed?.Invoke(info);
         }
 
         // The console has a limit of its own, so a browser takes no place from a Kafka client.
@@ -235,6 +241,9 @@ internal sealed class ConnectionServer : IAsyncDisposable
             await ServeHttp!(channel, info, firstBytes);
         }
     }
+
+    private void NoteRefusal(Listener listener, IByteChannel channel, string reason) =>
+        OnClosed?.Invoke(new ConnectionInfo(0, listener.Name, channel.LocalEndPoint, channel.RemoteEndPoint) { CloseReason = reason });
 
     /// <summary>Closes a connection that nobody serves. It takes no place from others meanwhile, and there are few of its kind.</summary>
     private async Task CloseLaterAsync(IByteChannel channel, string listenerName, TimeSpan wait)

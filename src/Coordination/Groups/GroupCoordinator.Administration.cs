@@ -32,6 +32,9 @@ public sealed partial class GroupCoordinator
         AskByPartitionAsync(groupIds, (partition, ids) =>
             Runtime.RunAsync(partition, GroupShard.DescribeDecision, new GroupCall<List<string>>(ids, context)));
 
+    /// <summary>What the members of a classic group wait for.</summary>
+    public Task<RebalanceWait> DescribeRebalanceAsync(string groupId) => Runtime.RunAsync(PartitionFor(groupId), GroupShard.RebalanceDecision, groupId).AsTask();
+
     /// <summary>DeleteGroups: one result a group id, in their order; a group named twice is deleted and answered once.</summary>
     public ValueTask<List<DeleteGroupsResponse.DeletableGroupResult>> DeleteGroupsAsync(List<string> groupIds) =>
         AskByPartitionAsync([.. groupIds.Distinct()], (partition, ids) => Runtime.RunAsync(partition, GroupShard.DeleteDecision, ids));

@@ -43,6 +43,11 @@ internal sealed partial class GroupShard
         static (shard, _, _) => shard.Snapshot(),
         static (_, _) => new GroupCoordinatorSnapshot([], []));
 
+    public static readonly Query<GroupShard, string, RebalanceWait> RebalanceDecision = new(
+        "describe-rebalance",
+        static (shard, groupId, turn) => (shard.Find(groupId) as ClassicGroup)?.DescribeRebalance(turn) ?? new(),
+        static (_, _) => new());
+
     private ListGroupsResponse List(ListGroupsRequest request) => new()
     {
         Groups = [.. _groups.Values

@@ -7,7 +7,7 @@ public abstract class Scheduled
     public bool IsSet => Index >= 0;
 
     /// <summary>The time, on the clock of the heap's owner.</summary>
-    internal long DueAt { get; set; }
+    public long DueAt { get; internal set; }
 
     /// <summary>Orders items of the same time: the one that was set first comes first.</summary>
     internal long Order { get; set; }

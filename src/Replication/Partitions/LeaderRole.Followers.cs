@@ -16,6 +16,24 @@ internal sealed partial class LeaderRole
         }
     }
 
+    /// <summary>The followers in sync whose logs end before an offset.</summary>
+    public List<int> FindFollowersBelow(long offset)
+    {
+        lock (_lock)
+        {
+            List<int> behind = [];
+            foreach (int id in _isr.Committed)
+            {
+                if (id != _environment.BrokerId && !(Find(id)?.LogEndOffset >= offset))
+                {
+                    behind.Add(id);
+                }
+            }
+
+            return behind;
+        }
+    }
+
     /// <summary>
     /// Notes a fetch, moves the high watermark by it, and finds out whether the follower can join the ISR.
     /// NOT_LEADER_OR_FOLLOWER if the broker is no replica, or if its process has been replaced by another (KIP-903).

@@ -64,6 +64,9 @@ public sealed partial class Partition
     /// <summary>The replicas in sync; the leader knows first.</summary>
     public ImmutableArray<int> InSyncReplicas => _role is LeaderRole leader ? leader.Isr.Committed : _role.Registration.Isr;
 
+    /// <summary>The followers in sync whose logs end before an offset; empty unless this replica leads.</summary>
+    public List<int> FindFollowersBelow(long offset) => (_role as LeaderRole)?.FindFollowersBelow(offset) ?? [];
+
     /// <summary>The offset below which everything is committed.</summary>
     public long HighWatermark => Log.HighWatermark;
 

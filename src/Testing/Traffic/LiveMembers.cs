@@ -36,7 +36,7 @@ internal sealed class LiveMembers(KafkaClock clock)
         }
 
         var heartbeat = new Heartbeat(request.ReceivedAt, HostMachine.Time.GetTimestamp(), request.ConnectionClosed);
-        bool isAccepted = request.Response is IResponse response && !TrafficRecorder.ErrorsOf(response).Any();
+        bool isAccepted = request.Response is IResponse response && response.FindErrors() is null;
         lock (_lock)
         {
             if (!_latest.Remove(request.Connection))

@@ -5,7 +5,7 @@ using Compat.Wire;
 
 namespace Compat.Testing.Traffic;
 
-/// <summary>Notes the requests that one broker's clients send.</summary>
+/// <summary>Notes each request that one broker's clients send. Tests assert on single requests, which the broker's own recorder only counts.</summary>
 /// <param name="log">Where they are noted.</param>
 /// <param name="members">Learns of the heartbeats among them.</param>
 /// <param name="broker">The broker's id.</param>
@@ -13,11 +13,6 @@ namespace Compat.Testing.Traffic;
 /// <param name="time">The clock that requests are stamped with.</param>
 internal sealed class TrafficRecorder(TrafficLog log, LiveMembers members, int broker, Func<Uuid, string?> topicOf, TimeProvider time) : IRequestObserver
 {
-    private static readonly IReadOnlyList<ErrorCode> Errors = [.. Enum.GetValues<ErrorCode>().Where(error => error != ErrorCode.None)];
-
-    /// <summary>The errors anywhere in an answer.</summary>
-    public static IEnumerable<ErrorCode> ErrorsOf(IResponse response) => Errors.Where(response.HasError);
-
     /// <inheritdoc/>
     public void OnAnswered(RequestContext request)
     {
@@ -40,7 +35,7 @@ internal sealed class TrafficRecorder(TrafficLog log, LiveMembers members, int b
             Broker = broker,
             Topics = [.. names.Topics.Distinct()],
             Group = names.Groups.FirstOrDefault(),
-            Errors = request.Response is IResponse response ? [.. ErrorsOf(response).Select(error => error.KafkaName())] : [],
+            Errors = [.. ((request.Response as IResponse)?.FindErrors() ?? []).Select(error => error.Code).Distinct().Order().Select(error => error.KafkaName())],
             IsAnswered = request.Response is not null && faulty is not { TakesAnswer: true },
             Fault = faulty?.Effect.ToString(),
             Time = time.GetUtcNow() - duration,

@@ -49,7 +49,6 @@ public static class MessageEmitter
         code.Line($"/// <summary>{declared.Name} of <see cref=\"{message.Name}\"/>, versions {declared.Versions}.</summary>");
         code.Open($"public sealed partial class {declared.ClassName}");
         PropertyEmitter.Emit(code, context);
-        HasErrorEmitter.Emit(code, message, declared);
         new ReadEmitter(code, context).Emit();
         code.Line();
         new WriteEmitter(code, context).Emit();
@@ -104,7 +103,7 @@ public static class MessageEmitter
             case MessageKind.Response:
                 code.Line($"static ApiKey IResponse.Key => {key};");
                 code.Line();
-                HasErrorEmitter.Emit(code, message);
+                new ErrorListEmitter(code, message).Emit();
                 break;
             case MessageKind.Metadata:
                 code.Line("short IMetadataRecord.Type => RecordType;");

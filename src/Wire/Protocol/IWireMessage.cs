@@ -53,8 +53,8 @@ public interface IResponse : IWireMessage
     /// <summary>The API's key.</summary>
     static abstract ApiKey Key { get; }
 
-    /// <summary>True when the response or a part of it has the error.</summary>
-    bool HasError(ErrorCode error);
+    /// <summary>Adds the errors anywhere in the response to a list, which the first error creates. See <see cref="ResponseErrors"/>.</summary>
+    void ListErrors(ref List<ResponseError>? errors);
 
     /// <summary>How long the client has to wait before its next request; stays 0 in a response that cannot say it.</summary>
     int ThrottleTimeMs { get => 0; set { } }

@@ -91,7 +91,9 @@ public class OutOfMemoryTests
 
         public void AddNames(RequestNames names, short version) => throw new NotSupportedException();
 
-        public bool HasError(ErrorCode error) => false;
+        public void ListErrors(ref List<ResponseError>? errors)
+        {
+        }
 
         public void MaybeFail(Place place)
         {

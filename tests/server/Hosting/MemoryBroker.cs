@@ -44,7 +44,7 @@ internal sealed class MemoryBroker : IAsyncDisposable
         Handlers = ApiHandlerList.Create(parts);
         _server = new ConnectionServer(limits ?? new ConnectionLimits(), new RequestDispatcher(Handlers, clock, parts.DeferredWork, timeQuota: parts.Quotas), clock, loggers.CreateLogger("connections"));
         _server.Start("PLAINTEXT", _listener);
-        parts.Views.Connections = _server.Connections.Connections;
+        parts.Views.Clients.Connections = _server.Connections.Connections;
     }
 
     public BrokerParts Parts { get; }

@@ -1,6 +1,6 @@
+using Compat.Brokers.Clients;
 using Compat.Brokers.Handlers;
 using Compat.Brokers.Sharing;
-using Compat.Brokers.Transport;
 using Compat.Brokers.Views;
 using Compat.Client.Peers;
 
@@ -18,19 +18,19 @@ internal sealed class ViewModule
         _leaders = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
         _coordinators = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
         var ends = new LogEnds(requests.Lookup, _leaders, BrokerView.LeaderTimeout);
+        Clients = new ConnectedClients(new ClientSources(node.NodeId, requests.Lookup, coordination.Groups, node.Settings, node.Time));
         var local = new LocalSources(
             node.NodeId,
             coordination.Groups,
             coordination.Transactions,
             group => new DescribeShareGroupOffsetsHandler(coordination.Groups, () => metadata.Image, ends).DescribeAsync(group, withLag: true),
-            () => DescribeClusterHandler.ListClients(Connections));
+            () => DescribeClusterHandler.ListClients(Clients.Connections));
         View = new BrokerView(metadata.Loader, replication.Partitions, local, _coordinators, ends, node.Time);
     }
 
     public BrokerView View { get; }
 
-    /// <summary>The open connections of the client listeners at the time of each enumeration. Set when the broker starts to serve.</summary>
-    public IEnumerable<Connection> Connections { get; set; } = [];
+    public ConnectedClients Clients { get; }
 
     public async Task StopAsync()
     {

@@ -1,3 +1,4 @@
+using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
 using Compat.Wire;
 
@@ -11,6 +12,36 @@ internal sealed partial class ClassicGroup
     private long _initialDelayMs;
     private long _initialRemainingMs;
     private bool _isInitialDelay;
+
+    /// <summary>What the waiting JoinGroup or SyncGroup requests wait for.</summary>
+    public RebalanceWait DescribeRebalance(Turn turn)
+    {
+        bool awaitsAssignment = State == ClassicGroupState.CompletingRebalance;
+        ClassicMember? last = null;
+        int awaited = awaitsAssignment ? 0 : _members.PendingCount;
+        foreach (ClassicMember member in _members.All)
+        {
+            if (awaitsAssignment ? IsLeader(member.MemberId) && member.AwaitingSync is null : member.AwaitingJoin is null)
+            {
+                awaited++;
+                last = last is null || member.Session.DueAt > last.Session.DueAt ? member : last;
+            }
+        }
+
+        long dueAt = (awaitsAssignment ? _syncTimer : _joinTimer).DueAt;
+        bool endsWithSession = last is { Session.IsSet: true } && last.Session.DueAt < dueAt;
+        return new RebalanceWait
+        {
+            IsRebalancing = State == ClassicGroupState.PreparingRebalance || (awaitsAssignment && last is not null),
+            IsInitialDelay = _isInitialDelay,
+            AwaitsAssignment = awaitsAssignment,
+            Awaited = awaited,
+            MemberId = last?.MemberId,
+            Host = last?.ClientHost,
+            EndsWithSession = endsWithSession,
+            LeftMs = (endsWithSession ? last!.Session.DueAt : dueAt) - turn.UptimeMs,
+        };
+    }
 
     private void JoinTimeIsUp(Turn turn)
     {

@@ -1,0 +1,213 @@
+using Compat.Brokers.Fetching;
+using Compat.Replication.Metadata;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Brokers.Clients;
+
+/// <summary>What the connection has written and read.</summary>
+internal sealed partial class ConnectionActivity
+{
+    /// <summary>The most topics and partitions that are counted for one connection. Its requests for others are counted without their topic.</summary>
+    public const int MaxEntries = 10_000;
+
+    /// <summary>The most topics in a connection's report.</summary>
+    public const int MaxReportedTopics = 100;
+
+    private Dictionary<string, TopicUse>? _topics;
+    private TopicUse? _lastTopic;
+
+    /// <summary>How many topics and partitions are counted.</summary>
+    public int Entries { get; private set; }
+
+    /// <summary>Counts records that the client has appended.</summary>
+    public void CountWritten(string topic, long records, long now)
+    {
+        lock (this)
+        {
+            if (UseOf(topic) is { } use)
+            {
+                use.Written += records;
+                use.LastWriteAt = now;
+                use.Writes++;
+            }
+        }
+    }
+
+    /// <summary>Counts the records that a member of a share group has acquired.</summary>
+    public void CountAcquired(Uuid topicId, long records, TopicsImage topics, long receivedAt)
+    {
+        lock (this)
+        {
+            if (UseOf("", topicId, topics) is { } use)
+            {
+                use.CountFetch(receivedAt);
+                use.Read += records;
+                use.LastReadAt = records > 0 ? receivedAt : use.LastReadAt;
+            }
+        }
+    }
+
+    /// <summary>
+    /// Counts the response to a Fetch. The broker does not parse the batches that it sends, so the next fetch offset tells how many records they had.
+    /// Until then, a response that no limit has cut is taken to reach the partition's end.
+    /// </summary>
+    public void CountFetched(FetchPlan plan, FetchRead read, TopicsImage topics, long receivedAt)
+    {
+        lock (this)
+        {
+            for (int i = 0; i < read.Results.Count; i++)
+            {
+                (FetchKey key, FetchResponse.PartitionData data) = read.Results[i];
+                if (data.ErrorCode != ErrorCode.None || UseOf(key.Topic, key.TopicId, topics) is not { } topic || PositionOf(topic, key.Partition) is not { } position)
+                {
+                    continue;
+                }
+
+                FetchTarget target = plan.Targets[i];
+                topic.CountFetch(receivedAt);
+
+                // Any other offset is a seek, which leaves the estimate.
+                topic.Read += target.FetchOffset > position.Start && target.FetchOffset <= position.Limit ? target.FetchOffset - position.End : 0;
+                long end = plan.Isolation == Log.FetchIsolation.TransactionCommitted ? data.LastStableOffset : data.HighWatermark;
+                (position.Start, position.FetchedAt) = (target.FetchOffset, receivedAt);
+                position.Limit = data.Records.Size == 0 ? position.Start : end;
+                position.End = data.Records.Size < target.MaxBytes && read.Bytes < plan.MaxBytes ? position.Limit : Math.Min(position.Start + 1, position.Limit);
+                topic.Read += position.End - position.Start;
+                topic.LastReadAt = data.Records.Size > 0 ? receivedAt : topic.LastReadAt;
+            }
+        }
+    }
+
+    private TopicUse? UseOf(string name, Uuid id, TopicsImage topics)
+    {
+        if (name.Length > 0)
+        {
+            return UseOf(name);
+        }
+
+        if (_lastTopic?.Id == id && id != Uuid.Zero)
+        {
+            return _lastTopic;
+        }
+
+        TopicUse? use = topics.TryGet(id, out TopicImage? topic) ? UseOf(topic.Name) : null;
+        use?.Id = id;
+        return use;
+    }
+
+    private TopicUse? UseOf(string name)
+    {
+        if (_lastTopic?.Name != name && !(_topics ??= []).TryGetValue(name, out _lastTopic) && Entries < MaxEntries)
+        {
+            Entries++;
+            _topics[name] = _lastTopic = new TopicUse(name);
+        }
+
+        return _lastTopic;
+    }
+
+    private Position? PositionOf(TopicUse topic, int partition)
+    {
+        if (!(topic.Positions ??= []).TryGetValue(partition, out Position? position) && Entries < MaxEntries)
+        {
+            Entries++;
+            topic.Positions[partition] = position = new Position();
+        }
+
+        return position;
+    }
+
+    private List<TopicUse> Select(ClientQuery query)
+    {
+        List<TopicUse> found = [];
+        if (_topics is not null && query.Topic is null)
+        {
+            foreach (TopicUse use in _topics.Values)
+            {
+                if (found.Count == MaxReportedTopics)
+                {
+                    break;
+                }
+
+                found.Add(use);
+            }
+        }
+        else if (_topics is not null && _topics.TryGetValue(query.Topic!, out TopicUse? use))
+        {
+            found.Add(use);
+        }
+
+        return found;
+    }
+
+    private void AddTopics(List<TopicReport> reports, ClientQuery query, Moment now)
+    {
+        foreach (TopicUse use in Select(query))
+        {
+            var report = new TopicReport
+            {
+                Name = use.Name,
+                Written = use.Written,
+                Read = use.Read,
+                LastWriteAt = now.TimeOf(use.LastWriteAt),
+                LastReadAt = now.TimeOf(use.LastReadAt),
+                LastFetchAt = now.TimeOf(use.LastFetchAt),
+            };
+            reports.Add(report);
+            if (query.WithPositions && use.Positions is not null)
+            {
+                foreach ((int partition, Position position) in use.Positions)
+                {
+                    report.Positions.Add(new PositionReport(partition, position.End, now.TimeOf(position.FetchedAt)));
+                }
+            }
+        }
+    }
+
+    /// <summary>Adds a copy of the report for each topic of its API; false if there is none.</summary>
+    private bool AddByTopic(List<RequestReport> reports, RequestReport all, ApiKey api, ClientQuery query, Moment now)
+    {
+        int before = reports.Count;
+        foreach (TopicUse use in api is ApiKey.Produce or ApiKey.Fetch or ApiKey.ShareFetch ? Select(query) : [])
+        {
+            (long count, long lastAt) = (api == ApiKey.Produce ? use.Writes : use.Fetches, api == ApiKey.Produce ? use.LastWriteAt : use.LastFetchAt);
+            if (count > 0)
+            {
+                RequestReport report = all.Copy();
+                report.Topic = use.Name;
+                report.Count = Math.Min(count, all.Count);
+                report.LastAt = Math.Min(all.LastAt, now.TimeOf(lastAt) + (long)Math.Ceiling(all.DurationMs));
+                reports.Add(report);
+            }
+        }
+
+        return reports.Count > before;
+    }
+
+    private sealed class TopicUse(string name)
+    {
+        public string Name => name;
+        public Uuid Id { get; set; }
+        public long Written { get; set; }
+        public long Read { get; set; }
+        public long Writes { get; set; }
+        public long Fetches { get; private set; }
+        public long LastWriteAt { get; set; }
+        public long LastReadAt { get; set; }
+        public long LastFetchAt { get; private set; }
+        public Dictionary<int, Position>? Positions { get; set; }
+
+        // The partitions of one request have the same time.
+        public void CountFetch(long receivedAt) => (Fetches, LastFetchAt) = (Fetches + (receivedAt == LastFetchAt ? 0 : 1), receivedAt);
+    }
+
+    /// <summary>The last response for a partition: it began at Start, probably ended at End, and cannot have gone beyond Limit.</summary>
+    private sealed class Position
+    {
+        public long Start { get; set; }
+        public long End { get; set; }
+        public long Limit { get; set; }
+        public long FetchedAt { get; set; }
+    }
+}
