@@ -24,6 +24,7 @@ internal sealed partial class ConnectionActivity(ConnectionInfo connection, long
     private string? _group;
     private string? _memberId;
     private string? _transactionalId;
+    private bool _readsCommitted;
     private Progress _progress;
 
     public ConnectionInfo Connection => connection;
@@ -129,6 +130,7 @@ internal sealed partial class ConnectionActivity(ConnectionInfo connection, long
                 Group = _group,
                 MemberId = _memberId,
                 TransactionalId = _transactionalId,
+                ReadsCommitted = _readsCommitted,
                 Progress = _progress,
             };
             AddTopics(report.Topics, query, now);
@@ -181,7 +183,7 @@ internal sealed partial class ConnectionActivity(ConnectionInfo connection, long
         switch (request.Request)
         {
             case ProduceRequest produce: NoteTransaction(produce.TransactionalId); break;
-            case FetchRequest: break;
+            case FetchRequest fetch: _readsCommitted = fetch.IsolationLevel == 1; break;
             case ShareFetchRequest fetch: NoteMember(fetch.GroupId, fetch.MemberId); break;
             case HeartbeatRequest heartbeat: NoteMember(heartbeat.GroupId, heartbeat.MemberId); break;
             case OffsetCommitRequest commit: NoteMember(commit.GroupId, commit.MemberId); break;

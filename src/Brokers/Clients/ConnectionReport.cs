@@ -48,6 +48,9 @@ public sealed class ConnectionReport
     /// <summary>The transactional id that it named last.</summary>
     public string? TransactionalId { get; set; }
 
+    /// <summary>Whether its last Fetch had isolation.level=read_committed.</summary>
+    public bool ReadsCommitted { get; init; }
+
     /// <summary>What it has asked for.</summary>
     public Progress Progress { get; init; }
 

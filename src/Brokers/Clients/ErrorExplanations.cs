@@ -149,7 +149,7 @@ internal sealed class ErrorExplanations(ClientSources sources, RequestContext re
         }
 
         return request.Request is not MetadataRequest metadata ? Say($"Topic {Topic} does not exist.", null, Reasons.UnknownTopic)
-            : !sources.Config.Topics.AutoCreate ? Say($"Topic {Topic} does not exist, and the broker does not create topics on demand.", "auto.create.topics.enable", Reasons.UnknownTopic)
+            : !sources.Config.Topics.AutoCreateEnable ? Say($"Topic {Topic} does not exist, and the broker does not create topics on demand.", "auto.create.topics.enable", Reasons.UnknownTopic)
             : !metadata.AllowAutoTopicCreation && Say($"Topic {Topic} does not exist, and the client did not ask to create it.", "allow.auto.create.topics", Reasons.UnknownTopic);
     }
 
