@@ -20,11 +20,17 @@ internal static class Installed
         ((string File, string[] Arguments)? command, string problem) = await Found.GetOrAdd(kind.Name, _ => new(() => FindAsync(kind))).Value;
         if (command is null)
         {
-            Assert.False(AreRequired, $"{kind} is required: {problem}");
-            Assert.Skip($"{kind} is not installed: {problem}");
+            Missing(kind.ToString(), problem);
         }
 
         return command;
+    }
+
+    /// <summary>Fails or skips a test whose client is not installed.</summary>
+    public static void Missing(string client, string problem)
+    {
+        Assert.False(AreRequired, $"{client} is required: {problem}");
+        Assert.Skip($"{client} is not installed: {problem}");
     }
 
     private static async Task<((string File, string[] Arguments)? Command, string Problem)> FindAsync(ClientKind kind)

@@ -73,7 +73,7 @@ export async function fetchApi({ method = 'GET', path, query, body }, signal) {
 export function parseJson(text) {
     /** @type {(key: string, value: unknown, context?: {source?: string}) => unknown} */
     const keepDigits = (_, value, context) => Number.isInteger(value) && !Number.isSafeInteger(value) ? context?.source ?? value : value;
-    return text ? JSON.parse(text, /:-?\d{16}/.test(text) ? keepDigits : undefined) : undefined;
+    return text ? JSON.parse(text, /[:,[]-?\d{16}/.test(text) ? keepDigits : undefined) : undefined;
 }
 
 /**

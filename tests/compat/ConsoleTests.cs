@@ -1,0 +1,57 @@
+using Compat.Clients.Tests.Broker;
+using Compat.Clients.Tests.Drivers;
+
+namespace Compat.Clients.Tests;
+
+/// <summary>Runs each file of browser tests in tests/console against the native binary.</summary>
+[Trait("Needs", "Release")]
+public class ConsoleTests
+{
+    private static readonly string Folder = Path.Combine(Paths.Repository, "tests", "console");
+
+    private static readonly string[] Names = [.. Directory.GetFiles(Folder, "*.test.mjs").Select(file => Path.GetFileName(file)).Order(StringComparer.Ordinal)];
+
+    // xunit runs a theory's rows one after the other. The files mostly wait, so the first row starts them all, three at a time.
+    private static readonly SemaphoreSlim Browsers = new(3);
+    private static Dictionary<string, Task<(int ExitCode, string Output, string Error)?>>? _runs;
+
+    public static TheoryData<string> Files => [.. Names];
+
+    [Theory]
+    [MemberData(nameof(Files))]
+    public async Task The_console_works_in_a_browser(string file)
+    {
+        string binary = BrokerBinary.Require(BrokerBinary.Native)!;
+        string chromium = Environment.GetEnvironmentVariable("COMPAT_CHROMIUM") ?? "/usr/bin/chromium";
+        if (!File.Exists(chromium))
+        {
+            Installed.Missing("Chromium", $"there is no {chromium}; COMPAT_CHROMIUM can name another program");
+        }
+
+        if (!Directory.Exists(Path.Combine(Folder, "node_modules", "playwright-core")))
+        {
+            Installed.Missing("playwright-core", "run npm install in tests/console");
+        }
+
+        _runs ??= Names.ToDictionary(name => name, name => RunAsync(name, binary));
+        (int exitCode, string output, string error) = await _runs[file] ?? (1, "", "node cannot be started");
+
+        TestContext.Current.TestOutputHelper!.WriteLine(output + error);
+        Assert.True(exitCode == 0, $"node --test {file} ended with exit code {exitCode}");
+    }
+
+    private static async Task<(int ExitCode, string Output, string Error)?> RunAsync(string file, string binary)
+    {
+        await Browsers.WaitAsync();
+        try
+        {
+            // The time-out ends a file that hangs.
+            string[] arguments = ["--test", "--test-reporter=spec", "--test-timeout=600000", Path.Combine(Folder, file)];
+            return await ChildProcess.RunAsync("node", arguments, new Dictionary<string, string> { ["COMPAT_BINARY"] = binary });
+        }
+        finally
+        {
+            Browsers.Release();
+        }
+    }
+}
