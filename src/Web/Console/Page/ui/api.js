@@ -42,7 +42,7 @@ export const contentType = body => body instanceof Blob ? 'application/x-ndjson'
  * @param {AbortSignal} [signal]
  */
 export async function fetchApi({ method = 'GET', path, query, body }, signal) {
-    const isRead = method === 'GET';
+    const isRead = method === 'GET', start = Date.now();
     const timeout = new AbortController();
     const timer = isRead ? setTimeout(() => timeout.abort(), READ_TIMEOUT_MS) : undefined;
     const response = await fetch(apiUrl(path, query), {
@@ -58,7 +58,7 @@ export async function fetchApi({ method = 'GET', path, query, body }, signal) {
     // A proxy answers for a missing broker with a page of its own.
     const isGone = !response || (response.status >= 500 && !refusal?.message);
     if (isGone !== session.goneSince > 0) {
-        session.goneSince = isGone ? Date.now() : 0;
+        session.goneSince = isGone ? start : 0;
         redraw();
     }
     if (isGone) throw new ApiError(0, { message: `The broker does not answer.${isRead ? '' : ' The request may or may not have taken effect.'}` });
