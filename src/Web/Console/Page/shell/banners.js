@@ -25,12 +25,12 @@ function FaultBar() {
         </aside>`;
 }
 
-/** The lower edge of the window: the outcome of a copy, and the whole text of a cut name that has the focus. */
+/** Notes above the page: the outcome of a copy, and the whole text of a cut name that has the focus. */
 export function Footnotes() {
-    const [wholeName, setWholeName] = useState('');
+    const [wholeName, setWholeName] = useState(/** @type {ReturnType<typeof cutNameInFocus>} */ (null));
     useLayoutEffect(() => {
         const update = () => requestAnimationFrame(() => setWholeName(cutNameInFocus()));
-        for (const type of ['focusin', 'focusout', 'keydown', 'keyup']) addEventListener(type, update);
+        for (const type of ['focusin', 'focusout', 'keydown', 'keyup', 'scroll']) addEventListener(type, update, true);
     }, []);
     const dismiss = () => {
         copied.refused = null;
@@ -40,7 +40,7 @@ export function Footnotes() {
     const raise = (/** @type {HTMLElement | null} */ note) => void (note?.isConnected && note.showPopover());
     return html`
         <div role="status">${copied.message && html`<div class="footnote copied" popover="manual" ref=${raise}><${Status} tone="good">${copied.message}<//></div>`}</div>
-        ${wholeName && html`<div class="footnote" role="tooltip">${wholeName}</div>`}
+        ${wholeName && html`<div class="footnote" role="tooltip" style=${wholeName.style}>${wholeName.text}</div>`}
         ${copied.refused !== null && html`
             <${Dialog} title="Copying failed" onClose=${dismiss}>
                 <div class="stack">
@@ -55,5 +55,7 @@ function cutNameInFocus() {
     const focused = document.querySelector(':focus-visible:not(main)');
     const scope = focused?.matches('.table') ? focused.querySelector('[aria-selected=true]') : focused;
     const cut = [...scope?.querySelectorAll('.name > :first-child') ?? []].find(head => head.scrollWidth > head.clientWidth);
-    return cut?.parentElement?.title ?? '';
+    if (!cut) return null;
+    const { top, bottom } = cut.getBoundingClientRect();
+    return { text: cut.parentElement?.title, style: top < innerHeight / 2 ? { top: `${bottom + 4}px` } : { bottom: `${innerHeight - top + 4}px` } };
 }

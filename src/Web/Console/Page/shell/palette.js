@@ -8,8 +8,8 @@ const ENTRIES_PER_KIND = 8;
 /** @type {Record<string, (item: any) => Entry>} The lists of the API that the palette searches. */
 const lists = {
     topics: ({ name }) => ({ kind: 'Topic', label: name, href: path`#/topics/${name}` }),
-    groups: ({ name }) => ({ kind: 'Group', label: name, href: path`#/groups/${name}` }),
-    clients: ({ id, name }) => ({ kind: 'Client', label: name, href: path`#/clients/${id}` }),
+    groups: ({ id }) => ({ kind: 'Group', label: id, href: path`#/groups/${id}` }),
+    clients: ({ id, clientId }) => ({ kind: 'Client', label: clientId ?? '', href: path`#/clients/${id}` }),
 };
 
 /**

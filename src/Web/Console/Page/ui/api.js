@@ -3,7 +3,7 @@ import { withQuery } from './router.js';
 
 /** @import { Query } from './router.js' */
 /** @typedef {{method?: string, path: string, query?: Query, body?: unknown}} ApiRequest `path` is below `api/v1/`. `body` is sent as JSON; a Blob as NDJSON. */
-/** @typedef {{version: string, user: string | null, access: string, faults: boolean}} Info */
+/** @typedef {{version: string, user: string | null, access: string, faults: boolean, authorizer: boolean, registry: boolean, may: Record<string, boolean>}} Info */
 
 const READ_TIMEOUT_MS = 15_000;
 
