@@ -45,8 +45,8 @@ internal sealed class BrokerParts : IAsyncDisposable
         Replication = new ReplicationModule(_node, Storage, Metadata, Lifecycle);
         Requests = new RequestModule(_node, Metadata, Partitions);
         Coordination = new CoordinationModule(_node, Storage, Metadata, Lifecycle, Lookup);
-        Views = new ViewModule(_node, Metadata, Replication, Requests, Coordination);
         Sharing = new SharingModule(_node, Metadata, Requests, Coordination);
+        Views = new ViewModule(_node, Metadata, Replication, Requests, Coordination, Sharing);
         Registry = new RegistryHost(_node, this);
         Console = new ConsoleHost(_node, this);
 

@@ -49,6 +49,11 @@ internal sealed class SharePartitions(SharePartitionEnvironment environment, Fun
     public SharePartition? Find(string groupId, Partition partition) =>
         _partitions.GetValueOrDefault(new SharePartitionId(groupId, partition.TopicId, partition.TopicPartition.Partition));
 
+    /// <summary>What has become of a record in a group; null if the group's state is unavailable. It starts no service and writes nothing.</summary>
+    public async Task<RecordDelivery?> FindDeliveryAsync(string groupId, Partition partition, long offset) =>
+        Find(groupId, partition)?.Find(offset)
+        ?? await RecordDelivery.ReadStoredAsync(environment, new SharePartitionId(groupId, partition.TopicId, partition.TopicPartition.Partition), partition.LeaderEpoch, offset).ConfigureAwait(false);
+
     /// <summary>Has partitions that were kept in service without members find out whether the group has begun anew meanwhile.</summary>
     public void Confirm(string groupId)
     {

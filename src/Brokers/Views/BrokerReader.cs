@@ -1,3 +1,4 @@
+using Compat.Brokers.Sharing;
 using Compat.Client.Admin;
 using Compat.Client.Peers;
 using Compat.Coordination.Groups;
@@ -14,6 +15,8 @@ internal sealed record LocalSources(
     int NodeId,
     GroupCoordinator Groups,
     TransactionCoordinator Transactions,
+    SharePartitions Shares,
+    Func<string, GroupCoordinatorConfig> ConfigOfGroup,
     Func<ShareOffsetsRequest, Task<ShareOffsetsResponse>> DescribeShareOffsets,
     Func<List<DescribeClusterResponse.ConnectedClient>> ListClients);
 
@@ -55,6 +58,23 @@ internal sealed class BrokerReader(int brokerId, LocalSources local, BrokerChann
             transactions.TransactionStates.ConvertAll(each => new TransactionView(each.TransactionalId, each.ProducerId, each.TransactionState, brokerId)),
             described.Clients.ConvertAll(each => new ClientView(each.ClientId, each.SoftwareName, each.SoftwareVersion, each.Host, each.Port, each.Principal, brokerId)),
             _failure is null ? [] : [new UnansweredBroker(brokerId, _failure)]);
+    }
+
+    /// <summary>Returns the reports of some groups, or of all for no ids. A failure goes to <paramref name="unanswered"/>.</summary>
+    public async Task<List<ListGroupsResponse.GroupReport>> ReadReportsAsync(List<string> ids, List<UnansweredBroker> unanswered)
+    {
+        var request = new ListGroupsRequest { WantsReports = true, ReportIds = ids };
+        ListGroupsResponse response = await AskAsync(request, async () => await local.Groups.ListGroupsAsync(request));
+        Note(response.ErrorCode);
+        if (_failure is not null)
+        {
+            lock (unanswered)
+            {
+                unanswered.Add(new UnansweredBroker(brokerId, _failure));
+            }
+        }
+
+        return response.Reports;
     }
 
     private async Task ReadMembersAsync(string type, List<string> ids)

@@ -10,7 +10,7 @@ using Compat.Wire;
 namespace Compat.Brokers.Views;
 
 /// <summary>The read model of a cluster. It answers from this node what the node owns, and asks the other brokers for the rest.</summary>
-public sealed class BrokerView
+public sealed partial class BrokerView
 {
     /// <summary>How long the leaders of partitions have to report their ends. It is short, because a scrape waits for it if a leader hangs.</summary>
     internal static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(1);
@@ -61,7 +61,7 @@ public sealed class BrokerView
     }
 
     /// <summary>A local replica knows its partition's end, even as a follower. The leaders of the other partitions are asked.</summary>
-    private async Task<PartitionEnds> FindEndsAsync(IEnumerable<TopicPartition> partitions)
+    public async Task<PartitionEnds> FindEndsAsync(IEnumerable<TopicPartition> partitions)
     {
         Dictionary<TopicPartition, long> ends = [];
         List<(Uuid TopicId, int Partition)> remote = [];
@@ -87,8 +87,11 @@ public sealed class BrokerView
 }
 
 /// <summary>The ends of partitions as consumers see them.</summary>
-internal sealed class PartitionEnds(Dictionary<TopicPartition, long> ends)
+public sealed class PartitionEnds(Dictionary<TopicPartition, long> ends)
 {
+    /// <summary>The end of a partition; null if the partition is deleted or its leader did not answer.</summary>
+    public long? EndOf(TopicPartition partition) => ends.TryGetValue(partition, out long end) ? end : null;
+
     /// <summary>The records between an offset and the end; null if the partition is deleted or its leader did not answer.</summary>
     public long? LagOf(TopicPartition partition, long offset) => ends.TryGetValue(partition, out long end) ? Math.Max(0, end - offset) : null;
 }

@@ -129,6 +129,9 @@ internal sealed class Turn(ICoordinatorShard shard, Random random, Leadership le
         later.Repeat(intervalMs, action);
     }), intervalMs);
 
+    /// <summary>When a timer rings, milliseconds since 1970; -1 if it is not set.</summary>
+    public long RingsAtMs(ShardTimer timer) => timer.IsSet ? NowMs + timer.DueAt - UptimeMs : -1;
+
     /// <summary>Takes a timer away.</summary>
     public void Cancel(ShardTimer timer) => Timers.Cancel(timer);
 

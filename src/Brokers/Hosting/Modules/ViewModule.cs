@@ -12,7 +12,7 @@ internal sealed class ViewModule
     private readonly BrokerChannels _leaders;
     private readonly BrokerChannels _coordinators;
 
-    public ViewModule(NodeContext node, MetadataModule metadata, ReplicationModule replication, RequestModule requests, CoordinationModule coordination)
+    public ViewModule(NodeContext node, MetadataModule metadata, ReplicationModule replication, RequestModule requests, CoordinationModule coordination, SharingModule sharing)
     {
         // A scrape must not wait behind a slow request to a coordinator.
         _leaders = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
@@ -23,6 +23,8 @@ internal sealed class ViewModule
             node.NodeId,
             coordination.Groups,
             coordination.Transactions,
+            sharing.Partitions,
+            groupId => coordination.GroupConfigs.Of(groupId),
             group => new DescribeShareGroupOffsetsHandler(coordination.Groups, () => metadata.Image, ends).DescribeAsync(group, withLag: true),
             () => DescribeClusterHandler.ListClients(Clients.Connections));
         View = new BrokerView(metadata.Loader, replication.Partitions, local, _coordinators, ends, node.Time);

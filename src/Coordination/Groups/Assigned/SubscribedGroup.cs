@@ -40,6 +40,13 @@ internal abstract class SubscribedGroup<TMember>(string groupId, AssignedGroupTy
     public override bool IsSubscribedTo(string topic) =>
         Subscriptions.Distinct.Any(subscription => subscription.Names.AsSpan().BinarySearch(topic, StringComparer.Ordinal) >= 0);
 
+    /// <inheritdoc/>
+    protected override IEnumerable<string> SubscribedTopics() => Subscriptions.Distinct.SelectMany(NamesOf);
+
+    /// <inheritdoc/>
+    protected override List<ListGroupsResponse.ReportedPartitions> Report(PartitionSet<Uuid> partitions) =>
+        Named<ListGroupsResponse.ReportedPartitions>(partitions, Environment.Metadata.Image.Topics, (topic, indexes) => new() { Topic = topic.Name, Indexes = indexes });
+
     /// <summary>The partitions of existing topics as a list of a message.</summary>
     protected static List<T> Named<T>(PartitionSet<Uuid> partitions, TopicsImage topics, Func<TopicImage, List<int>, T> create)
         where T : class => [.. partitions.ToList((topicId, indexes) => topics.TryGet(topicId, out TopicImage? topic) ? create(topic, indexes) : null).OfType<T>()];

@@ -26,6 +26,10 @@ internal static class ConsumerProtocol
         : TryRead(bytes, ConsumerProtocolAssignment.Read) is { UserData: not { Length: > 0 } } assignment ? assignment
         : null;
 
+    /// <summary>The partitions of an assignment; none if it is empty or malformed.</summary>
+    public static List<ConsumerProtocolAssignment.TopicPartition> ReadPartitions(ReadOnlyMemory<byte> bytes) =>
+        (bytes.IsEmpty ? null : TryRead(bytes, ConsumerProtocolAssignment.Read))?.AssignedPartitions ?? [];
+
     /// <summary>The version of a subscription; 0 if it is malformed.</summary>
     public static short VersionOf(ReadOnlyMemory<byte> metadata) => ReadSubscription(metadata) is null ? (short)0 : new WireReader(metadata).ReadInt16();
 

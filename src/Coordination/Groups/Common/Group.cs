@@ -60,6 +60,9 @@ internal abstract class Group(string groupId)
     /// <summary>Deletes the group's records.</summary>
     public abstract void Delete(Turn turn);
 
+    /// <summary>Adds the members, their subscriptions and what a rebalance waits for to the group's report.</summary>
+    public abstract void AddTo(ListGroupsResponse.GroupReport report, Turn turn);
+
     /// <summary>The answers that clients wait for.</summary>
     public virtual IEnumerable<Reply> Waiting() => [];
 }

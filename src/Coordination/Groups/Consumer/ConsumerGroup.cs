@@ -95,6 +95,12 @@ internal sealed partial class ConsumerGroup(
     public override bool IsSubscribedTo(string topic) => base.IsSubscribedTo(topic) || _patterns.Contains(topic);
 
     /// <inheritdoc/>
+    protected override string ReportedAssignor => PreferredAssignor;
+
+    /// <inheritdoc/>
+    protected override ListGroupsResponse.MemberReport ReportClient(ConsumerMember member) => new() { ClientId = member.Metadata.ClientId, Host = member.Metadata.ClientHost };
+
+    /// <inheritdoc/>
     protected override int SessionTimeoutMs(ConsumerMember member) => member.Metadata.ClassicMemberMetadata?.SessionTimeoutMs ?? Config.SessionTimeoutMs;
 
     /// <inheritdoc/>

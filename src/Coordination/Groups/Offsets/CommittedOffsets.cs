@@ -19,6 +19,15 @@ internal sealed partial class CommittedOffsets(int maxMetadataLength, long reten
     /// <summary>The offsets that are committed and not part of an open transaction.</summary>
     public IEnumerable<(OffsetKey Key, CommittedOffset Offset)> All => _offsets.All;
 
+    /// <summary>Adds a group's offsets to its report.</summary>
+    public void AddTo(ListGroupsResponse.GroupReport report)
+    {
+        foreach ((OffsetKey key, CommittedOffset offset) in _offsets.OfGroup(report.Id))
+        {
+            report.Offsets.Add(new() { Topic = key.Topic, Partition = key.Partition, Offset = Math.Max(NoOffset, offset.Offset), CommitMs = offset.CommitTimestampMs });
+        }
+    }
+
     /// <summary>Takes over an offset commit or the deletion of one.</summary>
     public void Apply(OffsetCommitRecord record, RecordPosition position)
     {

@@ -147,6 +147,12 @@ internal sealed class ShareGroup(string groupId, Func<ShareGroupConfig> config, 
     }
 
     /// <inheritdoc/>
+    protected override string ReportedAssignor => SharedAssignor.Name;
+
+    /// <inheritdoc/>
+    protected override ListGroupsResponse.MemberReport ReportClient(ShareMember member) => new() { ClientId = member.Metadata.ClientId, Host = member.Metadata.ClientHost };
+
+    /// <inheritdoc/>
     protected override int SessionTimeoutMs(ShareMember member) => Config.SessionTimeoutMs;
 
     /// <inheritdoc/>

@@ -25,6 +25,33 @@ internal sealed partial class StreamsGroup
         Members = [.. Members.Select(Describe)],
     };
 
+    /// <inheritdoc/>
+    protected override string ReportedAssignor => AssignorName;
+
+    /// <inheritdoc/>
+    protected override ListGroupsResponse.MemberReport ReportClient(StreamsMember member) => new() { ClientId = member.Metadata.ClientId, Host = member.Metadata.ClientHost };
+
+    /// <inheritdoc/>
+    protected override IEnumerable<string> SubscribedTopics() => IsEmpty ? [] : _topology?.Subtopologies.SelectMany(InputsOf) ?? [];
+
+    /// <summary>A member reads the inputs of its active tasks.</summary>
+    protected override List<ListGroupsResponse.ReportedPartitions> Report(PartitionSet<TaskKey> partitions)
+    {
+        List<ListGroupsResponse.ReportedPartitions> read = [];
+        foreach (StreamsGroupTopologyValue.Subtopology subtopology in _topology?.Subtopologies ?? [])
+        {
+            if (partitions[new TaskKey(TaskRole.Active, subtopology.SubtopologyId)] is { IsEmpty: false } tasks)
+            {
+                read.AddRange(InputsOf(subtopology).Select(topic => new ListGroupsResponse.ReportedPartitions { Topic = topic, Indexes = [.. tasks] }));
+            }
+        }
+
+        return read;
+    }
+
+    private static IEnumerable<string> InputsOf(StreamsGroupTopologyValue.Subtopology subtopology) =>
+        subtopology.SourceTopics.Concat(subtopology.RepartitionSourceTopics.Select(topic => topic.Name));
+
     private StreamsGroupDescribeResponse.Topology Describe(Topology topology)
     {
         TopicsImage topics = Environment.Metadata.Image.Topics;

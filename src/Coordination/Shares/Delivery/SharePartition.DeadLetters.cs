@@ -44,8 +44,7 @@ public sealed partial class SharePartition
     /// <summary>Writes a dead letter; false if this broker no longer leads.</summary>
     private async Task<bool> WriteDeadLetterAsync(DeliveredBatch deadLetter, IReadOnlyList<Acknowledgement> acknowledgements)
     {
-        // The stored state has no reason, so after a leader change only the delivery count is known.
-        bool isRejected = deadLetter.DeliveryCount < Limits.DeliveryCount || acknowledgements.Any(each => each.Rejects(deadLetter.FirstOffset));
+        bool isRejected = DeliveryJournal.IsRejected(deadLetter, acknowledgements, Limits);
         int failures = 0;
         while (!await TryAsync(() => _environment.DeadLetters.TryWriteAsync(Id, deadLetter.FirstOffset, deadLetter.DeliveryCount, isRejected, _stopped.Token)).ConfigureAwait(false))
         {

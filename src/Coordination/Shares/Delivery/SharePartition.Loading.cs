@@ -115,6 +115,7 @@ public sealed partial class SharePartition
         {
             _stateEpoch = state.StateEpoch;
             _records = new InFlightRecords(start, state.Batches, Limits, NowMs);
+            _journal = _environment.Journals.Open(this, state, _records);
             _loggedProgress = Progress;
             WakeWhenDue();
         }

@@ -22,6 +22,7 @@ public sealed partial class SharePartition : IDisposable
     private readonly Alarm _alarm;
     private readonly long _startedAt;
     private InFlightRecords? _records;
+    private DeliveryJournal? _journal;
     private int _stateEpoch;
     private bool _isInDoubt;
     private long _alarmDueMs = long.MaxValue;
@@ -128,6 +129,15 @@ public sealed partial class SharePartition : IDisposable
         }
     }
 
+    /// <summary>What has become of a record; null while the state is not loaded or is obsolete.</summary>
+    public RecordDelivery? Find(long offset)
+    {
+        lock (_gate)
+        {
+            return _records is null || IsFenced ? null : _records.Find(offset, Limits, NowMs, _journal);
+        }
+    }
+
     /// <summary>Leaves out what the log no longer has.</summary>
     public void RemoveBefore(long offset)
     {
@@ -174,6 +184,11 @@ public sealed partial class SharePartition : IDisposable
             DeliveryLimits limits = Limits;
             bool wasFull = _records.FindNext(limits, NowMs) is null;
             _records.Complete(change, answer.ErrorCode == ErrorCode.None, limits, NowMs);
+            if (answer.ErrorCode == ErrorCode.None)
+            {
+                _journal!.Note(change.Batches, acknowledgements, limits);
+            }
+
             IsFenced |= IsOver(answer.ErrorCode);
             WakeWhenDue();
 
@@ -256,6 +271,7 @@ public sealed partial class SharePartition : IDisposable
                 return;
             }
 
+            _journal!.Note(change.Batches, [], Limits);
             write = WriteOf(change);
         }
 

@@ -11,4 +11,8 @@ namespace Compat.Coordination.Shares.Delivery;
 /// <param name="Time">The clocks.</param>
 /// <param name="Logger">Logs what fails where nobody waits for it.</param>
 public sealed record SharePartitionEnvironment(
-    IShareStates States, Func<string, DeliveryLimits> LimitsOf, DeadlineQueue Deadlines, IDeadLetters DeadLetters, TimeProvider Time, ILogger Logger);
+    IShareStates States, Func<string, DeliveryLimits> LimitsOf, DeadlineQueue Deadlines, IDeadLetters DeadLetters, TimeProvider Time, ILogger Logger)
+{
+    /// <summary>The outcomes of finished records. They outlive a partition's service, which ends with the group's last member.</summary>
+    internal DeliveryJournals Journals { get; } = new();
+}

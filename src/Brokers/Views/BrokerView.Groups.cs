@@ -1,0 +1,74 @@
+using Compat.Coordination.Groups;
+using Compat.Coordination.Shares.Delivery;
+using Compat.Replication.Metadata;
+using Compat.Replication.Partitions;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Brokers.Views;
+
+/// <summary>Groups as their coordinators report them, and the brokers whose groups are missing.</summary>
+public sealed record GroupReports(List<ListGroupsResponse.GroupReport> Groups, List<UnansweredBroker> Unanswered);
+
+/// <content>What the console reads about groups.</content>
+public sealed partial class BrokerView
+{
+    /// <summary>Asks the coordinators of some groups, or all coordinators for no ids. A group that does not exist has no report.</summary>
+    public async Task<GroupReports> ReadGroupsAsync(List<string> ids)
+    {
+        var reports = new GroupReports([], []);
+        if (!_metadata.Image.Topics.TryGet(TopicName.ConsumerOffsets, out TopicImage? topic))
+        {
+            return reports;
+        }
+
+        HashSet<int> coordinators = [];
+        for (int index = 0; index < (ids.Count > 0 ? ids.Count : topic.Partitions.Length); index++)
+        {
+            if (topic.Partition(ids.Count > 0 ? _local.Groups.PartitionFor(ids[index]) : index) is not { } partition)
+            {
+                continue;
+            }
+
+            if (partition.Leader >= 0)
+            {
+                coordinators.Add(partition.Leader);
+            }
+            else if (!reports.Unanswered.Exists(broker => broker.Id == partition.Replicas[0]))
+            {
+                reports.Unanswered.Add(new UnansweredBroker(partition.Replicas[0], "it is down, and no other broker has taken over its groups"));
+            }
+        }
+
+        using var deadline = new CancellationTokenSource(CoordinatorTimeout, _time);
+        List<Task<List<ListGroupsResponse.GroupReport>>> parts = [];
+        foreach (int coordinator in coordinators)
+        {
+            parts.Add(new BrokerReader(coordinator, _local, _brokers, CoordinatorTimeout, deadline.Token).ReadReportsAsync(ids, reports.Unanswered));
+        }
+
+        // Two brokers may report a group that is moving between them.
+        reports.Groups.AddRange((await Task.WhenAll(parts)).SelectMany(part => part).DistinctBy(group => group.Id));
+        return reports;
+    }
+
+    /// <summary>The broker that coordinates a group; -1 if there is none.</summary>
+    public int CoordinatorOf(string groupId) =>
+        _metadata.Image.Topics.Partition(new TopicPartition(TopicName.ConsumerOffsets, _local.Groups.PartitionFor(groupId)))?.Leader ?? -1;
+
+    /// <summary>A group's current settings.</summary>
+    public GroupCoordinatorConfig ConfigOfGroup(string groupId) => _local.ConfigOfGroup(groupId);
+
+    /// <summary>What has become of a record in a share group; null if the group's state is unavailable. This broker must lead the partition.</summary>
+    public async Task<RecordDelivery?> FindDeliveryAsync(string groupId, Partition partition, long offset)
+    {
+        try
+        {
+            return await _local.Shares.FindDeliveryAsync(groupId, partition, offset).WaitAsync(LeaderTimeout, _time);
+        }
+        catch (TimeoutException)
+        {
+            return null;
+        }
+    }
+}

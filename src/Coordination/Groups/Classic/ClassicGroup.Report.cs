@@ -1,0 +1,55 @@
+using Compat.Coordination.Groups.Common;
+using Compat.Coordination.Runtime;
+using Compat.Wire.Messages;
+
+namespace Compat.Coordination.Groups.Classic;
+
+/// <summary>The group's report.</summary>
+internal sealed partial class ClassicGroup
+{
+    /// <inheritdoc/>
+    public override void AddTo(ListGroupsResponse.GroupReport report, Turn turn)
+    {
+        bool isOfConsumers = _protocolType == ConsumerProtocol.Type;
+        report.Epoch = Generation;
+        report.Assignor = Protocol ?? "";
+        report.JoinEndsMs = turn.RingsAtMs(_joinTimer);
+        report.IsInitialDelay = _isInitialDelay;
+        report.PendingMembers = _members.PendingCount;
+
+        // The known subscriptions are those of the last generation.
+        bool isJoining = State == ClassicGroupState.PreparingRebalance;
+        HashSet<string> topics = isJoining ? [] : _subscribedTopics ?? [];
+        foreach (ClassicMember member in _members.All)
+        {
+            if (isJoining && isOfConsumers && member.Protocols.All is [var first, ..])
+            {
+                topics.UnionWith(ConsumerProtocol.ReadTopics(first.Metadata) ?? []);
+            }
+
+            // A waiting request proves the member alive, and it sends no heartbeats meanwhile.
+            bool waits = member.AwaitingJoin is not null || member.AwaitingSync is not null;
+            long sessionEndsMs = waits ? -1 : turn.RingsAtMs(member.Session);
+            string step = waits ? MemberSteps.Waits
+                : isJoining ? MemberSteps.MustJoin
+                : !_pendingSync.Contains(member.MemberId) ? MemberSteps.Settled
+                : IsLeader(member.MemberId) ? MemberSteps.MustAssign
+                : MemberSteps.MustSync;
+            report.Members.Add(new()
+            {
+                Id = member.MemberId,
+                InstanceId = member.GroupInstanceId,
+                ClientId = member.ClientId,
+                Host = member.ClientHost,
+                Step = step,
+                StepEndsMs = step is MemberSteps.Waits or MemberSteps.Settled ? -1 : turn.RingsAtMs(isJoining ? _joinTimer : _syncTimer),
+                HeardMs = sessionEndsMs < 0 ? -1 : sessionEndsMs - member.SessionTimeoutMs,
+                SessionEndsMs = sessionEndsMs,
+                Holds = !isOfConsumers ? [] : ConsumerProtocol.ReadPartitions(member.Assignment)
+                    .ConvertAll(topic => new ListGroupsResponse.ReportedPartitions { Topic = topic.Topic, Indexes = topic.Partitions }),
+            });
+        }
+
+        report.Topics = [.. topics];
+    }
+}

@@ -1,0 +1,29 @@
+namespace Compat.Coordination.Shares.Delivery;
+
+/// <summary>The state of a single record.</summary>
+public sealed partial class InFlightRecords
+{
+    /// <summary>What has become of a record. The journal, if there is one, knows how finished records ended.</summary>
+    internal RecordDelivery Find(long offset, DeliveryLimits limits, long nowMs, DeliveryJournal? journal)
+    {
+        if (offset >= EndOffset)
+        {
+            return new(EndOffset - StartOffset < limits.Records ? DeliveryOutcome.Undelivered : DeliveryOutcome.Blocked, StartOffset);
+        }
+
+        RecordSpan? span = offset < StartOffset ? null : _spans[IndexOf(offset)];
+        return span?.State switch
+        {
+            DeliveryState.Acquired => new(DeliveryOutcome.Locked, StartOffset) { Count = span.DeliveryCount, MemberId = span.MemberId, LeftMs = Math.Max(0, span.LockedUntilMs - nowMs) },
+            DeliveryState.Available => new(span.DeliveryCount > 0 ? DeliveryOutcome.Released : DeliveryOutcome.Undelivered, StartOffset)
+            {
+                Count = span.DeliveryCount,
+                LeftMs = Math.Max(0, span.DueAtMs - nowMs),
+            },
+            DeliveryState.Archiving => (journal?.FindArchived(offset, StartOffset)
+                ?? new(span.DeliveryCount < limits.DeliveryCount ? DeliveryOutcome.Rejected : DeliveryOutcome.GivenUp, StartOffset) { Count = span.DeliveryCount })
+                with { AwaitsDeadLetter = true },
+            _ => journal?.FindFinished(offset, StartOffset) ?? new(DeliveryOutcome.Finished, StartOffset),
+        };
+    }
+}
