@@ -77,6 +77,19 @@ internal sealed class BrokerReader(int brokerId, LocalSources local, BrokerChann
         return response.Reports;
     }
 
+    /// <summary>Describes the transaction of a producer id; null unless this broker coordinates it.</summary>
+    public async Task<DescribeTransactionsResponse.TransactionStateData?> FindTransactionAsync(long producerId)
+    {
+        var list = new ListTransactionsRequest { ProducerIdFilters = [producerId] };
+        if ((await AskAsync(list, async () => await local.Transactions.ListAsync(list))).TransactionStates is not [var listed, ..])
+        {
+            return null;
+        }
+
+        var describe = new DescribeTransactionsRequest { TransactionalIds = [listed.TransactionalId] };
+        return (await AskAsync(describe, async () => await local.Transactions.DescribeAsync(describe))).TransactionStates.FirstOrDefault();
+    }
+
     private async Task ReadMembersAsync(string type, List<string> ids)
     {
         GroupCoordinator groups = local.Groups;
