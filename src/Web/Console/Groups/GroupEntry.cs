@@ -1,0 +1,80 @@
+using Compat.Brokers.Views;
+using static Compat.Wire.Messages.ListGroupsResponse;
+
+namespace Compat.Web.Console.Groups;
+
+/// <summary>One group in one topic.</summary>
+internal sealed class TopicReader(GroupEntry entry, string topic)
+{
+    public GroupEntry Entry => entry;
+
+    public string Group => entry.Report.Id;
+
+    public string Topic => topic;
+
+    /// <summary>The members of the whole group.</summary>
+    public int Members => entry.Report.Members.Count;
+
+    /// <summary>The sum over the partitions whose lag is known; null if there is none.</summary>
+    public long? Lag { get; set; }
+
+    /// <summary>The committed offsets or the share group's start offsets, in no order.</summary>
+    public List<OffsetReport> Offsets { get; } = [];
+}
+
+/// <summary>A group in the index, with what has changed since earlier readings. It holds all topics, whatever a caller may see.</summary>
+internal sealed class GroupEntry
+{
+    /// <summary>Longer than the default interval of automatic commits, between which every group's lag grows.</summary>
+    private const long TrendMs = 10_000;
+
+    private readonly long _markMs;
+    private readonly long _markLag;
+    private readonly long _markProgress;
+
+    public GroupEntry(GroupReport report, PartitionEnds ends, GroupEntry? before, long nowMs)
+    {
+        Report = report;
+        Dictionary<string, TopicReader> topics = [];
+        report.Topics.ForEach(topic => topics[topic] = new TopicReader(this, topic));
+        long progress = 0;
+        foreach (OffsetReport offset in report.Offsets.Where(offset => offset.Offset >= 0))
+        {
+            TopicReader reader = topics.GetValueOrDefault(offset.Topic) ?? (topics[offset.Topic] = new TopicReader(this, offset.Topic));
+            reader.Offsets.Add(offset);
+            long? lag = GroupDetail.LagOf(offset, ends);
+            (reader.Lag, Lag) = (Sum(reader.Lag, lag), Sum(Lag, lag));
+            progress += offset.Offset + offset.Finished;
+            ChangedMs = Math.Max(ChangedMs, offset.CommitMs);
+        }
+
+        Topics = [.. topics.Values.OrderBy(reader => reader.Topic, StringComparer.Ordinal)];
+        bool isSameState = before is not null && before.Report.State == report.State && before.Report.Epoch == report.Epoch;
+        bool isNews = before is null ? report.Members.Count > 0 : !isSameState || before.Lag != Lag;
+        StateSinceMs = isSameState ? before!.StateSinceMs : nowMs;
+        ChangedMs = isNews ? nowMs : Math.Max(ChangedMs, before?.ChangedMs ?? 0);
+
+        // A group falls behind if its lag has risen, and it has not even read what was waiting at the last mark.
+        bool isMarkDue = before is null || nowMs - before._markMs >= TrendMs;
+        IsGrowing = before is not null && (isMarkDue ? Lag > before._markLag && progress - before._markProgress < before._markLag : before.IsGrowing && Lag >= before._markLag);
+        (_markMs, _markLag, _markProgress) = isMarkDue ? (nowMs, Lag ?? 0, progress) : (before!._markMs, before._markLag, before._markProgress);
+    }
+
+    public GroupReport Report { get; }
+
+    /// <summary>The topics that it subscribes to or has offsets for, by name.</summary>
+    public List<TopicReader> Topics { get; }
+
+    public long? Lag { get; }
+
+    public bool IsGrowing { get; }
+
+    /// <summary>Its last commit, or the last reading at which its state or lag had changed; 0 if neither is known.</summary>
+    public long ChangedMs { get; }
+
+    /// <summary>The first reading with the present state and epoch.</summary>
+    public long StateSinceMs { get; }
+
+    /// <summary>Adds lags, of which each may be unknown.</summary>
+    public static long? Sum(long? left, long? right) => left is null ? right : left + (right ?? 0);
+}

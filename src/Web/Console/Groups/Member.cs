@@ -1,0 +1,66 @@
+using Compat.Coordination.Groups.Common;
+using static Compat.Wire.Messages.ListGroupsResponse;
+
+namespace Compat.Web.Console.Groups;
+
+/// <summary>A member at one moment: what its coordinator reports, joined with what the brokers saw of its client.</summary>
+internal sealed class Member
+{
+    /// <summary>A fetch waits half a second by default, so a client without one for this long has stopped asking.</summary>
+    public const long NoFetchMs = 10_000;
+
+    public Member(MemberReport report, MemberActivity? activity, long nowMs)
+    {
+        (Report, Activity) = (report, activity);
+
+        // Clients send at least three heartbeats in a session.
+        bool isSilent = report.HeardMs >= 0 && nowMs - report.HeardMs > ((report.SessionEndsMs - report.HeardMs) / 3) + 1000;
+        long removedMs = report.StepEndsMs >= 0 && report.InstanceId is null ? Math.Min(report.StepEndsMs, report.SessionEndsMs) : report.SessionEndsMs;
+        string removal = $"The group removes it in {Words.Duration(removedMs - nowMs)}.";
+        (Status, Note) = report.Step switch
+        {
+            MemberSteps.Away => ("away", $"It left and keeps its partitions as a static member. {removal}"),
+            _ when activity is { ClosedMs: >= 0 } && removedMs >= 0 =>
+                ("disconnected", $"Its connection closed {Words.Duration(nowMs - activity.ClosedMs)} ago, and it did not leave the group. {removal}"),
+            _ when isSilent => ("silent", $"It has sent no heartbeat for {Words.Duration(nowMs - report.HeardMs)}. {removal}"),
+            MemberSteps.Waits => ("rebalancing", "It waits for other members."),
+            not MemberSteps.Settled => ("rebalancing", $"The group waits for it to {Duty}."),
+            _ when report.Holds.Count == 0 => ("idle", "It holds no partition."),
+            _ when activity is { IsFetchWaiting: true } => ("reading", "It waits for records."),
+            _ when activity is { FetchedMs: >= 0 } && nowMs - activity.FetchedMs > NoFetchMs =>
+                ("not-fetching", $"It sends heartbeats, but no fetch for {Words.Duration(nowMs - activity.FetchedMs)}. It is busy, paused or stopped in a debugger."),
+            _ => ("reading", activity is { FetchedMs: >= 0 } ? "It fetches records." : "It sends heartbeats."),
+        };
+        BlockedUntilMs = Status is "away" or "disconnected" or "silent" ? removedMs : -1;
+    }
+
+    public MemberReport Report { get; }
+
+    /// <summary>Null if its connections are unknown, or the caller may not see them.</summary>
+    public MemberActivity? Activity { get; }
+
+    /// <summary>One of reading, idle, not-fetching, rebalancing, silent, disconnected and away.</summary>
+    public string Status { get; }
+
+    /// <summary>The status in sentences whose subject is the member.</summary>
+    public string Note { get; }
+
+    /// <summary>When the group removes a member that seems to be gone; -1 for a live one. Nobody else gets its partitions before.</summary>
+    public long BlockedUntilMs { get; }
+
+    public bool IsLost => BlockedUntilMs >= 0;
+
+    /// <summary>Its instance id or client id. Many clients keep their default id, so the port follows if it is known.</summary>
+    public string Name => Words.Clip(Report.InstanceId ?? (Report.ClientId is "" ? Report.Id : Report.ClientId)) + (Activity is null ? "" : $" (:{Activity.Port})");
+
+    /// <summary>What a rebalance needs from it; null for nothing.</summary>
+    public string? Duty => Report.Step switch
+    {
+        MemberSteps.MustJoin => "rejoin",
+        MemberSteps.MustAssign => "send the assignment",
+        MemberSteps.MustSync => "ask for its assignment",
+        MemberSteps.MustRevoke => "give up partitions",
+        MemberSteps.MustHeartbeat => "send its next heartbeat",
+        _ => null,
+    };
+}

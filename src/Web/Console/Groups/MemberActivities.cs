@@ -1,0 +1,150 @@
+using Compat.Brokers.Clients;
+using Compat.Web.Console.Api;
+using Compat.Web.Console.Clients;
+using static Compat.Wire.Messages.ListGroupsResponse;
+
+namespace Compat.Web.Console.Groups;
+
+/// <summary>What the brokers saw of a member's client.</summary>
+/// <param name="connection">The connection of its last heartbeat.</param>
+internal sealed class MemberActivity(ConnectionReport connection)
+{
+    public int Port => connection.Port;
+
+    public string? Software => connection.Client.Software is "" ? null : connection.Client.Software;
+
+    /// <summary>The client's id in the API.</summary>
+    public string Link => connection.Client.Id;
+
+    /// <summary>When its last connection closed; -1 while one is open.</summary>
+    public long ClosedMs { get; init; } = -1;
+
+    /// <summary>Its last fetch; -1 if none is known.</summary>
+    public long FetchedMs { get; private set; } = -1;
+
+    public bool IsFetchWaiting { get; private set; }
+
+    /// <summary>Null if none of its fetches is known.</summary>
+    public bool? IsReadCommitted { get; private set; }
+
+    /// <summary>How far it has fetched the partitions that it holds, by <see cref="KeyOf"/>.</summary>
+    public Dictionary<string, PositionReport> Positions { get; } = [];
+
+    public static string KeyOf(string topic, int partition) => $"{topic} {partition}";
+
+    public void AddFetches(ConnectionReport fetching)
+    {
+        if (fetching.LastFetchAt > 0)
+        {
+            FetchedMs = Math.Max(FetchedMs, fetching.LastFetchAt);
+            IsFetchWaiting |= fetching.Wait?.Reason == Brokers.Clients.Reasons.Records;
+            IsReadCommitted = fetching.ReadsCommitted;
+        }
+    }
+}
+
+/// <summary>
+/// Joins members with connections. Heartbeats name their member, but a Fetch does not, and it uses another connection. So a member's fetches are those of the
+/// same client for the partitions that it holds.
+/// </summary>
+internal sealed class MemberActivities
+{
+    /// <summary>With more processes of one client id in one partition, their fetches stay unknown.</summary>
+    private const int MaxCandidates = 16;
+
+    /// <summary>A position that a connection has not fetched for this long, while it fetched others, is of a partition that it has lost.</summary>
+    private const long StaleMs = 3000;
+
+    /// <summary>Processes that started within this time cannot be told apart.</summary>
+    private const long SameStartMs = 500;
+
+    private readonly Dictionary<string, List<ConnectionReport>> _byMember = [];
+    private readonly Dictionary<string, List<Fetcher>> _byPartition = [];
+
+    public MemberActivities(IEnumerable<ConnectionReport> connections)
+    {
+        foreach (ConnectionReport connection in connections)
+        {
+            if (connection is { Group: not null, MemberId.Length: > 0 })
+            {
+                Add(_byMember, $"{connection.Group}\n{connection.MemberId}", connection);
+            }
+
+            connection.Topics.ForEach(topic => topic.Positions.ForEach(position =>
+                Add(_byPartition, $"{connection.Client.Id} {MemberActivity.KeyOf(topic.Name, position.Partition)}", new Fetcher(connection, position))));
+        }
+    }
+
+    /// <summary>Reads the connections that the caller may see, unless the groups have no members.</summary>
+    public static async Task<MemberActivities> ReadAsync(ConsoleCall call, List<GroupReport> groups) => new(
+        groups.Exists(group => group.Members.Count > 0) ? (await ClusterClients.ReadAsync(call, new ClientQuery { WithPositions = true })).Connections : []);
+
+    /// <summary>Null if no connection of the member is known.</summary>
+    public MemberActivity? Of(GroupReport group, MemberReport member)
+    {
+        if (_byMember.GetValueOrDefault($"{group.Id}\n{member.Id}") is not { } own)
+        {
+            return null;
+        }
+
+        ConnectionReport last = own[0];
+        own.ForEach(connection => last = connection.LastHeartbeatAt > last.LastHeartbeatAt ? connection : last);
+
+        // A heartbeat after the close came over a connection that is not known here.
+        bool isClosed = own.TrueForAll(connection => connection.ClosedAt > 0) && member.HeardMs <= last.ClosedAt + SameStartMs;
+        var activity = new MemberActivity(last) { ClosedMs = isClosed ? last.ClosedAt : -1 };
+        own.ForEach(activity.AddFetches);
+        foreach (ReportedPartitions topic in member.Holds)
+        {
+            foreach (int partition in topic.Indexes)
+            {
+                string key = MemberActivity.KeyOf(topic.Topic, partition);
+                if (Choose(_byPartition.GetValueOrDefault($"{last.Client.Id} {key}"), last, isClosed) is { } fetcher)
+                {
+                    activity.AddFetches(fetcher.Connection);
+                    activity.Positions[key] = fetcher.Position;
+                }
+            }
+        }
+
+        return activity;
+    }
+
+    private static void Add<T>(Dictionary<string, List<T>> lists, string key, T item)
+        where T : class => (lists.GetValueOrDefault(key) ?? (lists[key] = [])).Add(item);
+
+    /// <summary>Processes with the same client id are one client. The member's own connection is the one that opened at about the time of its heartbeats' connection.</summary>
+    private static Fetcher? Choose(List<Fetcher>? all, ConnectionReport heartbeats, bool isClosed)
+    {
+        if (all is null || all.Count > MaxCandidates * MaxCandidates)
+        {
+            return null;
+        }
+
+        List<Fetcher> candidates = all.FindAll(each => (each.Connection.ClosedAt > 0) == isClosed && (each.Connection.MemberId is null or "" || each.Connection.MemberId == heartbeats.MemberId));
+        if (candidates.FindAll(each => each.Connection.LastFetchAt - each.Position.FetchedAt < StaleMs) is [_, ..] current)
+        {
+            candidates = current;
+        }
+
+        if (candidates.Count is 0 or > MaxCandidates)
+        {
+            return null;
+        }
+
+        long DistanceOf(Fetcher fetcher) => Math.Abs(fetcher.Connection.OpenedAt - heartbeats.OpenedAt);
+        Fetcher best = candidates[0];
+        candidates.ForEach(each => best = DistanceOf(each) < DistanceOf(best) ? each : best);
+        return candidates.Exists(each => DistanceOf(each) < DistanceOf(best) + SameStartMs && !each.Agrees(best)) ? null : best;
+    }
+
+    private sealed class Fetcher(ConnectionReport connection, PositionReport position)
+    {
+        public ConnectionReport Connection => connection;
+
+        public PositionReport Position => position;
+
+        public bool Agrees(Fetcher other) =>
+            position.Offset == other.Position.Offset && position.FirstOffset == other.Position.FirstOffset && connection.ReadsCommitted == other.Connection.ReadsCommitted;
+    }
+}

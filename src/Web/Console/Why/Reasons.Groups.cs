@@ -1,0 +1,158 @@
+using Compat.Brokers.Clients;
+using Compat.Coordination.Groups.Share;
+using Compat.Coordination.Shares.Delivery;
+using Compat.Web.Console.Groups;
+using Compat.Web.Console.Problems;
+
+namespace Compat.Web.Console.Why;
+
+/// <summary>This part has the reasons that lie in a group.</summary>
+internal static partial class Reasons
+{
+    private const string MoveBack = "To read it, stop the group's consumers and move its offsets back.";
+
+    private static Reason FindInGroup(RecordFacts record, GroupFacts facts, GroupPartition? partition, Member? holder, long nowMs)
+    {
+        if (facts.Detail is not { } group)
+        {
+            return facts.Unavailable is { } problem ? new("unavailable", problem)
+                : new("no-group", "No group has this id.") { Remedy = "Check the consumer's group.id. A consumer that assigns its own partitions has a group only after its first commit." };
+        }
+
+        Reason reason = facts.Share is { } share
+            ? FindInShareGroup(record, group, partition, holder, share, facts.Delivery, nowMs)
+            : FindInConsumerGroup(record, group, partition, holder, nowMs);
+        return reason with { Link = Problem.LinkTo("groups", group.Id) };
+    }
+
+    private static Reason FindInConsumerGroup(RecordFacts record, GroupDetail group, GroupPartition? partition, Member? holder, long nowMs)
+    {
+        long committed = partition?.Offset ?? -1;
+        if (committed > record.Offset)
+        {
+            return new("passed", $"The group has passed it: it committed offset {committed}, {Words.Duration(nowMs - partition!.Stored!.CommitMs)} ago. It has either read the record or started behind it.")
+            {
+                Remedy = MoveBack,
+            };
+        }
+
+        PositionReport? fetched = holder is { IsLost: false } ? holder.Activity?.Positions.GetValueOrDefault(MemberActivity.KeyOf(record.Topic, record.Partition)) : null;
+        if (fetched?.Offset > record.Offset && fetched.FirstOffset <= record.Offset)
+        {
+            return new("fetched", $"{holder!.Name} has fetched it and has not committed it. {(committed < 0 ? "The group has no offset here yet" : $"The group's offset is {committed}")}.")
+            {
+                Remedy = "The record is in the client's buffer or in its application. The next holder gets it again unless this one commits.",
+                Member = holder,
+            };
+        }
+
+        // The client has reconnected after it fetched the record, or has sought beyond it. The broker cannot tell which.
+        if (fetched?.FirstOffset > record.Offset && committed >= record.StartOffset)
+        {
+            return new("fetched", $"{holder!.Name} is beyond it, at offset {fetched.Offset}, and has not committed that. The group's offset is {committed}.") { Member = holder };
+        }
+
+        if (fetched?.FirstOffset > record.Offset)
+        {
+            return new("no-offset", $"The group has no {(committed < 0 ? "committed" : "valid")} offset here, and {holder!.Name} started behind the record, at offset {fetched.FirstOffset}.")
+            {
+                Remedy = $"A new group reads old records only with auto.offset.reset=earliest. {MoveBack}",
+                Setting = "auto.offset.reset",
+                Member = holder,
+            };
+        }
+
+        if (FindWithoutReader(record, group, holder, nowMs) is { } unread && (unread.Code != "no-holder" || committed >= 0))
+        {
+            return unread;
+        }
+
+        long position = Math.Max(committed, fetched?.Offset ?? -1);
+        return position < 0 || holder is null
+            ? new("no-offset", $"The group has no committed offset in partition {record.Partition}. A consumer starts where auto.offset.reset says, by default behind this record.")
+            {
+                Remedy = "Set auto.offset.reset=earliest, or move the group's offsets to the start.",
+                Setting = "auto.offset.reset",
+                Member = holder,
+            }
+            : NotReached(record, holder, position);
+    }
+
+    private static Reason FindInShareGroup(RecordFacts record, GroupDetail group, GroupPartition? partition, Member? holder, ShareGroupConfig config, RecordDelivery? delivery, long nowMs)
+    {
+        if (delivery is null)
+        {
+            return new("unavailable", "The share coordinator did not answer.");
+        }
+
+        string count = $"delivery {delivery.Count} of {config.Delivery.DeliveryCount}";
+        string deadLetter = config.DeadLetterTopic is "" ? "The group has no dead-letter topic."
+            : delivery.AwaitsDeadLetter ? $"Its dead letter is not yet written to {config.DeadLetterTopic}."
+            : $"The group's dead letters are in {config.DeadLetterTopic}.";
+        Member? worker = group.Members.Find(member => member.Report.Id == delivery.MemberId);
+        return delivery.Outcome switch
+        {
+            DeliveryOutcome.Locked => new("locked", $"It is with {worker?.Name ?? $"member {delivery.MemberId}"} for {Words.Duration(delivery.LeftMs)} more, in {count}.")
+            {
+                Remedy = "Other members get it when this one releases it, or when its lock ends.",
+                UntilMs = nowMs + delivery.LeftMs,
+                Setting = "share.record.lock.duration.ms",
+                Member = worker,
+            },
+            DeliveryOutcome.Accepted => new("accepted", "A member has accepted it."),
+            DeliveryOutcome.Rejected => new("rejected", $"A member rejected it in {count}. {deadLetter}"),
+            DeliveryOutcome.GivenUp => new("given-up", $"The group gave it up after {delivery.Count} deliveries that no member accepted. {deadLetter}") { Setting = "share.delivery.count.limit" },
+            DeliveryOutcome.Finished => new("finished", "The group is done with it: it was accepted, rejected, given up or skipped. The broker no longer knows which.") { Remedy = MoveBack },
+            DeliveryOutcome.Skipped => new("skipped", $"The group started behind it, at offset {delivery.StartOffset}.") { Remedy = MoveBack, Setting = "share.auto.offset.reset" },
+            DeliveryOutcome.Released when delivery.LeftMs > 0 => new("released", $"It was released after {count}, and its next delivery is in {Words.Duration(delivery.LeftMs)}.")
+            {
+                UntilMs = nowMs + delivery.LeftMs,
+                Setting = "share.release.backoff.ms",
+            },
+            DeliveryOutcome.Released => new("released", $"It was released after {count}, and goes to the next member that fetches.{(holder is null ? " No member holds the partition." : "")}"),
+            DeliveryOutcome.NotStarted when config.OffsetReset != "earliest" && (group.Members.Count == 0 || partition is not null) =>
+                new("no-offset", $"The group has not read partition {record.Partition} yet. It starts where share.auto.offset.reset={config.OffsetReset} says.")
+                {
+                    Remedy = "Set the group's share.auto.offset.reset to earliest, or move its offsets to the start.",
+                    Setting = "share.auto.offset.reset",
+                },
+            _ when FindWithoutReader(record, group, holder, nowMs) is { } unread => unread,
+            DeliveryOutcome.Blocked => new("lock-limit", $"The group has its limit of {config.Delivery.Records} records in flight, and offset {delivery.StartOffset} is the first that is not finished.")
+            {
+                BehindOffset = delivery.StartOffset,
+                Setting = "share.partition.max.record.locks",
+            },
+            _ => NotReached(record, holder!, Math.Max(delivery.StartOffset, record.StartOffset)),
+        };
+    }
+
+    /// <summary>Why no member reads the partition now; null if one does.</summary>
+    private static Reason? FindWithoutReader(RecordFacts record, GroupDetail group, Member? holder, long nowMs)
+    {
+        bool isSubscribed = holder is not null || group.Subscribed.Contains(record.Topic);
+        if (!isSubscribed && (group.Members.Count > 0 || (!group.Reads(record.Topic) && group.Report.Offsets.Count > 0)))
+        {
+            return new("not-subscribed", group.Members.Count > 0 ? $"No member of the group subscribes to {record.Topic}." : $"The group has no members, and has read only other topics than {record.Topic}.")
+            {
+                Remedy = "Check the topic's name in the consumer.",
+            };
+        }
+
+        return holder is { IsLost: true } ? new("holder-lost", $"{holder.Name} holds partition {record.Partition} and blocks it for {Words.Duration(holder.BlockedUntilMs - nowMs)} more. {holder.Note}")
+        {
+            UntilMs = holder.BlockedUntilMs,
+            Setting = "session.timeout.ms",
+            Member = holder,
+        }
+            : holder is not { Status: not "rebalancing" } && group.Rebalance is { } rebalance ? new("rebalancing", rebalance) { UntilMs = group.RebalanceEndsMs }
+            : holder is not null ? null
+            : group.Members.Count > 0 ? new("no-holder", $"No member holds partition {record.Partition}.") { Remedy = "Consumers find new partitions when they refresh their metadata." }
+            : new("no-holder", $"Nobody holds partition {record.Partition}, because the group has no members.") { Remedy = "Start a consumer. One that assigns its own partitions is not a member." };
+    }
+
+    private static Reason NotReached(RecordFacts record, Member holder, long position) => new(
+        "not-reached",
+        $"{(position >= record.Offset ? "It is the group's next record" : $"The group has not reached it: it is at offset {position}, {Words.Count(record.Offset - position, "offset")} earlier")}. "
+        + $"{holder.Name} holds the partition. {holder.Note}")
+    { Member = holder };
+}
