@@ -70,6 +70,7 @@ internal sealed partial class ConnectionActivity
                 // Any other offset is a seek, which leaves the estimate.
                 topic.Read += target.FetchOffset > position.Start && target.FetchOffset <= position.Limit ? target.FetchOffset - position.End : 0;
                 long end = plan.Isolation == Log.FetchIsolation.TransactionCommitted ? data.LastStableOffset : data.HighWatermark;
+                position.First = position.First >= 0 && target.FetchOffset >= position.First && target.FetchOffset <= position.Limit ? position.First : target.FetchOffset;
                 (position.Start, position.FetchedAt) = (target.FetchOffset, receivedAt);
                 position.Limit = data.Records.Size == 0 ? position.Start : end;
                 position.End = data.Records.Size < target.MaxBytes && read.Bytes < plan.MaxBytes ? position.Limit : Math.Min(position.Start + 1, position.Limit);
@@ -159,7 +160,7 @@ internal sealed partial class ConnectionActivity
             {
                 foreach ((int partition, Position position) in use.Positions)
                 {
-                    report.Positions.Add(new PositionReport(partition, position.End, now.TimeOf(position.FetchedAt)));
+                    report.Positions.Add(new PositionReport(partition, position.End, now.TimeOf(position.FetchedAt)) { FirstOffset = position.First });
                 }
             }
         }
@@ -205,6 +206,7 @@ internal sealed partial class ConnectionActivity
     /// <summary>The last response for a partition: it began at Start, probably ended at End, and cannot have gone beyond Limit.</summary>
     private sealed class Position
     {
+        public long First { get; set; } = -1;
         public long Start { get; set; }
         public long End { get; set; }
         public long Limit { get; set; }

@@ -117,6 +117,9 @@ public sealed class PositionReport(int partition, long offset, long fetchedAt)
     /// <summary>The offset after the last record that it was sent.</summary>
     public long Offset => offset;
 
+    /// <summary>The offset from which it has fetched without a gap.</summary>
+    public long FirstOffset { get; init; }
+
     /// <summary>When it last fetched the partition.</summary>
     public long FetchedAt => fetchedAt;
 }

@@ -25,6 +25,9 @@ internal sealed class GroupPartition(string topic, int index)
     /// <summary>One member, or several in a share group.</summary>
     public List<Member> Holders { get; } = [];
 
+    /// <summary>A live holder if there is one.</summary>
+    public Member? Holder => Holders.Find(member => !member.IsLost) ?? Holders.FirstOrDefault();
+
     /// <summary>The member that gets it when the rebalance ends, if that is known.</summary>
     public Member? Next { get; set; }
 }
@@ -57,7 +60,14 @@ internal sealed class GroupDetail
         report.Offsets.ForEach(offset => Add(offset.Topic, offset.Partition)?.Stored = offset);
         foreach (Member member in Members)
         {
-            member.Report.Holds.ForEach(topic => topic.Indexes.ForEach(index => Add(topic.Topic, index)?.Holders.Add(member)));
+            member.Report.Holds.ForEach(topic => topic.Indexes.ForEach(index =>
+            {
+                if (Add(topic.Topic, index) is { } held)
+                {
+                    held.Holders.Add(member);
+                    member.Partitions++;
+                }
+            }));
             member.Report.Target.ForEach(topic => topic.Indexes.ForEach(index => Add(topic.Topic, index)?.Next = member));
         }
     }

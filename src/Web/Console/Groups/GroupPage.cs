@@ -100,6 +100,8 @@ internal static class GroupPage
         json.WriteKnown("lastFetch", member.Activity?.FetchedMs);
         json.WriteKnown("sessionEnds", report.SessionEndsMs);
         json.WriteString("status", member.Status);
+        json.WriteBoolean("waitsForRecords", member.Activity?.IsFetchWaiting == true);
+        json.WriteNumber("partitions", member.Partitions);
         json.WriteString("note", member.Note);
         json.WriteKnown("blockedUntil", member.BlockedUntilMs);
     }
@@ -114,7 +116,7 @@ internal static class GroupPage
         json.WriteKnown("lag", GroupDetail.LagOf(partition.Stored, ends));
         json.WriteNumber("holderCount", partition.Holders.Count);
         json.WriteStartArray("holders");
-        foreach (Member holder in partition.Holders.Limit(MaxHolders))
+        foreach (Member holder in partition.Holders.Where(holder => !holder.IsLost).Concat(partition.Holders.Where(holder => holder.IsLost)).Limit(MaxHolders))
         {
             json.WriteStringValue(KeyOf(holder));
         }
@@ -122,7 +124,7 @@ internal static class GroupPage
         json.WriteEndArray();
 
         // Any live member of a share group reads the partition, and the group also assigns it to members that join.
-        Member? shown = partition.Holders.Find(holder => !holder.IsLost) ?? partition.Holders.FirstOrDefault();
+        Member? shown = partition.Holder;
         json.WriteString("next", partition.Next is { } next && !group.IsShare && next != shown ? KeyOf(next) : null);
         json.WriteString("status", shown?.Status ?? (group.Rebalance is not null && group.Subscribed.Contains(partition.Topic) ? "rebalancing" : "no-holder"));
         json.WriteKnown("blockedUntil", shown?.BlockedUntilMs);

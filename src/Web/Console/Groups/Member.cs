@@ -48,6 +48,9 @@ internal sealed class Member
     /// <summary>When the group removes a member that seems to be gone; -1 for a live one. Nobody else gets its partitions before.</summary>
     public long BlockedUntilMs { get; }
 
+    /// <summary>How many partitions it holds that the caller may see.</summary>
+    public int Partitions { get; set; }
+
     public bool IsLost => BlockedUntilMs >= 0;
 
     /// <summary>Its instance id or client id. Many clients keep their default id, so the port follows if it is known.</summary>

@@ -12,7 +12,7 @@ internal static partial class Reasons
     public static Reason Find(RecordFacts record, GroupFacts? group, long nowMs)
     {
         GroupPartition? partition = group?.Detail?.Find(record.Topic, record.Partition);
-        Member? holder = partition?.Holders.Find(member => !member.IsLost) ?? partition?.Holders.FirstOrDefault();
+        Member? holder = partition?.Holder;
         RecordStates states = record.States;
         if ((group?.Share?.IsReadCommitted ?? holder?.Activity?.IsReadCommitted) == false)
         {

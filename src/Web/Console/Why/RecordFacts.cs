@@ -1,4 +1,5 @@
 using Compat.Log;
+using Compat.Log.Configuration;
 
 namespace Compat.Web.Console.Why;
 

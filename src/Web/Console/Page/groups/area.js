@@ -1,9 +1,8 @@
-import { Header, html } from '../ui/index.js';
-
-const Page = () => html`<${Header} title="Groups" />`;
+import { Group } from './group.js';
+import { Groups } from './list.js';
 
 /** @type {import('../ui/area.js').Area} */
 export default {
-    routes: { groups: Page, 'groups/:group': Page },
+    routes: { groups: Groups, 'groups/:group': Group },
     menu: { label: 'Groups', path: 'groups' },
 };
