@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
+using Compat.Brokers.Faults;
 using Compat.Brokers.Health;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
@@ -134,9 +135,11 @@ internal static class BrokerProcess
         SecureUsers.Read(line, HostMachine.ReadEnvironment()) is { Count: > 0 } users ? new SecureStart(users, new SettingFiles(), HostMachine.Time) : null;
 
     private static IReadOnlyList<Broker> CreateBrokers(
-        IReadOnlyList<BrokerConfig> configs, ImageSettings image, ContainerStart? container, bool isEphemeral, ILoggerFactory loggers, LoggerLevels levels, Func<BrokerOptions, BrokerOptions> onMachine) =>
-    [
-        .. configs.Select(config => new Broker(onMachine(new BrokerOptions
+        IReadOnlyList<BrokerConfig> configs, ImageSettings image, ContainerStart? container, bool isEphemeral, ILoggerFactory loggers, LoggerLevels levels, Func<BrokerOptions, BrokerOptions> onMachine)
+    {
+        // One list, so that a fault for all brokers has one count of hits.
+        FaultList? faults = configs.Count > 1 && configs[0].Metrics.TakesFaults ? new FaultList { IsOfCluster = true } : null;
+        return [.. configs.Select(config => new Broker(onMachine(new BrokerOptions
         {
             Config = config,
             Storage = HostMachine.CreateStorage(),
@@ -154,6 +157,7 @@ internal static class BrokerProcess
             NewClusterId = image.NewClusterId,
             IsLocalClient = container?.FindLocalClients(config),
             MaxOpenFiles = OpenFiles.Limit / configs.Count,
-        }))),
-    ];
+            Faults = faults,
+        })))];
+    }
 }

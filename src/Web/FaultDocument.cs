@@ -12,10 +12,15 @@ internal static class FaultDocument
 
     /// <summary>Reads a fault.</summary>
     /// <exception cref="FormatException">The document is not a fault; the message is one line for the user.</exception>
-    public static Fault Read(Stream json)
+    public static Fault Read(Stream json, int? defaultBroker = null)
     {
         using JsonDocument document = Parse(json);
-        JsonElement root = document.RootElement.ValueKind == JsonValueKind.Object ? document.RootElement : throw new FormatException("a fault is a JSON object");
+        return Read(document.RootElement.ValueKind == JsonValueKind.Object ? document.RootElement : throw new FormatException("a fault is a JSON object"), defaultBroker);
+    }
+
+    /// <inheritdoc cref="Read(Stream, int?)"/>
+    public static Fault Read(JsonElement root, int? defaultBroker = null)
+    {
         bool isForRegistry = ReadIsForRegistry(root);
         var fault = new Fault
         {
@@ -27,6 +32,7 @@ internal static class FaultDocument
             Topic = Text(root, "topic"),
             Partitions = Numbers(root, "partitions"),
             ClientId = Text(root, "client"),
+            Broker = Number(root, "broker", 0) ?? defaultBroker,
             Error = !isForRegistry && Text(root, "answer") is { } error ? ParseError(error) : ErrorCode.None,
             Delay = TimeSpan.FromMilliseconds(Number(root, "delayMs", 0) ?? 0),
             AnswerBytes = Number(root, "cutAnswer", 0) ?? 0,
@@ -41,15 +47,31 @@ internal static class FaultDocument
     }
 
     /// <summary>Writes a fault with its id and its hits.</summary>
-    public static void Write(Utf8JsonWriter writer, int id, Fault fault)
+    public static void Write(Utf8JsonWriter writer, Fault fault)
     {
         writer.WriteStartObject();
-        writer.WriteNumber("id", id);
+        WriteMembers(writer, fault);
+        writer.WriteEndObject();
+    }
+
+    /// <summary>Writes what is between the braces. A fault that is not in a list has no id, unless one is passed.</summary>
+    public static void WriteMembers(Utf8JsonWriter writer, Fault fault, int id = 0)
+    {
+        if (Math.Max(id, fault.Id) is > 0 and int known)
+        {
+            writer.WriteNumber("id", known);
+        }
+
         WriteText(writer, "api", fault.IsForRegistry ? RegistryApiName : fault.Api?.ToString());
         WriteText(writer, "subject", fault.Subject);
         WriteText(writer, "topic", fault.Topic);
         WritePartitions(writer, fault.Partitions);
         WriteText(writer, "client", fault.ClientId);
+        if (fault.Broker is { } broker)
+        {
+            writer.WriteNumber("broker", broker);
+        }
+
         WriteEffect(writer, fault);
         if (fault.After > 0)
         {
@@ -67,7 +89,6 @@ internal static class FaultDocument
         }
 
         writer.WriteNumber("hits", fault.Hits);
-        writer.WriteEndObject();
     }
 
     private static JsonDocument Parse(Stream json)
@@ -142,14 +163,14 @@ internal static class FaultDocument
         {
             FaultEffect? effect = member.Name switch
             {
-                "api" or "subject" or "topic" or "partitions" or "client" or "after" or "times" or "probability" or "seed" => null,
+                "api" or "subject" or "topic" or "partitions" or "client" or "broker" or "after" or "times" or "probability" or "seed" => null,
                 "answer" => FaultEffect.Answer,
                 "delayMs" => FaultEffect.Delay,
                 "cutAnswer" => FaultEffect.CutAnswer,
                 "drop" or "close" or "loseAnswer" or "hold" => member.Value.ValueKind == JsonValueKind.True
                     ? Enum.Parse<FaultEffect>(member.Name, ignoreCase: true)
                     : throw new FormatException($"{member.Name} can only be true"),
-                _ => throw new FormatException($"{member.Name} is not known; a fault has api, topic, partitions, client, one of {Effects}, and after, times, probability, seed"),
+                _ => throw new FormatException($"{member.Name} is not known; a fault has api, topic, partitions, client, broker, one of {Effects}, and after, times, probability, seed"),
             };
             found = found is null || effect is null ? found ?? effect : throw new FormatException($"only one of {Effects} can happen");
         }

@@ -28,7 +28,7 @@ public static class MetricsSite
         ];
         if (config.Metrics.TakesFaults)
         {
-            routes.Add(new(FaultResource.Root, new FaultResource(broker.Faults!).AnswerAsync) { IsResource = true });
+            routes.Add(new(FaultResource.Root, new FaultResource(broker.Faults!, broker.Faults!.IsOfCluster && config.Quorum.HasOthers ? config.Node.NodeId : null).AnswerAsync) { IsResource = true });
         }
 
         return new WebServer(new Router(routes, CrossSiteGuard.For(config), broker.Options.Time, broker.Options.Loggers.CreateLogger<Router>()));

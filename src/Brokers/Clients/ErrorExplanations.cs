@@ -42,7 +42,7 @@ internal sealed class ErrorExplanations(ClientSources sources, RequestContext re
         report.Reason = error.Code.IsRetriable() ? Reasons.Retry : Reasons.Error;
         if (!ExplainStep() && !ExplainRecords() && !ExplainGroup() && !ExplainOthers())
         {
-            report.Message = ClientIdentity.Clip(error.Message) ?? error.Code.Message();
+            (report.Message, report.Detail) = (error.Code.Message(), ClientIdentity.Clip(error.Message));
         }
 
         if (request.UnsentResponse is not null)

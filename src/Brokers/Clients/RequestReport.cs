@@ -51,6 +51,9 @@ public sealed class RequestReport
     /// <summary>What happened, in one or two sentences; null for a plain success.</summary>
     public string? Message { get; set; }
 
+    /// <summary>The broker's own message in the response, if it says more than <see cref="Message"/>. It may quote any part of the request.</summary>
+    public string? Detail { get; set; }
+
     /// <summary>The setting that decides.</summary>
     public string? Setting { get; set; }
 

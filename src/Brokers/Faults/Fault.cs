@@ -88,7 +88,7 @@ public sealed class Fault
     public int Hits => Volatile.Read(ref _hits);
 
     /// <summary>Whether it hits no request any more, and holds none.</summary>
-    internal bool IsOver => Hits >= Times && (Effect != FaultEffect.Hold || _released.Task.IsCompleted);
+    public bool IsOver => Hits >= Times && (Effect != FaultEffect.Hold || _released.Task.IsCompleted);
 
     /// <summary>Completes when requests that it holds, and all that come later, may go on.</summary>
     public Task Released => _released.Task;

@@ -16,10 +16,15 @@ public sealed class FaultList
     /// <summary>Whether there is none, which is all that a request has to know in most brokers.</summary>
     internal bool IsEmpty => _all.Length == 0;
 
-    /// <summary>Adds a fault, which is in force at once.</summary>
+    /// <summary>Whether all brokers of the cluster share it.</summary>
+    public bool IsOfCluster { get; init; }
+
+    /// <summary>The id of the fault that was added last.</summary>
+    public int LastId => Volatile.Read(ref _lastId);
+
+    /// <summary>Checks that a fault is possible.</summary>
     /// <exception cref="ArgumentException">It can hit nothing, because there is no such answer.</exception>
-    /// <exception cref="InvalidOperationException">There are too many.</exception>
-    public void Add(Fault fault)
+    public static void Check(Fault fault)
     {
         if (fault.Effect == FaultEffect.Answer && !fault.IsForRegistry && !ErrorAnswers.Exist(fault.Api))
         {
@@ -30,11 +35,20 @@ public sealed class FaultList
         {
             throw new ArgumentException($"single partitions can be answered with an error for these APIs: {string.Join(", ", PartitionErrors.Apis)}");
         }
+    }
 
+    /// <summary>Adds a fault, which is in force at once.</summary>
+    /// <param name="fault">The fault.</param>
+    /// <param name="leastId">The lowest id that it may get, so that its copies in other lists have the same.</param>
+    /// <exception cref="ArgumentException">It fails <see cref="Check"/>.</exception>
+    /// <exception cref="InvalidOperationException">There are too many.</exception>
+    public void Add(Fault fault, int leastId = 1)
+    {
+        Check(fault);
         lock (_lock)
         {
             Fault[] kept = _all.Length < Limit ? _all : [.. _all.Where(other => !other.IsOver)];
-            fault.Id = ++_lastId;
+            fault.Id = _lastId = Math.Max(_lastId + 1, leastId);
             _all = kept.Length < Limit ? [.. kept, fault] : throw new InvalidOperationException($"there are {Limit} faults already");
         }
     }

@@ -12,7 +12,7 @@ public sealed class KafkaFaults
 
     /// <summary>Makes a list without faults.</summary>
     public KafkaFaults()
-        : this(new FaultList(), new UnfinishedFaults(), broker: null)
+        : this(new FaultList { IsOfCluster = true }, new UnfinishedFaults(), broker: null)
     {
     }
 

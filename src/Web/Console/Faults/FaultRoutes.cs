@@ -1,11 +1,164 @@
+using Compat.Brokers.Clients;
+using Compat.Brokers.Faults;
 using Compat.Web.Console.Api;
+using Compat.Wire;
 
 namespace Compat.Web.Console.Faults;
 
-/// <summary>The routes of this area.</summary>
+/// <summary>The routes for injected faults, with the JSON of /faults on metrics.port. Reading needs Describe on the cluster, and a change needs Alter.</summary>
 internal static class FaultRoutes
 {
+    private const int MaxBodyBytes = 8192;
+
     public static void Add(RouteTable routes)
     {
+        routes.Get("faults", ListAsync);
+        routes.Post("faults", AddAsync).MaxBodyBytes = MaxBodyBytes;
+        routes.Delete("faults", call => EndAsync(call, hasId: false));
+        routes.Delete("faults/{id}", call => EndAsync(call, hasId: true));
+        routes.Get(ClusterFaults.PartRoute, call => call.ReplyAsync(json => ClusterFaults.WritePart(json, Open(call, AclOperation.Describe), call.Caller))).IsForBrokers = true;
+        routes.Post(ClusterFaults.PartRoute, AddHere).IsForBrokers = true;
+        routes.Delete(ClusterFaults.PartRoute, EndHere).IsForBrokers = true;
+    }
+
+    private static FaultList Open(ConsoleCall call, AclOperation operation)
+    {
+        if (!call.Host.Config.Metrics.TakesFaults)
+        {
+            throw new ConsoleException(403, "FAULTS_DISABLED", $"Broker {call.Host.NodeId} takes no faults. Start it with faults.enable=true, for tests only.") { Setting = "faults.enable" };
+        }
+
+        call.Caller.DemandCluster(operation);
+        return call.Host.Options.Faults!;
+    }
+
+    private static async Task ListAsync(ConsoleCall call)
+    {
+        Open(call, AclOperation.Describe);
+        ClusterFaults faults = await ClusterFaults.ReadAsync(call);
+        await call.Http.Response.SendJsonAsync(200, json =>
+        {
+            json.WriteStartArray();
+            faults.All.ForEach(fault => fault.Write(json));
+            json.WriteEndArray();
+        });
+    }
+
+    private static async Task AddAsync(ConsoleCall call)
+    {
+        Open(call, AclOperation.Alter);
+        Fault fault = Read(call);
+        ClusterFaults faults = await ClusterFaults.ReadAsync(call);
+        List<int> owners = faults.Owners;
+        if (fault.Broker is { } broker && !call.Image.Cluster.Brokers.ContainsKey(broker))
+        {
+            throw ConsoleException.BadRequest($"There is no broker {broker}.");
+        }
+
+        owners.RemoveAll(owner => !call.Host.Options.Faults!.IsOfCluster && (fault.Broker ?? owner) != owner);
+        if (owners.Count == 0)
+        {
+            throw ConsoleException.Unavailable(string.Join(' ', faults.Missing));
+        }
+
+        int id = faults.LastId + 1;
+        foreach (BrokerReply reply in await ChangeAsync(call, faults, owners, "POST", $"id={id}"))
+        {
+            id = reply.IsSuccess ? reply.Json.GetProperty("id").GetInt32() : id;
+        }
+
+        string plan = $"The fault {FaultText.Describe(fault)}."
+            + (owners.Count > 1 && (fault.Times is not null || fault.After > 0) ? $" Each of the {owners.Count} brokers counts for itself." : "")
+            + (fault.Topic is not null && !call.Image.Topics.TryGet(fault.Topic, out _) ? " There is no such topic yet." : "");
+        await call.ReplyPlanAsync(WithMissing(plan, faults), null, json => FaultDocument.WriteMembers(json, fault, call.DryRun ? 0 : id), 201);
+    }
+
+    private static async Task EndAsync(ConsoleCall call, bool hasId)
+    {
+        Open(call, AclOperation.Alter);
+        int id = hasId ? (int)call.PathNumber("id", 1, int.MaxValue) : 0;
+        int broker = (int)(call.Number("broker", 0, int.MaxValue) ?? -1);
+        ClusterFaults faults = await ClusterFaults.ReadAsync(call);
+        List<FaultEntry> ended = faults.All.FindAll(fault => (!hasId || fault.Id == id) && (broker < 0 || fault.IsOn(broker)));
+        if (hasId && ended.Count == 0)
+        {
+            throw ConsoleException.NotFound(WithMissing($"There is no fault {id}.", faults));
+        }
+
+        await ChangeAsync(call, faults, faults.Owners.FindAll(owner => ended.Exists(fault => fault.IsOn(owner))), "DELETE", hasId ? $"id={id}" : "");
+        string plan = ended.Count == 0 ? "There is no fault to end."
+            : ended is [var only] ? $"Ends fault {only.Id}, which {only.Description}. Requests that it holds go on."
+            : $"Ends {Wording.Count(ended.Count, "fault")}. Requests that they hold go on.";
+        await call.ReplyPlanAsync(WithMissing(plan, faults), null, json => json.WriteNumber("ended", ended.Count));
+    }
+
+    /// <summary>Changes the lists of some brokers, unless it is a dry run. It throws only if all of them fail, and notes the other failures.</summary>
+    private static async Task<BrokerReply[]> ChangeAsync(ConsoleCall call, ClusterFaults faults, List<int> owners, string method, string query)
+    {
+        List<Task<BrokerReply>> asked = [];
+        foreach (int owner in call.DryRun ? [] : owners)
+        {
+            asked.Add(call.AskAsync(owner, $"{ClusterFaults.PartRoute}?{query}", method, call.Body));
+        }
+
+        BrokerReply[] replies = await Task.WhenAll(asked);
+        BrokerReply[] failed = Array.FindAll(replies, reply => !reply.IsSuccess);
+        Array.ForEach(failed, reply => faults.Missing.Add(reply.ToException().Message));
+        return failed.Length > 0 && failed.Length == replies.Length ? throw failed[0].ToException() : replies;
+    }
+
+    private static string WithMissing(string sentence, ClusterFaults faults) =>
+        faults.Missing.Count == 0 ? sentence : $"{sentence} It leaves out {Wording.Count(faults.Missing.Count, "broker")}: {string.Join(' ', faults.Missing)}";
+
+    private static Task AddHere(ConsoleCall call)
+    {
+        FaultList faults = Open(call, AclOperation.Alter);
+        Fault fault = Read(call);
+        try
+        {
+            faults.Add(fault, (int)(call.Number("id", 1, int.MaxValue) ?? 1));
+        }
+        catch (InvalidOperationException)
+        {
+            throw ConsoleException.Conflict($"There are {FaultList.Limit} faults already. End some of them first.");
+        }
+
+        return call.ReplyAsync(json => json.WriteNumber("id", fault.Id));
+    }
+
+    private static Task EndHere(ConsoleCall call)
+    {
+        FaultList faults = Open(call, AclOperation.Alter);
+        long? id = call.Number("id");
+        foreach (Fault fault in faults.All)
+        {
+            if ((id ?? fault.Id) == fault.Id && ClusterFaults.IsVisible(fault, call.Caller))
+            {
+                faults.Remove(fault);
+            }
+        }
+
+        return call.ReplyAsync(static _ => { });
+    }
+
+    private static Fault Read(ConsoleCall call)
+    {
+        Fault fault;
+        try
+        {
+            fault = FaultDocument.Read(call.Json);
+            FaultList.Check(fault);
+        }
+        catch (Exception e) when (e is FormatException or ArgumentException)
+        {
+            throw ConsoleException.BadRequest($"The fault is invalid: {e.Message}.");
+        }
+
+        if (fault.Topic is not null)
+        {
+            call.Caller.DemandTopic(AclOperation.Describe, fault.Topic);
+        }
+
+        return fault;
     }
 }

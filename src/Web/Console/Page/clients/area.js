@@ -1,9 +1,9 @@
-import { Header, html } from '../ui/index.js';
-
-const Page = () => html`<${Header} title="Clients" />`;
+import { Client } from './client.js';
+import { Clients, Requests } from './lists.js';
 
 /** @type {import('../ui/area.js').Area} */
 export default {
-    routes: { clients: Page, 'clients/:client': Page, requests: Page },
+    routes: { clients: Clients, 'clients/:client': Client, requests: Requests },
     menu: { label: 'Clients', path: 'clients' },
+    links: [{ label: 'Requests', href: '#/requests' }, { label: 'Failed requests', href: '#/requests?failed' }],
 };

@@ -1,9 +1,8 @@
-import { Header, html, session } from '../ui/index.js';
-
-const Page = () => html`<${Header} title="Faults" />`;
+import { session } from '../ui/index.js';
+import { Faults } from './faults.js';
 
 /** @type {import('../ui/area.js').Area} */
 export default {
-    routes: { faults: Page },
+    routes: { faults: Faults },
     menu: { label: 'Faults', path: 'faults', shown: () => !!session.info?.faults },
 };

@@ -1,0 +1,91 @@
+using Compat.Brokers.Clients;
+using Compat.Web.Console.Api;
+using Compat.Web.Console.Faults;
+using Compat.Web.Console.Problems;
+
+namespace Compat.Web.Console.Clients;
+
+/// <summary>The overview's lines about clients: each injected fault with the clients that it has hit, then the clients that have another trouble.</summary>
+internal static class ClientProblems
+{
+    private const int MaxVictims = 3;
+
+    public static async Task<List<Problem>> FindAsync(ConsoleCall call)
+    {
+        Task<ClusterFaults> faults = ClusterFaults.ReadIfAllowedAsync(call);
+        return Find(await ClusterClients.ReadAsync(call, new ClientQuery()), await faults);
+    }
+
+    /// <summary>The same for a caller that has read all clients already.</summary>
+    public static async Task<List<Problem>> FindAsync(ConsoleCall call, ClusterClients clients) => Find(clients, await ClusterFaults.ReadIfAllowedAsync(call));
+
+    private static List<Problem> Find(ClusterClients clients, ClusterFaults faults)
+    {
+        List<Problem> problems = [];
+        foreach (FaultEntry fault in faults.All)
+        {
+            // Half of the lines are left for other troubles.
+            if (problems.Count < Problem.Limit / 2 && Describe(fault, clients) is { } problem)
+            {
+                problems.Add(problem);
+            }
+        }
+
+        foreach (ClientSummary client in clients.Clients)
+        {
+            if (problems.Count < Problem.Limit && client.Trouble is { } trouble && !(trouble.Reason == Reasons.Fault && problems.Exists(each => each.Link == LinkTo(client))))
+            {
+                problems.Add(new Problem($"{client.Identity.Name} {trouble.Summary}. {trouble.Message}", RemedyOf(trouble), LinkTo(client)));
+            }
+        }
+
+        return problems;
+    }
+
+    /// <summary>Null for a fault that is used up and has not hit a client recently.</summary>
+    private static Problem? Describe(FaultEntry fault, ClusterClients clients)
+    {
+        List<string> victims = [];
+        ClientSummary? first = null;
+        int count = 0;
+        foreach (ClientSummary client in clients.Clients)
+        {
+            string? victim = client.Connections.Find(each => each.Wait?.Fault == fault.Id && fault.IsOn(each.Broker))?.Wait is { } wait
+                ? $"{client.Identity.Name} (waits {Wording.Duration(wait.WaitedMs)} on {ClientTroubles.Describe(wait.Api, wait.Topic, wait.Group)})"
+                : client.Requests.FindLast(each => each.Fault == fault.Id && fault.IsOn(each.Broker) && (fault.IsActive || each.LastAt > clients.Now - ClientTroubles.RecentMs)) is { } request
+                ? $"{client.Identity.Name} ({ClientTroubles.Describe(request.Api, request.Topic, request.Group)})"
+                : null;
+            if (victim is not null && count++ < MaxVictims)
+            {
+                victims.Add(victim);
+                first ??= client;
+            }
+        }
+
+        string hit = count > 0 ? $"It has hit {string.Join(", ", victims)}{(count > MaxVictims ? $" and {Wording.Count(count - MaxVictims, "other client")}" : "")}."
+            : fault.Hits > 0 ? $"It has hit {Wording.Count(fault.Hits, "request")}."
+            : "It has hit no request yet.";
+        return !fault.IsActive && first is null ? null : new Problem(
+            $"Injected fault {fault.Id} {fault.Description}. {hit}",
+            fault.IsActive ? "End it on the Faults page." : "It is used up, and hits no further request.",
+            first is null ? "faults" : LinkTo(first));
+    }
+
+    private static string LinkTo(ClientSummary client) => Problem.LinkTo("clients", client.Identity.Id);
+
+    private static string RemedyOf(Trouble trouble) => trouble.Reason switch
+    {
+        Reasons.Fault => "End the fault, if it is still on.",
+        Reasons.Replicas or Reasons.Uncommitted => "Start the missing brokers, or lower the topic's min.insync.replicas.",
+        Reasons.Join => "Resume or stop the member that the group waits for.",
+        Reasons.Quota => $"Raise {trouble.Setting} with kafka-configs, or slow the client down.",
+        Reasons.UnknownTopic => "Create the topic or partition, or correct it in the client.",
+        Reasons.Denied => "Grant the right with kafka-acls.",
+        Reasons.TooLarge => $"Send less at once, or raise {trouble.Setting}.",
+        Reasons.Unreachable => "Set advertised.listeners to an address that this client can reach.",
+        Reasons.Login when trouble.Setting == "sasl.jaas.config" => "Check the client's user name and password.",
+        Reasons.Tls when trouble.Setting != "security.protocol" => "Check that each side trusts the other's certificate.",
+        Reasons.NotReading => "Resume the client's process.",
+        _ => trouble.Setting is null ? "The client's page lists its requests." : $"Check {trouble.Setting}.",
+    };
+}

@@ -1,0 +1,68 @@
+import { Button, Empty, Filter, formatCount, Header, html, Name, path, Pending, plural, route, setQuery, Table, usePoll, useState } from '../ui/index.js';
+import { Missing, nameOf, RequestList, State, userOf, Views } from './parts.js';
+
+/** @import { ClientInfo, RequestInfo, Unanswered } from './api.js' */
+
+const MOST_CLIENTS = 500, MOST_REQUESTS = 100;
+
+/** @param {number} count */
+const countOrNothing = count => count > 0 && formatCount(count);
+
+/** @type {import('../ui/table.js').Column<ClientInfo>[]} */
+const columns = [
+    { title: 'Client', width: '1.2fr', cell: client => html`<${Name} text=${nameOf(client)} />` },
+    { title: 'State', width: '2.6fr', cell: client => html`<${State} client=${client} />` },
+    { title: 'Library', width: '1.4fr', optional: true, cell: client => html`<${Name} text=${client.software} />` },
+    { title: 'From', optional: true, cell: client => html`<${Name} text=${[userOf(client), client.host].filter(Boolean).join(' at ')} />` },
+    { title: 'Topics', optional: true, cell: client => client.topics.map(topic => topic.name).join(', ') },
+    { title: 'Written', width: '84px', number: true, optional: true, cell: client => countOrNothing(client.written) },
+    { title: 'Read', width: '84px', number: true, optional: true, cell: client => countOrNothing(client.read) },
+    { title: 'Failed', width: '64px', number: true, optional: true, cell: client => countOrNothing(client.failures) },
+];
+
+/** The filter in the address, and its tool bar. @param {string[]} names The exact filters that links may add. */
+function useFilter(names) {
+    const query = Object.fromEntries(['q', ...names].map(name => [name, route.query.get(name) ?? '']));
+    const controls = html`
+        <${Filter} value=${query.q} onChange=${(/** @type {string} */ q) => setQuery({ q })} />
+        ${names.filter(name => query[name]).map(name => html`
+            <${Button} title="Remove this filter" onClick=${() => setQuery({ [name]: null })}><${Name} text=${`${name} ${query[name]}`} /> ✕<//>`)}`;
+    return { query, controls, isSet: Object.values(query).some(Boolean) };
+}
+
+export function Clients() {
+    const filter = useFilter(['topic', 'group']);
+    const poll = usePoll('clients', { ...filter.query, limit: MOST_CLIENTS });
+    /** @type {{clients: ClientInfo[], total: number, unanswered: Unanswered[]} | undefined} */
+    const data = poll.data;
+    const empty = filter.isSet ? html`<${Empty} title="No client matches" />`
+        : html`<${Empty} title="No clients" action=${html`<a class="button" href="#/connect">Connect your code</a>`}>A client appears here with its first request.<//>`;
+    return html`
+        <${Header} title="Clients" facts=${[data && plural(data.total, 'client'), data && data.total > MOST_CLIENTS && `the first ${MOST_CLIENTS} are shown`]} />
+        <${Views} value="clients" />
+        <div class="toolbar">${filter.controls}</div>
+        <${Pending} poll=${poll} what="the clients" />
+        <${Missing} brokers=${data?.unanswered} />
+        ${data && html`
+            <${Table} main anchor label="Clients" columns=${columns} rows=${data.clients} reset=${filter.query.q} empty=${empty}
+                rowKey=${(/** @type {ClientInfo} */ client) => client.id} href=${(/** @type {ClientInfo} */ client) => path`#/clients/${client.id}`} />`}`;
+}
+
+export function Requests() {
+    const filter = useFilter(['client', 'topic', 'group']);
+    const failed = route.query.has('failed') && route.query.get('failed') !== 'false';
+    const [isPaused, setPaused] = useState(false);
+    const poll = usePoll('requests', { ...filter.query, failed, limit: MOST_REQUESTS }, { every: isPaused ? 0 : undefined });
+    /** @type {{requests: RequestInfo[], total: number, unanswered: Unanswered[]} | undefined} */
+    const data = poll.data;
+    return html`
+        <${Header} title=${failed ? 'Failed requests' : 'Requests'}
+            facts=${['repeated requests share a line', data && data.total > MOST_REQUESTS && `the newest ${MOST_REQUESTS} of ${formatCount(data.total)} lines are shown`]} />
+        <${Views} value=${failed ? 'requests?failed' : 'requests'} />
+        <div class="toolbar">${filter.controls}<${Button} shortcut="l" pressed=${!isPaused} onClick=${() => setPaused(!isPaused)}>Live<//></div>
+        <${Pending} poll=${poll} what="the requests" />
+        <${Missing} brokers=${data?.unanswered} />
+        ${data && (data.requests.length > 0 ? html`<${RequestList} label="Requests" withClient requests=${data.requests} />`
+            : html`<${Empty} title=${filter.isSet ? 'No request matches' : failed ? 'No request has failed' : 'No requests'}>
+                The broker records requests from its start on, also while no page is open.<//>`)}`;
+}

@@ -1,0 +1,62 @@
+import { ActionDialog, Button, Empty, formatCount, Header, html, path, Pending, route, session, setQuery, Status, usePoll, useState } from '../ui/index.js';
+import { NewFault } from './form.js';
+
+/** @typedef {{id: number, description: string, hits: number, times?: number, active: boolean, brokers?: number[]}} Fault */
+/** @typedef {{client: string, clientId: string, host: string, fault?: number, wait?: {fault?: number}, id?: string}} Victim */
+
+export function Faults() {
+    const isAllowed = session.info?.faults !== false;
+    const poll = usePoll(isAllowed ? 'faults' : null);
+    /** @type {Fault[] | undefined} */
+    const faults = poll.data;
+    const requests = usePoll(faults?.some(fault => fault.hits > 0) ? 'requests' : null, { faulted: true, limit: 1000 }, { every: 1000 });
+    const clients = usePoll(faults?.some(fault => fault.hits > 0) ? 'clients' : null, {}, { every: 1000, quiet: true });
+    const [ending, setEnding] = useState(/** @type {import('../ui/api.js').ApiRequest | null} */ (null));
+    if (!isAllowed) {
+        return html`
+            <${Header} title="Faults" />
+            <${Empty} title="Faults are not available">They need a broker that was started with <code>faults.enable=true</code>, and the right Describe on the cluster.<//>`;
+    }
+
+    /** @type {Victim[]} */
+    const victims = [...requests.data?.requests ?? [], ...(clients.data?.clients ?? []).map((/** @type {Victim} */ each) => ({ ...each, client: each.id, fault: each.wait?.fault }))];
+    const add = html`<${Button} write kind="primary" shortcut="n" onClick=${() => setQuery({ new: true })}>New fault…<//>`;
+    const end = (/** @type {Fault} */ fault) => setEnding({
+        method: 'DELETE', path: `faults/${fault.id}`,
+        // The lists of separate brokers may use one id for different faults.
+        query: { broker: faults?.some(other => other !== fault && other.id === fault.id) && fault.brokers?.[0] },
+    });
+    return html`
+        <${Header} title="Faults" facts=${['make requests fail on purpose, to see what clients do']}>
+            ${faults && faults.length > 1 && html`<${Button} write onClick=${() => setEnding({ method: 'DELETE', path: 'faults' })}>End all…<//>`}
+            ${add}
+        <//>
+        <${Pending} poll=${poll} what="the faults" />
+        ${faults?.length === 0 && html`<${Empty} title="No faults">A fault answers requests with an error, delays, holds or drops them, or breaks their connection.<//>`}
+        ${faults && faults.length > 0 && html`
+            <ul class="faults-list" aria-label="Faults">
+                ${faults.map(fault => html`<${Line} key=${`${fault.id} ${fault.description}`} fault=${fault} victims=${victims} onEnd=${() => end(fault)} />`)}
+            </ul>`}
+        ${route.query.has('new') && html`<${NewFault} onClose=${() => setQuery({ new: null, client: null, topic: null })} />`}
+        ${ending && html`<${ActionDialog} title=${ending.path === 'faults' ? 'End all faults' : 'End the fault'} verb="End" request=${ending} onClose=${() => setEnding(null)} />`}`;
+}
+
+/** @param {{fault: Fault, victims: Victim[], onEnd: () => void}} props */
+function Line({ fault, victims, onEnd }) {
+    const hit = [...new Map(victims.filter(victim => victim.fault === fault.id).map(victim => [victim.client, victim])).values()]
+        .sort((one, other) => one.client.localeCompare(other.client)).slice(0, 5);
+    const most = fault.times && fault.times * (fault.brokers?.length ?? 1);
+    return html`
+        <li>
+            <${Status} tone=${fault.active ? 'wait' : 'quiet'}>${fault.active ? 'On' : 'Used up'}<//>
+            <div>
+                <p><strong>Fault ${fault.id}</strong> ${fault.description}.</p>
+                <p class="quiet">
+                    hit ${formatCount(fault.hits)}${most ? ` of ${formatCount(most)}` : fault.hits === 1 ? ' request' : ' requests'}
+                    ${fault.brokers && ` · on ${fault.brokers.length === 1 ? 'broker' : 'brokers'} ${fault.brokers.join(', ')}`}
+                    ${hit.map(victim => html` · <a href=${path`#/clients/${victim.client}`}>${victim.clientId || victim.host}</a>`)}
+                </p>
+            </div>
+            <button type="button" hidden=${session.info?.access !== 'write'} aria-label=${`End fault ${fault.id}`} onClick=${onEnd}>${fault.active ? 'End…' : 'Remove…'}</button>
+        </li>`;
+}
