@@ -14,8 +14,7 @@ export const Banners = () => html`
 function FaultBar() {
     const { data } = usePoll('faults', {}, { quiet: true });
     const [error, setError] = useState('');
-    /** @type {{hits: number, times?: number}[]} */
-    const faults = (data?.faults ?? []).filter((/** @type {any} */ fault) => !(fault.hits >= fault.times));
+    const faults = (data ?? []).filter((/** @type {{active: boolean}} */ fault) => fault.active);
     const end = () => send({ method: 'DELETE', path: 'faults' }).then(() => setError(''), failure => setError(failure.message)).then(refresh);
     return faults.length > 0 && html`
         <aside class="banner is-wait" aria-label="Faults">
