@@ -19,6 +19,7 @@ public class LogsWithoutRoomTests
     private readonly FakeTimeProvider _time = new(DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_000));
     private readonly MemoryStorage _disk;
     private bool _isFull = true;
+    private string _refused = "damaged";
 
     public LogsWithoutRoomTests()
     {
@@ -60,6 +61,22 @@ public class LogsWithoutRoomTests
     }
 
     [Fact]
+    public void A_directory_tells_for_a_while_that_it_refused_an_append()
+    {
+        using LogManager manager = Start();
+        Assert.True(manager.TryGet(Whole, out PartitionLog? log));
+        TimeSpan window = TimeSpan.FromSeconds(10);
+        Assert.Null(manager.RecentRefusal(manager.Directories[0], window));
+
+        _refused = "orders-1";
+        Assert.NotEqual(ErrorCode.None, log.AppendAsLeader(Batches.Of(1_700_000_000_000, "more"), 0).ErrorCode);
+
+        Assert.Equal("full", manager.RecentRefusal(manager.Directories[0], window));
+        _time.Advance(window);
+        Assert.Null(manager.RecentRefusal(manager.Directories[0], window));
+    }
+
+    [Fact]
     public void A_stop_before_there_is_room_leaves_the_log_to_the_next_start()
     {
         Start().Close(brokerEpoch: 5);
@@ -92,5 +109,5 @@ public class LogsWithoutRoomTests
         new LogManagerOptions { LogDirs = ["/data"], ClusterId = "cluster", NodeId = 1 });
 
     private StorageFullException? IsFull(StorageOperation operation, string path) =>
-        _isFull && operation == StorageOperation.Write && path.Contains("damaged", StringComparison.Ordinal) ? new StorageFullException("full") : null;
+        _isFull && operation == StorageOperation.Write && path.Contains(_refused, StringComparison.Ordinal) ? new StorageFullException("full") : null;
 }

@@ -1,0 +1,61 @@
+using Compat.Brokers.Configuration;
+using Compat.Brokers.Configuration.Description;
+using Compat.Log;
+using Compat.Log.Configuration;
+using Compat.Platform.Settings;
+using Compat.Replication.Metadata;
+using Compat.Wire.Messages;
+
+namespace Compat.Brokers.Hosting;
+
+/// <summary>A setting as DescribeConfigs shows it, so without secrets, and what that response lacks.</summary>
+public sealed class DescribedSetting(DescribeConfigsResponse.DescribeConfigsResourceResult entry, ConfigDefinition? definition, string? origin, string? inherited)
+{
+    /// <summary>The value in force, and all given values with the strongest first.</summary>
+    public DescribeConfigsResponse.DescribeConfigsResourceResult Entry => entry;
+
+    /// <summary>Null for an unknown name.</summary>
+    public ConfigDefinition? Definition => definition;
+
+    /// <summary>Where a static broker setting was given, such as a line of a file.</summary>
+    public string? Origin => origin;
+
+    /// <summary>What a topic would have without its own value.</summary>
+    public string? Inherited => inherited;
+}
+
+/// <content>Settings, disks and the controller.</content>
+public sealed partial class ConsoleHost
+{
+    /// <summary>This broker's logs and their directories.</summary>
+    public LogManager Logs => _parts.Logs;
+
+    /// <summary>The active controller; -1 if this broker knows none.</summary>
+    public int ControllerId => _parts.Quorum.Leader.LeaderId;
+
+    /// <summary>The settings in force for a topic.</summary>
+    public LogConfig LogConfigOf(string topic) => Image.Configs.Of(ConfigResource.Topic(topic)) is { Count: > 0 } own ? new LogConfig(Config.Values.ForTopic(own)) : Config.Topics.Log;
+
+    /// <summary>A topic's settings by name.</summary>
+    public List<DescribedSetting> DescribeTopicSettings(string topic)
+    {
+        ConfigDescriber describer = new(Config);
+        Dictionary<string, ConfigEntry> inherited = describer.EffectiveTopic(ConfigurationsImage.None).ToDictionary(entry => entry.Name);
+        return
+        [
+            .. describer.EffectiveTopic(Image.Configs.Of(ConfigResource.Topic(topic))).Select(entry =>
+                new DescribedSetting(entry.ToResult(true, false), entry.Definition, null, inherited.GetValueOrDefault(entry.Name)?.VisibleValue)),
+        ];
+    }
+
+    /// <summary>This broker's settings by name.</summary>
+    public List<DescribedSetting> DescribeBrokerSettings()
+    {
+        BrokerConfig config = Config;
+        return
+        [
+            .. new ConfigDescriber(config).Broker().Select(entry => new DescribedSetting(
+                entry.ToResult(true, false), entry.Definition, entry.Source == ConfigSource.StaticBroker ? config.Origins.Find(entry.Chain[0].Name) : null, null)),
+        ];
+    }
+}

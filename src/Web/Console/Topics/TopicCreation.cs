@@ -1,0 +1,66 @@
+using System.Globalization;
+using Compat.Client.Cluster;
+using Compat.Replication.Metadata;
+using Compat.Web.Console.Api;
+using Compat.Web.Console.Settings;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Web.Console.Topics;
+
+/// <summary>Creates a topic, or a clone with another topic's partition count and settings. The controller checks a dry run as it checks the real one.</summary>
+internal static class TopicCreation
+{
+    public static async Task CreateAsync(ConsoleCall call, TopicImage? original)
+    {
+        call.Json.AllowOnly("name", "partitions", "replicationFactor", "settings");
+        string name = call.Json.RequiredText("name");
+        if (TopicName.ReasonInvalid(name) is not null)
+        {
+            throw ConsoleException.Of(
+                ErrorCode.InvalidTopicException,
+                $"{ConsoleException.Quote(name)} is not a valid topic name. Use 1 to {TopicName.MaxLength} ASCII letters, digits, '.', '_' and '-', but not only \".\" or \"..\".");
+        }
+
+        Dictionary<string, string?> settings = TopicChange.ReadSettings(call);
+        foreach ((string setting, string value) in original is null ? ConfigurationsImage.None : call.Image.Configs.Of(ConfigResource.Topic(original.Name)))
+        {
+            settings.TryAdd(setting, value);
+        }
+
+        var topic = new CreateTopicsRequest.CreatableTopic
+        {
+            Name = name,
+            NumPartitions = (int)(call.Json.Number("partitions", 1, int.MaxValue) ?? original?.Partitions.Length ?? -1),
+            ReplicationFactor = (short)(call.Json.Number("replicationFactor", 1, short.MaxValue) ?? (original is null ? -1 : TopicFacts.ReplicationFactorOf(original))),
+            Configs = [.. settings.Keys.Where(key => settings[key] is not null).Select(key => new CreateTopicsRequest.CreatableTopicConfig { Name = key, Value = settings[key] })],
+        };
+        var request = new CreateTopicsRequest { Topics = [topic], ValidateOnly = call.DryRun, TimeoutMs = TopicChange.TimeoutMs };
+        CreateTopicsResponse.CreatableTopicResult created = (await call.Client.SendAsync(Destination.Controller, request, call.Aborted)).Topics[0];
+        TopicChange.ThrowIfError(created.ErrorCode, created.ErrorMessage);
+
+        // Without the right to describe settings, the response has no counts.
+        (int partitions, int replicas) = (Math.Max(created.NumPartitions, topic.NumPartitions), Math.Max(created.ReplicationFactor, topic.ReplicationFactor));
+        string plan = $"Create the topic {name} with {(partitions > 0 ? SettingText.Count(partitions, "partition") : "the default number of partitions")}"
+            + (replicas > 1 ? $" and {replicas} replicas of each." : ".")
+            + (topic.Configs.Count == 0 ? "" : $" It has {string.Join(", ", topic.Configs.Select(config => $"{config.Name}={SettingText.Phrase(config.Name, config.Value)}"))}.")
+            + (original is null ? "" : $" The records of {original.Name} are not copied.");
+        await call.ReplyPlanAsync(
+            plan,
+            [
+                "kafka-topics", "--bootstrap-server", call.Bootstrap, "--create", "--topic", name,
+                .. Option("--partitions", topic.NumPartitions),
+                .. Option("--replication-factor", topic.ReplicationFactor),
+                .. topic.Configs.SelectMany(config => new[] { "--config", $"{config.Name}={config.Value}" }),
+            ],
+            json =>
+            {
+                json.WriteString("name", name);
+                json.WriteNumberOrNull("partitions", partitions > 0 ? partitions : null);
+                json.WriteNumberOrNull("replicationFactor", replicas > 0 ? replicas : null);
+            },
+            status: 201);
+    }
+
+    private static string[] Option(string name, int value) => value > 0 ? [name, value.ToString(CultureInfo.InvariantCulture)] : [];
+}

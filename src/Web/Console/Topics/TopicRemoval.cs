@@ -1,0 +1,129 @@
+using System.Globalization;
+using Compat.Client.Admin;
+using Compat.Client.Cluster;
+using Compat.Platform;
+using Compat.Replication.Metadata;
+using Compat.Web.Console.Api;
+using Compat.Web.Console.Groups;
+using Compat.Web.Console.Settings;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Web.Console.Topics;
+
+/// <summary>Empties and deletes topics. Kafka's requests for that have no dry run, so the conditions are checked here first.</summary>
+internal static class TopicRemoval
+{
+    private const int MaxNamedGroups = 5;
+    private const int MaxPartitionsInCommand = 200;
+    private const long ToHighWatermark = -1;
+
+    public static async Task DeleteAsync(ConsoleCall call)
+    {
+        call.Json.AllowOnly();
+        string name = call.Path("topic");
+        TopicImage topic = call.Caller.MayCluster(AclOperation.Delete) && call.Image.Topics.TryGet(name, out TopicImage? found) ? found : call.Topic(AclOperation.Delete);
+        if (!call.Host.Config.Topics.DeleteTopicEnable)
+        {
+            throw ConsoleException.Of(ErrorCode.TopicDeletionDisabled, "This cluster does not delete topics, because delete.topic.enable is false.", "delete.topic.enable");
+        }
+
+        bool sees = call.Caller.MayTopic(AclOperation.Describe, name);
+        Figures figures = sees ? (await ClusterFigures.ReadAsync(call, [topic]))[name] : new Figures();
+        List<TopicReader> readers = sees ? (await GroupIndex.ReadAsync(call)).ReadersOf(call, name) : [];
+        string plan = $"Delete the topic {name}{(sees ? $" with {SettingText.Count(topic.Partitions.Length, "partition")} and {Records(figures, topic.Partitions.Length)}" : "")}."
+            + (readers.Count == 0 ? "" : $" The offsets of {Names(readers)} in it are deleted too.")
+            + Warning(topic)
+            + (readers.Exists(reader => reader.Members > 0) && call.Host.Config.Topics.AutoCreateEnable ? " A running client may create it again." : "")
+            + " This cannot be undone.";
+        if (!call.DryRun)
+        {
+            (await call.Client.DeleteTopicsAsync([name], call.Aborted)).ForEach(result => TopicChange.ThrowIfError(result.ErrorCode, result.ErrorMessage));
+        }
+
+        await call.ReplyPlanAsync(
+            plan,
+            ["kafka-topics", "--bootstrap-server", call.Bootstrap, "--delete", "--topic", TopicChange.Pattern(name)],
+            json => json.WriteNumberOrNull("records", figures.Partitions > 0 ? figures.Records : null));
+    }
+
+    public static async Task EmptyAsync(ConsoleCall call)
+    {
+        TopicImage topic = call.Topic(AclOperation.Delete);
+        call.Json.AllowOnly("partition");
+
+        // Ignoring the query's form, which the records have, would empty all partitions.
+        int? only = (int?)(call.Json.Number("partition", 0, topic.Partitions.Length - 1) ?? call.Number("partition", 0, topic.Partitions.Length - 1));
+        List<TopicPartition> partitions = [];
+        for (int index = only ?? 0; index <= (only ?? topic.Partitions.Length - 1); index++)
+        {
+            partitions.Add(topic.Partitions[index].Leader >= 0 ? new TopicPartition(topic.Name, index)
+                : throw ConsoleException.Of(ErrorCode.LeaderNotAvailable, $"Partition {index} of {topic.Name} has no leader. Start its broker, or empty the other partitions one by one."));
+        }
+
+        CheckPolicy(call, topic);
+        Figures figures = (await ClusterFigures.ReadAsync(call, [topic], only is null ? FigureKind.Topics : FigureKind.Partitions))[only?.ToString(CultureInfo.InvariantCulture) ?? topic.Name];
+        List<TopicReader> behind = only is null ? (await GroupIndex.ReadAsync(call)).ReadersOf(call, topic.Name).FindAll(reader => reader.Lag > 0) : [];
+        string plan = $"Delete {Records(figures, partitions.Count)} from {(only is null ? "" : $"partition {only} of ")}{topic.Name}. The topic, its settings and its offsets stay."
+            + (behind.Count == 0 ? "" : $" Some of the records have not been read by {Names(behind)}.")
+            + Warning(topic) + " This cannot be undone.";
+        if (!call.DryRun)
+        {
+            await DeleteRecordsAsync(call, topic.Name, partitions);
+        }
+
+        await TopicChange.ReplyAsync(call, plan, EmptyCommand(call, partitions), json => json.WriteNumber("records", figures.Records));
+    }
+
+    private static void CheckPolicy(ConsoleCall call, TopicImage topic)
+    {
+        if (topic.IsInternal)
+        {
+            throw ConsoleException.Of(ErrorCode.InvalidTopicException, $"{topic.Name} holds the broker's own state and cannot be emptied.");
+        }
+
+        if (call.Host.LogConfigOf(topic.Name) is { CleanupCompact: true, CleanupDelete: false })
+        {
+            throw ConsoleException.Of(
+                ErrorCode.PolicyViolation, $"{topic.Name} is only compacted, so its records cannot be deleted. Change cleanup.policy to compact,delete first, and back afterwards.", "cleanup.policy");
+        }
+    }
+
+    private static async Task DeleteRecordsAsync(ConsoleCall call, string topic, List<TopicPartition> partitions)
+    {
+        KafkaClient client = call.Client;
+        client.Metadata.Invalidate(topic);
+        var results = await client.SendToLeadersAsync(
+            partitions,
+            led => client.Request(new DeleteRecordsRequest
+            {
+                Topics = [new() { Name = topic, Partitions = [.. led[topic].Select(each => new DeleteRecordsRequest.DeleteRecordsPartition { PartitionIndex = each.Partition, Offset = ToHighWatermark })] }],
+                TimeoutMs = TopicChange.TimeoutMs,
+            }),
+            response => response.Topics.SelectMany(each => each.Partitions)
+                .Select(each => new PartitionResult<DeleteRecordsResponse.DeleteRecordsPartitionResult>(new(topic, each.PartitionIndex), each.ErrorCode, each)),
+            call.Aborted);
+        if (results.Values.Where(result => result.Error != ErrorCode.None).ToList() is [var first, ..] failed)
+        {
+            throw ConsoleException.Of(first.Error, $"{failed.Count} of {SettingText.Count(partitions.Count, "partition")} may still have records. {first.Partition}: {first.Error.Message()}");
+        }
+    }
+
+    private static string? EmptyCommand(ConsoleCall call, List<TopicPartition> partitions)
+    {
+        IEnumerable<string> entries = partitions.Select(each => $$"""{"topic":"{{each.Topic}}","partition":{{each.Partition}},"offset":-1}""");
+        return partitions.Count > MaxPartitionsInCommand ? null
+            : $"echo {ShellWords.Quote($"{{\"partitions\":[{string.Join(',', entries)}]}}")} | "
+                + ShellWords.Join(["kafka-delete-records", "--bootstrap-server", call.Bootstrap, "--offset-json-file", "/dev/stdin"]);
+    }
+
+    private static string Records(Figures figures, int partitions) => figures.Partitions == 0 ? "an unknown number of records"
+        : (figures.Partitions < partitions ? "at least " : figures.IsEstimate ? "about " : "") + SettingText.Count(figures.Records, "record");
+
+    private static string Names(List<TopicReader> readers) =>
+        string.Join(", ", readers.Limit(MaxNamedGroups).Select(reader => ConsoleException.Quote(reader.Group)))
+        + (readers.Count > MaxNamedGroups ? $" and {SettingText.Count(readers.Count - MaxNamedGroups, "more group")}" : "");
+
+    private static string Warning(TopicImage topic) => !TopicList.IsInternal(topic) ? ""
+        : topic.IsInternal ? " This is an internal topic: the cluster loses the groups or transactions in it." : " The schema registry loses all its schemas.";
+}
