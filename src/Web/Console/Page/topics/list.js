@@ -18,11 +18,11 @@ const toggleStar = name => setSetting('stars', stars().includes(name) ? stars().
 /** @type {import('../ui/table.js').Column<Topic>[]} */
 const columns = [
     {
-        title: 'Topic', width: '3fr', sort: 'name', cell: ({ name, internal }) => html`
+        title: 'Topic', width: '4fr', sort: 'name', cell: topic => html`
             <span class="topics-name">
-                <button type="button" class="plain topics-star" tabindex="-1" aria-label="Star" title="Keep on top. Key: s" aria-pressed=${stars().includes(name)}
-                    onClick=${() => toggleStar(name)}>${stars().includes(name) ? '★' : '☆'}</button>
-                <${Name} text=${name} />${internal && html`<span class="tag">internal</span>`}
+                <button type="button" class="plain topics-star" tabindex="-1" aria-label="Star" title="Keep on top. Key: s" aria-pressed=${stars().includes(topic.name)}
+                    onClick=${() => toggleStar(topic.name)}>${stars().includes(topic.name) ? '★' : '☆'}</button>
+                <${Name} text=${topic.name} />${topic.internal && html`<span class="tag">internal</span>`}${troubleOf(topic)}
             </span>`,
     },
     { title: 'Partitions', width: '90px', number: true, optional: true, sort: 'partitions', cell: topic => formatCount(topic.partitions) },
@@ -32,7 +32,7 @@ const columns = [
     { title: 'Newest', width: '1fr', number: true, optional: true, sort: 'changed', cell: ({ changed }) => changed && html`<span class="quiet">${formatWhen(changed).split(' ')[0]}</span>` },
     {
         title: 'Read by', width: '3fr', optional: true, sort: 'lag',
-        cell: topic => html`${troubleOf(topic)} <${Readers} topic=${topic} most=${2} tabindex=${-1} />`,
+        cell: topic => html`<${Readers} topic=${topic} most=${2} tabindex=${-1} />`,
     },
 ];
 

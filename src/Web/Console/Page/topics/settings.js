@@ -26,10 +26,10 @@ export function SettingList({ settings, onChange }) {
     const [most, setMost] = useState(FIRST_ROWS);
 
     // A row keeps its place when its setting is changed.
-    const [first] = useState(() => new Set(settings.filter(setting => setting.source !== 'default').map(setting => setting.name)));
+    const [places] = useState(() => new Map(settings.map(({ name, source, withoutEffect }) => [name, source === 'topic' ? 0 : source !== 'default' ? 1 : withoutEffect ? 3 : 2])));
     const words = filter.toLowerCase().split(' ');
     const has = (/** @type {string} */ text) => words.every(word => text.toLowerCase().includes(word));
-    const rank = (/** @type {Setting} */ setting) => (has(setting.name) ? 0 : 4) + (first.has(setting.name) ? 0 : setting.withoutEffect ? 2 : 1);
+    const rank = (/** @type {Setting} */ setting) => (has(setting.name) ? 0 : 4) + (places.get(setting.name) ?? 0);
     const shown = settings.filter(setting => (!onlySet || setting.source !== 'default') && has(`${setting.name} ${setting.description}`)).sort((a, b) => rank(a) - rank(b));
     const change = mayWrite() && onChange;
     return html`
