@@ -1,5 +1,5 @@
 import {
-    Button, Chart, formatCount, formatRate, Header, html, InlineError, path, Pending, plural, route, setQuery, Status, Table, Tabs, usePoll, useState, useWindow,
+    Button, Chart, formatCount, formatRate, Header, html, InlineError, Name, path, Pending, plural, route, setQuery, Status, Table, Tabs, usePoll, useState, useWindow,
 } from '../ui/index.js';
 import { AddPartitionsDialog, CreateDialog, DeleteDialog, EmptyDialog, SettingDialog } from './dialogs.js';
 import { Missing, rateOf, Readers, recordsOf, sizeOf, troubleOf, unknown } from './facts.js';
@@ -34,6 +34,7 @@ export function TopicPage({ topic, children }) {
 function TopicHeader({ topic, data, children }) {
     const [action, setAction] = useState('');
     const schemas = usePoll('schemas', { topic, limit: 1 }, { every: 5 * SLOW_POLL_MS, quiet: true }).data;
+    const writers = useWriters(topic);
     const Dialog = { clone: CreateDialog, empty: EmptyDialog, delete: DeleteDialog }[action];
     const facts = !data ? [] : [
         plural(data.partitions, 'partition'),
@@ -43,6 +44,9 @@ function TopicHeader({ topic, data, children }) {
         schemas?.total > 0 && html`<a href=${schemas.total === 1 ? path`#/schemas/${schemas.subjects[0].subject}` : path`#/schemas?topic=${topic}`}>${plural(schemas.total, 'schema')}</a>`,
         troubleOf(data),
         data.readerCount > 0 && html`read by <${Readers} topic=${data} most=${2} />`,
+        writers.length > 0 && html`
+            written by <${Name} text=${writers[0].clientId} href=${writers.length === 1 ? path`#/clients/${writers[0].id}` : path`#/clients?topic=${topic}`} />
+            ${writers.length > 1 && ` and ${formatCount(writers.length - 1)} more`}`,
         rateOf(data),
     ];
     return html`
@@ -53,6 +57,17 @@ function TopicHeader({ topic, data, children }) {
             ${data?.may.delete && html`<${Button} write onClick=${() => setAction('delete')}>Delete…<//>`}
         <//>
         ${Dialog && data && html`<${Dialog} topic=${data} onClose=${() => setAction('')} />`}`;
+}
+
+/**
+ * The recent clients that have written to a topic, one for each client id.
+ * @param {string} topic
+ */
+function useWriters(topic) {
+    /** @type {{id: string, clientId: string, topics: {name: string, written: number}[]}[]} */
+    const clients = usePoll('clients', { topic }, { every: SLOW_POLL_MS, quiet: true }).data?.clients ?? [];
+    const writers = clients.filter(client => client.clientId && client.topics.some(each => each.name === topic && each.written > 0));
+    return [...new Map(writers.map(client => [client.clientId, client])).values()];
 }
 
 /** @param {number | null} offset */
