@@ -28,9 +28,6 @@ internal static class SettingText
     /// <summary>A value for a sentence: <c>604800000 (7 days)</c>.</summary>
     public static string Phrase(string name, string? value) => Readable(name, value) is { } readable ? $"{value} ({readable})" : value is null or "" ? "empty" : value;
 
-    /// <summary>"1 record", "1,200 records".</summary>
-    public static string Count(long count, string noun) => string.Create(CultureInfo.InvariantCulture, $"{count:N0} {noun}{(count == 1 ? "" : "s")}");
-
     private static string? InUnits(decimal amount, ReadOnlySpan<int> factors, ReadOnlySpan<string> units, string plural)
     {
         int unit = -1;

@@ -5,7 +5,6 @@ using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Groups;
-using Compat.Web.Console.Settings;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -31,7 +30,7 @@ internal static class TopicRemoval
         bool sees = call.Caller.MayTopic(AclOperation.Describe, name);
         Figures figures = sees ? (await ClusterFigures.ReadAsync(call, [topic]))[name] : new Figures();
         List<TopicReader> readers = sees ? (await GroupIndex.ReadAsync(call)).ReadersOf(call, name) : [];
-        string plan = $"Delete the topic {name}{(sees ? $" with {SettingText.Count(topic.Partitions.Length, "partition")} and {Records(figures, topic.Partitions.Length)}" : "")}."
+        string plan = $"Delete the topic {name}{(sees ? $" with {Words.Count(topic.Partitions.Length, "partition")} and {Records(figures, topic.Partitions.Length)}" : "")}."
             + (readers.Count == 0 ? "" : $" The offsets of {Names(readers)} in it are deleted too.")
             + Warning(topic)
             + (readers.Exists(reader => reader.Members > 0) && call.Host.Config.Topics.AutoCreateEnable ? " A running client may create it again." : "")
@@ -105,7 +104,7 @@ internal static class TopicRemoval
             call.Aborted);
         if (results.Values.Where(result => result.Error != ErrorCode.None).ToList() is [var first, ..] failed)
         {
-            throw ConsoleException.Of(first.Error, $"{failed.Count} of {SettingText.Count(partitions.Count, "partition")} may still have records. {first.Partition}: {first.Error.Message()}");
+            throw ConsoleException.Of(first.Error, $"{failed.Count} of {Words.Count(partitions.Count, "partition")} may still have records. {first.Partition}: {first.Error.Message()}");
         }
     }
 
@@ -118,11 +117,11 @@ internal static class TopicRemoval
     }
 
     private static string Records(Figures figures, int partitions) => figures.Partitions == 0 ? "an unknown number of records"
-        : (figures.Partitions < partitions ? "at least " : figures.IsEstimate ? "about " : "") + SettingText.Count(figures.Records, "record");
+        : (figures.Partitions < partitions ? "at least " : figures.IsEstimate ? "about " : "") + Words.Count(figures.Records, "record");
 
     private static string Names(List<TopicReader> readers) =>
         string.Join(", ", readers.Limit(MaxNamedGroups).Select(reader => ConsoleException.Quote(reader.Group)))
-        + (readers.Count > MaxNamedGroups ? $" and {SettingText.Count(readers.Count - MaxNamedGroups, "more group")}" : "");
+        + (readers.Count > MaxNamedGroups ? $" and {Words.Count(readers.Count - MaxNamedGroups, "more group")}" : "");
 
     private static string Warning(TopicImage topic) => !TopicList.IsInternal(topic) ? ""
         : topic.IsInternal ? " This is an internal topic: the cluster loses the groups or transactions in it." : " The schema registry loses all its schemas.";
