@@ -32,6 +32,7 @@ public static class CompatKafkaExtensions
         // Clients come by Aspire's port the first time, and from then on by the broker's own: it tells each the address that a connection arrives at.
         return builder.AddResource(kafka)
             .WithEndpoint(port: port, scheme: "tcp", name: CompatKafkaResource.KafkaEndpointName)
+            .WithUrlForEndpoint(CompatKafkaResource.KafkaEndpointName, endpoint => new ResourceUrlAnnotation { Url = $"http://{endpoint.Host}:{endpoint.Port}", DisplayText = "Console" })
             .WithHttpEndpoint(name: CompatKafkaResource.HttpEndpointName)
             .WithHttpEndpoint(name: CompatKafkaResource.SchemaRegistryEndpointName)
             .WithHttpHealthCheck("/health/ready", endpointName: CompatKafkaResource.HttpEndpointName)

@@ -18,6 +18,7 @@ public sealed class KafkaBroker
     private volatile CancellationTokenSource _ending = new();
     private BrokerProcess? _process;
     private string? _configuredRegistryUrl;
+    private string? _consoleUrl;
     private bool _isOver;
 
     internal KafkaBroker(TestKafka kafka, BrokerConfig config, IStorage device)
@@ -41,6 +42,18 @@ public sealed class KafkaBroker
     /// <summary>The URL of the schema registry on this broker alone. A restart keeps it.</summary>
     /// <exception cref="BrokerStartException">The ASP.NET Core runtime is not installed.</exception>
     public string SchemaRegistryUrl => _configuredRegistryUrl ?? _registry.Url;
+
+    /// <summary>The URL of the web console on this broker's own port. A restart keeps it.</summary>
+    /// <exception cref="BrokerStartException">The ASP.NET Core runtime is not installed.</exception>
+    /// <exception cref="InvalidOperationException">The test has set console.access=off.</exception>
+    public string ConsoleUrl
+    {
+        get
+        {
+            WebLoader.Require(WebLoader.Console);
+            return _consoleUrl ?? throw new InvalidOperationException("The console is off. Remove the setting console.access=off.");
+        }
+    }
 
     /// <summary>Whether its process runs, held or not.</summary>
     public bool IsRunning => _process is not null;
@@ -95,6 +108,7 @@ public sealed class KafkaBroker
         await process.StartAsync(given.Token);
         _configuredRegistryUrl = process.Broker.RegistryUrls is [var url, ..] ? url : null;
         Address = process.Broker.BootstrapServers;
+        _consoleUrl = process.Broker.ConsoleUrl;
         _process = process;
     }
 

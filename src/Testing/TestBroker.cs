@@ -18,6 +18,9 @@ public sealed class TestBroker : IAsyncDisposable
     /// <inheritdoc cref="TestKafka.SchemaRegistryUrl"/>
     public string SchemaRegistryUrl => _kafka.SchemaRegistryUrl;
 
+    /// <inheritdoc cref="TestKafka.ConsoleUrl"/>
+    public string ConsoleUrl => _kafka.ConsoleUrl;
+
     /// <summary>The id of the cluster.</summary>
     public string ClusterId => _kafka.ClusterId;
 

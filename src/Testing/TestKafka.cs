@@ -42,6 +42,10 @@ public sealed partial class TestKafka : IAsyncDisposable
     /// <exception cref="BrokerStartException">The ASP.NET Core runtime is not installed.</exception>
     public string SchemaRegistryUrl => Brokers[0].ConfiguredRegistryUrl ?? _registry.Url;
 
+    /// <summary>The URL of the web console on the first broker. It shows the whole cluster, and it starts at its first request.</summary>
+    /// <exception cref="BrokerStartException">The ASP.NET Core runtime is not installed.</exception>
+    public string ConsoleUrl => Brokers[0].ConsoleUrl;
+
     /// <summary>The id of the cluster.</summary>
     public string ClusterId { get; private set; } = "";
 

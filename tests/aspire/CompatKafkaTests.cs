@@ -30,6 +30,8 @@ public class CompatKafkaTests
         Assert.Equal(3, admin.GetMetadata("orders", Eventually.Patience).Topics.Single().Partitions.Count);
         using var http = new HttpClient();
         Assert.Equal("[]", await http.GetStringAsync($"{kafka.SchemaRegistryEndpoint.Url}/subjects", TestContext.Current.CancellationToken));
+        string console = kafka.Annotations.OfType<ResourceUrlAnnotation>().Single(url => url.DisplayText == "Console").Url;
+        Assert.Contains("orders", await http.GetStringAsync($"{console}/api/v1/topics", TestContext.Current.CancellationToken), StringComparison.Ordinal);
     }
 
     [Fact]

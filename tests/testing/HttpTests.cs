@@ -23,6 +23,7 @@ public class HttpTests
             Assert.Contains("metrics.port needs the ASP.NET Core", refusal.Message, StringComparison.Ordinal);
             await using TestKafka plain = await TestKafka.StartAsync();
             Assert.Contains("registry needs the ASP.NET Core", Assert.Throws<BrokerStartException>(() => plain.SchemaRegistryUrl).Message, StringComparison.Ordinal);
+            Assert.Contains("console needs the ASP.NET Core", Assert.Throws<BrokerStartException>(() => plain.ConsoleUrl).Message, StringComparison.Ordinal);
             return;
         }
 
@@ -34,6 +35,10 @@ public class HttpTests
 
         await kafka.Brokers[0].RestartAsync();
         Assert.Equal("alive\n", await http.GetStringAsync("/health/live"));
+        Assert.Contains("<title>", await http.GetStringAsync(kafka.ConsoleUrl), StringComparison.Ordinal);
+        using HttpResponseMessage created = await http.PostAsJsonAsync($"{kafka.ConsoleUrl}/api/v1/topics", new { name = "orders" });
+        Assert.True(created.IsSuccessStatusCode);
+        Assert.Empty(kafka.Traffic.Requests);
     }
 
     /// <summary>A port below the range from which the system gives ports to other tests.</summary>

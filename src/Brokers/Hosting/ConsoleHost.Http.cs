@@ -14,7 +14,7 @@ namespace Compat.Brokers.Hosting;
 public sealed partial class ConsoleHost
 {
     /// <summary>How long the console outlives its last connection. A script that calls curl in a loop keeps it.</summary>
-    internal const int IdleSeconds = 30;
+    internal const int IdleSeconds = 20;
 
     /// <summary>A browser opens up to six.</summary>
     private const int MaxConnections = 256;
@@ -66,6 +66,8 @@ public sealed partial class ConsoleHost
 
         try
         {
+            // Starting Kestrel must not occupy the thread that receives the requests of Kafka clients.
+            await Task.Yield();
             await _port!.RunAsync(channel, connection, firstBytes);
         }
         finally

@@ -54,7 +54,7 @@ public sealed class RegistryHost
     /// <param name="connection">Its connection, which may have a client certificate.</param>
     /// <param name="authorization">Its Authorization header.</param>
     public Task<Principal?> AuthenticateAsync(HttpConnection connection, string? authorization) =>
-        _logins is not null ? _logins.CheckAsync(authorization ?? "")
+        _logins is not null ? _logins.CheckAsync(authorization ?? "", connection.Aborted)
         : Task.FromResult(_needsCertificate && connection.Principal == Principal.Anonymous ? null : connection.Principal);
 
     /// <summary>Whether the ACLs allow an operation on a topic, or on the cluster if <paramref name="topic"/> is null.</summary>

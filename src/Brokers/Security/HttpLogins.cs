@@ -41,7 +41,7 @@ public sealed class HttpLogins
     internal bool TakesScram { get; init; } = true;
 
     /// <summary>The user of an Authorization header; null if it is refused. A refusal takes connection.failed.authentication.delay.ms.</summary>
-    public async Task<Principal?> CheckAsync(string authorization)
+    public async Task<Principal?> CheckAsync(string authorization, CancellationToken cancellation)
     {
         SaslServer server = _sasl();
         RetainedRecordsImage users = _image().Retained;
@@ -65,7 +65,7 @@ public sealed class HttpLogins
             reply = await AskAsync(server, "PLAIN", $"\0{user}\0{password}");
             if (reply.User is null && TakesScram)
             {
-                await _hashing.WaitAsync();
+                await _hashing.WaitAsync(cancellation);
                 try
                 {
                     bool isRight = FindCached(key, server, users) is not null || server.ScramUsers.Exists(scram => scram.HasPassword(user, password));

@@ -7,9 +7,9 @@ namespace Compat.Brokers.Transport;
 /// <summary>
 /// Accepts connections on every listener and serves them until it is stopped. One timer watches over all of them.
 /// </summary>
-internal sealed class ConnectionServer : IAsyncDisposable
+internal sealed partial class ConnectionServer : IAsyncDisposable
 {
-    /// <summary>How many connections of addresses over their quota are kept open for a moment; beyond it they are closed at once.</summary>
+    /// <summary>How many connections beyond a limit or quota are held aside. Further ones are closed at once, or wait to be accepted.</summary>
     internal const int MostHeld = 200;
 
     private static readonly TimeSpan LongestSweep = TimeSpan.FromSeconds(10);
@@ -61,9 +61,6 @@ internal sealed class ConnectionServer : IAsyncDisposable
 
     /// <summary>How fast clients may connect; null for as fast as they like. Set before the start.</summary>
     public IConnectionQuota? Quota { get; set; }
-
-    /// <summary>Takes over a connection that begins with HTTP, with the four bytes that were read; null to close it. Set before the start.</summary>
-    public Func<IByteChannel, ConnectionInfo, int, Task>? ServeHttp { get; set; }
 
     /// <summary>Is told of each connection that has ended or was refused. Set before the start.</summary>
     public Action<ConnectionInfo>? OnClosed { get; set; }
@@ -132,6 +129,12 @@ internal sealed class ConnectionServer : IAsyncDisposable
             }
 
             hasFailed = false;
+            if (MayHoldAside(channel) && Connections.IsFull(listener.Name))
+            {
+                _ = WaitAsideAsync(listener, channel);
+                continue;
+            }
+
             if (!await EnterAsync(listener.Name))
             {
                 channel.Dispose();
@@ -147,9 +150,9 @@ internal sealed class ConnectionServer : IAsyncDisposable
 
     /// <summary>
     /// Waits until the listener may have one connection more, and counts it in. Meanwhile clients wait in the queue of the operating system.
-    /// False when the server stops.
+    /// False when the server stops, or when a connection that is held aside turns out to be HTTP.
     /// </summary>
-    private async ValueTask<bool> EnterAsync(string listenerName)
+    private async ValueTask<bool> EnterAsync(string listenerName, PeekedChannel? aside = null)
     {
         if (Quota?.CountOfListener(listenerName) is { Ticks: > 0 } wait)
         {
@@ -160,6 +163,12 @@ internal sealed class ConnectionServer : IAsyncDisposable
         {
             SayFull(listenerName, setting, limit);
             bool makesRoom = setting == ConnectionLimits.OpenFilesLimit && Connections.CloseIdlest(TimestampBefore(IdleEnough));
+            whenChanged = aside is { Peeking.IsCompleted: false } ? Task.WhenAny(whenChanged, aside.Peeking) : whenChanged;
+            if (aside?.HttpStart is not null)
+            {
+                return false;
+            }
+
             await whenChanged.WaitAsync(makesRoom ? Timeout.InfiniteTimeSpan : LookAgain, _time, _stopping.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (_stopping.IsCancellationRequested)
@@ -194,22 +203,20 @@ internal sealed class ConnectionServer : IAsyncDisposable
         if (Quota?.CountOfAddress(listener.Name, address) is { Ticks: > 0 } wait)
         {
             Connections.Leave(listener.Name, null);
-            NoteRefusal(listener, channel, "its address connects more often than its connection_creation_rate allows");
-            await CloseLaterAsync(channel, listener.Name, wait);
+            await CloseLaterAsync(channel, listener, wait);
             return;
         }
 
         if (Connections.CountAddress(address) is (string setting, int limit))
         {
             TransportLog.ConnectionRefused(_logger, _warnings.LevelOf(address, setting), channel.RemoteEndPoint, listener.Name, limit, setting);
-            NoteRefusal(listener, channel, $"its address has the {limit} connections that {setting} allows");
-            channel.Dispose();
             Connections.Leave(listener.Name, address);
+            await RefuseUnlessHttpAsync(listener, channel, $"its address has the {limit} connections that {setting} allows");
             return;
         }
 
         IListenerSecurity? security = channel.IsOfThisProcess ? null : listener.Security;
-        channel = security?.Protect(channel) ?? channel;
+        channel = security is null || channel is PeekedChannel ? channel : security.Protect(channel);
         var info = new ConnectionInfo(Connections.NextId(), listener.Name, channel.LocalEndPoint, channel.RemoteEndPoint) { Protocol = listener.Protocol };
         var connection = new Connection(channel, info, _limits.MaxRequestBytes, _dispatcher, _time, _logger, _memory)
         {
@@ -242,20 +249,17 @@ internal sealed class ConnectionServer : IAsyncDisposable
         }
     }
 
-    private void NoteRefusal(Listener listener, IByteChannel channel, string reason) =>
-        OnClosed?.Invoke(new ConnectionInfo(0, listener.Name, channel.LocalEndPoint, channel.RemoteEndPoint) { CloseReason = reason });
-
     /// <summary>Closes a connection that nobody serves. It takes no place from others meanwhile, and there are few of its kind.</summary>
-    private async Task CloseLaterAsync(IByteChannel channel, string listenerName, TimeSpan wait)
+    private async Task CloseLaterAsync(IByteChannel channel, Listener listener, TimeSpan wait)
     {
-        TransportLog.AddressThrottled(_logger, _warnings.LevelOf(channel.RemoteEndPoint.Address, "connects too often"), channel.RemoteEndPoint, listenerName);
+        TransportLog.AddressThrottled(_logger, _warnings.LevelOf(channel.RemoteEndPoint.Address, "connects too often"), channel.RemoteEndPoint, listener.Name);
         if (Interlocked.Increment(ref _held) <= MostHeld)
         {
             await Task.Delay(wait, _time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         Interlocked.Decrement(ref _held);
-        channel.Dispose();
+        await RefuseUnlessHttpAsync(listener, channel, "its address connects more often than its connection_creation_rate allows");
     }
 
     private void Sweep()

@@ -74,6 +74,18 @@ internal sealed class ConnectionTable(ConnectionLimits limits)
         return null;
     }
 
+    /// <summary>Whether a setting allows a listener no further connection. A shortage of files does not count.</summary>
+    public bool IsFull(string listenerName)
+    {
+        lock (_lock)
+        {
+            return FullBy(listenerName) is { Setting: not ConnectionLimits.OpenFilesLimit };
+        }
+    }
+
+    /// <summary>Whether an address may have no connection at all.</summary>
+    public bool IsBanned(IPAddress address) => Limits.MaxConnectionsPerIpOverrides.GetValueOrDefault(address, Limits.MaxConnectionsPerIp) == 0;
+
     /// <summary>Counts the address of a connection that was counted in, or tells the setting and the limit that it passes.</summary>
     public (string Setting, int Limit)? CountAddress(IPAddress address)
     {

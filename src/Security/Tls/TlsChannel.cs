@@ -55,6 +55,12 @@ public sealed class TlsChannel : IByteChannel
             case null:
                 // Somebody looked whether the port is open.
                 return null;
+            case >= (byte)'A' and <= (byte)'Z':
+                // No length of a Kafka request begins like this. Closing with unread bytes would reset the connection before a browser has read the response.
+                await _channel.SendAsync(["HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nContent-Length: 36\r\nConnection: close\r\n\r\nThis port needs TLS. Use https://.\r\n"u8.ToArray()]);
+                await _channel.ReceiveAsync(new byte[16 * 1024]);
+                Refusal = "it does not speak TLS, which this listener does (HTTP clients need https://)";
+                return null;
             case not HandshakeRecord:
                 Refusal = "it does not speak TLS, which this listener does (clients need security.protocol=SSL or SASL_SSL)";
                 return null;

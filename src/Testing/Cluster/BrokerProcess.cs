@@ -40,6 +40,7 @@ internal sealed class BrokerProcess
             OpenNetwork = _ => _network,
             CreateHttpServer = config.Metrics.Port is null ? null : WebLoader.Find(),
             CreateRegistry = WebLoader.CreateRegistry,
+            CreateConsole = WebLoader.CreateConsole,
             Faults = kafka.Faults.List,
             Intercept = faults => options.Release is { } release ? new ReleaseInterceptor(release, members.Watch(faults)) : members.Watch(faults),
             ObserveRequests = parts => new TrafficRecorder(

@@ -17,6 +17,9 @@ internal sealed class WebLoader(string framework) : AssemblyLoadContext(Web)
     /// <summary>The schema registry's name in messages.</summary>
     public const string Registry = "The schema registry";
 
+    /// <summary>The console's name in messages.</summary>
+    public const string Console = "The web console";
+
     private const string Web = "Compat.Web";
 
     /// <summary>An assembly that only the shared framework has. The old Kestrel packages on NuGet do not.</summary>
@@ -35,6 +38,10 @@ internal sealed class WebLoader(string framework) : AssemblyLoadContext(Web)
     /// <summary>Loads the assemblies and creates a broker's schema registry.</summary>
     public static IRegistryServer CreateRegistry(RegistryHost host) =>
         FindFactory<Func<RegistryHost, IRegistryServer>>(Require(Registry), "Compat.Web.Registry.Hosting.RegistrySite")(host);
+
+    /// <summary>Loads the assemblies and creates a broker's web console.</summary>
+    public static IConsoleServer CreateConsole(ConsoleHost host) =>
+        FindFactory<Func<ConsoleHost, IConsoleServer>>(Require(Console), "Compat.Web.Console.Hosting.ConsoleSite")(host);
 
     /// <summary>Finds ASP.NET Core for a feature, without loading it.</summary>
     /// <exception cref="BrokerStartException">It is not installed.</exception>

@@ -58,6 +58,7 @@ internal static class ConfigurationDocument
         ("Replication", @"^(replica\.(?!alter)|num\.replica|auto\.leader|leader\.imbalance|unclean\.|add\.partitions)"),
         ("Not in Apache Kafka", @"^(cluster\.|java\.|org\.|metrics\.|faults\.)"),
         ("Schema registry", @"^schema\.registry\."),
+        ("Web console", @"^console\."),
         ("Metrics", @"^telemetry\."),
         ("Quotas", @"quota|throttled|^replica\.alter"),
         ("Security", @"^(authorizer\.|super\.|allow\.|connections\.)"),

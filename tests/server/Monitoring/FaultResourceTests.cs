@@ -199,9 +199,9 @@ public class FaultResourceTests
     }
 
     [Fact]
-    public void Faults_need_a_port()
+    public void Faults_need_a_port_or_the_console()
     {
-        ConfigException refusal = Assert.Throws<ConfigException>(() => Configuration.TestConfig.Load("faults.enable=true"));
+        ConfigException refusal = Assert.Throws<ConfigException>(() => Configuration.TestConfig.Load("faults.enable=true", "console.access=read"));
         Assert.Contains("metrics.port", refusal.Message, StringComparison.Ordinal);
     }
 

@@ -89,6 +89,15 @@ internal sealed partial class ConsoleCall(HttpContext http, RequestTarget target
             : throw ConsoleException.Of(ErrorCode.UnknownTopicOrPartition, $"There is no topic {ConsoleException.Quote(name)}.");
     }
 
+    /// <summary>Throws status 400 for a misspelled name or value of dryRun, which would otherwise make the change.</summary>
+    internal void CheckDryRun()
+    {
+        if (!DryRun && target.Names.FirstOrDefault(name => name != "dryRun" && name.StartsWith("dry", StringComparison.OrdinalIgnoreCase)) is { } wrong)
+        {
+            throw ConsoleException.BadRequest($"The parameter {ConsoleException.Quote(wrong)} is unknown. Write dryRun=true.");
+        }
+    }
+
     internal static long ParseNumber(string name, string text, long min, long max) =>
         long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number) && number >= min && number <= max ? number
         : throw ConsoleException.BadRequest($"{name} must be a whole number from {min} to {max}, not {ConsoleException.Quote(text)}.");

@@ -43,6 +43,9 @@ internal sealed class RequestTarget
     /// <summary>The query with its question mark, or an empty string.</summary>
     public string RawQuery { get; }
 
+    /// <summary>The names of the query parameters.</summary>
+    public IEnumerable<string> Names => _query.Select(pair => pair.Split('=')[0]);
+
     public List<string> Values(string name)
     {
         List<string> values = [];

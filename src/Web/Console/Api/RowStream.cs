@@ -47,6 +47,11 @@ internal sealed class RowStream
         _call.Aborted.ThrowIfCancellationRequested();
         await _call.CheckLoginAsync();
         _demand();
+        if (_call.Http.Request.Method == "HEAD")
+        {
+            throw new ConsoleException(405, "METHOD_NOT_ALLOWED", "A stream takes GET.");
+        }
+
         TimeProvider time = _call.Host.Time;
         if (_buffer.WrittenCount == 0 && IsEvents && time.GetElapsedTime(_sentAt).TotalSeconds >= HeartbeatSeconds)
         {

@@ -83,6 +83,12 @@ internal sealed class ConsoleFront(ConsoleHost host, ConsoleRouter router) : IHt
             throw ConsoleException.BadRequest($"The body cannot be read: {e.Message}");
         }
 
+        if (!body.Bytes.IsEmpty)
+        {
+            // The body's last bytes have resumed this method on the receiving thread.
+            await Task.Yield();
+        }
+
         connection.IsBusy = true;
         if (host.HasReadQuotas && route.Method == "GET" && route.Segments.Contains("records"))
         {
@@ -106,7 +112,7 @@ internal sealed class ConsoleFront(ConsoleHost host, ConsoleRouter router) : IHt
             return listener.Principal;
         }
 
-        if ((string?)context.Request.Headers.Authorization is { } authorization && await logins.CheckAsync(authorization) is { } principal)
+        if ((string?)context.Request.Headers.Authorization is { } authorization && await logins.CheckAsync(authorization, context.RequestAborted) is { } principal)
         {
             return principal;
         }

@@ -42,8 +42,11 @@ internal sealed partial class ConsoleRouter(RouteTable routes)
     {
         try
         {
-            // A change must not run because its dryRun is misspelled.
-            _ = route.Method != "GET" && call.DryRun;
+            if (route.Method != "GET")
+            {
+                call.CheckDryRun();
+            }
+
             await route.Handler(call);
             await (call.Rows?.FlushAsync() ?? Task.CompletedTask);
         }

@@ -3,7 +3,6 @@ using System.Text.Json;
 using Compat.Client.Admin;
 using Compat.Client.Producing;
 using Compat.Web.Console.Api;
-using Compat.Web.Console.Hosting;
 using Compat.Wire;
 
 namespace Compat.Web.Tests.Console.Hosting;
@@ -13,7 +12,7 @@ public class ConsoleClusterTests
     [Fact]
     public async Task A_route_runs_on_every_broker_as_the_same_user_and_names_a_broker_that_is_down()
     {
-        await using ConsoleFixture kafka = await StartAsync(3, ConsoleFixture.Secure);
+        await using ConsoleFixture kafka = await TestRoutes.StartAsync(3, ConsoleFixture.Secure, AddRoutes);
         ConsoleHttp alice = kafka.HttpOf("alice");
         int[] ids = [.. kafka.Brokers.Select(broker => broker.Config.Node.NodeId)];
 
@@ -21,7 +20,7 @@ public class ConsoleClusterTests
         Assert.Equal(HttpStatusCode.NotFound, (await alice.AskAsync("GET", "here")).Status);
         Assert.Equal(ids[2], (await alice.JsonAsync($"at/{ids[2]}")).GetProperty("broker").GetInt32());
 
-        await kafka.Brokers[2].DisposeAsync();
+        await kafka.Brokers[2].EndAsync(isWholeCluster: true);
 
         Assert.StartsWith($"Broker {ids[2]} ", (await AskAllAsync()).Last(), StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, (await alice.AskAsync("GET", $"at/{ids[2]}")).Status);
@@ -32,7 +31,7 @@ public class ConsoleClusterTests
     [Fact]
     public async Task The_client_of_a_route_has_the_rights_of_its_user_on_every_broker()
     {
-        await using ConsoleFixture kafka = await StartAsync(3, ConsoleFixture.Secure);
+        await using ConsoleFixture kafka = await TestRoutes.StartAsync(3, ConsoleFixture.Secure, AddRoutes);
         ConsoleHttp alice = kafka.HttpOf("alice");
         Assert.Equal(HttpStatusCode.Forbidden, (await alice.AskAsync("POST", "unchecked/orders")).Status);
 
@@ -48,36 +47,31 @@ public class ConsoleClusterTests
         }
     }
 
-    private static Task<ConsoleFixture> StartAsync(int brokers, string[] settings) => ConsoleFixture.StartAsync(brokers, settings, options => options with
+    private static void AddRoutes(RouteTable routes)
     {
-        CreateConsole = host =>
+        routes.Get("here", call => call.ReplyAsync(json => json.WriteString("who", $"{call.Host.NodeId} {call.Caller.Principal.Name}"))).IsForBrokers = true;
+        routes.Get("at/{broker}", call => call.PathNumber("broker") is var id && id != call.Host.NodeId
+            ? call.ForwardAsync((int)id)
+            : call.ReplyAsync(json => json.WriteNumber("broker", call.Host.NodeId)));
+        routes.Get("everywhere", async call =>
         {
-            var routes = new RouteTable(host);
-            routes.Get("here", call => call.ReplyAsync(json => json.WriteString("who", $"{host.NodeId} {call.Caller.Principal.Name}"))).IsForBrokers = true;
-            routes.Get("at/{broker}", call => call.PathNumber("broker") is var id && id != host.NodeId
-                ? call.ForwardAsync((int)id)
-                : call.ReplyAsync(json => json.WriteNumber("broker", host.NodeId)));
-            routes.Get("everywhere", async call =>
+            BrokerReply[] replies = await call.AskAllAsync("here", timeoutMs: 30_000);
+            await call.ReplyAsync(json =>
             {
-                BrokerReply[] replies = await call.AskAllAsync("here", timeoutMs: 30_000);
-                await call.ReplyAsync(json =>
-                {
-                    json.WritePropertyName("replies");
-                    JsonSerializer.Serialize(json, replies.Select(reply => reply.Problem ?? reply.Json.Text("who")));
-                });
+                json.WritePropertyName("replies");
+                JsonSerializer.Serialize(json, replies.Select(reply => reply.Problem ?? reply.Json.Text("who")));
             });
-            routes.Post("unchecked/{topic}", async call =>
-            {
-                await call.Client.CreateTopicAsync(call.Path("topic"), 3);
-                await call.ReplyPlanAsync("Created.");
-            });
-            routes.Post("unchecked/{topic}/{partition}", async call =>
-            {
-                await using var producer = new Producer(call.Client, new ProducerOptions());
-                Delivery sent = await producer.ProduceAsync(new ProducerRecord(call.Path("topic"), null, new byte[100_000]) { Partition = (int)call.PathNumber("partition") });
-                await (sent.Error is { } error ? throw error : call.ReplyAsync(json => json.WriteNumber("offset", sent.Offset)));
-            });
-            return new ConsoleSite(routes);
-        },
-    });
+        });
+        routes.Post("unchecked/{topic}", async call =>
+        {
+            await call.Client.CreateTopicAsync(call.Path("topic"), 3);
+            await call.ReplyPlanAsync("Created.");
+        });
+        routes.Post("unchecked/{topic}/{partition}", async call =>
+        {
+            await using var producer = new Producer(call.Client, new ProducerOptions());
+            Delivery sent = await producer.ProduceAsync(new ProducerRecord(call.Path("topic"), null, new byte[100_000]) { Partition = (int)call.PathNumber("partition") });
+            await (sent.Error is { } error ? throw error : call.ReplyAsync(json => json.WriteNumber("offset", sent.Offset)));
+        });
+    }
 }

@@ -1,0 +1,68 @@
+using Compat.Platform;
+
+namespace Compat.Brokers.Transport;
+
+/// <summary>
+/// This part lets browsers reach the console while Kafka clients have used up a connection limit, which is when people want to look. Such a connection is
+/// held aside until its first bytes show what it is. The console has a limit of its own.
+/// </summary>
+internal sealed partial class ConnectionServer
+{
+    /// <summary>Takes over a connection that begins with HTTP, with the four bytes that were read; null to close it. Set before the start.</summary>
+    public Func<IByteChannel, ConnectionInfo, int, Task>? ServeHttp { get; set; }
+
+    private bool MayHoldAside(IByteChannel channel) => ServeHttp is not null && !channel.IsOfThisProcess && Volatile.Read(ref _held) < MostHeld;
+
+    /// <summary>Waits for a place on a full listener, without keeping the connections behind it from being accepted.</summary>
+    private async Task WaitAsideAsync(Listener listener, IByteChannel channel)
+    {
+        Interlocked.Increment(ref _held);
+        await Task.Yield();
+        PeekedChannel? peeked = channel.TryOpen() ? Peek(listener, channel) : null;
+        bool hasPlace = peeked is not null && await EnterAsync(listener.Name, peeked);
+        Interlocked.Decrement(ref _held);
+        if (hasPlace)
+        {
+            await ServeAsync(listener, peeked!);
+        }
+        else if (peeked is null || !TryPassToConsole(listener, peeked))
+        {
+            (peeked ?? channel).Dispose();
+        }
+    }
+
+    /// <summary>Closes a connection that a limit refuses, unless it begins with HTTP in a moment.</summary>
+    private async Task RefuseUnlessHttpAsync(Listener listener, IByteChannel channel, string reason)
+    {
+        if (MayHoldAside(channel) && !Connections.IsBanned(channel.RemoteEndPoint.Address))
+        {
+            Interlocked.Increment(ref _held);
+            PeekedChannel peeked = channel as PeekedChannel ?? Peek(listener, channel);
+            await peeked.Peeking.WaitAsync(LookAgain, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Interlocked.Decrement(ref _held);
+            if (TryPassToConsole(listener, peeked))
+            {
+                return;
+            }
+
+            channel = peeked;
+        }
+
+        OnClosed?.Invoke(new ConnectionInfo(0, listener.Name, channel.LocalEndPoint, channel.RemoteEndPoint) { CloseReason = reason });
+        channel.Dispose();
+    }
+
+    private static PeekedChannel Peek(Listener listener, IByteChannel channel) => new(listener.Security?.Protect(channel) ?? channel);
+
+    private bool TryPassToConsole(Listener listener, PeekedChannel channel)
+    {
+        if (channel.HttpStart is not int firstBytes || Connections.IsBanned(channel.RemoteEndPoint.Address))
+        {
+            return false;
+        }
+
+        var info = new ConnectionInfo(Connections.NextId(), listener.Name, channel.LocalEndPoint, channel.RemoteEndPoint) { Protocol = listener.Protocol, Principal = channel.Principal! };
+        _ = ServeHttp!(channel.Inner, info, firstBytes);
+        return true;
+    }
+}
