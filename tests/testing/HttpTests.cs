@@ -38,7 +38,7 @@ public class HttpTests
         Assert.Contains("<title>", await http.GetStringAsync(kafka.ConsoleUrl), StringComparison.Ordinal);
         using HttpResponseMessage created = await http.PostAsJsonAsync($"{kafka.ConsoleUrl}/api/v1/topics", new { name = "orders" });
         Assert.True(created.IsSuccessStatusCode);
-        Assert.Empty(kafka.Traffic.Requests);
+        Assert.Empty(kafka.Traffic);
     }
 
     /// <summary>A port below the range from which the system gives ports to other tests.</summary>

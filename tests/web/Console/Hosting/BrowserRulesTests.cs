@@ -92,7 +92,7 @@ public class BrowserRulesTests
         var start = new System.Diagnostics.ProcessStartInfo("bash", ["-c", line]) { RedirectStandardOutput = true, StandardOutputEncoding = Encoding.UTF8 };
         using var shell = System.Diagnostics.Process.Start(start)!;
 
-        Assert.Equal([.. words, ""], (await shell.StandardOutput.ReadToEndAsync()).Split('\0'));
+        Assert.Equal(string.Join('\0', words) + '\0', await shell.StandardOutput.ReadToEndAsync());
         Assert.DoesNotContain(line, char.IsControl);
     }
 

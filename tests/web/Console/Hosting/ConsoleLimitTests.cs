@@ -57,7 +57,8 @@ public class ConsoleLimitTests
             Delivery sent = await producer.ProduceAsync(new ProducerRecord("orders", null, new byte[1]));
             await (sent.Error is { } error ? throw error : call.ReplyPlanAsync("Sent."));
         }));
-        kafka.Brokers[0].Faults!.Add(new Fault { Effect = FaultEffect.Answer, Error = ErrorCode.InvalidRecord });
+        kafka.Brokers[0].Faults!.Add(new Fault { Api = ApiKey.Produce, Effect = FaultEffect.Answer, Error = ErrorCode.InvalidRecord });
+        kafka.Brokers[0].Faults!.Add(new Fault { Api = ApiKey.CreateTopics, Effect = FaultEffect.Answer, Error = ErrorCode.PolicyViolation });
 
         Assert.Equal("INVALID_RECORD", (await kafka.Http.AskAsync("POST", "send")).Json.Text("error"));
         Assert.True(kafka.Brokers[0].Parts.Image.Topics.TryGet("orders", out _));
