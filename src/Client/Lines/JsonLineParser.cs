@@ -1,0 +1,202 @@
+using System.Text;
+using System.Text.Json;
+using Compat.Client.Producing;
+using Compat.Wire.Records;
+
+namespace Compat.Client.Lines;
+
+/// <summary>Turns one record's JSON into a <see cref="RecordLine"/>. Malformed JSON throws <see cref="JsonException"/>.</summary>
+internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> text)
+{
+    private const string HeaderForms = """The headers must be a list of pairs such as [["trace","1"]], or an object such as {"trace":"1"}.""";
+
+    private readonly ReadOnlySpan<byte> _text = text;
+    private Utf8JsonReader _json = new(text, Options);
+
+    public static JsonReaderOptions Options => new() { MaxDepth = 10_000 };
+
+    public RecordLine ReadRecord()
+    {
+        var record = new RecordLine { Line = source.Line };
+        long? time = null;
+        _json.Read();
+        while (NextMember() is { } name)
+        {
+            LinePart part = name.StartsWith("key", StringComparison.Ordinal) ? record.Key : record.Value;
+            switch (name)
+            {
+                case "key" or "value" or "payload":
+                    Give(part, ReadBytes(), name);
+                    break;
+                case "key_base64" or "keyBase64" or "value_base64" or "valueBase64":
+                    Give(part, ReadBase64(), name);
+                    break;
+                case "headers":
+                    record.Headers = ReadHeaders();
+                    break;
+                case "topic":
+                    record.Topic = ReadScalar(name);
+                    break;
+                case "partition":
+                    record.Partition = ReadScalar(name) is { } partition ? source.ParsePartition(partition) : null;
+                    break;
+                case "timestamp" or "ts":
+                    record.Timestamp = ReadScalar(name) is { } timestamp ? source.ParseTimestamp(timestamp) : null;
+                    break;
+                case "time":
+                    time = record.Timestamp is null && ReadScalar(name) is { } iso ? source.ParseTimestamp(iso) : null;
+                    _json.Skip();
+                    break;
+                case "state":
+                    record.IsVoid = ReadScalar(name) is "aborted" or "marker";
+                    break;
+                case "keySubject" or "valueSubject":
+                    part.Subject = ReadScalar(name);
+                    break;
+                case "keySchemaId" or "key_schema_id" or "valueSchemaId" or "value_schema_id":
+                    part.SchemaId = ReadScalar(name);
+                    break;
+                case "keyMessage" or "valueMessage":
+                    part.Message = ReadScalar(name);
+                    break;
+                case "offset" or "broker" or "tstype" or "keyDecoded" or "valueDecoded":
+                    _json.Skip();
+                    break;
+                default:
+                    // Ignoring a misspelled "value" would send a tombstone.
+                    throw source.Error($"The member {RecordLineReader.Quote(name)} is unknown. A record has key, value, headers, partition and timestamp; the payload belongs in value.");
+            }
+        }
+
+        record.Timestamp ??= time;
+        return record;
+    }
+
+    /// <summary>Reads a text that holds only headers.</summary>
+    public RecordHeader[] ReadOnlyHeaders()
+    {
+        _json.Read();
+        RecordHeader[] headers = ReadHeaders();
+        return _json.Read() ? throw source.Error(HeaderForms) : headers;
+    }
+
+    private RecordHeader[] ReadHeaders()
+    {
+        List<RecordHeader> headers = [];
+        if (_json.TokenType == JsonTokenType.StartObject)
+        {
+            while (NextMember() is { } name)
+            {
+                headers.Add(new RecordHeader(name, ReadBytes()));
+            }
+        }
+        else if (_json.TokenType == JsonTokenType.StartArray)
+        {
+            while (_json.Read() && _json.TokenType != JsonTokenType.EndArray)
+            {
+                headers.Add(_json.TokenType == JsonTokenType.StartObject ? ReadHeaderObject() : ReadHeaderPair());
+            }
+        }
+        else if (_json.TokenType != JsonTokenType.Null)
+        {
+            throw source.Error(HeaderForms);
+        }
+
+        return [.. headers];
+    }
+
+    /// <summary>Reads a name and a value, which kcat does not put in brackets.</summary>
+    private RecordHeader ReadHeaderPair()
+    {
+        bool hasBrackets = _json.TokenType == JsonTokenType.StartArray && _json.Read();
+        string? name = _json.TokenType == JsonTokenType.String ? Encoding.UTF8.GetString(ReadString().Span) : null;
+        var header = name is not null && _json.Read() && _json.TokenType != JsonTokenType.EndArray ? new RecordHeader(name, ReadBytes()) : throw source.Error(HeaderForms);
+        return hasBrackets && _json.Read() && _json.TokenType != JsonTokenType.EndArray ? throw source.Error(HeaderForms) : header;
+    }
+
+    private RecordHeader ReadHeaderObject()
+    {
+        string? name = null;
+        ReadOnlyMemory<byte>? value = null;
+        while (NextMember() is { } member)
+        {
+            if (member is "key" or "name")
+            {
+                name = ReadScalar(member);
+            }
+            else
+            {
+                value = member switch { "value" => ReadBytes(), "valueBase64" or "value_base64" => ReadBase64(), _ => throw source.Error(HeaderForms) };
+            }
+        }
+
+        return new RecordHeader(name ?? throw source.Error(HeaderForms), value);
+    }
+
+    private readonly void Give(LinePart part, ReadOnlyMemory<byte>? bytes, string name)
+    {
+        part.Bytes = part.Bytes is null ? bytes : bytes is null ? part.Bytes : throw source.Error($"The member {name} repeats what the record already has.");
+        part.IsGiven = true;
+    }
+
+    /// <summary>Moves to the next member's value, and returns its name; null at the end of the object.</summary>
+    private string? NextMember()
+    {
+        if (!_json.Read() || _json.TokenType == JsonTokenType.EndObject)
+        {
+            return null;
+        }
+
+        string name = Encoding.UTF8.GetString(_json.ValueIsEscaped ? ReadString().Span : _json.ValueSpan);
+        _json.Read();
+        return name;
+    }
+
+    private readonly string? ReadScalar(string name) => _json.TokenType switch
+    {
+        JsonTokenType.Null => null,
+        JsonTokenType.Number => Encoding.UTF8.GetString(_json.ValueSpan),
+        JsonTokenType.String => Encoding.UTF8.GetString(ReadString().Span),
+        _ => throw source.Error($"The member {name} must be a string or a number."),
+    };
+
+    /// <summary>A string is its bytes, an object with the only member base64 is the decoded bytes, and any other value is its text as written.</summary>
+    private ReadOnlyMemory<byte>? ReadBytes()
+    {
+        if (_json.TokenType is JsonTokenType.Null or JsonTokenType.String)
+        {
+            return _json.TokenType == JsonTokenType.Null ? ProducerRecord.BytesOf(null) : ReadString();
+        }
+
+        int start = (int)_json.TokenStartIndex;
+        JsonLineParser inside = this;
+        _json.Skip();
+        if (inside._json.TokenType == JsonTokenType.StartObject && inside.NextMember() == "base64" && inside._json.TokenType == JsonTokenType.String
+            && _text[(int)inside._json.BytesConsumed..(int)_json.TokenStartIndex].Trim(" \t\r\n"u8).IsEmpty)
+        {
+            return inside.ReadBase64();
+        }
+
+        return _text[start..(int)_json.BytesConsumed].ToArray();
+    }
+
+    private readonly ReadOnlyMemory<byte>? ReadBase64() => _json.TokenType switch
+    {
+        JsonTokenType.Null => ProducerRecord.BytesOf(null),
+        JsonTokenType.String => source.FromBase64(_json.ValueIsEscaped ? ReadString().Span : _json.ValueSpan),
+        _ => throw source.Error("Base 64 must be a string."),
+    };
+
+    private readonly ReadOnlyMemory<byte> ReadString()
+    {
+        try
+        {
+            byte[] bytes = new byte[_json.ValueSpan.Length];
+            return bytes.AsMemory(0, _json.CopyString(bytes));
+        }
+        catch (InvalidOperationException)
+        {
+            throw source.Error("A string has half of a surrogate pair, which UTF-8 cannot hold. Give such bytes as base 64.");
+        }
+    }
+}
