@@ -7,15 +7,20 @@ namespace Compat.Schemas.Remote;
 /// The requests that serializers send to a registry with Confluent's API. Calls block, and one thread at a time may make them.
 /// Each throws <see cref="RegistryClientException"/> if it fails.
 /// </summary>
-/// <param name="settings">The addresses and credentials.</param>
-/// <param name="time">The clock.</param>
-/// <param name="cancellation">Cancels all requests.</param>
-public sealed class RegistryClient(RegistrySettings settings, TimeProvider time, CancellationToken cancellation) : IDisposable
+/// <param name="connection">Carries the requests.</param>
+public sealed class RegistryClient(IRegistryConnection connection) : IDisposable
 {
     /// <summary>The version that stands for the latest one.</summary>
     public const int Latest = -1;
 
-    private readonly RegistryConnection _connection = new(settings, time, cancellation);
+    /// <summary>A client that uses HTTP.</summary>
+    /// <param name="settings">The addresses and credentials.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="cancellation">Cancels all requests.</param>
+    public RegistryClient(RegistrySettings settings, TimeProvider time, CancellationToken cancellation)
+        : this(new RegistryConnection(settings, time, cancellation))
+    {
+    }
 
     /// <summary>The schema with an id. The subject selects the context of a number.</summary>
     public RemoteSchema Get(SchemaId id, string? subject)
@@ -46,12 +51,12 @@ public sealed class RegistryClient(RegistrySettings settings, TimeProvider time,
     {
         try
         {
-            using JsonDocument json = _connection.Send($"/associations/resources/-/{Uri.EscapeDataString(topic)}?resourceType=topic&associationType={(isKey ? "key" : "value")}");
+            using JsonDocument json = connection.Send($"/associations/resources/-/{Uri.EscapeDataString(topic)}?resourceType=topic&associationType={(isKey ? "key" : "value")}");
             return (json.RootElement.ValueKind == JsonValueKind.Array ? json.RootElement.GetArrayLength() : 0) switch
             {
                 0 => null,
                 1 => RemoteSchema.TextOf(json.RootElement[0], "subject"),
-                _ => throw new RegistryClientException($"The schema registry at {_connection.Url} associates several subjects with the topic {topic}.", status: 200),
+                _ => throw new RegistryClientException($"The schema registry at {connection.Url} associates several subjects with the topic {topic}.", status: 200),
             };
         }
         catch (Exception e) when (e is JsonException or RegistryClientException { Status: 400 or 403 or 404 or 405 or 501 })
@@ -62,7 +67,7 @@ public sealed class RegistryClient(RegistrySettings settings, TimeProvider time,
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _connection.Dispose();
+    public void Dispose() => (connection as IDisposable)?.Dispose();
 
     private static string PathOf(string subject) => $"/subjects/{Uri.EscapeDataString(subject)}";
 
@@ -70,14 +75,14 @@ public sealed class RegistryClient(RegistrySettings settings, TimeProvider time,
 
     private RemoteSchema Send(string path, byte[]? body = null)
     {
-        using JsonDocument json = _connection.Send(path, body);
+        using JsonDocument json = connection.Send(path, body);
         try
         {
             return RemoteSchema.Read(json.RootElement);
         }
         catch (JsonException e)
         {
-            throw new RegistryClientException($"The response of {_connection.Url} is not a schema: {e.Message}.", status: 200);
+            throw new RegistryClientException($"The response of {connection.Url} is not a schema: {e.Message}.", status: 200);
         }
     }
 }

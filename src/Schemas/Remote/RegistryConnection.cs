@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace Compat.Schemas.Remote;
 
 /// <summary>Sends requests to the first address that answers, and retries. It follows no redirect and uses no proxy, so credentials reach only the named hosts.</summary>
-internal sealed class RegistryConnection : IDisposable
+internal sealed class RegistryConnection : IRegistryConnection, IDisposable
 {
     private const int MaxResponseBytes = 64 << 20;
     private const int MaxMessageLength = 8000;
