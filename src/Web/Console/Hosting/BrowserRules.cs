@@ -25,7 +25,7 @@ internal sealed class BrowserRules(CrossSiteGuard guard)
     /// <summary>Throws status 415 for a type that a form can send. For any other type, a browser first asks for a permission that it never gets.</summary>
     public static void DemandJson(HttpRequest request)
     {
-        if (request.ContentType?.Split(';')[0].Trim().ToLowerInvariant() is not ("application/json" or "application/x-ndjson"))
+        if (request.ContentType?.Split(';')[0].Trim().ToLowerInvariant() is not ("application/json" or "application/x-ndjson" or "text/csv"))
         {
             throw new ConsoleException(415, "UNSUPPORTED_MEDIA_TYPE", "Send the header Content-Type: application/json, also with a request that has no body.");
         }

@@ -1,0 +1,134 @@
+using Compat.Log;
+using Compat.Replication.Metadata;
+using Compat.Replication.Partitions;
+using Compat.Web.Console.Api;
+using Compat.Web.Console.Records.Scanning;
+using Compat.Wire;
+
+namespace Compat.Web.Console.Records;
+
+/// <summary>One broker's share in a round of reading: the request to it, its work, and its response. Only rows travel, so a search runs where the records are.</summary>
+internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
+{
+    public const string Route = "scan";
+
+    /// <summary>The time beyond the round's own, for a slow disk and the schema registry.</summary>
+    private const int GraceMs = 8000;
+
+    /// <summary>The latest values may need a whole partition's keys for their first row.</summary>
+    private const int LatestGraceMs = 120_000;
+
+    public List<ScanRange> Ranges { get; } = [];
+
+    /// <summary>The log of a partition that this broker leads; null otherwise.</summary>
+    public static PartitionLog? FindLog(ConsoleCall call, TopicImage topic, int partition) =>
+        call.Host.Partitions.TryGet(topic.Id, partition, out Partition? found) && found.IsLeader ? found.Log : null;
+
+    public static string NotLeading(ConsoleCall call) => $"Broker {call.Host.NodeId} does not lead the partition yet, or no longer.";
+
+    /// <summary>Answers <see cref="AskAsync"/>.</summary>
+    public static async Task AnswerAsync(ConsoleCall call)
+    {
+        TopicImage topic = call.Topic(AclOperation.Read);
+        var input = new BinaryReader(new MemoryStream(call.Body.ToArray()));
+        ScanQuery query = ScanQuery.Read(input);
+        var ranges = new ScanRange[input.ReadInt32()];
+        bool hasWork = false;
+        for (int index = 0; index < ranges.Length; index++)
+        {
+            ScanRange range = ranges[index] = new ScanRange(input.ReadInt32());
+            range.Read(input);
+            Try(call, topic, range, log => PartitionScan.Resolve(query, log, range));
+            hasWork |= range.Left > 0;
+        }
+
+        List<Row> rows = [];
+        long? frontier = null;
+        await (hasWork ? Worker.Run(() => frontier = Read(call, topic, query, ranges, rows)) : Task.CompletedTask);
+        var response = new MemoryStream(rows.Sum(row => row.Text.Length + 24) + (16 * ranges.Length) + 16);
+        var output = new BinaryWriter(response);
+        Array.ForEach(ranges, range => range.Write(output));
+        output.Write(frontier is not null);
+        output.Write(frontier ?? 0);
+        foreach (Row row in rows)
+        {
+            output.Write(row.Partition);
+            output.Write(row.Offset);
+            output.Write(row.Rank);
+            output.Write(row.Text.Length);
+            output.Write(row.Text.Span);
+        }
+
+        await call.Http.Response.Body.WriteAsync(response.GetBuffer().AsMemory(0, (int)response.Length), call.Aborted);
+    }
+
+    /// <summary>Has the broker read on, and takes its rows and positions. If it does not answer, its ranges get the problem.</summary>
+    public async Task AskAsync(ConsoleCall call, ScanQuery query)
+    {
+        var request = new MemoryStream();
+        var output = new BinaryWriter(request);
+        query.Write(output);
+        output.Write(Ranges.Count);
+        foreach (ScanRange range in Ranges)
+        {
+            output.Write(range.Partition);
+            range.Write(output);
+        }
+
+        BrokerReply reply = await call.AskAsync(Id, $"topics/{query.Topic}/{Route}", "GET", request.ToArray(), query.MaxMs + (query.IsLatest ? LatestGraceMs : GraceMs));
+        if (!reply.IsSuccess)
+        {
+            // A broker may not know a new topic yet.
+            string problem = reply.Status is 404 or >= 500 ? reply.ToException().Message : throw reply.ToException();
+            Ranges.ForEach(range => range.Problem = problem);
+            return;
+        }
+
+        byte[] bytes = reply.Body.ToArray();
+        var response = new MemoryStream(bytes);
+        var input = new BinaryReader(response);
+        Ranges.ForEach(range => range.Read(input));
+        bool hasMore = input.ReadBoolean();
+        long frontier = input.ReadInt64();
+        Frontier = hasMore ? frontier : null;
+        while (response.Position < response.Length)
+        {
+            (int partition, long offset, long rank, int length) = (input.ReadInt32(), input.ReadInt64(), input.ReadInt64(), input.ReadInt32());
+            Rows.Enqueue(new Row(partition, offset, rank, bytes.AsMemory((int)response.Position, length)));
+            response.Position += length;
+        }
+    }
+
+    private static long? Read(ConsoleCall call, TopicImage topic, ScanQuery query, ScanRange[] ranges, List<Row> rows)
+    {
+        ScanResources shared = call.State(static () => new ScanResources());
+        using var scan = new Scan(query, new CallSchemas(call), shared.Turns, call.Host.Time, call.Aborted);
+        LatestKeys? keys = query.IsLatest ? shared.KeysOf(topic.Id) : null;
+        ScanRange[] open = Array.FindAll(ranges, range => range.Left > 0);
+        List<PartitionScan> partitions = [];
+        foreach (ScanRange range in open)
+        {
+            Try(call, topic, range, log =>
+            {
+                partitions.Add(new PartitionScan(scan, log, range, keys, quota: Math.Min(query.MaxRows, 2 + (query.MaxRows / open.Length))));
+                partitions[^1].Peek();
+            });
+        }
+
+        long? frontier = Merge(partitions, query, rows);
+        partitions.ForEach(partition => partition.GiveBack(query, _ => partition.Range));
+        return frontier;
+    }
+
+    private static void Try(ConsoleCall call, TopicImage topic, ScanRange range, Action<PartitionLog> use)
+    {
+        try
+        {
+            use(FindLog(call, topic, range.Partition) ?? throw new IOException(NotLeading(call)));
+        }
+        catch (Exception e) when (e is IOException or ObjectDisposedException or WireFormatException)
+        {
+            range.Problem = e.Message;
+        }
+    }
+}

@@ -1,0 +1,196 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Unicode;
+using Compat.Client.Lines;
+using Compat.Log;
+using Compat.Schemas.Filtering;
+using Compat.Schemas.Formats;
+using Compat.Wire.Records;
+
+namespace Compat.Web.Console.Records.Scanning;
+
+/// <summary>Writes records as the page shows them. A payload is always a string, so no digit or repeated member is lost.</summary>
+/// <param name="text">Decodes the registry's formats.</param>
+/// <param name="fields">The query's paths, separated by commas.</param>
+/// <param name="isDetail">Whether it writes one record, which has higher limits than a list.</param>
+internal sealed class RowWriter(RecordText text, string fields, bool isDetail = false)
+{
+    public const int MaxFields = 20;
+
+    private const int ListBytes = 1024;
+    private const int DetailBytes = 256 << 10;
+    private const int SmallBytes = 256;
+
+    private readonly FieldPath[] _fields = Array.ConvertAll(fields.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries), path => new FieldPath(path));
+
+    public static Utf8JsonWriter CreateJson(IBufferWriter<byte> output) => new(output, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true });
+
+    public static void WriteState(Utf8JsonWriter json, RecordStates states, long dueMs)
+    {
+        if (LogVisibility.NameOf(states) is { } state)
+        {
+            json.WriteString("state"u8, state);
+        }
+
+        if ((states & RecordStates.NotDue) != 0)
+        {
+            json.WriteNumber("dueAt"u8, dueMs);
+        }
+    }
+
+    /// <summary>Writes the members of a row whose bytes cannot be read.</summary>
+    public static void WriteProblem(Utf8JsonWriter json, int partition, long offset, string problem)
+    {
+        WritePlace(json, partition, offset, RecordBatch.NoTimestamp);
+        WriteNothing(json);
+        json.WriteString("problem"u8, problem);
+    }
+
+    /// <summary>Writes the members of a row.</summary>
+    public void Write(Utf8JsonWriter json, in Record record, int partition, RecordStates states, long dueMs)
+    {
+        WritePlace(json, partition, record.Offset, record.Timestamp);
+        WriteState(json, states, dueMs);
+        if (states == RecordStates.Marker)
+        {
+            WriteNothing(json);
+            json.WriteString("marker"u8, record.Key switch { [_, _, 0, 0, ..] => "abort", [_, _, 0, 1, ..] => "commit", _ => "other" });
+            return;
+        }
+
+        text.Reset();
+        json.WritePropertyName("key"u8);
+        WritePayload(json, text.Key.Of(record), record.IsKeyNull ? -1 : record.Key.Length, isDetail ? DetailBytes : ListBytes, text.Key);
+        json.WritePropertyName("value"u8);
+        WritePayload(json, text.Value.Of(record), record.IsValueNull ? -1 : record.Value.Length, isDetail ? DetailBytes : ListBytes, text.Value);
+        WriteHeaders(json, record.Headers);
+        if (_fields.Length > 0)
+        {
+            json.WriteStartArray("fields"u8);
+            foreach (FieldPath field in _fields)
+            {
+                json.WriteStringValue(field.First(record, text, SmallBytes));
+            }
+
+            json.WriteEndArray();
+        }
+    }
+
+    private static void WritePlace(Utf8JsonWriter json, int partition, long offset, long timestamp)
+    {
+        json.WriteNumber("partition"u8, partition);
+        json.WriteNumber("offset"u8, offset);
+        json.WriteNumber("timestamp"u8, timestamp);
+    }
+
+    private static void WriteNothing(Utf8JsonWriter json)
+    {
+        json.WriteNull("key"u8);
+        json.WriteNull("value"u8);
+        json.WriteStartArray("headers"u8);
+        json.WriteEndArray();
+        json.WriteNumber("headerCount"u8, 0);
+    }
+
+    private static void WritePayload(Utf8JsonWriter json, ReadOnlySpan<byte> bytes, int size, int maxBytes, PayloadText? decoded = null)
+    {
+        if (size < 0)
+        {
+            json.WriteNullValue();
+            return;
+        }
+
+        // The same bytes decide the format in a list and for one record.
+        ReadOnlySpan<byte> start = Cut(bytes, DetailBytes);
+        string format = decoded?.Type switch
+        {
+            SchemaType.Avro => "avro",
+            SchemaType.Protobuf => "protobuf",
+            SchemaType.Json => "json-schema",
+            _ => bytes.IsEmpty ? "empty" : !RecordLineWriter.IsText(start) ? "hex" : IsJson(start, start.Length == bytes.Length) ? "json" : "text",
+        };
+        ReadOnlySpan<byte> shown = format == "hex" ? bytes[..Math.Min(bytes.Length, maxBytes / 2)] : Cut(bytes, maxBytes);
+        json.WriteStartObject();
+        json.WriteNumber("size"u8, size);
+        json.WriteString("format"u8, format);
+        json.WriteString("text"u8, format == "hex" ? Convert.ToHexStringLower(shown) : Encoding.UTF8.GetString(shown));
+        if (shown.Length < bytes.Length)
+        {
+            json.WriteBoolean("cut"u8, true);
+        }
+
+        if (decoded?.Id is { } id)
+        {
+            json.WriteString("schemaId"u8, id.ToString());
+        }
+
+        if ((decoded?.Problem ?? (format == "hex" ? WhyHex(start) : null)) is { } problem)
+        {
+            json.WriteString("problem"u8, SchemaJson.Printable(problem, ListBytes));
+        }
+
+        json.WriteEndObject();
+    }
+
+    /// <summary>Cuts between two characters.</summary>
+    private static ReadOnlySpan<byte> Cut(ReadOnlySpan<byte> text, int maxBytes)
+    {
+        int length = Math.Min(text.Length, maxBytes);
+        while (length < text.Length && length > maxBytes - 3 && (text[length] & 0xC0) == 0x80)
+        {
+            length--;
+        }
+
+        return text[..length];
+    }
+
+    /// <summary>Only objects and arrays count, because a number or <c>null</c> is as likely to be text.</summary>
+    private static bool IsJson(ReadOnlySpan<byte> text, bool isWhole)
+    {
+        try
+        {
+            var reader = new Utf8JsonReader(text, isWhole, new JsonReaderState(new JsonReaderOptions { MaxDepth = DetailBytes }));
+            bool isJson = text.TrimStart(" \t\r\n"u8) is [(byte)'{' or (byte)'[', ..];
+            while (isJson && reader.Read())
+            {
+            }
+
+            return isJson;
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
+
+    private static string WhyHex(ReadOnlySpan<byte> bytes) => bytes switch
+    {
+        [0x1F, 0x8B, 8, ..] => "It is not text. It begins like gzip data.",
+        [0x28, 0xB5, 0x2F, 0xFD, ..] => "It is not text. It begins like zstd data.",
+        [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] => "It is not UTF-8. It begins like UTF-16.",
+        _ => Utf8.IsValid(bytes) ? "It has control characters." : "It is not valid UTF-8.",
+    };
+
+    private void WriteHeaders(Utf8JsonWriter json, RecordHeaders headers)
+    {
+        int left = isDetail ? 1000 : 20, maxBytes = isDetail ? Math.Max(SmallBytes, DetailBytes / Math.Max(4, headers.Count)) : SmallBytes;
+        json.WriteStartArray("headers"u8);
+        foreach (RecordHeaderView header in headers)
+        {
+            if (left-- == 0)
+            {
+                break;
+            }
+
+            json.WriteStartArray();
+            json.WriteStringValue(Encoding.UTF8.GetString(Cut(header.Key, maxBytes)));
+            WritePayload(json, header.Value, header.IsValueNull ? -1 : header.Value.Length, maxBytes);
+            json.WriteEndArray();
+        }
+
+        json.WriteEndArray();
+        json.WriteNumber("headerCount"u8, headers.Count);
+    }
+}

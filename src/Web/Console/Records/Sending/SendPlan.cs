@@ -1,0 +1,146 @@
+using System.Numerics;
+using System.Text;
+using Compat.Client.Lines;
+using Compat.Log.Configuration;
+using Compat.Replication.Metadata;
+using Compat.Web.Console.Api;
+using Compat.Wire;
+using Compat.Wire.Records;
+
+namespace Compat.Web.Console.Records.Sending;
+
+/// <summary>Checks records against their topic before any is sent, and describes what sending them does.</summary>
+internal sealed class SendPlan
+{
+    /// <summary>A missing topic gets the partitions that the records name, up to this number.</summary>
+    private const int MaxCreatedPartitions = 1000;
+
+    private const int MaxCommandBytes = 4096;
+
+    private readonly LogConfig _config;
+    private readonly long _nowMs;
+    private RecordLine? _first;
+    private long _oldestMs = long.MaxValue;
+
+    public SendPlan(ConsoleCall call, string topic)
+    {
+        call.Caller.DemandTopic(AclOperation.Write, topic);
+        MetadataImage image = call.Image;
+        (Topic, CreatesTopic, _nowMs) = (topic, !image.Topics.TryGet(topic, out TopicImage? existing), call.Host.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        _config = call.Host.LogConfigOf(topic);
+        Partitions = existing?.Partitions.Length ?? call.Host.Config.Topics.DefaultPartitions;
+        if ((TopicName.IsInternal(topic) ? $"Only the broker writes to {topic}." : CreatesTopic ? TopicName.ReasonInvalid(topic) : null) is { } problem)
+        {
+            throw ConsoleException.Of(ErrorCode.InvalidTopicException, problem);
+        }
+
+        if (CreatesTopic && !call.Flag("create", call.Host.Config.Topics.AutoCreateEnable))
+        {
+            throw ConsoleException.Of(ErrorCode.UnknownTopicOrPartition, $"There is no topic {topic}. Create it first, or add create=true.", "auto.create.topics.enable");
+        }
+
+        if (CreatesTopic && !call.Caller.MayCluster(AclOperation.Create))
+        {
+            call.Caller.DemandTopic(AclOperation.Create, topic);
+        }
+    }
+
+    public string Topic { get; }
+
+    public bool CreatesTopic { get; }
+
+    public int Partitions { get; private set; }
+
+    public long Count { get; private set; }
+
+    public long Skipped { get; set; }
+
+    public long LargestBytes { get; private set; }
+
+    public string Sentence => (CreatesTopic ? $"Create the topic {Topic} with {Counted(Partitions, "partition")}, and send {Counted(Count, "record")} to it." : $"Send {Counted(Count, "record")} to {Topic}.")
+        + (Count == 1 && _first!.Value.Bytes is null && _config.CleanupCompact ? " It has no value, so it deletes its key." : "")
+        + (Skipped > 0 ? $" Leave out {Counted(Skipped, "aborted record")}." : "")
+        + (_config is { CleanupDelete: true, RetentionMs: >= 0, MessageTimestampType: MessageTimestampType.CreateTime } && _nowMs - _oldestMs > _config.RetentionMs
+            ? " Some timestamps are older than the topic's retention.ms, so these records may be deleted soon."
+            : "");
+
+    public static string Counted(long count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
+
+    /// <summary>Counts a record, or throws the error that the broker would return for it.</summary>
+    public void Add(RecordLine record)
+    {
+        if (record.Partition >= (CreatesTopic ? Math.Max(Partitions, MaxCreatedPartitions) : Partitions))
+        {
+            throw Refusal(record, ErrorCode.InvalidRecord, $"The topic {Topic} has no partition {record.Partition}. With keepPartitions=false, the keys choose the partitions.");
+        }
+
+        if (_config.CleanupCompact && record.Key.Bytes is null)
+        {
+            throw Refusal(record, ErrorCode.InvalidRecord, $"The topic {Topic} is compacted, so each record needs a key.", "cleanup.policy");
+        }
+
+        long size = SizeOf(record);
+        if (size > _config.MaxMessageBytes)
+        {
+            throw Refusal(record, ErrorCode.MessageTooLarge, $"The record needs {size} bytes, and the topic's max.message.bytes allows {_config.MaxMessageBytes}.", "max.message.bytes");
+        }
+
+        if (record.Timestamp is >= 0 and { } timestamp && _config.MessageTimestampType == MessageTimestampType.CreateTime)
+        {
+            string setting = timestamp > _nowMs ? "message.timestamp.after.max.ms" : "message.timestamp.before.max.ms";
+            if (Math.Abs(timestamp - _nowMs) > (timestamp > _nowMs ? _config.MessageTimestampAfterMaxMs : _config.MessageTimestampBeforeMaxMs))
+            {
+                throw Refusal(record, ErrorCode.InvalidTimestamp, $"The timestamp {timestamp} is further from now than the topic's {setting} allows. With keepTimestamps=false, records get the current time.", setting);
+            }
+
+            _oldestMs = Math.Min(_oldestMs, timestamp);
+        }
+
+        (Partitions, LargestBytes, Count) = (Math.Max(Partitions, (record.Partition ?? 0) + 1), Math.Max(LargestBytes, size), Count + 1);
+        _first ??= record;
+    }
+
+    /// <summary>The words of <c>compat send</c>; null if it cannot send the same.</summary>
+    public List<string>? Command(string bootstrap)
+    {
+        if (Count != 1 || LargestBytes > MaxCommandBytes || _first is not { Timestamp: null } record || (record.Key.Bytes ?? record.Value.Bytes) is null)
+        {
+            return null;
+        }
+
+        List<string?> words = ["compat", "send", Topic, "--bootstrap-server", bootstrap];
+        Add(record.Key.Bytes is not null, "--key", TextOf(record.Key.Bytes));
+        Add(record.Partition is not null, "--partition", $"{record.Partition}");
+        foreach (RecordHeader header in record.Headers ?? [])
+        {
+            Add(true, "--header", TextOf(header.Value) is { } value && !header.Key.Contains('=') ? $"{header.Key}={value}" : null);
+        }
+
+        words.AddRange(record.Value.Bytes is null ? ["--tombstone"] : ["--", TextOf(record.Value.Bytes)]);
+        return words.Contains(null) ? null : words.ConvertAll(word => word!);
+
+        // The equals sign keeps a value that begins with a dash from being an option.
+        void Add(bool isNeeded, string option, string? value) => words.AddRange(!isNeeded ? [] : value is ['-', ..] ? [$"{option}={value}"] : [option, value]);
+    }
+
+    private static string? TextOf(ReadOnlyMemory<byte>? bytes) => bytes is { } text && RecordLineWriter.IsText(text.Span) ? Encoding.UTF8.GetString(text.Span) : null;
+
+    private static ConsoleException Refusal(RecordLine record, ErrorCode error, string reason, string? setting = null) =>
+        ConsoleException.Of(error, $"Line {record.Line}: {reason} Nothing was sent.", setting);
+
+    /// <summary>The size of a batch with only this record.</summary>
+    private static long SizeOf(RecordLine record)
+    {
+        long size = 3 + Field(record.Key.Bytes?.Length) + Field(record.Value.Bytes?.Length) + Varint(record.Headers?.Length ?? 0);
+        foreach (RecordHeader header in record.Headers ?? [])
+        {
+            size += Field(Encoding.UTF8.GetByteCount(header.Key)) + Field(header.Value?.Length);
+        }
+
+        return RecordBatch.HeaderSize + Field(size);
+
+        static long Field(long? length) => Varint(length ?? 0) + (length ?? 0);
+
+        static int Varint(long number) => 1 + (BitOperations.Log2((ulong)number << 1) / 7);
+    }
+}
