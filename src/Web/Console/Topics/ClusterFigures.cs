@@ -5,16 +5,17 @@ using Compat.Web.Console.Api;
 namespace Compat.Web.Console.Topics;
 
 /// <summary>The figures of some topics, from all their leaders. They do not depend on the caller's rights.</summary>
-internal sealed class ClusterFigures(Dictionary<string, Figures> figures)
+internal sealed class ClusterFigures(Dictionary<string, Figures> figures, TopicsImage image)
 {
     private const string Route = "topic-figures";
 
-    /// <summary>For more topics, the other brokers are asked for all, and the result is kept for <see cref="KeptMsPerTopic"/>.</summary>
+    /// <summary>For more topics, the other brokers are asked for all, and the result is kept for <see cref="KeptMsPerTopic"/> or until the topics change.</summary>
     private const int MaxNamedTopics = 1000;
 
     private const double KeptMsPerTopic = 0.5;
 
     private readonly Figures _none = new();
+    private readonly TopicsImage _image = image;
 
     /// <summary>A sentence for each leader that did not answer.</summary>
     public List<string> Missing { get; } = [];
@@ -26,14 +27,17 @@ internal sealed class ClusterFigures(Dictionary<string, Figures> figures)
 
     public static async Task<ClusterFigures> ReadAsync(ConsoleCall call, IReadOnlyCollection<TopicImage> topics, FigureKind kind = FigureKind.Topics)
     {
+        TopicsImage image = call.Image.Topics;
         Kept? kept = null;
         if (topics.Count > MaxNamedTopics)
         {
-            (kept, topics) = (call.State(static () => new Kept()), [.. call.Image.Topics.ByName.Values]);
-            if (kept.Figures is { } recent && call.Host.Time.GetElapsedTime(kept.At).TotalMilliseconds < topics.Count * KeptMsPerTopic)
+            kept = call.State(static () => new Kept());
+            if (kept.Figures is { } recent && recent._image == image && call.Host.Time.GetElapsedTime(kept.At).TotalMilliseconds < image.Count * KeptMsPerTopic)
             {
                 return recent;
             }
+
+            topics = [.. image.ByName.Values];
         }
 
         List<Task<BrokerReply>> asked = [];
@@ -46,7 +50,7 @@ internal sealed class ClusterFigures(Dictionary<string, Figures> figures)
         }
 
         Dictionary<string, Figures> sums = Local(call).Measure(topics, kind);
-        ClusterFigures result = new(sums);
+        ClusterFigures result = new(sums, image);
         foreach (BrokerReply reply in await Task.WhenAll(asked))
         {
             if (!reply.IsSuccess)
