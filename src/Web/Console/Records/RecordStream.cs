@@ -83,9 +83,10 @@ internal sealed class RecordStream(ConsoleCall call, TopicImage topic, ListReque
         }
     }
 
-    public Span<byte> GetSpan(int sizeHint = 0) => _body.GetSpan(sizeHint);
+    public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
-    public Memory<byte> GetMemory(int sizeHint = 0) => _body.GetMemory(sizeHint);
+    /// <summary>Before the response has started, Kestrel returns no memory for a hint of 0.</summary>
+    public Memory<byte> GetMemory(int sizeHint = 0) => _body.GetMemory(Math.Max(sizeHint, 1));
 
     public void Advance(int count)
     {
