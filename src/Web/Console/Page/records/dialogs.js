@@ -1,0 +1,149 @@
+import {
+    ActionDialog, apiUrl, Button, Code, curlLine, Dialog, Field, formatDateTime, formatIso, formatOffset, go, html, Notice, parseTime, setQuery, setSetting, useMemo,
+    usePoll, useState, zone,
+} from '../ui/index.js';
+import { isJson, line } from './text.js';
+import { addressOf, MOST_COLUMNS, NOWHERE, recordsPath, splitColumns } from './view.js';
+
+/** @typedef {import('./view.js').View} View */
+/** @typedef {import('./api.js').Row} Row */
+
+const MOST_SUGGESTIONS = 60, DEEPEST_SUGGESTION = 3;
+
+/**
+ * A dialog that changes the view.
+ * @param {{title: string, verb: string, onSubmit: (() => void) | false, onClose: () => void, children: import('../ui/html.js').Children}} props
+ */
+const ViewDialog = ({ title, verb, onSubmit, onClose, children }) => html`
+    <${Dialog} title=${title} kind="small" onClose=${onClose}>
+        <form class="stack" onSubmit=${(/** @type {Event} */ event) => (event.preventDefault(), onSubmit && (onClose(), onSubmit()))}>
+            ${children}
+            <div class="dialog-buttons"><${Button} onClick=${onClose}>Cancel<//><${Button} type="submit" kind="primary" disabled=${!onSubmit}>${verb}<//></div>
+        </form>
+    <//>`;
+
+/** @param {{view: View, onClose: () => void}} props */
+export function GoToDialog({ view, onClose }) {
+    const [initial] = useState(view.time ?? Date.now());
+    const [text, setText] = useState(formatDateTime(initial).slice(0, view.time === undefined ? 19 : 23));
+    const [picked, setPicked] = useState(initial);
+    const [order, setOrder] = useState(view.order);
+    const times = parseTime(text), time = times.find(candidate => formatOffset(candidate) === formatOffset(picked)) ?? times[0];
+    const [, partition, offset] = /^(\d+)[@/](\d+)$/.exec(text.trim()) ?? (times.length === 0 && /^(\d+):(\d+)$/.exec(text.trim()) || []);
+    const isSkipped = times.length === 0 && parseTime(`${text}Z`).length > 0;
+    const submit = offset ? () => go(addressOf(view.topic, { partition, offset }, { ...NOWHERE, order, partition, from: offset }))
+        : time !== undefined && (() => go(addressOf(view.topic, null, { ...NOWHERE, order: order === 'oldest' && order, at: formatIso(time) })));
+    return html`
+        <${ViewDialog} title="Go to a time or an offset" verb="Go" onSubmit=${submit} onClose=${onClose}>
+            <${Field} mono label=${`Time in ${zone()}`} value=${text} onChange=${setText} onFocus=${(/** @type {{currentTarget: HTMLInputElement}} */ event) => event.currentTarget.select()}
+                hint="2026-10-25 14:30, or 14:30 for today. For an offset, write 0@16069." />
+            ${times.length > 1 ? html`
+                <div class="stack records-hours" role="radiogroup" aria-label="Hour">
+                    <p>The clocks go back in this night, so they show this time twice.</p>
+                    ${times.map((candidate, index) => html`
+                        <label>
+                            <input type="radio" name="hour" checked=${candidate === time} onChange=${() => setPicked(candidate)} />
+                            ${index === 0 ? ' First' : ' Second'}: ${formatDateTime(candidate).slice(11, 19)} ${formatOffset(candidate)}
+                        </label>`)}
+                </div>`
+            : html`
+                <${Notice} tone=${submit ? 'quiet' : 'wait'}>
+                    ${offset ? `Offset ${offset} of partition ${partition}` : submit ? formatIso(time).replace('T', ' ')
+                    : isSkipped ? `The clocks in ${zone()} skip this time. Choose an earlier or later one.` : 'This is not a time yet.'}
+                <//>`}
+            <${Field} label="Show" value=${order} onChange=${setOrder}
+                options=${[{ value: 'newest', label: 'Records up to there, newest first' }, { value: 'oldest', label: 'Records from there on, oldest first' }]} />
+        <//>`;
+}
+
+/**
+ * The paths of the headers and JSON fields in some rows. Only names are taken from the parsed values.
+ * @param {Row[]} rows
+ */
+function suggestColumns(rows) {
+    const names = /** @type {Set<string>} */ (new Set());
+    const add = (/** @type {string} */ name) => names.size < MOST_SUGGESTIONS && name.length <= 100 && !name.includes(',') && names.add(name);
+    /** @type {(value: unknown, path: string[]) => void} */
+    const walk = (value, path) => {
+        if (value === null || typeof value !== 'object' || Array.isArray(value) || path.length === DEEPEST_SUGGESTION) return void (path.length > 0 && add(path.join('.')));
+        for (const [name, child] of Object.entries(value)) if (/^[^.\s]+$/.test(name)) walk(child, [...path, name]);
+    };
+    for (const { value, headers } of rows) {
+        for (const [name] of headers) add(`header.${name}`);
+        if (!value || !isJson(value)) continue;
+        try {
+            walk(JSON.parse(value.text), []);
+        } catch {
+            // The value is cut. Its first field is still known.
+            add(/^\s*\{\s*"(\w+)"/.exec(value.text)?.[1] ?? '');
+        }
+    }
+    return [...names].filter(Boolean);
+}
+
+/** @param {{view: View, rows: Row[], onClose: () => void}} props */
+export function ColumnsDialog({ view, rows, onClose }) {
+    const [text, setText] = useState(view.columns.join(', '));
+    const suggestions = useMemo(() => suggestColumns(rows), []);
+    const columns = splitColumns(text);
+    const submit = () => {
+        setSetting(`columns.${view.topic}`, columns.join(','));
+        setQuery({ columns: columns.join(',') });
+    };
+    const toggle = (/** @type {string} */ name) => setText((columns.includes(name) ? columns.filter(other => other !== name) : [...columns, name]).join(', '));
+    return html`
+        <${ViewDialog} title="Columns" verb="Show" onSubmit=${submit} onClose=${onClose}>
+            <${Field} mono label="Fields and headers" value=${text} onChange=${setText} hint=${`Up to ${MOST_COLUMNS}, such as status, customer.id, items.0.sku, key.id, header.trace`} />
+            ${suggestions.length > 0 && html`
+                <div class="toolbar records-small" role="group" aria-label="Found in the list">
+                    ${suggestions.map(name => html`<${Button} pressed=${columns.includes(name)} onClick=${() => toggle(name)}>${line(name, 40)}<//>`)}
+                </div>`}
+        <//>`;
+}
+
+/** @param {{view: View, onClose: () => void}} props */
+export function ExportDialog({ view: { topic, scope, begin, isPast, isOldest, since, time }, onClose }) {
+    const [format, setFormat] = useState('ndjson');
+    const start = isPast ? begin : scope.latest ? { until: since } : { after: since };
+    // A broker without the zone database knows only offsets.
+    const trial = usePoll(recordsPath(topic), { limit: 1, maxMs: 1, zone: zone() }, { every: 0, quiet: true });
+    const exportZone = trial.error?.code === 'UNKNOWN_TIME_ZONE' ? formatOffset(time ?? Date.now()) : zone();
+    const query = { ...scope, fields: format === 'csv' && scope.fields, ...start, format, zone: exportZone };
+    const which = [
+        scope.latest ? 'the latest value of each key' : scope.committed ? 'all committed records' : 'all records',
+        scope.partition && `of partition ${scope.partition}`,
+        scope.q && 'that match the filter',
+        since && 'since “From now on”',
+        isPast && `${isOldest ? 'from' : 'up to'} ${time === undefined ? 'the start of the list' : formatIso(time).replace('T', ' ')}`,
+    ];
+    return html`
+        <${Dialog} title="Export records" onClose=${onClose}>
+            <div class="stack">
+                <${Field} label="Format" value=${format} onChange=${setFormat}
+                    options=${[{ value: 'ndjson', label: 'JSON lines, with exact bytes' }, { value: 'csv', label: 'CSV, for spreadsheets' }]} />
+                <${Notice}>The file has ${which.filter(Boolean).join(' ')}, ${(isPast || scope.latest) && !isOldest ? 'newest' : 'oldest'} first. Times are in ${exportZone}.<//>
+                <div class="commands"><small>The same from a shell</small><${Code} label="curl" text=${curlLine({ path: recordsPath(topic), query })} /></div>
+                <div class="dialog-buttons">
+                    <${Button} onClick=${onClose}>Close<//>
+                    <a class="button records-primary" href=${apiUrl(recordsPath(topic), query)} download>Download</a>
+                </div>
+            </div>
+        <//>`;
+}
+
+/** @param {{topic: string, onClose: () => void, onDone: (sent: import('./api.js').Sent) => void}} props */
+export function ImportDialog({ topic, onClose, onDone }) {
+    const [file, setFile] = useState(/** @type {File | undefined} */ (undefined));
+    const [keepsPartitions, setKeepsPartitions] = useState(true);
+    const [keepsTimes, setKeepsTimes] = useState(true);
+    const query = { format: /\.csv$/i.test(file?.name ?? '') && 'csv', keepPartitions: !keepsPartitions && 'false', keepTimestamps: !keepsTimes && 'false' };
+    return html`
+        <${ActionDialog} title="Import records" verb="Import" request=${file ? { method: 'POST', path: recordsPath(topic), query, body: file } : null} onClose=${onClose} onDone=${onDone}>
+            <label class="field">
+                <small>File: an export, or lines such as <code>{"key":"42","value":"hello"}</code></small>
+                <input type="file" onChange=${(/** @type {{currentTarget: HTMLInputElement}} */ event) => setFile(event.currentTarget.files?.[0])} />
+            </label>
+            <${Field} label="Keep the partitions" value=${keepsPartitions} onChange=${setKeepsPartitions} />
+            <${Field} label="Keep the times" hint="Retention counts from a record's time." value=${keepsTimes} onChange=${setKeepsTimes} />
+        <//>`;
+}

@@ -1,0 +1,131 @@
+import {
+    Button, focusContent, formatCount, formatIso, go, html, InlineError, mayWrite, Notice, plural, route, setQuery, Status, Table, useCommands, useKept,
+    useLayoutEffect, useRef, useState,
+} from '../ui/index.js';
+import { Bar, useLog } from './bar.js';
+import { ColumnsDialog, ExportDialog, GoToDialog, ImportDialog } from './dialogs.js';
+import { isGap, keyOf, mayChange } from './feed.js';
+import { useFeed } from './follow.js';
+import { Pane, useRecord } from './pane.js';
+import { copyPart } from './payload.js';
+import { NoRows, Progress } from './progress.js';
+import { columnsOf } from './rows.js';
+import { ResendDialog, SendDialog } from './send.js';
+import { Toolbar } from './toolbar.js';
+import { addressOf, placeOf, recordsPath } from './view.js';
+
+/** @typedef {import('./feed.js').Item} Item */
+/** @typedef {import('./feed.js').Entry} Entry */
+/** @typedef {import('./api.js').Sent} Sent */
+
+const ROWS_AHEAD = 60;
+
+/** @param {Item[]} items */
+const recordsIn = items => /** @type {Entry[]} */ (items.filter(item => item && !isGap(item)));
+
+/**
+ * The records of a topic, and the one that the address names.
+ * @param {{view: import('./view.js').View, place: {partition: string, offset: string} | null}} props
+ */
+export function Records({ view, place }) {
+    const { topic } = view;
+    const [cursor, setCursor] = useKept('records cursor', /** @type {string | null} */ (null));
+    const [range, setRange] = useKept('records range', [0, 0]);
+    const [returns, setReturns] = useState(0);
+    const [dialog, setDialog] = useState(/** @type {{name?: string, place?: Entry | typeof place}} */ ({}));
+    const [outcome, setOutcome] = useState(/** @type {{sent?: Sent, error?: Error}} */ ({}));
+    const selected = place && !cursor?.startsWith('gap') ? placeOf(place) : cursor;
+    const isHeld = selected !== null || range[0] > 0;
+    const { feed, identity } = useFeed(view, isHeld);
+    const { items, waiting } = feed;
+    const inView = recordsIn(items.slice(range[0], range[1]));
+    const { bounds, readers } = useLog(topic, () => inView.filter(mayChange), bounds => feed.update(bounds));
+    const record = useRecord(topic, place);
+    const row = /** @type {Entry | undefined} */ (items.find(item => !isGap(item) && keyOf(item) === selected));
+
+    const shown = useRef({ identity, place }).current;
+    useLayoutEffect(() => {
+        if (shown.identity !== identity) setCursor(null);
+        if (place && (!shown.place || placeOf(shown.place) !== placeOf(place) || cursor === null)) setCursor(placeOf(place));
+        if (shown.place && !place && document.activeElement?.matches('body, main')) focusContent();
+        Object.assign(shown, { identity, place });
+        // The address has the zone of the table and the picker.
+        if (view.time !== undefined && route.query.get('at') !== formatIso(view.time)) setQuery({ at: formatIso(view.time) });
+        if (route.query.has('new')) {
+            setQuery({ new: null });
+            if (mayWrite()) setDialog({ name: 'new' });
+        }
+    });
+
+    const select = (/** @type {Item} */ item) => {
+        setCursor(keyOf(item));
+        if (place && !isGap(item)) go(addressOf(topic, item), { replace: true });
+    };
+    const open = (/** @type {Item} */ item) => isGap(item) ? feed.fill(item) : go(addressOf(topic, item), { replace: !!place });
+    const closeRecord = () => history.state?.previous === addressOf(topic) ? history.back() : go(addressOf(topic), { replace: true });
+    const toTop = () => {
+        if (place) go(addressOf(topic), { replace: true });
+        setCursor(null);
+        setReturns(returns + 1);
+        setOutcome({});
+        focusContent();
+    };
+    const target = place ?? row, full = place ? record.data ?? row : row;
+    const fail = (/** @type {Error} */ error) => setOutcome({ error });
+    const copy = (/** @type {'key' | 'value'} */ part) => full && copyPart({ payload: full[part], path: `${recordsPath(topic, full)}/${part}` }, `the ${part}`).then(() => setOutcome({}), fail);
+    const resend = () => setDialog({ name: 'resend', place: target });
+    useCommands([
+        { key: 'c', label: 'Copy the record\'s value', run: () => copy('value') },
+        { key: 'C', label: 'Copy the record\'s key', run: () => copy('key') },
+        { key: 'r', label: 'Send the record again', write: true, run: () => target && resend() },
+        { key: 't', label: 'Go to the top, and show new records', run: toTop },
+    ]);
+
+    const shared = { topic, view, onClose: () => setDialog({}), onDone: (/** @type {Sent} */ sent) => setOutcome({ sent }) };
+    const openDialog = (/** @type {string} */ name) => setDialog({ name });
+    const mayReadBack = view.isPast && !view.scope.latest && feed.bottom && !feed.isAtStart && !feed.isFull && range[0] === 0;
+    return html`
+        <${Toolbar} view=${view} partitionCount=${(bounds?.partitions.length ?? 0) + (bounds?.missing.flatMap(({ partitions }) => partitions).length ?? 0)} onDialog=${openDialog} onError=${fail} />
+        <${Bar} view=${view} bounds=${bounds} readers=${readers} />
+        <div class="fill records-body">
+            <div class="fill records-list" aria-busy=${!feed.bottom && !feed.error}>
+                <${InlineError} error=${feed.error} />
+                ${feed.missing.map(({ message }) => html`<${Notice} tone="wait">${message}<//>`)}
+                <div class="fill records-rows">
+                    <div class="records-above records-small">
+                        ${isHeld && view.isLive && waiting.count > 0 && html`
+                            <${Button} kind="primary" title="Key: t" onClick=${toTop}>${formatCount(waiting.count)}${waiting.isMore && '+'} new<//>`}
+                        ${mayReadBack && html`<${Button} shortcut="u" onClick=${() => feed.readBack()}>Show ${view.isOldest ? 'older' : 'newer'}<//>`}
+                    </div>
+                    <${Table} main anchor label="Records" rows=${items} rowKey=${keyOf} selected=${selected} onSelect=${select} onOpen=${open} reset=${`${identity} ${returns}`}
+                        columns=${columnsOf(view, [...inView, ...recordsIn([items[0], items[items.length - 1]])])} rowClass=${(/** @type {Item} */ item) => isGap(item) && 'records-gap'}
+                        onRange=${(/** @type {number} */ first, /** @type {number} */ end) => (feed.want(end + ROWS_AHEAD), setRange([first, end]))}
+                        empty=${html`<${NoRows} feed=${feed} view=${view} onNew=${() => openDialog('new')} />`} />
+                </div>
+                <div class="toolbar records-small">
+                    <${Progress} feed=${feed} view=${view} />
+                    <span class="grow" role="status">${outcome.sent && html`<${SentLine} topic=${topic} sent=${outcome.sent} />`}${outcome.error && html`<${Status} tone="bad">${outcome.error.message}<//>`}</span>
+                    <${Button} kind="plain" shortcut="o" onClick=${() => openDialog('columns')}>Columns…<//>
+                    <${Button} kind="plain" shortcut="e" onClick=${() => openDialog('export')}>Export…<//>
+                    <${Button} kind="plain" shortcut="i" write onClick=${() => openDialog('import')}>Import…<//>
+                </div>
+            </div>
+            ${place && html`<${Pane} topic=${topic} place=${place} record=${record} isListed=${!!row} onResend=${resend} onClose=${closeRecord} />`}
+        </div>
+        ${dialog.name === 'new' && html`<${SendDialog} like=${recordsIn(items).find(({ value }) => value)} ...${shared} />`}
+        ${dialog.name === 'resend' && html`<${ResendDialog} place=${dialog.place} ...${shared} />`}
+        ${dialog.name === 'go' && html`<${GoToDialog} ...${shared} />`}
+        ${dialog.name === 'columns' && html`<${ColumnsDialog} rows=${recordsIn(items.slice(range[0], range[0] + 100))} ...${shared} />`}
+        ${dialog.name === 'export' && html`<${ExportDialog} ...${shared} />`}
+        ${dialog.name === 'import' && html`<${ImportDialog} ...${shared} />`}`;
+}
+
+/** @param {{topic: string, sent: Sent}} props */
+function SentLine({ topic, sent }) {
+    const only = sent.count === 1 ? sent.records?.[0] : undefined;
+    return html`
+        <${Status} tone="good">
+            ${only ? html`Sent as <a href=${addressOf(sent.topic, only)}>${placeOf(only)}</a>` : `Sent ${plural(sent.count, 'record')}`}${sent.topic !== topic && ` to ${sent.topic}`}
+            ${sent.skipped > 0 && `; skipped ${plural(sent.skipped, 'line')}`}
+        <//>`;
+}

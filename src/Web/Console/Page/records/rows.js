@@ -1,0 +1,53 @@
+import { formatBytes, formatCount, formatDate, formatOffset, formatTime, formatWhen, html, plural, Status } from '../ui/index.js';
+import { STATES } from './bar.js';
+import { isGap } from './feed.js';
+import { line, note, preview } from './text.js';
+import { isTime, placeOf } from './view.js';
+
+/** @typedef {import('./feed.js').Item} Item */
+/** @typedef {import('./feed.js').Entry} Entry */
+/** @typedef {import('../ui/html.js').Children} Children */
+
+/**
+ * The columns of the list. Dates and offsets from UTC appear in the rows once they differ from today's.
+ * @param {import('./view.js').View} view
+ * @param {Entry[]} sample The first and last rows, and those in view.
+ * @returns {import('../ui/table.js').Column<Item>[]}
+ */
+export function columnsOf(view, sample) {
+    const now = Date.now(), today = formatDate(now), offsetNow = formatOffset(now);
+    const times = sample.map(row => row.timestamp).filter(isTime);
+    const hasDate = times.some(time => formatDate(time) !== today), hasOffset = times.some(time => formatOffset(time) !== offsetNow);
+    const longest = sample.reduce((length, row) => Math.max(length, placeOf(row).length), 6);
+    const longestKey = sample.reduce((length, row) => Math.max(length, Math.min(24, row.key?.format === 'hex' ? 24 : row.key?.text.length ?? 0)), 8);
+    /** @type {(cell: (row: Entry) => Children) => (item: Item) => Children} */
+    const ofRecord = cell => item => isGap(item) ? null : cell(item);
+    /** The width of so many characters. @param {number} count */
+    const characters = count => `${Math.ceil(count * 7.3) + 16}px`;
+    return [
+        {
+            title: hasOffset ? 'Time' : `Time ${offsetNow}`, mono: true,
+            width: `calc(${characters(12 + (hasOffset ? 6 : 0))} + ${hasDate ? 'var(--records-date)' : '0px'})`,
+            cell: item => isGap(item) ? `${plural(item.left, 'record')} ${view.isSearch ? 'not searched' : 'left out'}. Open this row to read them.`
+                : !isTime(item.timestamp) ? note(item.timestamp === -1 ? 'no time' : String(item.timestamp))
+                : [hasDate && html`<span class="records-date">${formatDate(item.timestamp)} </span>`, formatTime(item.timestamp), hasOffset && html`<span class="quiet">${formatOffset(item.timestamp)}</span>`],
+        },
+        { title: 'Offset', width: characters(longest), mono: true, number: true, optional: true, cell: ofRecord(row => html`<span class="quiet">${row.partition}:</span>${row.offset}`) },
+        { title: 'Key', width: `min(${characters(longestKey)}, 24%)`, mono: true, cell: ofRecord(row => row.marker || row.problem ? null : preview(row.key, 'no key', 80)) },
+        ...view.columns.map((title, index) => ({ title, mono: true, cell: ofRecord(row => fieldOf(row.fields?.[index])) })),
+        { title: 'Value', width: view.columns.length > 0 ? '2fr' : '1fr', mono: true, cell: ofRecord(valueOf) },
+        { title: 'Headers', width: '66px', number: true, optional: true, cell: ofRecord(row => row.headerCount > 0 && html`<span class="quiet">${formatCount(row.headerCount)}</span>`) },
+        { title: 'Size', width: '64px', number: true, optional: true, cell: ofRecord(row => row.value && html`<span class="quiet">${formatBytes(row.value.size)}</span>`) },
+    ];
+}
+
+/** @param {string | null | undefined} text */
+const fieldOf = text => text === '' ? note('empty') : text && line(text, 120);
+
+/** @param {Entry} row */
+function valueOf(row) {
+    if (row.problem) return html`<${Status} tone="bad">unreadable: ${row.problem}<//>`;
+    if (row.marker) return html`<${Status} tone="quiet">${row.marker === 'other' ? 'control record' : `${row.marker} marker`}<//>`;
+    const words = row.state && (row.dueAt ? `due at ${formatWhen(row.dueAt)}` : STATES[row.state]);
+    return [words && html`<${Status} tone=${row.state === 'aborted' ? 'bad' : 'wait'}>${words}<//>`, preview(row.value, 'no value (tombstone)')];
+}

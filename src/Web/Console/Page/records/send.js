@@ -1,0 +1,136 @@
+import { ActionDialog, Button, Dialog, Field, formatBytes, html, InlineError, parseTime, Pending, useState } from '../ui/index.js';
+import { useRecord } from './pane.js';
+import { isDecoded, spaced } from './text.js';
+import { placeOf, recordsPath } from './view.js';
+
+/** @typedef {import('./api.js').Payload} Payload */
+/** @typedef {import('./api.js').RecordDetail} RecordDetail */
+/** @typedef {import('./api.js').Sent} Sent */
+/** @typedef {{form: string, text: string, subject?: string, schemaId?: string, isChanged?: boolean, size?: number}} Draft `size` is that of an original that is too long to edit. */
+
+const MOST_EDITED_HEADERS = 50;
+const FORMS = [{ value: 'text', label: 'Text' }, { value: 'hex', label: 'Hex' }, { value: 'null', label: 'Null' }];
+
+/**
+ * @param {Payload | null} payload
+ * @returns {Draft}
+ */
+function draftOf(payload) {
+    if (!payload) return { form: 'null', text: '' };
+    const form = payload.format === 'hex' ? 'hex' : isDecoded(payload) ? 'schema' : 'text';
+    const schemaId = form === 'schema' ? payload.schemaId : undefined;
+    return payload.cut ? { form, text: '', schemaId, size: payload.size } : { form, text: form === 'hex' ? spaced(payload.text) : payload.text, schemaId };
+}
+
+/**
+ * @param {Draft} draft
+ * @param {string} what
+ * @returns {import('./api.js').Bytes}
+ */
+function bytesOf({ form, text }, what) {
+    if (form !== 'hex') return form === 'null' ? null : text;
+    const digits = text.replace(/\s/g, '');
+    if (digits.length % 2 !== 0 || /[^\da-f]/i.test(digits)) throw new Error(`The ${what} needs two hex digits for each byte, such as 00 ff.`);
+    return { base64: btoa(digits.replace(/../g, pair => String.fromCharCode(parseInt(pair, 16)))) };
+}
+
+/**
+ * @param {'key' | 'value'} name
+ * @param {Draft} draft
+ */
+const membersOf = (name, draft) => ({
+    [name]: bytesOf(draft, name),
+    ...draft.form === 'schema' && (draft.subject ? { [`${name}Subject`]: draft.subject } : { [`${name}SchemaId`]: draft.schemaId }),
+});
+
+/** A time in the page's zone. The broker reads the other forms, such as `-2h`. @param {string} text */
+function timestampOf(text) {
+    const times = parseTime(text);
+    if (times.length > 1) throw new Error('The clocks show this time twice. Add the offset, as in 02:30+02:00.');
+    return times[0] ?? (/^\d{1,15}$/.test(text) ? Number(text) : text || undefined);
+}
+
+/**
+ * Reads a record, and then offers to send it again.
+ * @param {{topic: string, place: {partition: number | string, offset: number | string}, onClose: () => void, onDone: (sent: Sent) => void}} props
+ */
+export function ResendDialog({ place, ...rest }) {
+    const poll = useRecord(rest.topic, place);
+    return poll.data ? html`<${SendDialog} original=${poll.data} ...${rest} />`
+        : html`<${Dialog} title=${`Send ${placeOf(place)} again`} onClose=${rest.onClose}><${Pending} poll=${poll} what="the record" /><//>`;
+}
+
+/**
+ * The form for a record. With an original, the request names only what was changed, and the broker copies the rest exactly.
+ * @param {{topic: string, original?: RecordDetail, like?: import('./api.js').Row, onClose: () => void, onDone: (sent: Sent) => void}} props `like` suggests the formats.
+ */
+export function SendDialog({ topic, original, like, onClose, onDone }) {
+    /** @type {(name: 'key' | 'value', form: string) => Draft} */
+    const initial = (name, form) => original ? draftOf(original[name])
+        : like?.[name] && isDecoded(like[name]) ? { form: 'schema', text: '', schemaId: like[name].schemaId } : { form, text: '' };
+    const [key, setKey] = useState(() => initial('key', 'null'));
+    const [value, setValue] = useState(() => initial('value', 'text'));
+    const [firstHeaders] = useState(() => (original?.headers ?? []).map(([name, payload]) => ({ name, value: draftOf(payload) })));
+    const [headers, setHeaders] = useState(firstHeaders);
+    const [target, setTarget] = useState(topic);
+    const [partition, setPartition] = useState('');
+    const [time, setTime] = useState('');
+    const areHeadersFixed = !!original && (original.headerCount > Math.min(firstHeaders.length, MOST_EDITED_HEADERS) || firstHeaders.some(header => header.value.size));
+
+    let body, error;
+    try {
+        if (!/^\d{0,9}$/.test(partition.trim())) throw new Error('The partition is a number. Leave it empty for the default.');
+        body = {
+            ...(original ? key.isChanged : key.form !== 'null') && membersOf('key', key),
+            ...(!original || value.isChanged) && membersOf('value', value),
+            ...headers !== firstHeaders && { headers: headers.map(header => [header.name, bytesOf(header.value, 'header')]) },
+            partition: partition.trim() ? Number(partition) : undefined,
+            timestamp: timestampOf(time.trim()),
+            topic: target === topic ? undefined : target.trim(),
+        };
+    } catch (cause) {
+        error = cause;
+    }
+    const request = body ? { method: 'POST', path: original ? `${recordsPath(topic, original)}/resend` : recordsPath(topic), body } : null;
+    const setHeader = (/** @type {number} */ index, /** @type {object} */ change) => setHeaders(headers.with(index, { ...headers[index], ...change }));
+    return html`
+        <${ActionDialog} title=${original ? `Send ${placeOf(original)} again` : 'New record'} verb="Send" request=${request} onClose=${onClose} onDone=${onDone}>
+            <${DraftField} label="Key" absent="no key" subject=${`${target}-key`} draft=${key}
+                onChange=${(/** @type {Draft} */ draft) => setKey(key.text && !draft.text && draft.form === 'text' ? { ...draft, form: 'null' } : draft)} />
+            <${DraftField} label="Value" absent="no value (tombstone)" subject=${`${target}-value`} draft=${value} onChange=${setValue} rows="6" hint="Ctrl Enter sends." />
+            ${areHeadersFixed ? html`<small>The headers are too many or too long to edit. They are sent unchanged.</small>` : html`
+                ${headers.map((header, index) => html`
+                    <div class="records-draft">
+                        <${Field} mono label=${`Header ${index + 1} name`} value=${header.name} onChange=${(/** @type {string} */ name) => setHeader(index, { name })} />
+                        <${DraftField} label=${`Header ${index + 1} value`} absent="null" draft=${header.value} onChange=${(/** @type {Draft} */ value) => setHeader(index, { value })} />
+                        <${Button} kind="plain" aria-label=${`Remove header ${index + 1}`} onClick=${() => setHeaders(headers.toSpliced(index, 1))}>✕<//>
+                    </div>`)}
+                <div class="records-small"><${Button} onClick=${() => setHeaders([...headers, { name: '', value: { form: 'text', text: '' } }])}>Add header<//></div>`}
+            <div class="records-draft">
+                ${original && html`<${Field} label="Topic" value=${target} onChange=${setTarget} />`}
+                <${Field} label="Partition" placeholder=${original && !key.isChanged && target === topic ? original.partition : 'by key'} inputmode="numeric" value=${partition} onChange=${setPartition} />
+                <${Field} label="Time" placeholder="now" value=${time} onChange=${setTime} />
+            </div>
+            <${InlineError} error=${error} />
+        <//>`;
+}
+
+/** @param {{label: string, absent: string, subject?: string, draft: Draft, onChange: (draft: Draft) => void}} props */
+function DraftField({ label, absent, subject, draft, onChange, ...rest }) {
+    const change = (/** @type {Partial<Draft>} */ values) => onChange({ ...draft, ...values, isChanged: true, size: undefined });
+    const placeholder = draft.size ? `the original ${formatBytes(draft.size)}; type to replace it` : draft.form === 'null' ? absent : '';
+    return html`
+        <div class="records-draft">
+            <${Field} mono label=${label} placeholder=${placeholder} value=${draft.form === 'null' ? '' : draft.text} ...${rest}
+                onChange=${(/** @type {string} */ text) => change({ text, form: draft.form === 'null' ? 'text' : draft.form })} />
+            <div class="records-form">
+                <select aria-label=${`Format of the ${label.toLowerCase()}`} value=${draft.form}
+                    onInput=${(/** @type {{currentTarget: HTMLSelectElement}} */ event) => change({ form: event.currentTarget.value, subject: draft.subject ?? (draft.schemaId ? undefined : subject) })}>
+                    ${[...FORMS, ...subject ? [{ value: 'schema', label: 'Schema' }] : []].map(form => html`<option value=${form.value}>${form.label}</option>`)}
+                </select>
+            </div>
+        </div>
+        ${draft.form === 'schema' && !draft.size && html`
+            <${Field} inline label=${`Subject for the ${label.toLowerCase()}'s JSON`} placeholder=${draft.schemaId && `schema ${draft.schemaId}`} value=${draft.subject ?? ''}
+                onChange=${(/** @type {string} */ subject) => change({ subject })} />`}`;
+}

@@ -1,0 +1,84 @@
+import { html } from '../ui/index.js';
+
+/** @typedef {import('./api.js').Payload} Payload */
+
+const MOST_INDENT = 20;
+
+// Characters that show as nothing, look like a space, or reorder their neighbours. The joiners within an emoji are left alone.
+const UNSEEN = String.raw`(?:(?! |(?<=\p{Extended_Pictographic}|\p{Emoji_Modifier})[\u200d\ufe0f])[\p{Cc}\p{Cf}\p{Cs}\p{Z}\p{Default_Ignorable_Code_Point}])`;
+const IN_LINE = new RegExp(`(^ +|(?<! ) +$|${UNSEEN}+)`, 'u');
+const IN_BLOCK = new RegExp(`(^[ \\t\\n]+$|(?<! ) +$|\\n$|(?:(?![\\t\\n])${UNSEEN})+)`, 'u');
+
+/** @type {Record<string, string>} */
+const NAMES = { ' ': '␣', '\n': '\\n', '\r': '\\r', '\t': '\\t' };
+
+/** @param {string} character */
+function escape(character) {
+    const digits = character.codePointAt(0)?.toString(16) ?? '';
+    return NAMES[character] ?? (digits.length > 4 ? `\\u{${digits}}` : `\\u${digits.padStart(4, '0')}`);
+}
+
+/**
+ * Text in which every character can be seen. A block keeps its line breaks and tabs.
+ * @param {string} text
+ */
+export const visible = (text, isBlock = false) => text.split(isBlock ? IN_BLOCK : IN_LINE)
+    .map((part, index) => index % 2 === 0 ? part : html`<span class="records-escape">${[...part].map(escape).join('')}</span>`);
+
+/**
+ * The start of a text, without half a character.
+ * @param {string} text
+ * @param {number} length
+ */
+export const startOf = (text, length) => text.slice(0, (text.codePointAt(length - 1) ?? 0) > 0xffff ? length + 1 : length);
+
+/**
+ * A text on one line.
+ * @param {string} text
+ */
+export const line = (text, length = 240) => [visible(startOf(text, length)), text.length > length && '…'];
+
+/** What is said about a payload, as opposed to its content. @param {string} words */
+export const note = words => html`<i class="records-note">${words}</i>`;
+
+/** @param {Payload} payload */
+export const isJson = payload => !['empty', 'text', 'hex'].includes(payload.format);
+
+/** @param {Payload} payload */
+export const isDecoded = payload => isJson(payload) && payload.format !== 'json';
+
+/** @param {string} digits */
+export const spaced = digits => digits.replace(/..(?!$)/g, '$& ');
+
+/** @param {Uint8Array} bytes */
+export const hexOf = bytes => Array.from(bytes, byte => byte.toString(16).padStart(2, '0')).join('');
+
+/**
+ * A payload on one line.
+ * @param {Payload | null} payload
+ * @param {string} absent The words for null.
+ * @param {number} [length]
+ */
+export function preview(payload, absent, length) {
+    if (!payload || payload.format === 'empty') return note(payload ? 'empty' : absent);
+    const text = payload.format === 'hex' ? spaced(payload.text.slice(0, length ?? 240)) : isJson(payload) ? payload.text.replace(/\r?\n[ \t]*/g, ' ') : payload.text;
+    return [(payload.format === 'hex' || isDecoded(payload)) && html`<span class="tag" title=${payload.problem}>${payload.format}</span> `, line(text, length)];
+}
+
+/**
+ * Indents JSON, or the start of it. Only the white space between tokens changes, so digits, escapes and repeated names stay.
+ * @param {string} text
+ */
+export function indent(text) {
+    let depth = 0;
+    const newLine = () => `\n${'  '.repeat(Math.max(0, Math.min(depth, MOST_INDENT)))}`;
+    return text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"?|\{[ \t\r\n]*\}|\[[ \t\r\n]*\]|[{}[\],:]|[ \t\r\n]+/gs, token => {
+        switch (token) {
+            case '{': case '[': depth++; return token + newLine();
+            case '}': case ']': depth--; return newLine() + token;
+            case ',': return token + newLine();
+            case ':': return ': ';
+            default: return token[0] === '"' ? token : token.replace(/\s/g, '');
+        }
+    });
+}
