@@ -15,10 +15,12 @@ export const areas = [overview, topics, records, groups, clients, transactions, 
 
 /** @param {string[]} segments */
 export function findPage(segments) {
-    for (const [pattern, page] of areas.flatMap(area => Object.entries(area.routes))) {
-        const parts = pattern.split('/').filter(Boolean);
-        if (parts.length === segments.length && parts.every((part, index) => part[0] === ':' || part === segments[index])) {
-            return { page, values: Object.fromEntries(parts.flatMap((part, index) => part[0] === ':' ? [[part.slice(1), segments[index]]] : [])) };
+    for (const area of areas) {
+        for (const [pattern, page] of Object.entries(area.routes)) {
+            const parts = pattern.split('/').filter(Boolean);
+            if (parts.length === segments.length && parts.every((part, index) => part[0] === ':' || part === segments[index])) {
+                return { area, page, values: Object.fromEntries(parts.flatMap((part, index) => part[0] === ':' ? [[part.slice(1), segments[index]]] : [])) };
+            }
         }
     }
     return undefined;

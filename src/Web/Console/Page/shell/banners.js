@@ -20,7 +20,7 @@ function FaultBar() {
         <aside class="banner is-wait" aria-label="Faults">
             <a href="#/faults"><${Status} tone="wait">${faults.length === 1 ? '1 fault is on' : `${faults.length} faults are on`}<//></a>
             <span>${error}</span>
-            <${Button} write onClick=${end}>${faults.length === 1 ? 'End' : 'End all'}<//>
+            ${session.info?.may.alterCluster && html`<${Button} write onClick=${end}>${faults.length === 1 ? 'End the fault' : 'End all faults'}<//>`}
         </aside>`;
 }
 

@@ -1,8 +1,8 @@
 import {
-    browserZone, Button, Code, curlLine, currentCommands, Dialog, Facts, Field, formatDateTime, formatOffset, html, mayWrite, route, session, setSetting,
+    browserZone, Button, Code, curlLine, currentCommands, Dialog, Facts, Field, formatDateTime, formatOffset, html, mayWrite, redraw, route, session, setSetting,
     setting, shownRequests, useCommands, useLayoutEffect, useRepeat, useState, zone,
 } from '../ui/index.js';
-import { areas } from './areas.js';
+import { areas, findPage } from './areas.js';
 import { Palette } from './palette.js';
 
 /** @typedef {{onClose: () => void}} DialogProps */
@@ -10,11 +10,15 @@ import { Palette } from './palette.js';
 const MENU_POLL_MS = 2000;
 const PALETTE_KEY = /Mac|iP/.test(navigator.platform) ? '⌘ K' : 'Ctrl K';
 
+const darkSystem = matchMedia('(prefers-color-scheme: dark)');
+darkSystem.addEventListener('change', redraw);
+
 export function TopBar() {
     const [dialog, setDialog] = useState(/** @type {{view: import('preact').ComponentType<any>} | null} */ (null));
     const opener = (/** @type {import('preact').ComponentType<any>} */ view) => () => setDialog({ view });
     const menu = useMenu();
-    const systemTheme = matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light';
+    const current = findPage(route.segments)?.area.menu?.path ?? route.segments[0];
+    const systemTheme = darkSystem.matches ? 'dark' : 'light';
     const otherTheme = (setting('theme', '') || systemTheme) === 'dark' ? 'light' : 'dark';
     // Choosing the system's theme follows the system again.
     const switchTheme = () => setSetting('theme', otherTheme === systemTheme ? '' : otherTheme);
@@ -34,7 +38,7 @@ export function TopBar() {
             <a class="brand" href="#/" title=${`Compat ${session.info?.version ?? ''}`}><img src="icon.svg" alt="" width="18" height="18" />Compat</a>
             <nav aria-label="Pages">
                 ${menu.map(({ label, path }) => html`
-                    <a key=${path} href="#/${path}" aria-current=${path === (route.segments[0] ?? '') ? 'page' : undefined}>${label}</a>`)}
+                    <a key=${path} href="#/${path}" aria-current=${path === current ? 'page' : undefined}>${label}</a>`)}
             </nav>
             <div class="tools">
                 ${session.info && !mayWrite() && html`<span class="tag">Read-only</span>`}
