@@ -9,7 +9,7 @@ const ENTRIES_PER_KIND = 8;
 const lists = {
     topics: ({ name }) => ({ kind: 'Topic', label: name, href: path`#/topics/${name}` }),
     groups: ({ id }) => ({ kind: 'Group', label: id, href: path`#/groups/${id}` }),
-    clients: ({ id, clientId }) => ({ kind: 'Client', label: clientId ?? '', href: path`#/clients/${id}` }),
+    clients: ({ id, clientId }) => ({ kind: 'Client', label: clientId, href: path`#/clients/${id}` }),
 };
 
 /**
