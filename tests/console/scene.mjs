@@ -108,6 +108,7 @@ export const views = [
     { name: 'long-name', address: `#/topics/${LONG_NAME}/0/0` },
     { name: 'groups', address: '#/groups' },
     { name: 'group', address: '#/groups/billing' },
+    { name: 'move-offsets', address: '#/groups/analytics', act: press(/^Move offsets/) },
     { name: 'long-group', address: `#/groups/${LONG_NAME}` },
     { name: 'share-group', address: '#/groups/mail' },
     { name: 'clients', address: '#/clients' },

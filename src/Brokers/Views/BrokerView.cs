@@ -61,7 +61,9 @@ public sealed partial class BrokerView
     }
 
     /// <summary>A local replica knows its partition's end, even as a follower. The leaders of the other partitions are asked.</summary>
-    public async Task<PartitionEnds> FindEndsAsync(IEnumerable<TopicPartition> partitions)
+    /// <param name="partitions">The partitions.</param>
+    /// <param name="prefersLeaders">Whether a follower's end, which may be a fetch behind, counts only if the leader does not answer.</param>
+    public async Task<PartitionEnds> FindEndsAsync(IEnumerable<TopicPartition> partitions, bool prefersLeaders = false)
     {
         Dictionary<TopicPartition, long> ends = [];
         List<(Uuid TopicId, int Partition)> remote = [];
@@ -71,7 +73,8 @@ public sealed partial class BrokerView
             {
                 ends[partition] = replica.Log.EndFor(FetchIsolation.HighWatermark);
             }
-            else if (_metadata.Image.Topics.TryGet(partition.Topic, out TopicImage? topic))
+
+            if ((replica is null || (prefersLeaders && !replica.IsLeader)) && _metadata.Image.Topics.TryGet(partition.Topic, out TopicImage? topic))
             {
                 remote.Add((topic.Id, partition.Partition));
             }

@@ -116,6 +116,7 @@ internal static class ClientJson
             writer.WriteNumber("partition", position.Partition);
             writer.WriteNumber("offset", position.Offset);
             writer.WriteNumber("fetchedAt", position.FetchedAt);
+            writer.WriteNumber("firstOffset", position.FirstOffset);
         });
     }
 
@@ -234,7 +235,7 @@ internal static class ClientJson
         };
         foreach (JsonElement position in json.Items("positions"))
         {
-            topic.Positions.Add(new PositionReport((int)Number(position, "partition"), Number(position, "offset"), Number(position, "fetchedAt")));
+            topic.Positions.Add(new PositionReport((int)Number(position, "partition"), Number(position, "offset"), Number(position, "fetchedAt")) { FirstOffset = Number(position, "firstOffset") });
         }
 
         return topic;

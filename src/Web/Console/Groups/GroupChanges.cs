@@ -138,7 +138,8 @@ internal static class GroupChanges
         foreach (string name in topics.Order(StringComparer.Ordinal))
         {
             // As the tool does, because repartition topics are purged, and what they held comes again from the inputs.
-            if (isStreams && named.Count == 0 && name.StartsWith($"{report.Id}-", StringComparison.Ordinal) && name.EndsWith("-repartition", StringComparison.Ordinal))
+            if (isStreams && named.Count == 0 && name.StartsWith($"{report.Id}-", StringComparison.Ordinal)
+                && (name.EndsWith("-repartition", StringComparison.Ordinal) || (name.EndsWith("-topic", StringComparison.Ordinal) && name.Contains("-subscription-", StringComparison.OrdinalIgnoreCase))))
             {
                 continue;
             }

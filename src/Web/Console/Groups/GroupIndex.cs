@@ -109,7 +109,7 @@ internal sealed class GroupIndex
             GroupReports reports = await host.View.ReadGroupsAsync([]);
             HashSet<TopicPartition> partitions = [];
             reports.Groups.ForEach(group => group.Offsets.ForEach(offset => partitions.Add(new TopicPartition(offset.Topic, offset.Partition))));
-            PartitionEnds ends = await host.View.FindEndsAsync(partitions);
+            PartitionEnds ends = await host.View.FindEndsAsync(partitions, prefersLeaders: true);
             long nowMs = host.Time.GetUtcNow().ToUnixTimeMilliseconds();
             var index = new GroupIndex(reports, ends, before, nowMs);
             foreach (GroupEntry group in index.Groups.Where(group => group.Lag > 0 || (group.Lag == 0 && group.Report.Members.Count > 0)))

@@ -26,7 +26,7 @@ internal static class GroupPage
         List<GroupPartition> all = group.Partitions;
         HashSet<TopicPartition> ids = [];
         all.ForEach(partition => ids.Add(partition.Id));
-        PartitionEnds ends = await call.Host.View.FindEndsAsync(ids);
+        PartitionEnds ends = await call.Host.View.FindEndsAsync(ids, prefersLeaders: true);
         long? lag = null;
         all.ForEach(partition => lag = GroupEntry.Sum(lag, GroupDetail.LagOf(partition.Stored, ends)));
 

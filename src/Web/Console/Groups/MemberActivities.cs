@@ -1,6 +1,6 @@
 using Compat.Brokers.Clients;
 using Compat.Web.Console.Api;
-using Compat.Wire;
+using Compat.Web.Console.Clients;
 using static Compat.Wire.Messages.ListGroupsResponse;
 
 namespace Compat.Web.Console.Groups;
@@ -77,10 +77,7 @@ internal sealed class MemberActivities
 
     /// <summary>Reads the connections that the caller may see, unless the groups have no members.</summary>
     public static async Task<MemberActivities> ReadAsync(ConsoleCall call, List<GroupReport> groups) => new(
-        groups.Exists(group => group.Members.Count > 0) ? await ConnectionsAsync(call, new ClientQuery { WithPositions = true }) : []);
-
-    public static async Task<List<ConnectionReport>> ConnectionsAsync(ConsoleCall call, ClientQuery query) =>
-        call.Caller.MayCluster(AclOperation.Describe) ? await call.Host.Clients.ReadConnectionsAsync(query) : [];
+        groups.Exists(group => group.Members.Count > 0) ? (await ClusterClients.ReadAsync(call, new ClientQuery { WithPositions = true })).Connections : []);
 
     /// <summary>Null if no connection of the member is known.</summary>
     public MemberActivity? Of(GroupReport group, MemberReport member)

@@ -5,6 +5,7 @@ using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Web.Console.Api;
+using Compat.Web.Console.Clients;
 using Compat.Web.Console.Groups;
 using Compat.Wire;
 using static Compat.Wire.Messages.ListGroupsResponse;
@@ -77,7 +78,7 @@ internal static class WhyRoutes
         {
             (transaction.Id, transaction.State) = (found.TransactionalId, found.TransactionState);
             (transaction.StartedMs, transaction.EndsMs) = (found.TransactionStartTimeMs, found.TransactionStartTimeMs + found.TransactionTimeoutMs);
-            List<ConnectionReport> connections = (await MemberActivities.ConnectionsAsync(call, new ClientQuery())).FindAll(each => each.TransactionalId == found.TransactionalId);
+            List<ConnectionReport> connections = (await ClusterClients.ReadAsync(call, new ClientQuery())).Connections.FindAll(each => each.TransactionalId == found.TransactionalId);
             ClientIdentity? client = (connections.Find(each => each.ClosedAt == 0) ?? connections.LastOrDefault())?.Client;
             (transaction.Client, transaction.ClientLink) = (client?.Name, client?.Id);
             transaction.IsClientGone = client is not null && connections.TrueForAll(each => each.ClosedAt > 0);

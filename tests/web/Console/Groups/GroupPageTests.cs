@@ -122,7 +122,7 @@ public sealed class GroupPageTests
         await fixture.CreateTopicAsync("orders");
         await new TestMember(fixture, "billing", "one").CommitAsync("orders", 0, 0);
         int coordinator = (await fixture.Http.UntilAsync("groups/billing", _ => true)).GetProperty("coordinator").GetInt32();
-        int stopped = fixture.Brokers.FindIndex(broker => broker.Parts.Config.Current.Node.NodeId == coordinator);
+        int stopped = fixture.Brokers.FindIndex(broker => broker.Config.Node.NodeId == coordinator);
         ConsoleHttp http = fixture.HttpOf(broker: (stopped + 1) % 3);
 
         await fixture.Brokers[stopped].EndAsync(isWholeCluster: false);

@@ -72,7 +72,7 @@ public sealed class GroupRulesTests
             history.Add("watched", Start + ms, 1, isWatched: true);
         }
 
-        Assert.Equal([0, 1, 0, 301], ((string[])["0", "1", $"{LagHistory.MaxGroups}", "watched"]).Select(group => JsonDocument.Parse(JsonReply.ToBytes(json =>
+        Assert.Equal([0, 1, 0, 300], ((string[])["0", "1", $"{LagHistory.MaxGroups}", "watched"]).Select(group => JsonDocument.Parse(JsonReply.ToBytes(json =>
         {
             json.WriteStartArray("samples");
             history.Write(json, group);

@@ -45,6 +45,8 @@ internal sealed class TestMember(ConsoleFixture fixture, string group, string na
         GroupId = group,
         MemberId = Id,
         GenerationId = _epoch,
+        ProtocolType = "consumer",
+        ProtocolName = "range",
         Assignments = [new() { MemberId = Id, Assignment = BytesOf(new ConsumerProtocolAssignment { AssignedPartitions = [new() { Topic = topic, Partitions = [.. partitions] }] }) }],
     });
 
@@ -150,7 +152,7 @@ internal sealed class TestMember(ConsoleFixture fixture, string group, string na
         return bytes.WrittenSpan.ToArray();
     }
 
-    private Uuid IdOf(string topic) => fixture.Brokers[0].Parts.Image.Topics.ByName[topic].Id;
+    private Uuid IdOf(string topic) => fixture.Brokers[0].Parts.Image.Topics.ByName.GetValueOrDefault(topic)!.Id;
 }
 
 internal static class GroupAnswers
