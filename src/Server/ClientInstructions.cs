@@ -20,7 +20,7 @@ internal sealed class ClientInstructions(string bootstrapServers, string authori
     /// <summary>One text for each kind of client.</summary>
     public IEnumerable<string> All => [Java, Librdkafka, Python, CSharp, JavaScript, Go];
 
-    private ClientAccess Access => new(bootstrapServers, authority, "PLAIN", user);
+    private ClientSetup Access => new(bootstrapServers, authority, "PLAIN", user);
 
     private string Java => string.Join('\n',
     [

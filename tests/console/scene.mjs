@@ -100,6 +100,7 @@ const press = name => (/** @type {Page} */ page) => page.getByRole('button', { n
 /** @type {{name: string, address: string, act?: (page: Page) => Promise<unknown>, fault?: object}[]} */
 export const views = [
     { name: 'overview', address: '#/' },
+    { name: 'first-steps', address: '#/?start=true&topic=orders' },
     { name: 'topics', address: '#/topics' },
     { name: 'new-topic', address: '#/topics', act: press(/^New topic/) },
     { name: 'records', address: '#/topics/orders' },
@@ -115,7 +116,9 @@ export const views = [
     { name: 'client', address: '#/clients', act: openFirstRow },
     { name: 'requests', address: '#/requests' },
     { name: 'transactions', address: '#/transactions' },
+    { name: 'abort', address: '#/transactions', act: press(/^Abort/) },
     { name: 'dead-letters', address: '#/dead-letters' },
+    { name: 'redrive', address: '#/dead-letters', act: press(/^Send back/) },
     { name: 'schemas', address: '#/schemas' },
     { name: 'connect', address: '#/connect' },
     { name: 'broker', address: '#/broker' },

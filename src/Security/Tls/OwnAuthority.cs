@@ -16,6 +16,9 @@ namespace Compat.Security.Tls;
 /// <param name="time">The clock.</param>
 public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvider time)
 {
+    private const string AuthorityName = "ca.pem";
+    private const string ServerName = "server.pem";
+
     private const string Name = "Compat on this machine";
 
     private static readonly TimeSpan LifeOfAuthority = TimeSpan.FromDays(3650);
@@ -32,14 +35,18 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
     private static readonly TimeSpan Tolerance = TimeSpan.FromDays(1);
 
     /// <summary>The certificate that clients have to trust.</summary>
-    public string AuthorityFile => Path.Combine(directory, "ca.pem");
+    public string AuthorityFile => Path.Combine(directory, AuthorityName);
 
     /// <summary>The key store of the broker.</summary>
-    public string ServerFile => Path.Combine(directory, "server.pem");
+    public string ServerFile => Path.Combine(directory, ServerName);
 
     private string KeyFile => Path.Combine(directory, "ca.key");
 
     private string LockFile => Path.Combine(directory, "ca.lock");
+
+    /// <summary>Whether a listener's key store and trust store have the names and the common directory of an authority's files.</summary>
+    public static bool AreItsFiles(string? keyStore, string? trustStore) =>
+        Path.GetFileName(keyStore) == ServerName && trustStore == Path.Combine(Path.GetDirectoryName(keyStore)!, AuthorityName);
 
     /// <summary>Makes what is missing.</summary>
     /// <param name="names">Host names and addresses by which clients reach the broker.</param>

@@ -10,7 +10,7 @@ namespace Compat.Web.Console.Connect;
 internal sealed record Example(string Id, string Language, string File, string Install, string Run, string Text)
 {
     /// <summary>The examples in all languages.</summary>
-    public static Example[] All(ClientAccess access, string topic)
+    public static Example[] All(ClientSetup access, string topic)
     {
         var librdkafka = new LibrdkafkaExamples(access, topic);
         return
@@ -23,8 +23,15 @@ internal sealed record Example(string Id, string Language, string File, string I
     /// <summary>The program with the line ends of every platform's tools, whatever those of this source file are.</summary>
     public string Text { get; } = Text.Replace("\r", "", StringComparison.Ordinal) + "\n";
 
+    /// <summary>Whether the program takes an OAuth token, where the others fetch one.</summary>
+    public bool TakesToken => Id is "go" or "javascript";
+
+    /// <summary>The environment variables that the program reads.</summary>
+    public List<string> VariablesFor(ClientSetup access) =>
+        TakesToken && access.Mechanism == ClientSetup.OAuth ? [ClientSetup.Token.Value] : access.Librdkafka.FindAll(setting => setting.IsVariable).ConvertAll(setting => setting.Value);
+
     /// <summary>One line for each setting. The format gets its name and value as expressions.</summary>
-    public static string Lines(ClientAccess access, string id, List<ClientSetting> security, string variable, Func<string, string, string> format)
+    public static string Lines(ClientSetup access, string id, List<ClientSetting> security, string variable, Func<string, string, string> format)
     {
         List<ClientSetting> settings = [new("bootstrap.servers", access.BootstrapServers), new("client.id", $"{id}-app"), .. security];
         return string.Join('\n', settings.ConvertAll(setting => format(SourceText.Quoted(setting.Name), Expression(setting, variable))));

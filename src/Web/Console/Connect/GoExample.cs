@@ -5,7 +5,7 @@ internal static class GoExample
 {
     private const string Variable = "os.Getenv(\"NAME\")";
 
-    public static Example Of(ClientAccess access, string topic) => new("go", "Go", "main.go", Install(access), "go run .", WithTabs($$"""
+    public static Example Of(ClientSetup access, string topic) => new("go", "Go", "main.go", Install(access), "go run .", WithTabs($$"""
         package main
 
         import (
@@ -56,13 +56,13 @@ internal static class GoExample
         }{{LoginType(access)}}
         """));
 
-    private static bool IsScram(ClientAccess access) => access.Mechanism is not (null or ClientAccess.Plain or ClientAccess.OAuth);
+    private static bool IsScram(ClientSetup access) => access.Mechanism is not (null or ClientSetup.Plain or ClientSetup.OAuth);
 
-    private static string Install(ClientAccess access) => "go mod init app && go get github.com/IBM/sarama" + (IsScram(access) ? " github.com/xdg-go/scram" : "");
+    private static string Install(ClientSetup access) => "go mod init app && go get github.com/IBM/sarama" + (IsScram(access) ? " github.com/xdg-go/scram" : "");
 
     private static string WithTabs(string text) => text.Replace("\n        ", "\n\t\t", StringComparison.Ordinal).Replace("\n    ", "\n\t", StringComparison.Ordinal);
 
-    private static string Tls(ClientAccess access) => access.Authority is null ? "" : $$"""
+    private static string Tls(ClientSetup access) => access.Authority is null ? "" : $$"""
 
 
             authority, err := os.ReadFile({{SourceText.Quoted(access.Authority)}})
@@ -77,27 +77,27 @@ internal static class GoExample
             config.Net.TLS.Config.Certificates = []tls.Certificate{own}
         """);
 
-    private static string Sasl(ClientAccess access) => access.Mechanism is null ? "" : $"""
+    private static string Sasl(ClientSetup access) => access.Mechanism is null ? "" : $"""
 
 
             config.Net.SASL.Enable = true
             config.Net.SASL.Mechanism = "{access.Mechanism}"
 
-        """ + (access.Mechanism == ClientAccess.OAuth ? "    config.Net.SASL.TokenProvider = login{}" : $"""
+        """ + (access.Mechanism == ClientSetup.OAuth ? "    config.Net.SASL.TokenProvider = login{}" : $"""
             config.Net.SASL.User = {Example.Expression(access.UserName, Variable)}
-            config.Net.SASL.Password = {Example.Expression(ClientAccess.Password, Variable)}
+            config.Net.SASL.Password = {Example.Expression(ClientSetup.Password, Variable)}
         """) + (IsScram(access) ? "\n    config.Net.SASL.SCRAMClientGeneratorFunc = func() sarama.SCRAMClient { return &login{} }" : "");
 
-    private static string LoginType(ClientAccess access) => access.Mechanism switch
+    private static string LoginType(ClientSetup access) => access.Mechanism switch
     {
-        null or ClientAccess.Plain => "",
-        ClientAccess.OAuth => $$"""
+        null or ClientSetup.Plain => "",
+        ClientSetup.OAuth => $$"""
 
 
             type login struct{}
 
             func (login) Token() (*sarama.AccessToken, error) {
-                return &sarama.AccessToken{Token: {{Example.Expression(ClientAccess.Token, Variable)}}}, nil
+                return &sarama.AccessToken{Token: {{Example.Expression(ClientSetup.Token, Variable)}}}, nil
             }
             """,
         _ => $$"""

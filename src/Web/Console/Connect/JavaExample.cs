@@ -15,7 +15,7 @@ internal static class JavaExample
             }
         """;
 
-    public static Example Of(ClientAccess access, string topic) => new("java", "Java", "App.java", Install, "java -cp \"lib/*\" App.java", $$"""
+    public static Example Of(ClientSetup access, string topic) => new("java", "Java", "App.java", Install, "java -cp \"lib/*\" App.java", $$"""
         import java.time.Duration;
         import java.util.List;
         import java.util.Properties;
@@ -46,15 +46,15 @@ internal static class JavaExample
         }
         """);
 
-    private static string Login(ClientAccess access) => access.Mechanism switch
+    private static string Login(ClientSetup access) => access.Mechanism switch
     {
         null => "",
-        ClientAccess.OAuth => Jaas(access, "clientId", ClientAccess.ClientId, "clientSecret", ClientAccess.ClientSecret)
-            + $"\n        System.setProperty(\"org.apache.kafka.sasl.oauthbearer.allowed.urls\", {Example.Expression(ClientAccess.TokenUrl, Variable)});",
-        _ => Jaas(access, "username", access.UserName, "password", ClientAccess.Password),
+        ClientSetup.OAuth => Jaas(access, "clientId", ClientSetup.ClientId, "clientSecret", ClientSetup.ClientSecret)
+            + $"\n        System.setProperty(\"org.apache.kafka.sasl.oauthbearer.allowed.urls\", {Example.Expression(ClientSetup.TokenUrl, Variable)});",
+        _ => Jaas(access, "username", access.UserName, "password", ClientSetup.Password),
     };
 
-    private static string Jaas(ClientAccess access, string userOption, ClientSetting user, string secretOption, ClientSetting secret) => $"""
+    private static string Jaas(ClientSetup access, string userOption, ClientSetting user, string secretOption, ClientSetting secret) => $"""
 
                 config.put("sasl.jaas.config", "{access.LoginModule} required"
                     + " {userOption}=" + quoted({Example.Expression(user, Variable)})

@@ -5,7 +5,7 @@ internal static class JavaScriptExample
 {
     private const string Variable = "process.env.NAME";
 
-    public static Example Of(ClientAccess access, string topic) => new("javascript", "JavaScript", "app.mjs", "npm install kafkajs", "node app.mjs", $$"""
+    public static Example Of(ClientSetup access, string topic) => new("javascript", "JavaScript", "app.mjs", "npm install kafkajs", "node app.mjs", $$"""
         {{(access.Authority is null ? "" : "import { readFileSync } from \"node:fs\";\n")}}import kafkajs from "kafkajs";
 
         const kafka = new kafkajs.Kafka({
@@ -23,17 +23,17 @@ internal static class JavaScriptExample
         await consumer.run({ eachMessage: async ({ message }) => console.log(message.value?.toString()) });
         """);
 
-    private static string Tls(ClientAccess access) =>
+    private static string Tls(ClientSetup access) =>
         access.Authority is null ? ""
         : $"\n  ssl: {{ ca: {Read(access.Authority)}{(access.Certificate is { } own ? $", cert: {Read(own)}, key: {Read(own)}" : "")} }},";
 
     private static string Read(string file) => $"readFileSync({SourceText.Quoted(file)})";
 
-    private static string Sasl(ClientAccess access) => access.Mechanism switch
+    private static string Sasl(ClientSetup access) => access.Mechanism switch
     {
         null => "",
-        ClientAccess.OAuth => $"\n  sasl: {{ mechanism: \"oauthbearer\", oauthBearerProvider: async () => ({{ value: {Example.Expression(ClientAccess.Token, Variable)} }}) }},",
-        _ => $"\n  sasl: {{ mechanism: \"{(access.Mechanism == ClientAccess.Plain ? "plain" : $"scram-sha-{access.Mechanism[^3..]}")}\", "
-            + $"username: {Example.Expression(access.UserName, Variable)}, password: {Example.Expression(ClientAccess.Password, Variable)} }},",
+        ClientSetup.OAuth => $"\n  sasl: {{ mechanism: \"oauthbearer\", oauthBearerProvider: async () => ({{ value: {Example.Expression(ClientSetup.Token, Variable)} }}) }},",
+        _ => $"\n  sasl: {{ mechanism: \"{(access.Mechanism == ClientSetup.Plain ? "plain" : $"scram-sha-{access.Mechanism[^3..]}")}\", "
+            + $"username: {Example.Expression(access.UserName, Variable)}, password: {Example.Expression(ClientSetup.Password, Variable)} }},",
     };
 }

@@ -1,7 +1,7 @@
 namespace Compat.Web.Console.Connect;
 
 /// <summary>The examples whose libraries take librdkafka's settings.</summary>
-internal sealed class LibrdkafkaExamples(ClientAccess access, string topic)
+internal sealed class LibrdkafkaExamples(ClientSetup access, string topic)
 {
     public Example CSharp() => new("csharp", "C#", "Program.cs", "dotnet new console && dotnet add package Confluent.Kafka", "dotnet run", $$"""
         using Confluent.Kafka;
@@ -130,8 +130,8 @@ internal sealed class LibrdkafkaExamples(ClientAccess access, string topic)
 
     // SCRAM needs OpenSSL too, and only curl fetches tokens.
     private string RustFeatures =>
-        access.Mechanism == ClientAccess.OAuth ? " --features ssl,curl"
-        : access.Authority is not null || access.Mechanism is not (null or ClientAccess.Plain) ? " --features ssl"
+        access.Mechanism == ClientSetup.OAuth ? " --features ssl,curl"
+        : access.Authority is not null || access.Mechanism is not (null or ClientSetup.Plain) ? " --features ssl"
         : "";
 
     private static string Option(ClientSetting setting) =>

@@ -1,11 +1,59 @@
+using Compat.Client.Redrive;
+using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
+using Compat.Web.Console.Groups;
+using Compat.Web.Console.Problems;
+using Compat.Wire;
 
 namespace Compat.Web.Console.DeadLetters;
 
-/// <summary>The routes of this area.</summary>
+/// <summary>Counts dead letters by topic and cause, and sends them back.</summary>
 internal static class DeadLetterRoutes
 {
     public static void Add(RouteTable routes)
     {
+        routes.Get("dead-letters", call => ListAsync(call, only: null));
+        routes.Get("dead-letters/{topic}", call => ListAsync(call, call.Topic(AclOperation.Read)));
+        routes.Post("dead-letters/{topic}/redrive", call => new RedriveCall(call).RunAsync());
+    }
+
+    public static async Task<List<Problem>> FindProblemsAsync(ConsoleCall call)
+    {
+        DeadLetterCounts counts = DeadLetterCounts.Of(call);
+        List<TopicImage> topics = DeadLetterCounts.KnowsProgress(call) ? counts.FindTopics(call) : [];
+        return (await counts.ReadAsync(call, topics, [])).FindAll(count => count.Waiting > 0).ConvertAll(count => new Problem(
+            $"{count.Topic} has {(count.IsComplete ? "" : "at least ")}{Words.Count(count.Waiting, "dead letter")}.",
+            "Correct the cause in the consumer, then send them back.",
+            "dead-letters"));
+    }
+
+    private static async Task ListAsync(ConsoleCall call, TopicImage? only)
+    {
+        DeadLetterCounts all = DeadLetterCounts.Of(call);
+        List<string> missing = [];
+        List<DeadLetterCount> counts = await all.ReadAsync(call, only is null ? all.FindTopics(call) : [only], missing);
+        if (only is not null && counts.Count == 0)
+        {
+            throw ConsoleException.Unavailable(missing[0]);
+        }
+
+        if (counts.Count > 0 && !DeadLetterCounts.KnowsProgress(call))
+        {
+            missing.Add($"The counts include what was sent back, because you may not read {RedriveProgress.TopicName}.");
+        }
+
+        await call.ReplyAsync(json =>
+        {
+            if (only is null)
+            {
+                json.WriteObjects("topics", counts, count => count.Write(json));
+            }
+            else
+            {
+                counts[0].Write(json);
+            }
+
+            json.WriteTexts("missing", missing);
+        });
     }
 }

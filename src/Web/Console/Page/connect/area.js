@@ -1,9 +1,7 @@
-import { Header, html } from '../ui/index.js';
-
-const Page = () => html`<${Header} title="Connect" />`;
+import { Connect } from './connect.js';
 
 /** @type {import('../ui/area.js').Area} */
 export default {
-    routes: { connect: Page },
+    routes: { connect: Connect },
     menu: { label: 'Connect', path: 'connect' },
 };

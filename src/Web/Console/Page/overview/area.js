@@ -1,9 +1,8 @@
-import { Header, html } from '../ui/index.js';
-
-const Page = () => html`<${Header} title="Overview" />`;
+import { Overview } from './overview.js';
 
 /** @type {import('../ui/area.js').Area} */
 export default {
-    routes: { '': Page },
+    routes: { '': Overview },
     menu: { label: 'Overview', path: '' },
+    links: [{ label: 'First steps', href: '#/?start=true' }],
 };

@@ -1,9 +1,8 @@
-import { Header, html } from '../ui/index.js';
-
-const Page = () => html`<${Header} title="Transactions" />`;
+import { get } from '../ui/index.js';
+import { Transactions } from './transactions.js';
 
 /** @type {import('../ui/area.js').Area} */
 export default {
-    routes: { transactions: Page },
-    menu: { label: 'Transactions', path: 'transactions' },
+    routes: { transactions: Transactions },
+    menu: { label: 'Transactions', path: 'transactions', shown: async signal => (await get('transactions', { limit: 1 }, signal)).total > 0 },
 };

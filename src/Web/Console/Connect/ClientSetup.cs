@@ -8,7 +8,7 @@ public sealed record ClientSetting(string Name, string Value, bool IsVariable = 
 /// <param name="Authority">The file with the certificate to trust; null without TLS.</param>
 /// <param name="Mechanism">The SASL mechanism; null without SASL.</param>
 /// <param name="User">Who logs in; null if that is not known.</param>
-public sealed record ClientAccess(string BootstrapServers, string? Authority, string? Mechanism, string? User)
+public sealed record ClientSetup(string BootstrapServers, string? Authority, string? Mechanism, string? User)
 {
     internal const string Plain = "PLAIN";
     internal const string OAuth = "OAUTHBEARER";

@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test, { after } from 'node:test';
+import { greeting, languages, startExample } from './examples.mjs';
+import { openPage, startBroker } from './harness.mjs';
+
+const USER = 'o\'brien"\\$HOME', PASSWORD = 'se"cr\\et$1';
+
+// The brokers keep their certificates there.
+const home = process.env.XDG_DATA_HOME = mkdtempSync(join(tmpdir(), 'compat home '));
+after(() => rmSync(home, { recursive: true, force: true }));
+
+// The others pass the mechanism's name to librdkafka.
+const withOwnScram = languages.filter(({ id }) => ['go', 'javascript', 'java'].includes(id));
+
+for (const [mechanism, tried] of /** @type {const} */ ([['PLAIN', languages], ['SCRAM-SHA-512', withOwnScram]])) {
+    test(`the examples log in with ${mechanism} over TLS, and have no password`, async t => {
+        const broker = await startBroker(t, { args: ['--secure', '--user', `${USER}:${PASSWORD}`] });
+        const page = await openPage(t, broker, '#/connect', { httpCredentials: { username: USER, password: PASSWORD } });
+        await page.getByLabel('Login').selectOption(mechanism);
+        await page.getByLabel('Topic', { exact: true }).fill('-my.orders');
+
+        for (const language of tried) {
+            await t.test(language.label, { skip: language.skip }, async t => {
+                await page.getByRole('tab', { name: language.label, exact: true }).click();
+                const steps = page.getByRole('tabpanel', { name: language.label, exact: true }), program = steps.getByRole('group', { name: 'Program' });
+                const text = await program.locator('pre').filter({ hasText: '-my.orders' }).filter({ hasText: mechanism }).textContent() ?? '';
+                await steps.getByText('KAFKA_PASSWORD in the environment').waitFor();
+                assert.doesNotMatch(text, /se\\*"cr/);
+
+                const example = { text, file: await program.locator('code').innerText(), run: await steps.getByRole('group', { name: 'Run' }).locator('pre').innerText() };
+                await startExample(t, language, example, { KAFKA_PASSWORD: PASSWORD }).printed(greeting(language));
+            });
+        }
+    });
+}

@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { greeting, languages, startExample } from './examples.mjs';
+import { clipboard, openPage, startBroker } from './harness.mjs';
+
+test('check 1: the first visit ends with the own client on the page', async t => {
+    const broker = await startBroker(t);
+    const page = await openPage(t, broker);
+    await page.getByText('Waiting for your client').waitFor();
+    let loads = 0;
+    page.on('load', () => loads++);
+
+    await page.getByLabel('Value').fill('my <b>first</b> record');
+    await page.keyboard.press('Enter');
+    await page.getByRole('link', { name: 'offset 0' }).waitFor();
+    await page.getByRole('region', { name: 'Newest records' }).getByText('my <b>first</b> record').waitFor();
+
+    const clients = page.getByRole('list', { name: 'Newest clients' }).getByRole('listitem');
+    for (const language of languages) {
+        await t.test(language.label, { skip: language.skip }, async t => {
+            await page.getByRole('tab', { name: language.label, exact: true }).click();
+            const steps = page.getByRole('tabpanel', { name: language.label, exact: true }), program = steps.getByRole('group', { name: 'Program' });
+            await program.getByRole('button', { name: 'Copy' }).click();
+            const file = await program.locator('code').innerText();
+            await page.getByText(`Copied ${file}`).waitFor();
+            const run = await steps.getByRole('group', { name: 'Run' }).locator('pre').innerText();
+            const example = startExample(t, language, { file, run, text: await clipboard(page) });
+
+            await example.printed(greeting(language));
+            const printedAt = Date.now();
+            const client = clients.filter({ has: page.getByRole('link', { name: `${language.id}-app`, exact: true }) });
+            await client.filter({ hasText: /written 1 record and read \d+ records of first/ }).waitFor();
+            t.diagnostic(`on the page ${Date.now() - printedAt} ms after it printed its record`);
+            await example.printed(/my <b>first<\/b> record/);
+
+            await example.stop();
+            await client.filter({ hasText: 'left at' }).waitFor();
+        });
+    }
+
+    assert.equal(await clients.count(), languages.filter(language => !language.skip).length);
+    assert.equal(loads, 0);
+    await page.reload();
+    await clients.filter({ hasText: 'python-app' }).waitFor();
+});
+
+test('a later visit shows problems with their remedies, then what changed last', async t => {
+    const broker = await startBroker(t);
+    await broker.kcat(['-P', '-t', 'old'], 'a\n');
+    await broker.kcat(['-P', '-t', 'orders'], 'a\nb\nc\n');
+    await broker.kcat(['-G', 'billing', '-X', 'auto.offset.reset=earliest', '-e', 'orders']);
+    await broker.kcat(['-P', '-t', 'orders'], 'd\ne\n');
+    const page = await openPage(t, broker);
+
+    await page.getByText('No problems').waitFor();
+    await page.getByRole('row', { name: /billing.*2 behind/ }).waitFor();
+    const topics = page.getByRole('region', { name: 'Topics' });
+    await topics.getByRole('row', { name: /^old/ }).waitFor();
+    assert.deepEqual(await topics.locator('.name').allInnerTexts(), ['orders', 'old']);
+    await topics.getByRole('img', { name: /Records written: at most (?!0\/s)/ }).waitFor();
+
+    const producer = broker.python(t, `
+from confluent_kafka import Producer
+producer = Producer({'bootstrap.servers': BOOTSTRAP, 'transactional.id': 'shop-1', 'transaction.timeout.ms': 600000})
+producer.init_transactions()
+producer.begin_transaction()
+producer.produce('orders', 'f')
+producer.flush()
+input()
+producer.commit_transaction()`);
+    await page.getByRole('list', { name: 'Problems' }).getByRole('listitem').filter({ hasText: /"shop-1" has been open for \d+ s and hides 1 record of orders 0.*Commit it/ }).waitFor();
+    producer.child.stdin.end('\n');
+    await page.getByText('No problems').waitFor();
+});

@@ -1,0 +1,50 @@
+using System.Text.Json;
+using Compat.Client.Admin;
+using Compat.Wire;
+
+namespace Compat.Web.Tests.Console.Overview;
+
+public class OverviewTests
+{
+    [Fact]
+    public async Task A_broker_that_is_down_is_the_first_problem()
+    {
+        await using ConsoleFixture console = await ConsoleFixture.StartAsync(3, "default.replication.factor=3");
+        await console.CreateTopicAsync("orders", 3);
+        Assert.Equal(0, (await console.Http.JsonAsync("overview")).GetProperty("problemCount").GetInt32());
+
+        int stopped = console.Brokers[2].Parts.Options.Config.Node.NodeId;
+        await console.Brokers[2].EndAsync(isWholeCluster: false);
+        await Eventually.True(() => console.Brokers[0].Parts.Image.Cluster.Brokers.Values.Any(broker => broker.Fenced));
+        JsonElement problems = (await console.Http.JsonAsync("overview")).GetProperty("problems");
+        Assert.StartsWith($"Broker {stopped} is down", problems[0].GetProperty("message").GetString(), StringComparison.Ordinal);
+        Assert.Contains("3 partitions of orders", problems[1].GetProperty("message").GetString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_totals_have_only_what_the_caller_may_see()
+    {
+        await using ConsoleFixture console = await ConsoleFixture.StartAsync(ConsoleFixture.Secure);
+        foreach (string topic in (string[])["open", "secret"])
+        {
+            await console.CreateTopicAsync(topic);
+            await console.ProduceAsync(topic, 0, "a", "b", "c");
+            await console.Client.CommitOffsetsAsync("billing", new Dictionary<TopicPartition, long> { [new(topic, 0)] = 1 }, cancellation: TestContext.Current.CancellationToken);
+        }
+
+        await console.AllowAsync("alice", AclOperation.Describe, AclResourceType.Topic, "open");
+        await console.AllowAsync("alice", AclOperation.Describe, AclResourceType.Group, "billing");
+        Assert.Equal("2 1 4", await TotalsAsync("admin"));
+        Assert.Equal("1 1 2", await TotalsAsync("alice"));
+        Assert.Equal("0 0 0", await TotalsAsync("bob"));
+
+        // The chart ends with the last complete step.
+        await Eventually.True(async () => await WrittenAsync("admin") == 6);
+        Assert.Equal((3, 0), (await WrittenAsync("alice"), await WrittenAsync("bob")));
+
+        async Task<string> TotalsAsync(string user) => await console.HttpOf(user).JsonAsync("overview") is var json
+            ? $"{json.GetProperty("topics")} {json.GetProperty("groups")} {json.GetProperty("lag")}" : "";
+
+        async Task<int> WrittenAsync(string user) => (await console.HttpOf(user).JsonAsync("overview/throughput")).GetProperty("records").EnumerateArray().Sum(step => step.GetInt32());
+    }
+}

@@ -1,0 +1,94 @@
+using System.Net;
+using System.Text.Json;
+using Compat.Client.Admin;
+using Compat.Client.Cluster;
+using Compat.Client.Producing;
+using Compat.Wire;
+
+namespace Compat.Web.Tests.Console.Transactions;
+
+public class TransactionTests
+{
+    [Fact]
+    public async Task Any_broker_lists_and_aborts_a_transaction_in_all_its_partitions()
+    {
+        await using ConsoleFixture console = await ConsoleFixture.StartAsync(3, "transaction.state.log.num.partitions=3");
+        await console.CreateTopicAsync("orders", 3);
+        await console.ProduceAsync("orders", 1, "before");
+        for (int broker = 0; broker < 3; broker++)
+        {
+            await using Producer producer = await BeginAsync(console.ClientOf(clientId: $"checkout-{broker}"), "a/b c", "orders", 0, 1, 2);
+            ConsoleHttp http = console.HttpOf(broker: broker);
+            JsonElement open = Assert.Single((await http.JsonAsync("transactions")).GetProperty("transactions").EnumerateArray());
+            Assert.Equal("hides 3 records of orders 0, orders 1, orders 2 from committed readers", open.GetProperty("effect").GetString());
+            Assert.Equal($"{1 + (2 * broker)}", open.GetProperty("partitions")[1].GetProperty("firstOffset").GetString());
+            Assert.Equal($"checkout-{broker}", open.GetProperty("clientName").GetString());
+
+            await http.JsonAsync("POST", "transactions/a%2Fb%20c/abort?dryRun=true");
+            Assert.Equal(HttpStatusCode.Conflict, (await http.AskAsync("POST", "transactions/a%2Fb%20c/abort", new { started = 1 })).Status);
+            Assert.Equal(1, (await http.JsonAsync("transactions")).GetProperty("total").GetInt32());
+
+            await http.JsonAsync("POST", "transactions/a%2Fb%20c/abort", new { started = open.GetProperty("started").GetInt64() });
+            Assert.Equal(0, (await http.JsonAsync("transactions")).GetProperty("total").GetInt32());
+            for (int partition = 0; partition < 3; partition++)
+            {
+                long stable = await console.Client.ListOffsetAsync(new("orders", partition), OffsetRequests.Latest, readCommitted: true, TestContext.Current.CancellationToken);
+                Assert.Equal((2 * (broker + 1)) + (partition == 1 ? 1 : 0), stable);
+            }
+
+            Assert.Equal(ErrorCode.ProducerFenced, (await Assert.ThrowsAsync<KafkaException>(() => producer.CommitAsync(TestContext.Current.CancellationToken))).Error);
+        }
+    }
+
+    [Fact]
+    public async Task A_producer_without_an_open_transaction_is_not_fenced()
+    {
+        await using ConsoleFixture console = await ConsoleFixture.StartAsync();
+        Assert.Equal(HttpStatusCode.NotFound, (await console.Http.AskAsync("POST", "transactions/shop/abort")).Status);
+        Assert.Equal(0, console.Brokers[0].Parts.Image.Topics.Count);
+
+        await console.CreateTopicAsync("orders");
+        await using Producer producer = await BeginAsync(console.Client, "shop", "orders", 0);
+        await producer.CommitAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(HttpStatusCode.Conflict, (await console.Http.AskAsync("POST", "transactions/shop/abort")).Status);
+        Assert.Equal(HttpStatusCode.NotFound, (await console.Http.AskAsync("POST", "transactions/other/abort")).Status);
+        await producer.SendAsync(new ProducerRecord("orders", null, null), cancellation: TestContext.Current.CancellationToken);
+        await producer.CommitAsync(TestContext.Current.CancellationToken);
+    }
+
+    [Fact]
+    public async Task Each_right_shows_its_own_part()
+    {
+        await using ConsoleFixture console = await ConsoleFixture.StartAsync(ConsoleFixture.Secure);
+        await console.CreateTopicAsync("secret");
+        await using Producer producer = await BeginAsync(console.ClientOf(clientId: "checkout"), "shop", "secret", 0);
+        ConsoleHttp alice = console.HttpOf("alice");
+        Assert.Equal(0, (await alice.JsonAsync("transactions")).GetProperty("total").GetInt32());
+
+        await console.AllowAsync("alice", AclOperation.Describe, AclResourceType.TransactionalId, "shop");
+        JsonElement open = (await alice.JsonAsync("transactions")).GetProperty("transactions")[0];
+        Assert.DoesNotMatch("secret|checkout", open.ToString());
+        Assert.False(open.GetProperty("mayAbort").GetBoolean());
+        Assert.Equal(HttpStatusCode.Forbidden, (await alice.AskAsync("POST", "transactions/shop/abort?dryRun=true")).Status);
+
+        await console.AllowAsync("alice", AclOperation.Describe, AclResourceType.Topic, "secret");
+        JsonElement partition = (await alice.JsonAsync("transactions")).GetProperty("transactions")[0].GetProperty("partitions")[0];
+        Assert.Equal(JsonValueKind.Null, partition.GetProperty("firstOffset").ValueKind);
+
+        await console.AllowAsync("alice", AclOperation.Write, AclResourceType.TransactionalId, "shop");
+        await alice.JsonAsync("POST", "transactions/shop/abort");
+        Assert.Equal(0, (await console.Http.JsonAsync("transactions")).GetProperty("total").GetInt32());
+    }
+
+    private static async Task<Producer> BeginAsync(KafkaClient client, string id, string topic, params int[] partitions)
+    {
+        var producer = new Producer(client, new ProducerOptions { TransactionalId = id, TransactionTimeout = TimeSpan.FromMinutes(10) });
+        foreach (int partition in partitions)
+        {
+            await producer.SendAsync(new ProducerRecord(topic, null, null) { Partition = partition });
+        }
+
+        await producer.FlushAsync();
+        return producer;
+    }
+}
