@@ -128,7 +128,7 @@ test('the command of a plan does the same as the change', async t => {
 test('a topic leads to its schema, and the broker page finds a setting', async t => {
     const broker = await startBroker(t, { settings: { 'schema.registry.listeners': 'http://127.0.0.1:0', 'num.partitions': 4 } });
     await broker.api('POST', 'topics', { name: 'orders' });
-    const registry = await until('the registry', () => /registry (http:\/\/[\w.]+:\d+)/.exec(broker.log())?.[1] ?? assert.fail(broker.log()));
+    const registry = await until('the registry', () => /registry on (http:\/\/[\w.]+:\d+)/.exec(broker.log())?.[1] ?? assert.fail(broker.log()));
     for (const doc of ['first', '<b>second</b>']) {
         const body = JSON.stringify({ schema: JSON.stringify({ type: 'record', name: 'Order', doc, fields: [] }) });
         assert.ok((await fetch(`${registry}/subjects/orders-value/versions`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body })).ok);
