@@ -103,6 +103,8 @@ export const views = [
     { name: 'first-steps', address: '#/?start=true&topic=orders' },
     { name: 'topics', address: '#/topics' },
     { name: 'new-topic', address: '#/topics', act: press(/^New topic/) },
+    { name: 'partitions', address: '#/topics/orders?tab=partitions' },
+    { name: 'topic-settings', address: '#/topics/orders?tab=settings' },
     { name: 'records', address: '#/topics/orders' },
     { name: 'record', address: '#/topics/orders/0/900' },
     { name: 'open-transaction', address: '#/topics/payments', act: openFirstRow },
