@@ -20,7 +20,7 @@ test('a killed consumer blocks its partition until a named time, and then anothe
     await page.getByRole('row', { name: 'billing' }).click();
     const rows = page.getByRole('grid', { name: 'Partitions' }).getByRole('row');
     await rows.filter({ hasText: /worker-1.*waits for records/s }).first().waitFor();
-    await rows.filter({ hasText: /worker-2.*librdkafka.*waits for records/s }).first().waitFor();
+    await rows.filter({ hasText: /worker-2.*waits for records/s }).first().waitFor();
     await until('one partition for each', async () => await rows.filter({ hasText: 'worker-2' }).count() === 1 && (await broker.api('GET', 'groups/billing')).state === 'Stable');
 
     await doomed.kill();

@@ -44,7 +44,7 @@ from confluent_kafka import Consumer, Producer
 consumer = Consumer({'bootstrap.servers': BOOTSTRAP, 'client.id': 'mailer', 'group.id': 'mail', 'auto.offset.reset': 'earliest', 'enable.auto.commit': False})
 consumer.subscribe(['reminders'])
 producer = Producer({'bootstrap.servers': BOOTSTRAP})
-sent = int(time.time() * 1000) - 50000
+sent = int(time.time() * 1000) - 45000
 for value, timestamp in [('later', sent), ('due', sent - 60000)]:
     producer.produce('reminders', value, timestamp=timestamp)
     producer.flush()

@@ -100,7 +100,7 @@ internal static class GroupPage
         json.WriteKnown("lastFetch", member.Activity?.FetchedMs);
         json.WriteKnown("sessionEnds", report.SessionEndsMs);
         json.WriteString("status", member.Status);
-        json.WriteBoolean("waitsForRecords", member.Activity?.IsFetchWaiting == true);
+        json.WriteBoolean("waitsForRecords", member.Activity?.WaitsForRecords == true);
         json.WriteNumber("partitions", member.Partitions);
         json.WriteString("note", member.Note);
         json.WriteKnown("blockedUntil", member.BlockedUntilMs);

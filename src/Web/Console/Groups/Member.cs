@@ -26,9 +26,9 @@ internal sealed class Member
             MemberSteps.Waits => ("rebalancing", "It waits for other members."),
             not MemberSteps.Settled => ("rebalancing", $"The group waits for it to {Duty}."),
             _ when report.Holds.Count == 0 => ("idle", "It holds no partition."),
-            _ when activity is { IsFetchWaiting: true } => ("reading", "It waits for records."),
             _ when activity is { FetchedMs: >= 0 } && nowMs - activity.FetchedMs > NoFetchMs =>
                 ("not-fetching", $"It sends heartbeats, but no fetch for {Words.Duration(nowMs - activity.FetchedMs)}. It is busy, paused or stopped in a debugger."),
+            _ when activity is { WaitsForRecords: true } => ("reading", "It waits for records."),
             _ => ("reading", activity is { FetchedMs: >= 0 } ? "It fetches records." : "It sends heartbeats."),
         };
         BlockedUntilMs = Status is "away" or "disconnected" or "silent" ? removedMs : -1;

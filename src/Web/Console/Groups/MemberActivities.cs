@@ -9,6 +9,10 @@ namespace Compat.Web.Console.Groups;
 /// <param name="connection">The connection of its last heartbeat.</param>
 internal sealed class MemberActivity(ConnectionReport connection)
 {
+    private const long QuietMs = 3000;
+
+    private long _readMs;
+
     public int Port => connection.Port;
 
     public string? Software => connection.Client.Software is "" ? null : connection.Client.Software;
@@ -22,7 +26,8 @@ internal sealed class MemberActivity(ConnectionReport connection)
     /// <summary>Its last fetch; -1 if none is known.</summary>
     public long FetchedMs { get; private set; } = -1;
 
-    public bool IsFetchWaiting { get; private set; }
+    /// <summary>Whether its fetches have found nothing for a while. Whether one waits right now would change with each poll.</summary>
+    public bool WaitsForRecords => FetchedMs - _readMs > QuietMs;
 
     /// <summary>Null if none of its fetches is known.</summary>
     public bool? IsReadCommitted { get; private set; }
@@ -37,7 +42,7 @@ internal sealed class MemberActivity(ConnectionReport connection)
         if (fetching.LastFetchAt > 0)
         {
             FetchedMs = Math.Max(FetchedMs, fetching.LastFetchAt);
-            IsFetchWaiting |= fetching.Wait?.Reason == Brokers.Clients.Reasons.Records;
+            fetching.Topics.ForEach(topic => _readMs = Math.Max(_readMs, topic.LastReadAt));
             IsReadCommitted = fetching.ReadsCommitted;
         }
     }

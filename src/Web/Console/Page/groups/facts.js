@@ -29,14 +29,14 @@ export const nameOf = member => member.instanceId ?? (member.clientId || member.
 export const clientOf = member => html`
     <span class="groups-client">
         <${Name} text=${nameOf(member)} href=${member.client ? path`#/clients/${member.client}` : undefined} />
-        <span class="quiet">${[member.port === null ? member.host : `:${member.port}`, member.software].filter(Boolean).join(' · ')}</span>
+        <span class="quiet">${member.port === null ? member.host : `:${member.port}`}</span>
     </span>`;
 
 /** @param {Member} member @param {number} now */
 export function statusOf(member, now) {
     const until = member.blockedUntil === null ? '' : `, blocked until ${formatClock(member.blockedUntil)}`;
     const [tone, text] = {
-        reading: ['good', member.waitsForRecords ? 'waits for records' : member.lastFetch === null ? 'sends heartbeats' : 'fetches'],
+        reading: ['good', member.waitsForRecords ? 'waits for records' : member.lastFetch === null ? 'sends heartbeats' : 'reads'],
         idle: ['quiet', 'holds nothing'],
         'not-fetching': ['wait', `heartbeats, but no fetch for ${roughly(now - (member.lastFetch ?? now))}`],
         rebalancing: ['wait', 'rebalancing'],

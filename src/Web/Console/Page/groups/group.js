@@ -16,16 +16,16 @@ function partitionColumns({ members, now, type }) {
     return [
         { title: 'Partition', width: '2fr', cell: row => html`<span class="groups-client"><${Name} text=${row.topic} /> <span>${row.partition}</span></span>` },
         {
-            title: 'Holder', width: '3fr', optional: true, cell: row => {
+            title: 'Holder', width: '2fr', cell: row => {
                 const member = holder(row);
                 return row.holderCount > 1 ? plural(row.holderCount, 'member') : member ? clientOf(member) : UNKNOWN;
             },
         },
         { title: type === 'share' ? 'Start offset' : 'Committed', width: '110px', number: true, optional: true, cell: row => countOf(row.offset) },
         { title: 'End', width: '110px', number: true, optional: true, cell: row => countOf(row.end) },
-        { title: 'Behind', width: 'min(100px, 20%)', number: true, cell: row => countOf(row.lag) },
+        { title: 'Behind', width: 'min(100px, 18%)', number: true, cell: row => countOf(row.lag) },
         {
-            title: 'Now', width: '3fr', cell: row => {
+            title: 'Now', width: '2fr', cell: row => {
                 const member = holder(row), next = byId.get(row.next ?? '');
                 return row.missing ? html`<${Status} tone="bad">${row.missing}<//>`
                     : next && !member?.blockedUntil ? html`<${Status} tone="wait">moves to ${nameOf(next)}<//>`
@@ -39,8 +39,9 @@ function partitionColumns({ members, now, type }) {
 
 /** @param {GroupDetail} data @returns {Column<Member>[]} */
 const memberColumns = ({ now }) => [
-    { title: 'Member', width: '3fr', cell: clientOf },
-    { title: 'Host', width: '2fr', optional: true, cell: member => member.host },
+    { title: 'Member', width: '2fr', cell: clientOf },
+    { title: 'Software', width: '3fr', optional: true, cell: member => member.software ?? UNKNOWN },
+    { title: 'Host', width: '1fr', optional: true, cell: member => member.host },
     { title: 'Partitions', width: '90px', number: true, optional: true, cell: member => formatCount(member.partitions) },
     { title: 'Last heartbeat', width: '120px', number: true, optional: true, cell: member => ago(member.lastHeartbeat, now) },
     { title: 'Last fetch', width: '110px', number: true, optional: true, cell: member => ago(member.lastFetch, now) },
