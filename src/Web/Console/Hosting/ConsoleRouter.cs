@@ -105,6 +105,8 @@ internal sealed partial class ConsoleRouter(RouteTable routes)
                 return ConsoleException.Of(kafka.Error, kafka.Message);
             case OperationCanceledException or ObjectDisposedException:
                 return ConsoleException.Unavailable("The request was interrupted, because the broker is stopping or the data was just deleted. Try again.");
+            case OutOfMemoryException:
+                return ConsoleException.Unavailable("The broker lacks the memory for this request. Send or request less at a time.");
             default:
                 LogFailed(routes.Host.Options.Loggers.CreateLogger<ConsoleSite>(), failure);
                 return new ConsoleException(500, "UNKNOWN_SERVER_ERROR", "Internal error. The broker's log has the details.");
