@@ -63,7 +63,7 @@ public sealed partial class ConsoleHost
     {
         if (!IsOn || context.Connection.ListenerName != Options.Config.Listeners.InterBrokerListenerName || !Enter())
         {
-            return new RegistryResponse { Problem = $"The console of broker {NodeId} is off." };
+            return new RegistryResponse { Problem = IsOn ? $"Broker {NodeId} is not serving." : $"Broker {NodeId} has console.access=off." };
         }
 
         try

@@ -22,6 +22,7 @@ public sealed partial class ConsoleHost
     private readonly Lock _lock = new();
     private IRequestDispatcher? _dispatcher;
     private HttpPort? _port;
+    private WarningLimiter? _warnings;
     private Session? _session;
     private ITimer? _idle;
     private int _users;
@@ -50,6 +51,14 @@ public sealed partial class ConsoleHost
             Dictionary<string, HttpLogins> all = Current.Logins;
             return all.TryGetValue(key, out HttpLogins? logins) ? logins : all[key] = new HttpLogins(sasl, () => Image) { TakesScram = takesScram };
         }
+    }
+
+    /// <summary>Logs wrong credentials, within the limits of <see cref="WarningLimiter"/>.</summary>
+    public void NoteFailedLogin(ConnectionInfo connection)
+    {
+        LogLevel level = (_warnings ??= new WarningLimiter(Time)).LevelOf(connection.RemoteEndPoint.Address, "console login");
+        ILogger logger = Options.Loggers.CreateLogger<ConsoleHost>();
+        LogFailedLogin(logger, level, connection.RemoteEndPoint, connection.ListenerName);
     }
 
     internal void Start(IRequestDispatcher dispatcher, IReadOnlyList<ListenerEndpoint> listeners, IReadOnlyList<string> registryUrls) =>
@@ -159,6 +168,9 @@ public sealed partial class ConsoleHost
             }
         }
     }
+
+    [LoggerMessage(Message = "A login to the console from {Client} on {Listener} failed")]
+    private static partial void LogFailedLogin(ILogger logger, LogLevel level, IPEndPoint client, string listener);
 
     /// <summary>Everything that is released when the console is idle.</summary>
     private sealed class Session

@@ -112,9 +112,14 @@ internal sealed class ConsoleFront(ConsoleHost host, ConsoleRouter router) : IHt
             return listener.Principal;
         }
 
-        if ((string?)context.Request.Headers.Authorization is { } authorization && await logins.CheckAsync(authorization, context.RequestAborted) is { } principal)
+        if ((string?)context.Request.Headers.Authorization is { } authorization)
         {
-            return principal;
+            if (await logins.CheckAsync(authorization, context.RequestAborted) is { } principal)
+            {
+                return principal;
+            }
+
+            host.NoteFailedLogin(listener);
         }
 
         // A browser asks for a password if it gets the Basic challenge, so a listener that would refuse every password must not send it.

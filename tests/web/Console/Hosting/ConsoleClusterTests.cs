@@ -70,7 +70,7 @@ public class ConsoleClusterTests
         routes.Post("unchecked/{topic}/{partition}", async call =>
         {
             await using var producer = new Producer(call.Client, new ProducerOptions());
-            Delivery sent = await producer.ProduceAsync(new ProducerRecord(call.Path("topic"), null, new byte[100_000]) { Partition = (int)call.PathNumber("partition") });
+            Delivery sent = await producer.ProduceAsync(new ProducerRecord(call.Path("topic"), null, new byte[900_000]) { Partition = (int)call.PathNumber("partition") });
             await (sent.Error is { } error ? throw error : call.ReplyAsync(json => json.WriteNumber("offset", sent.Offset)));
         });
     }
