@@ -80,7 +80,7 @@ export function Bar({ view, bounds, readers }) {
                 <div class="records-ranges">
                     ${ranges.map(({ partition, state, from, to, fromTime, toTime }) => html`
                         <span class=${state === 'aborted' ? 'bad' : 'wait'} role="img" aria-label=${`${STATES[state]}: offsets ${from} to ${to - 1} of partition ${partition}`}
-                            style=${{ right: `min(100% - 6px, ${percent(1 - share(toTime))})`, width: percent(share(toTime) - share(fromTime)) }} />`)}
+                            style=${{ right: `min(100% - 14px, ${percent(1 - share(toTime))})`, width: percent(share(toTime) - share(fromTime)) }} />`)}
                     ${marks.map(({ at }) => html`<i style=${{ left: percent(at) }} />`)}
                 </div>
                 <input type="range" min="0" max=${STEPS} value=${step} aria-label="Time in the log" aria-valuetext=${formatWhen(timeAt(step))}

@@ -7,9 +7,9 @@ const TYPING_MS = 150;
 /**
  * Keeps the feed of a view, and reads for it. Back restores the feed with its rows.
  * @param {import('./view.js').View} view
- * @param {boolean} isHeld The user is reading, so new records are only counted.
+ * @param {(feed: Feed) => boolean} holds Whether the user is reading, so that new records are only counted.
  */
-export function useFeed(view, isHeld) {
+export function useFeed(view, holds) {
     const [, setVersion] = useState(0);
     const identity = JSON.stringify([view.scope, view.begin, view.until]);
     const current = useRef(/** @type {{identity?: string, feed?: Feed, isTyped?: boolean}} */ (route.kept.get('feed') ?? {}));
@@ -19,6 +19,7 @@ export function useFeed(view, isHeld) {
         current.current = { identity, feed: new Feed(view, isSameColumns ? earlier.items : []), isTyped: !!earlier && earlier.view.scope.q !== view.scope.q };
     }
     const feed = /** @type {Feed} */ (current.current.feed), { isTyped } = current.current;
+    const isHeld = holds(feed);
     feed.onChange = () => setVersion(version => version + 1);
     useLayoutEffect(() => void route.kept.set('feed', current.current));
     useShownRequest(recordsPath(view.topic), { ...view.scope, ...view.begin, until: view.until });
@@ -29,5 +30,5 @@ export function useFeed(view, isHeld) {
         await feed.readOn(signal);
     } : null, [feed]);
     useRepeat(view.isLive && !view.isOldest && feed.bottom ? signal => isHeld ? feed.count(signal) : feed.follow(signal) : null, [feed, isHeld]);
-    return { feed, identity };
+    return { feed, identity, isHeld };
 }

@@ -35,8 +35,7 @@ export function Records({ view, place }) {
     const [dialog, setDialog] = useState(/** @type {{name?: string, place?: Entry | typeof place}} */ ({}));
     const [outcome, setOutcome] = useState(/** @type {{sent?: Sent, error?: Error}} */ ({}));
     const selected = place && !cursor?.startsWith('gap') ? placeOf(place) : cursor;
-    const isHeld = selected !== null || range[0] > 0;
-    const { feed, identity } = useFeed(view, isHeld);
+    const { feed, identity, isHeld } = useFeed(view, ({ items }) => range[0] > 0 || (selected !== null && items.some(item => keyOf(item) === selected)));
     const { items, waiting } = feed;
     const inView = recordsIn(items.slice(range[0], range[1]));
     const { bounds, readers } = useLog(topic, () => inView.filter(mayChange), bounds => feed.update(bounds));
@@ -72,12 +71,12 @@ export function Records({ view, place }) {
     };
     const target = place ?? row, full = place ? record.data ?? row : row;
     const fail = (/** @type {Error} */ error) => setOutcome({ error });
-    const copy = (/** @type {'key' | 'value'} */ part) => full && copyPart({ payload: full[part], path: `${recordsPath(topic, full)}/${part}` }, `the ${part}`).then(() => setOutcome({}), fail);
+    const copy = (/** @type {'key' | 'value'} */ part) => full && !full.marker && copyPart({ payload: full[part], path: `${recordsPath(topic, full)}/${part}` }, `the ${part}`).then(() => setOutcome({}), fail);
     const resend = () => setDialog({ name: 'resend', place: target });
     useCommands([
         { key: 'c', label: 'Copy the record\'s value', run: () => copy('value') },
         { key: 'C', label: 'Copy the record\'s key', run: () => copy('key') },
-        { key: 'r', label: 'Send the record again', write: true, run: () => target && resend() },
+        { key: 'r', label: 'Send the record again', write: true, run: () => target && !full?.marker && resend() },
         { key: 't', label: 'Go to the top, and show new records', run: toTop },
     ]);
 

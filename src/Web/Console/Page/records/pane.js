@@ -25,6 +25,10 @@ export function Pane({ topic, place, record: poll, isListed, onResend, onClose }
         // On a narrow screen the pane covers the list.
         if (pane.current && getComputedStyle(pane.current).position === 'absolute') pane.current.focus({ preventScroll: true });
     }, []);
+    const group = route.query.get('group'), isWhyFirst = !record || !!record.state || group !== null;
+    const content = record && html`<${Content} key=${path} record=${record} path=${path} tab=${tab} onTab=${setTab} />`;
+    const why = (record || (poll.error && poll.error.status !== 400 && poll.error.status !== 403))
+        && html`<${Why} key=${name} topic=${topic} partition=${place.partition} offset=${place.offset} group=${group} />`;
     return html`
         <aside ref=${pane} class="records-pane" aria-label="Record" tabindex="-1">
             <div class="toolbar">
@@ -38,9 +42,7 @@ export function Pane({ topic, place, record: poll, isListed, onResend, onClose }
                     ${!isListed && html` · <a href=${addressOf(topic, place, { ...NOWHERE, q: null, latest: null, committed: null, order: 'newest', partition: place.partition, from: place.offset })}>Show in the list</a>`}
                 </p>`}
             ${poll.error?.status === 404 ? html`<${Notice}>${poll.error.message}<//>` : html`<${Pending} poll=${poll} what="the record" />`}
-            ${poll.error?.status !== 400 && html`
-                <${Why} key=${name} topic=${topic} partition=${Number(place.partition)} offset=${place.offset} group=${route.query.get('group') ?? undefined} />`}
-            ${record && html`<${Content} key=${path} record=${record} path=${path} tab=${tab} onTab=${setTab} />`}
+            ${isWhyFirst ? [why, content] : [content, why]}
         </aside>`;
 }
 

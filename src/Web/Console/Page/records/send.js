@@ -97,7 +97,7 @@ export function SendDialog({ topic, original, like, onClose, onDone }) {
         <${ActionDialog} title=${original ? `Send ${placeOf(original)} again` : 'New record'} verb="Send" request=${request} onClose=${onClose} onDone=${onDone}>
             <${DraftField} label="Key" absent="no key" subject=${`${target}-key`} draft=${key}
                 onChange=${(/** @type {Draft} */ draft) => setKey(key.text && !draft.text && draft.form === 'text' ? { ...draft, form: 'null' } : draft)} />
-            <${DraftField} label="Value" absent="no value (tombstone)" subject=${`${target}-value`} draft=${value} onChange=${setValue} rows="6" hint="Ctrl Enter sends." />
+            <${DraftField} label="Value" absent="no value (tombstone)" subject=${`${target}-value`} draft=${value} onChange=${setValue} rows="5" hint="Ctrl Enter sends." />
             ${areHeadersFixed ? html`<small>The headers are too many or too long to edit. They are sent unchanged.</small>` : html`
                 ${headers.map((header, index) => html`
                     <div class="records-draft">

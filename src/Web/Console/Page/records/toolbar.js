@@ -18,7 +18,7 @@ export function Toolbar({ view, partitionCount, onDialog, onError }) {
         : get(recordsPath(view.topic), { limit: 1 }).then(page => setQuery({ ...NOWHERE, order: view.isOldest && 'oldest', live: null, since: page.before }), onError);
     return html`
         <div class="toolbar records-tools">
-            <${Filter} label="Search records" placeholder="word  key:42  status=failed  total>10" value=${route.query.get('q') ?? ''}
+            <${Filter} label="Search records" placeholder="Search: word, key:42, status=failed, total>10" value=${route.query.get('q') ?? ''}
                 onChange=${(/** @type {string} */ q) => setQuery({ q })} />
             ${(partitionCount !== 1 || scope.partition) && html`
                 <${Choice} label="Partition" value=${scope.partition} options=${[['', 'All partitions'], ...[...partitions].map(number => [number, `Partition ${number}`])]}
@@ -30,7 +30,7 @@ export function Toolbar({ view, partitionCount, onDialog, onError }) {
                 <${Choice} label="Order" value=${view.order} options=${[['newest', 'Newest first'], ['oldest', 'Oldest first']]}
                     onChange=${(/** @type {string} */ order) => setQuery({ order: (order === 'oldest' || route.query.has('from')) && order, after: null })} />`}
             <${Button} shortcut="g" pressed=${view.isPast} onClick=${() => onDialog('go')}>
-                ${time === undefined ? 'Go to…' : `At ${formatDateTime(time).slice(0, 19)} ${formatOffset(time)}`}
+                ${time === undefined ? 'Go to time…' : `At ${formatDateTime(time).slice(0, 19)} ${formatOffset(time)}`}
             <//>
             <${Button} shortcut="l" pressed=${view.isLive} class="records-live" onClick=${() => view.isLive ? setQuery({ live: 'false' }) : view.isPast && !view.isOldest ? goLive() : setQuery({ live: null })}>Live<//>
             <${Button} shortcut="f" pressed=${view.since !== ''} onClick=${fromNowOn}>From now on<//>
