@@ -8,6 +8,8 @@ test('live continues in eight tabs and after a restart, without a gap or a doubl
     const broker = await startBroker(t);
     await createTopic(broker, 'tabs', 1, [{ value: '0' }]);
     const pages = [await openPage(t, broker, '#/topics/tabs')];
+    // The browser loads a tab's icon at a time of its choice, which may be while the broker is stopped.
+    await pages[0].context().route('**/icon.svg', route => route.fulfill({ contentType: 'image/svg+xml', body: '<svg xmlns="http://www.w3.org/2000/svg"/>' }));
     while (pages.length < 8) {
         pages.push(await pages[0].context().newPage());
         await pages.at(-1)?.goto(pages[0].url());
