@@ -30,7 +30,7 @@ for created in admin.create_topics([
 del admin
 
 random.seed(1)
-checkout = Producer(settings('checkout'))
+checkout = Producer(settings('checkout', batch_num_messages=3))
 def order(number, at):
     customer = 'customer-%d' % random.randint(1, 60)
     value = {'id': number, 'status': random.choice(['paid', 'paid', 'shipped', 'failed']), 'total': random.randint(500, 30000) / 100,

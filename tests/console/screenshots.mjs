@@ -14,6 +14,7 @@ const scope = { after: (/** @type {() => unknown} */ cleanUp) => void cleanUps.p
  * @param {string} name
  */
 async function capture(page, name) {
+    await page.mouse.move(0, 0);
     for (const [form, colorScheme, width, height] of /** @type {const} */ ([['phone', 'light', 390, 780], ['dark', 'dark', 1280, 720], ['light', 'light', 1280, 720]])) {
         await page.emulateMedia({ colorScheme });
         await page.setViewportSize({ width, height });

@@ -12,9 +12,9 @@ const ROWS = 10, CHART_MS = 300_000, SAMPLE_MS = 1000, SLOW_POLL_MS = 2500;
 /** @type {Column<Topic>[]} */
 const topicColumns = [
     { title: 'Topic', cell: topic => html`<${Name} text=${topic.name} />` },
-    { title: 'Records', width: '110px', number: true, cell: recordsOf },
-    { title: 'Rate', width: '80px', number: true, cell: rateOf },
-    { title: 'Last record', width: '100px', number: true, cell: topic => topic.changed ? formatWhen(topic.changed).slice(0, 10) : '' },
+    { title: 'Records', width: 'min(110px, 25%)', number: true, cell: recordsOf },
+    { title: 'Rate', width: 'min(80px, 19%)', number: true, cell: rateOf },
+    { title: 'Newest', width: 'min(100px, 22%)', number: true, cell: topic => topic.changed ? formatWhen(topic.changed).slice(0, 10) : '' },
 ];
 
 /** @type {Column<Group>[]} */
@@ -22,7 +22,7 @@ const groupColumns = [
     { title: 'Group', cell: group => html`<${Name} text=${group.id} />` },
     { title: 'Members', width: '80px', number: true, cell: group => formatCount(group.members) },
     {
-        title: 'Lag', width: '190px', number: true,
+        title: 'Lag', width: 'min(190px, 38%)', number: true,
         cell: ({ lag, growing }) => lag === null ? '–' : lag === 0 ? html`<span class="quiet">up to date</span>`
             : growing ? html`<${Status} tone="wait">${formatCount(lag)} behind, growing<//>` : `${formatCount(lag)} behind`,
     },

@@ -5,7 +5,7 @@ import { html } from '../ui/index.js';
 const MOST_INDENT = 20;
 
 // Characters that show as nothing, look like a space, or reorder their neighbours. The joiners within an emoji are left alone.
-const UNSEEN = String.raw`(?:(?! |(?<=\p{Extended_Pictographic}|\p{Emoji_Modifier})[\u200d\ufe0f])[\p{Cc}\p{Cf}\p{Cs}\p{Z}\p{Default_Ignorable_Code_Point}])`;
+const UNSEEN = String.raw`(?:(?! |(?<=\p{Extended_Pictographic}|\p{Emoji_Modifier})(?:\u200d|\ufe0f))[\p{Cc}\p{Cf}\p{Cs}\p{Z}\p{Default_Ignorable_Code_Point}])`;
 const IN_LINE = new RegExp(`(^ +|(?<! ) +$|${UNSEEN}+)`, 'u');
 const IN_BLOCK = new RegExp(`(^[ \\t\\n]+$|(?<! ) +$|\\n$|(?:(?![\\t\\n])${UNSEEN})+)`, 'u');
 

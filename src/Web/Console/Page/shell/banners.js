@@ -19,7 +19,7 @@ function FaultBar() {
     return faults.length > 0 && html`
         <aside class="banner is-wait" aria-label="Faults">
             <a href="#/faults"><${Status} tone="wait">${faults.length === 1 ? '1 fault is on' : `${faults.length} faults are on`}<//></a>
-            <span>${error}</span>
+            <span class="grow">${error || (faults.length === 1 && `It ${faults[0].description}.`)}</span>
             ${session.info?.may.alterCluster && html`<${Button} write onClick=${end}>${faults.length === 1 ? 'End the fault' : 'End all faults'}<//>`}
         </aside>`;
 }

@@ -43,7 +43,7 @@ export function TopBar() {
             <div class="tools">
                 ${session.info && !mayWrite() && html`<span class="tag">Read-only</span>`}
                 ${session.info?.user && html`<span class="user" title="Logged in as ${session.info.user}">${session.info.user}</span>`}
-                <button type="button" class="search" onClick=${opener(Palette)}>Go to…<kbd>${PALETTE_KEY}</kbd></button>
+                <button type="button" class="search" onClick=${opener(Palette)}>Find…<kbd>${PALETTE_KEY}</kbd></button>
                 <${Button} kind="plain" title="Show this page as curl" onClick=${opener(Requests)}>curl<//>
                 <${Button} kind="plain" title="Time zone: ${zone()}" onClick=${opener(Preferences)}>UTC${formatOffset(Date.now()).replace('+00:00', '')}<//>
                 <${Button} kind="plain" aria-label="Switch to the ${otherTheme} theme" title="Switch the theme" onClick=${switchTheme}><i class="theme" /><//>

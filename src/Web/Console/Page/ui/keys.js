@@ -49,6 +49,9 @@ addEventListener('keydown', event => {
     }
 });
 
+// The page moves the focus to its content by itself. That shows only while the keyboard is in use.
+for (const type of ['keydown', 'pointerdown']) addEventListener(type, () => document.documentElement.classList.toggle('keyboard', type === 'keydown'), true);
+
 /** Moves the focus to the page's main table, or else to the page. */
 export function focusContent() {
     const target = document.querySelector('main [data-main]') ?? document.querySelector('main');
