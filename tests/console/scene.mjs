@@ -127,6 +127,7 @@ export const views = [
     { name: 'palette', address: '#/topics', act: page => page.keyboard.press('Control+k') },
     { name: 'keys', address: '#/topics/orders', act: page => page.keyboard.press('?') },
     { name: 'faults', address: '#/faults', fault: { api: 'Produce', topic: 'shipments', answer: 'NOT_LEADER_OR_FOLLOWER', times: 2 } },
+    { name: 'new-fault', address: '#/faults?new' },
 ];
 
 /**

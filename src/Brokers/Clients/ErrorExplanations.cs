@@ -1,4 +1,5 @@
 using Compat.Brokers.Requests;
+using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Wire;
@@ -133,6 +134,8 @@ internal sealed class ErrorExplanations(ClientSources sources, RequestContext re
         ErrorCode.InvalidTransactionTimeout => Say("The producer's transaction.timeout.ms is above the broker's limit.", "transaction.max.timeout.ms"),
         ErrorCode.ConcurrentTransactions => Say("The producer's previous transaction is still being completed. The client retries.", null, Reasons.Retry),
         ErrorCode.ThrottlingQuotaExceeded => Say("The client creates or deletes partitions faster than its quota allows.", "controller_mutation_rate", Reasons.Quota),
+        ErrorCode.IllegalSaslState when request.Connection.Protocol is SecurityProtocol.Plaintext or SecurityProtocol.Ssl => Say(
+            $"The client tries a SASL login at a listener without one. It needs security.protocol={SecurityProtocols.NameOf(request.Connection.Protocol)}.", "security.protocol", Reasons.Login),
         ErrorCode.TopicDeletionDisabled => Say("This cluster does not delete topics.", "delete.topic.enable"),
         _ => false,
     };

@@ -54,7 +54,7 @@ internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport>
 
     private static string Summarize(RequestReport request) => request.Api == RequestReport.Connect
         ? request.Reason == Reasons.Login ? "cannot log in" : request.Reason == Reasons.Tls ? "cannot connect because of TLS" : "was disconnected"
-        : $"got {request.Error ?? "no response"} for {Describe(request.Api, request.Topic, request.Group)}{(request.Count > 1 ? $" {Wording.Count(request.Count, "time")}" : "")}";
+        : $"got {request.Error ?? "no response"} on {Describe(request.Api, request.Topic, request.Group)}{(request.Count > 1 ? $" {Wording.Count(request.Count, "time")}" : "")}";
 
     /// <summary>Whether the client still suffers from what happened to a request.</summary>
     private bool Lasts(RequestReport request, ClientSummary client)
