@@ -240,12 +240,15 @@ internal sealed class Throttling(string quota, long since, TimeSpan duration)
 /// <summary>One reading of both clocks, which converts timestamps to times.</summary>
 internal sealed class Moment(TimeProvider time)
 {
+    private readonly DateTimeOffset _now = time.GetUtcNow();
+
     public long Timestamp { get; } = time.GetTimestamp();
 
     /// <summary>Milliseconds since 1970.</summary>
-    public long Time { get; } = time.GetUtcNow().ToUnixTimeMilliseconds();
+    public long Time => _now.ToUnixTimeMilliseconds();
 
-    public long TimeOf(long timestamp) => timestamp == 0 ? 0 : Time - Since(timestamp);
+    /// <summary>Rounds last, so that a timestamp has the same time in each read.</summary>
+    public long TimeOf(long timestamp) => timestamp == 0 ? 0 : (_now - time.GetElapsedTime(timestamp, Timestamp)).ToUnixTimeMilliseconds();
 
     public long Since(long timestamp) => Math.Max(0, (long)Between(timestamp, Timestamp));
 

@@ -55,7 +55,8 @@ internal sealed class RequestRecorder(ClientSources sources) : IRequestObserver
     /// <summary>Keeps a connection that has ended, unless it neither sent a request nor was refused.</summary>
     public void OnClosed(ConnectionInfo connection)
     {
-        if ((connection.Activity is null && connection.CloseReason is null) || IsInternal(connection))
+        // A browser breaks off its first handshake with a certificate that it does not know, even if its user accepts it.
+        if ((connection.Activity is null && connection.CloseReason?.Contains("HTTP client", StringComparison.Ordinal) != false) || IsInternal(connection))
         {
             return;
         }
@@ -71,6 +72,10 @@ internal sealed class RequestRecorder(ClientSources sources) : IRequestObserver
             Failures.Add(report);
         }
 
+        // A client chooses the length of these texts.
+        (connection.ClientId, connection.CloseReason, connection.Session) = (ClientIdentity.Clip(connection.ClientId), null, null);
+        (connection.SoftwareName, connection.SoftwareVersion) = (ClientIdentity.Clip(connection.SoftwareName), ClientIdentity.Clip(connection.SoftwareVersion));
+        activity.Identify();
         activity.Weight = 1 + (activity.Entries / 10);
         lock (_closed)
         {

@@ -76,6 +76,9 @@ internal sealed class ChannelStream(IByteChannel channel, TlsUse use) : Stream
         }
     }
 
+    /// <summary>Whether the handshake has named HTTP as its application protocol (ALPN), which no Kafka client does. It only words a refusal.</summary>
+    public bool OffersHttp { get; private set; }
+
     /// <summary>The first byte that the client sends, which stays to be read; null if it leaves without one.</summary>
     public async ValueTask<byte?> PeekAsync()
     {
@@ -243,7 +246,9 @@ internal sealed class ChannelStream(IByteChannel channel, TlsUse use) : Stream
     {
         if (!_isHandshakeOver)
         {
-            return await channel.ReceiveAsync(buffer);
+            int received = await channel.ReceiveAsync(buffer);
+            OffersHttp |= received > 0 && buffer.Span[..received].IndexOf("\bhttp/1.1"u8) >= 0;
+            return received;
         }
 
         use.Leave();

@@ -69,6 +69,7 @@ public sealed class TlsChannel : IByteChannel
         _stream.SendingHandshake = AttachAlerts;
         if (!await ShakeHandsAsync(() => _tls.AuthenticateAsServerAsync(_settings.ForServer())))
         {
+            Refusal += _stream.OffersHttp ? " (it is an HTTP client)" : "";
             return null;
         }
 

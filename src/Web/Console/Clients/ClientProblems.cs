@@ -31,12 +31,14 @@ internal static class ClientProblems
             }
         }
 
-        foreach (ClientSummary client in clients.Clients)
+        // A fault that is listed has its line above, and clients with the same cause share a line.
+        bool hasFaults = problems.Count > 0;
+        List<ClientSummary> rest = clients.Clients.FindAll(each => each.Trouble is not null && !(hasFaults && each.Trouble.Reason == Reasons.Fault));
+        while (problems.Count < Problem.Limit && rest is [{ Trouble: { } trouble } client, ..])
         {
-            if (problems.Count < Problem.Limit && client.Trouble is { } trouble && !(trouble.Reason == Reasons.Fault && problems.Exists(each => each.Link == LinkTo(client))))
-            {
-                problems.Add(new Problem($"{client.Identity.Name} {trouble.Summary}. {trouble.Message}", RemedyOf(trouble), LinkTo(client)));
-            }
+            int others = rest.RemoveAll(each => each.Trouble!.Message == trouble.Message) - 1;
+            string more = others > 0 ? $" The same holds for {Wording.Count(others, "other client")}." : "";
+            problems.Add(new Problem($"{client.Identity.Name} {trouble.Summary}. {trouble.Message}{more}", RemedyOf(trouble), LinkTo(client)));
         }
 
         return problems;

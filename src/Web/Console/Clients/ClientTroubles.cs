@@ -24,6 +24,7 @@ internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport>
     private const int RetryMs = 15_000;
 
     private Dictionary<string, ConnectionReport>? _lastLogins;
+    private Dictionary<string, WaitReport>? _joins;
 
     /// <summary>A request with what it is about, such as <c>Produce to orders</c>.</summary>
     public static string Describe(string? api, string? topic, string? group) =>
@@ -49,7 +50,7 @@ internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport>
         return last is { IsFailed: true } ? new Trouble(last.Reason ?? Reasons.Error, Summarize(last), last.Message ?? "", last.Setting)
             : client.Wait is { Reason: Reasons.Quota } quota ? new Trouble(Reasons.Quota, "is throttled", quota.Message, quota.Setting, IsWait: true)
             : last is not null ? new Trouble(Reasons.Quota, "is throttled", last.Message ?? "", last.Setting)
-            : FindUnreachable(client);
+            : FindLateMember(client) ?? FindUnreachable(client);
     }
 
     private static string Summarize(RequestReport request) => request.Api == RequestReport.Connect
@@ -77,6 +78,27 @@ internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport>
             Reasons.TooLarge or Reasons.Error when request.Api == "Produce" => true,
             _ => !hasGoneOn,
         };
+    }
+
+    /// <summary>The member that others wait for. Its library may still send heartbeats while its application does not poll.</summary>
+    private Trouble? FindLateMember(ClientSummary client)
+    {
+        if (_joins is null)
+        {
+            _joins = [];
+            foreach (ConnectionReport connection in connections)
+            {
+                if (connection.Wait is { Reason: Reasons.Join, IsRoutine: false, Group: { } group } wait)
+                {
+                    _joins[group] = wait;
+                }
+            }
+        }
+
+        return client.Connections.Find(each => each is { ClosedAt: 0, Group: not null, MemberId.Length: > 0 }
+            && _joins.GetValueOrDefault(each.Group)?.Message.Contains($"member {each.MemberId} ", StringComparison.Ordinal) == true) is { } late
+            ? new Trouble(Reasons.Join, $"holds up the rebalance of group {late.Group}", "It has not joined again, so its application probably does not poll.", "max.poll.interval.ms")
+            : null;
     }
 
     /// <summary>A client whose login has succeeded has a user, so it is another client than before.</summary>

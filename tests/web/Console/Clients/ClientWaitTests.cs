@@ -53,6 +53,7 @@ public class ClientWaitTests
         Assert.Equal(("session.timeout.ms", "billing"), (shown.At("wait.setting"), shown.At("wait.group")));
         Assert.InRange(long.Parse(shown.At("wait.leftMs")!, CultureInfo.InvariantCulture), 1, 100_000);
         Assert.Equal("2", (await cluster.Http.JsonAsync("clients?group=billing")).At("total"));
+        await cluster.Http.UntilAsync("clients?q=sleeper", "clients.0.trouble.summary", "holds up the rebalance of group billing");
     }
 
     [Fact]

@@ -124,7 +124,7 @@ public class RequestListTests
     {
         await using ConsoleFixture cluster = await ConsoleFixture.StartAsync(2, ConsoleFixture.Secure);
         await cluster.CreateTopicAsync("payroll", 2);
-        int leader = cluster.Brokers[0].Parts.Image.Topics.ByName["payroll"].Partitions[0].Leader - 1;
+        int leader = cluster.Brokers[0].Parts.Image.Topics.Partition(new TopicPartition("payroll", 0))!.Leader - 1;
         using RawClient admin = await (await RawClient.ConnectAsync(cluster, "hr", leader)).LogInAsync("admin"),
             alice = await (await RawClient.ConnectAsync(cluster, "app", 1)).LogInAsync("alice"),
             stranger = await (await RawClient.ConnectAsync(cluster, "stranger")).LogInAsync("alice", "wrong");

@@ -1,5 +1,5 @@
 import { formatCount, formatWhen, Header, html, mayWrite, Name, Notice, path, Pending, plural, Section, session, Status, Table, usePoll, withQuery } from '../ui/index.js';
-import { Missing, nameOf, RequestList, Setting, userOf, WaitNotice } from './parts.js';
+import { byFirstTime, Missing, nameOf, RequestList, Setting, userOf, WaitNotice } from './parts.js';
 
 /** @import { ClientDetails, ConnectionInfo, RequestInfo, TopicUse } from './api.js' */
 
@@ -72,8 +72,7 @@ export function Client({ client: id }) {
  */
 function steady(requests) {
     const rank = (/** @type {RequestInfo} */ request) => request.failed ? 0 : request.reason && !request.error ? 1 : 2;
-    const label = (/** @type {RequestInfo} */ request) => `${request.api} ${request.topic ?? ''} ${request.broker} ${request.error ?? ''}`;
-    return requests.toSorted((one, other) => rank(one) - rank(other) || (rank(one) < 2 ? other.firstAt - one.firstAt : label(one).localeCompare(label(other))));
+    return requests.toSorted((one, other) => rank(one) - rank(other) || byFirstTime(one, other));
 }
 
 /** @param {{client: ClientDetails}} props */

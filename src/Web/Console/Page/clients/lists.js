@@ -1,9 +1,9 @@
 import { Button, Empty, Filter, formatCount, Header, html, Name, path, Pending, plural, route, setQuery, Table, usePoll, useState } from '../ui/index.js';
-import { Missing, nameOf, RequestList, State, userOf, Views } from './parts.js';
+import { byFirstTime, Missing, nameOf, RequestList, State, userOf, Views } from './parts.js';
 
 /** @import { ClientInfo, RequestInfo, Unanswered } from './api.js' */
 
-const MOST_CLIENTS = 500, MOST_REQUESTS = 100;
+const MOST_CLIENTS = 500, MOST_REQUESTS = 100, RECENT_MS = 10_000;
 
 /** @param {number} count */
 const countOrNothing = count => count > 0 && formatCount(count);
@@ -48,6 +48,15 @@ export function Clients() {
                 rowKey=${(/** @type {ClientInfo} */ client) => client.id} href=${(/** @type {ClientInfo} */ client) => path`#/clients/${client.id}`} />`}`;
 }
 
+/**
+ * Lines that still repeat would change places with each poll, so the recent ones are ordered by their first time.
+ * @param {RequestInfo[]} requests The newest first.
+ */
+function steady(requests) {
+    const recent = requests.filter(request => request.lastAt > requests[0].lastAt - RECENT_MS);
+    return [...recent.sort(byFirstTime), ...requests.slice(recent.length)];
+}
+
 export function Requests() {
     const filter = useFilter(['client', 'topic', 'group']);
     const failed = route.query.has('failed') && route.query.get('failed') !== 'false';
@@ -62,7 +71,7 @@ export function Requests() {
         <div class="toolbar">${filter.controls}<${Button} shortcut="l" pressed=${!isPaused} onClick=${() => setPaused(!isPaused)}>Live<//></div>
         <${Pending} poll=${poll} what="the requests" />
         <${Missing} brokers=${data?.unanswered} />
-        ${data && (data.requests.length > 0 ? html`<${RequestList} label="Requests" withClient requests=${data.requests} />`
+        ${data && (data.requests.length > 0 ? html`<${RequestList} label="Requests" withClient requests=${steady(data.requests)} />`
             : html`<${Empty} title=${filter.isSet ? 'No request matches' : failed ? 'No request has failed' : 'No requests'}>
                 The broker records requests from its start on, also while no page is open.<//>`)}`;
 }

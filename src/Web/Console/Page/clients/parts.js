@@ -15,7 +15,10 @@ export function describe({ api = 'Next request', topic, group }) {
     return topic ? `${api} ${word} ${topic}` : group ? `${api} in ${group}` : api;
 }
 
-/** The same with links. @param {{request: {api?: string, topic?: string, group?: string}}} props */
+/** The newest first. @param {RequestInfo} one @param {RequestInfo} other */
+export const byFirstTime = (one, other) => other.firstAt - one.firstAt || describe(one).localeCompare(describe(other));
+
+/** `describe` with links. @param {{request: {api?: string, topic?: string, group?: string}}} props */
 export function Subject({ request }) {
     const name = request.topic ?? request.group, text = describe(request);
     return !name ? text : html`${text.slice(0, -name.length)}<a href=${request.topic ? path`#/topics/${name}` : path`#/groups/${name}`}>${name}</a>`;
@@ -71,7 +74,7 @@ export function RequestList({ requests, withClient, label }) {
                         ${withClient && html`<${Name} text=${nameOf(request)} href=${path`#/clients/${request.client}`} />`}
                         <span>
                             <${Subject} request=${request} />
-                            ${request.partitions.length > 0 && html`<span class="quiet"> ${request.partitions.join(', ')}</span>`}
+                            ${request.partitions.length > 0 && html`<span class="quiet"> · ${request.partitions.length > 1 ? 'partitions' : 'partition'} ${request.partitions.join(', ')}</span>`}
                             ${hasBrokers && html`<span class="quiet"> · broker ${request.broker}</span>`}
                         </span>
                     </div>
