@@ -22,7 +22,7 @@ internal static class ClientProblems
     private static List<Problem> Find(ClusterClients clients, ClusterFaults faults)
     {
         List<Problem> problems = [];
-        foreach (FaultEntry fault in faults.All)
+        foreach (FaultEntry fault in (FaultEntry[])[.. faults.All.FindAll(each => each.IsActive), .. faults.All.FindAll(each => !each.IsActive)])
         {
             // Half of the lines are left for other troubles.
             if (problems.Count < Problem.Limit / 2 && Describe(fault, clients) is { } problem)

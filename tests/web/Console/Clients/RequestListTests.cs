@@ -130,6 +130,7 @@ public class RequestListTests
             stranger = await (await RawClient.ConnectAsync(cluster, "stranger")).LogInAsync("alice", "wrong");
         await Eventually.True(async () => (await admin.AskAsync(RawClient.Produce("payroll"), 8)).FindErrors() is null);
         await admin.AskAsync(RawClient.Produce("payroll", partition: 7), 8);
+        await admin.AskAsync(new MetadataRequest(), 4);
         await admin.SendAsync(RawClient.Fetch("payroll", 1), 11);
         await alice.AskAsync(RawClient.Produce("orders"), 8);
         await cluster.Http.UntilAsync("clients/hr", "wait.topic", "payroll");

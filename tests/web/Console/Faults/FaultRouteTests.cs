@@ -86,8 +86,8 @@ public class FaultRouteTests
             await cluster.Http.JsonAsync("POST", "faults", $$"""{"api":"Produce","times":1,{{kinds[index].Effect}}}""");
             using RawClient client = await RawClient.ConnectAsync(cluster, $"victim-{index}");
             await client.SendAsync(RawClient.Produce("orders"), 8);
-            await Eventually.True(async () => (await cluster.Http.JsonAsync("overview")).At($"problems.{index}.message") is { } line
-                && line.Contains(kinds[index].Words, StringComparison.Ordinal) && line.Contains($"hit victim-{index} (", StringComparison.Ordinal) && line.Contains("Produce to orders", StringComparison.Ordinal));
+            await Eventually.True(async () => (await cluster.Http.JsonAsync("overview?limit=20")).GetProperty("problems").EnumerateArray().Select(each => each.At("message")!).Any(line =>
+                line.Contains(kinds[index].Words, StringComparison.Ordinal) && line.Contains($"hit victim-{index} (", StringComparison.Ordinal) && line.Contains("Produce to orders", StringComparison.Ordinal)));
             await cluster.Http.UntilAsync($"clients/victim-{index}", kinds[index].Words is "by 10 min" or "drops" or "holds" ? "wait.fault" : "requests.0.fault", $"{index + 1}");
             client.Dispose();
             await cluster.Http.UntilAsync($"clients/victim-{index}", "requests.0.failed", "True");
