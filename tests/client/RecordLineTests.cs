@@ -79,7 +79,6 @@ public class RecordLineTests
                 Assert.True(Xunit.Record.Exception(() => ReadAll(text, isCsv)) is null or LineException);
             },
             iter: 2000,
-            seed: "0000000000001",
             threads: 1);
 
     [Theory]

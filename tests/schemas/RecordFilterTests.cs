@@ -51,7 +51,6 @@ public class RecordFilterTests
                 return Matches($"n{(order < 0 ? "<" : order > 0 ? ">" : "=")}{right} -n{(order < 0 ? ">=" : order > 0 ? "<=" : "!=")}{right}", $$"""{"n":{{left}}}""");
             },
             iter: 3000,
-            seed: "0000000000001",
             threads: 1);
     }
 
@@ -62,7 +61,6 @@ public class RecordFilterTests
         Gen.Select(texts, texts).Sample(
             (filter, value) => Xunit.Record.Exception(() => Matches("a.0>1", value) | Matches("a:e", value) | Matches(filter, value)) is null or FormatException,
             iter: 10_000,
-            seed: "0000000000001",
             threads: 1);
         Assert.False(Matches("a=1", new string('[', 100_000)));
         Assert.Throws<FormatException>(() => new RecordFilter(string.Join(' ', Enumerable.Repeat("a", RecordFilter.MaxTerms + 1))));

@@ -45,7 +45,10 @@ internal sealed class ListRequest
         // A browser that reconnects repeats the address, so the header has priority.
         string? after = IsEvents && call.Http.Request.Headers["Last-Event-ID"].ToString() is { Length: > 0 } id ? id : call.Query("after");
         TimeText times = TimesOf(call);
-        Start = after is null ? StartOf(call, topic, times, format != RowFormat.List && !Follows ? "oldest" : "newest") : Cursor.Parse(call, after, topic.Id, topic.Partitions.Length);
+
+        // A whole export is in the order that an import needs.
+        bool isWhole = format != RowFormat.List && !Follows && call.Query("limit") is null;
+        Start = after is null ? StartOf(call, topic, times, isWhole ? "oldest" : "newest") : Cursor.Parse(call, after, topic.Id, topic.Partitions.Length);
         Until = call.Query("until") is { } until ? Cursor.Parse(call, until, topic.Id, topic.Partitions.Length) : null;
         Query = new ScanQuery
         {

@@ -27,7 +27,7 @@ export interface ListQuery {
   latest?: boolean;
   /** Paths as in the filter, separated by commas: `status`, `customer.id`, `items.0.sku`, `key.id`, `header.trace`. At most 20. */
   fields?: string;
-  /** For a link: a download of exact records, oldest first and without a limit unless the query says otherwise. */
+  /** For a link: a download of exact records, all of them and oldest first, unless the query has `from`, `order` or `limit`. */
   format?: 'ndjson' | 'csv';
   /** The zone of exported times: `Europe/Berlin` or `+02:00`; UTC by default. */
   zone?: string;
