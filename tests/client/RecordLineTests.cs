@@ -11,7 +11,7 @@ public class RecordLineTests
 {
     private static readonly TimeText Times = new(10_000_000, TimeText.FindZone("+05:45"));
 
-    private static readonly Gen<string> Texts = Gen.OneOfConst("=", "+", "-", "@", "'", " ", "\"", ",", ";", "\t", "\r", "\n", "\\", "a", "＝", "😀", "null", """{"base64":"QQ=="}""").Array[0, 4].Select(string.Concat);
+    private static readonly Gen<string> Texts = Gen.OneOf("=", "+", "-", "@", "'", " ", "\"", ",", ";", "\t", "\r", "\n", "\\", "a", "＝", "😀", "null", """{"base64":"QQ=="}""").Array[0, 4].Select(string.Concat);
 
     private static readonly Gen<byte[]?> Payloads = Gen.OneOf<byte[]?>(Gen.Const(default(byte[])), Gen.Byte.Array[0, 5], Texts.Select(text => Encoding.UTF8.GetBytes(text)));
 

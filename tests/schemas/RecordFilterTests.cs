@@ -43,7 +43,7 @@ public class RecordFilterTests
     [Fact]
     public void Numbers_compare_as_decimals()
     {
-        Gen<string> numbers = Gen.Select(Gen.Int[-120, 120], Gen.OneOfConst("", ".0", ".05", ".50", ".5"), Gen.OneOfConst("", "e1", "E-2", "e+0"), (whole, part, power) => $"{whole}{part}{power}");
+        Gen<string> numbers = Gen.Select(Gen.Int[-120, 120], Gen.OneOf("", ".0", ".05", ".50", ".5"), Gen.OneOf("", "e1", "E-2", "e+0"), (whole, part, power) => $"{whole}{part}{power}");
         Gen.Select(numbers, numbers).Sample(
             (left, right) =>
             {
@@ -57,7 +57,7 @@ public class RecordFilterTests
     [Fact]
     public void No_filter_or_value_breaks_it()
     {
-        Gen<string> texts = Gen.OneOfConst("a", ".", "0", "{", "}", "[", "]", "\"", "\\", "\\u", "d83d", ":", "=", "!", "<", "-", ",", " ", "\t", "e", "key", "\"a\":").Array[0, 12].Select(string.Concat);
+        Gen<string> texts = Gen.OneOf("a", ".", "0", "{", "}", "[", "]", "\"", "\\", "\\u", "d83d", ":", "=", "!", "<", "-", ",", " ", "\t", "e", "key", "\"a\":").Array[0, 12].Select(string.Concat);
         Gen.Select(texts, texts).Sample(
             (filter, value) => Xunit.Record.Exception(() => Matches("a.0>1", value) | Matches("a:e", value) | Matches(filter, value)) is null or FormatException,
             iter: 10_000,
