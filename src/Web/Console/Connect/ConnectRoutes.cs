@@ -113,7 +113,8 @@ internal sealed class ConnectRoutes
 
     private string? FindMechanism(ConsoleCall call) => call.Query("mechanism") is not { } asked ? _demands.Mechanisms.Count > 0 ? _demands.Mechanisms[0] : null
         : _demands.Mechanisms.Contains(asked) ? asked
-        : throw ConsoleException.Of(ErrorCode.UnsupportedSaslMechanism, $"The listener's mechanisms are: {(_demands.Mechanisms.Count == 0 ? "none" : string.Join(", ", _demands.Mechanisms))}.", "sasl.enabled.mechanisms");
+        : throw ConsoleException.Of(
+            ErrorCode.UnsupportedSaslMechanism, $"The listener's mechanisms are: {(_demands.Mechanisms.Count == 0 ? "none" : string.Join(", ", _demands.Mechanisms))}.", "sasl.enabled.mechanisms");
 
     private void Write(Utf8JsonWriter json)
     {
