@@ -1,6 +1,7 @@
 // Runs the console's example programs unchanged, with the libraries that this machine has.
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { execSync } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -19,7 +20,19 @@ export const languages = [
     { id: 'python', label: 'Python', install: () => ({ PATH: `${dirname(PYTHON)}:${process.env.PATH}` }) },
     { id: 'shell', label: 'Shell', install() {} },
     { id: 'javascript', label: 'JavaScript', install: folder => symlinkSync(here('node_modules'), join(folder, 'node_modules')) },
-    { id: 'cpp', label: 'C++', install() {} },
+    {
+        id: 'cpp', label: 'C++',
+        // The headers are only unpacked. With librdkafka-dev installed, Confluent.Kafka would load Debian's old library instead of its own.
+        install(folder) {
+            const root = here('../../artifacts/console/cpp');
+            if (!existsSync(join(root, 'usr/include/librdkafka'))) {
+                mkdirSync(root, { recursive: true });
+                execSync('apt-get download librdkafka-dev && dpkg --extract librdkafka-dev_*.deb .', { cwd: root, stdio: 'pipe' });
+            }
+            symlinkSync(execSync('g++ -print-file-name=librdkafka++.so.1', { encoding: 'utf8' }).trim(), join(folder, 'librdkafka++.so'));
+            return { CPLUS_INCLUDE_PATH: join(root, 'usr/include'), LIBRARY_PATH: folder };
+        },
+    },
     {
         id: 'go', label: 'Go',
         // Debian has sarama under its former path. A fixed folder lets Go reuse the compiled package.

@@ -1,5 +1,4 @@
 using Compat.Client.Admin;
-using Compat.Client.Cluster;
 using Compat.Client.Redrive;
 using Compat.Log.Configuration;
 using Compat.Replication.Metadata;

@@ -62,7 +62,7 @@ function Card({ transaction, onAbort }) {
             <p>It ${transaction.effect}.${transaction.commitsOffsets && partitionCount > 0 && ' It also holds a group\'s offsets.'}</p>
             ${shown.length > 0 && html`
                 <table class="transactions-partitions">
-                    <thead><tr><th>Partition</th><th class="number">From offset</th><th class="number">Hidden</th><th>From groups</th></tr></thead>
+                    <thead><tr><th>Partition</th><th class="number">From offset</th><th class="number">Hidden</th><th>Groups</th></tr></thead>
                     <tbody>${shown.map(held => html`<${Row} held=${held} />`)}</tbody>
                 </table>`}
             ${partitionCount > shown.length && html`<small>and ${plural(partitionCount - shown.length, 'more partition')}</small>`}
