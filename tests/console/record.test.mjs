@@ -181,7 +181,7 @@ test('on a phone the record is a page, and nothing scrolls sideways', async t =>
     const fits = () => page.evaluate(() => [...document.querySelectorAll('html, main, aside')].every(element => element.scrollWidth <= element.clientWidth));
     const row = page.getByRole('row', { name: 'key-20' });
     await grid(page).evaluate(table => table.scrollTop = 36 * 24);
-    const box = await row.boundingBox();
+    await row.waitFor();
     assert.ok(await fits());
     await row.tap();
     await part(page, 'Key').getByText('key-20').waitFor();
@@ -189,5 +189,5 @@ test('on a phone the record is a page, and nothing scrolls sideways', async t =>
     assert.ok(await fits());
     await page.getByRole('button', { name: 'Close the record' }).tap();
     await row.waitFor();
-    assert.deepEqual(await row.boundingBox(), box);
+    assert.equal(await grid(page).evaluate(table => table.scrollTop), 36 * 24);
 });
