@@ -68,6 +68,7 @@ for first in range(0, 10000, 1000):
     await page.reload();
     await page.locator('[aria-rowindex="2"]').getByTitle('topic-00005').waitFor();
     await page.locator('[aria-rowindex="3"]').getByTitle('topic-07312').waitFor();
+    await page.close();
 });
 
 test('a topic is created, changed, cloned, emptied and deleted, each after its plan', async t => {
@@ -106,6 +107,7 @@ test('a topic is created, changed, cloned, emptied and deleted, each after its p
     await page.getByRole('button', { name: 'Delete' }).click();
     await confirm(page, /Delete the topic orders-copy/, 'Delete topic');
     await page.getByText('1 topic', { exact: true }).waitFor();
+    await page.close();
 });
 
 test('the command of a plan does the same as the change', async t => {
@@ -143,4 +145,5 @@ test('a topic leads to its schema, and the broker page finds a setting', async t
     await page.goto(`${broker.url}#/broker`);
     await page.getByRole('searchbox').fill('num.partitions');
     await page.getByRole('row', { name: /^num.partitions 4 set at the start: --override/ }).waitFor();
+    await page.close();
 });
