@@ -164,7 +164,9 @@ export async function openPage(scope, { url }, address = '', options = {}) {
     context.on('console', message => {
         // The browser also logs the API's refusals, and requests to a stopped broker.
         const isRefusal = message.location().url.includes('/api/v1/') && /^Failed to load resource(?!.* 500 )/.test(message.text());
-        if (message.type() === 'error' && !isRefusal) problems.push(`${message.text()} (${message.location().url})`);
+        // The browser may ask for the icon after the test has stopped its broker.
+        const isLateIcon = message.location().url.endsWith('/icon.svg') && message.text().includes('net::ERR_');
+        if (message.type() === 'error' && !isRefusal && !isLateIcon) problems.push(`${message.text()} (${message.location().url})`);
     });
     scope.after(async () => {
         await context.close();
