@@ -12,7 +12,7 @@ const countOrNothing = count => count > 0 && formatCount(count);
 const columns = [
     { title: 'Client', width: '1.2fr', cell: client => html`<${Name} text=${nameOf(client)} />` },
     { title: 'State', width: '2.6fr', cell: client => html`<${State} client=${client} />` },
-    { title: 'Library', width: '1.4fr', optional: true, cell: client => html`<${Name} text=${client.software} />` },
+    { title: 'Library', width: '1.4fr', optional: true, cell: client => html`<span title=${client.software}>${client.software}</span>` },
     { title: 'From', optional: true, cell: client => html`<${Name} text=${[userOf(client), client.host].filter(Boolean).join(' at ')} />` },
     { title: 'Topics', optional: true, cell: client => client.topics.map(topic => topic.name).join(', ') },
     { title: 'Written', width: '84px', number: true, optional: true, cell: client => countOrNothing(client.written) },
