@@ -99,7 +99,6 @@ const press = name => (/** @type {Page} */ page) => page.getByRole('button', { n
 
 /** @type {{name: string, address: string, act?: (page: Page) => Promise<unknown>, fault?: object}[]} */
 export const views = [
-    { name: 'overview', address: '#/' },
     { name: 'first-steps', address: '#/?start=true&topic=orders' },
     { name: 'topics', address: '#/topics' },
     { name: 'new-topic', address: '#/topics', act: press(/^New topic/) },
@@ -116,7 +115,7 @@ export const views = [
     { name: 'long-group', address: `#/groups/${LONG_NAME}` },
     { name: 'share-group', address: '#/groups/mail' },
     { name: 'clients', address: '#/clients' },
-    { name: 'client', address: '#/clients', act: openFirstRow },
+    { name: 'client', address: '#/clients/worker-1' },
     { name: 'requests', address: '#/requests' },
     { name: 'transactions', address: '#/transactions' },
     { name: 'abort', address: '#/transactions', act: press(/^Abort/) },
@@ -126,6 +125,8 @@ export const views = [
     { name: 'schema', address: '#/schemas', act: openFirstRow },
     { name: 'connect', address: '#/connect' },
     { name: 'broker', address: '#/broker' },
+    // By now the open transaction is old enough to be a problem.
+    { name: 'overview', address: '#/' },
     { name: 'palette', address: '#/topics', act: page => page.keyboard.press('Control+k') },
     { name: 'keys', address: '#/topics/orders', act: page => page.keyboard.press('?') },
     { name: 'faults', address: '#/faults', fault: { api: 'Produce', topic: 'shipments', answer: 'NOT_LEADER_OR_FOLLOWER', times: 2 } },

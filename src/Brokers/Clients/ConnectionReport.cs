@@ -60,7 +60,7 @@ public sealed class ConnectionReport
     /// <summary>The topics that it has written or read.</summary>
     public List<TopicReport> Topics { get; } = [];
 
-    /// <summary>What it waits for now; null if nothing.</summary>
+    /// <summary>Its current wait; null if it has none.</summary>
     public WaitReport? Wait { get; set; }
 }
 

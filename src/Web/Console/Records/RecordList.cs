@@ -17,7 +17,7 @@ internal static class RecordList
     {
         TopicImage topic = call.Topic(AclOperation.Read);
         var request = new ListRequest(call, topic);
-        var reader = new TopicReader(call, request, topic.Id);
+        var reader = new TopicScan(call, request, topic.Id);
         if (request.IsSearch)
         {
             call.CountSearch();
@@ -62,7 +62,7 @@ internal static class RecordList
             }
 
             json.WriteEndArray();
-            TopicReader.WriteMissing(json, reader.Ranges);
+            TopicScan.WriteMissing(json, reader.Ranges);
         });
     }
 }

@@ -10,7 +10,7 @@ using Compat.Wire;
 namespace Compat.Web.Console.Records;
 
 /// <summary>Answers with exact records as NDJSON, CSV or server-sent events. An export ends where the logs ended when it began.</summary>
-internal sealed class RecordStream(ConsoleCall call, TopicImage topic, ListRequest request, TopicReader reader) : IBufferWriter<byte>
+internal sealed class RecordStream(ConsoleCall call, TopicImage topic, ListRequest request, TopicScan reader) : IBufferWriter<byte>
 {
     private const int RoundRows = 20_000;
     private const int RoundBytes = 2 << 20;

@@ -25,7 +25,7 @@ internal static class SendRoutes
             var other => throw ConsoleException.BadRequest($"format must be ndjson or csv, not {ConsoleException.Quote(other)}."),
         };
         TimeText times = ListRequest.TimesOf(call);
-        return new RecordSender(call, call.Path("topic"), use => ReadBody(call, isCsv, times, use)).SendAsync();
+        return new RecordImporter(call, call.Path("topic"), use => ReadBody(call, isCsv, times, use)).SendAsync();
     }
 
     public static async Task ResendAsync(ConsoleCall call)
@@ -39,7 +39,7 @@ internal static class SendRoutes
         }
 
         string topic = ReadChanges(call, times).Topic ?? source.Name;
-        await new RecordSender(call, topic, use =>
+        await new RecordImporter(call, topic, use =>
         {
             RecordLine record = ReadChanges(call, times);
             bool isSameKey = !record.Key.IsGiven || (record.Key.Bytes is { } key ? copy.Key.Bytes is { } old && key.Span.SequenceEqual(old.Span) : copy.Key.Bytes is null);

@@ -80,7 +80,7 @@ internal static class TopicBounds
             }
 
             json.WriteEndArray();
-            TopicReader.WriteMissing(json, missing);
+            TopicScan.WriteMissing(json, missing);
         });
     }
 

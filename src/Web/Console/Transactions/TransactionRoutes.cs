@@ -71,7 +71,7 @@ internal static class TransactionRoutes
         }
 
         await call.ReplyPlanAsync(
-            $"Abort the transaction of {name}, which {transaction.Effect}. Committed readers skip its records and go on. Its producer is fenced and must be created anew.",
+            $"Abort the transaction of {name}, which {transaction.Effect}. Committed readers skip its records and go on. Its producer is fenced, so the application needs a new one.",
             ["kafka-transactions", "--bootstrap-server", call.Bootstrap, "forceTerminateTransaction", "--transactionalId", id],
             transaction.Write);
     }

@@ -13,7 +13,7 @@ using Compat.Wire.Records;
 
 namespace Compat.Web.Tests.Console.Hosting;
 
-/// <summary>Sends a valid request to every route of every area. Protected names begin with "covert", and protected contents of records with "payload".</summary>
+/// <summary>Sends a valid request to every route of every area. Protected names begin with "covert", and protected contents of records with "hush".</summary>
 public class EveryRouteTests
 {
     private const string Topic = "covert-topic";
@@ -48,7 +48,7 @@ public class EveryRouteTests
             seen += await ExpectAsync(kafka.Http, route, "dryRun=true", status => status == 200);
         }
 
-        Assert.All([.. Names, "payload"], name => Assert.Contains(name, seen, StringComparison.Ordinal));
+        Assert.All([.. Names, "hush"], name => Assert.Contains(name, seen, StringComparison.Ordinal));
 
         ConsoleHttp anonymous = kafka.HttpOf(user: null);
         ConsoleHttp foreign = kafka.HttpOf();
@@ -69,7 +69,7 @@ public class EveryRouteTests
 
         // A user without ACLs cannot even tell an existing name from another.
         ConsoleHttp bob = kafka.HttpOf("bob", brokers - 1);
-        await WalkAsync(bob, routes, Topic, "covert", "payload");
+        await WalkAsync(bob, routes, Topic, "covert", "hush");
         foreach (ConsoleRoute route in routes)
         {
             Assert.Equal((route.Pattern, (await SendAsync(bob, route, "", "absent")).Status), (route.Pattern, (await SendAsync(bob, route, "", "covert")).Status));
@@ -77,14 +77,14 @@ public class EveryRouteTests
 
         // The covert group, transaction and client also use the topic that alice reads.
         await kafka.AllowAsync("alice", AclOperation.Read, AclResourceType.Topic, Shared);
-        await WalkAsync(kafka.HttpOf("alice", brokers - 1), routes, Shared, "covert", "payload");
+        await WalkAsync(kafka.HttpOf("alice", brokers - 1), routes, Shared, "covert", "hush");
 
         foreach (AclResourceType type in (AclResourceType[])[AclResourceType.Topic, AclResourceType.Group, AclResourceType.TransactionalId, AclResourceType.Cluster])
         {
             await kafka.AllowAsync("bob", AclOperation.Describe, type, type == AclResourceType.Cluster ? "kafka-cluster" : "*");
         }
 
-        await WalkAsync(bob, routes, Topic, "payload", "987654321");
+        await WalkAsync(bob, routes, Topic, "hush", "987654321");
         Assert.Equal(before, await DescribeAsync(kafka));
     }
 
@@ -160,17 +160,17 @@ public class EveryRouteTests
         await kafka.CreateTopicAsync(Shared);
         await using (var plain = new Producer(client, new ProducerOptions()))
         {
-            await plain.ProduceAsync(new ProducerRecord(Topic, Bytes("payload-key"), Bytes("payload-value")) { Headers = [new RecordHeader("payload-name", Bytes("payload-header"))] });
-            await plain.ProduceAsync(new ProducerRecord(Topic, null, Bytes("payload-letter"))
+            await plain.ProduceAsync(new ProducerRecord(Topic, Bytes("hush-key"), Bytes("hush-value")) { Headers = [new RecordHeader("hush-name", Bytes("hush-header"))] });
+            await plain.ProduceAsync(new ProducerRecord(Topic, null, Bytes("hush-letter"))
             {
-                Headers = [Cause("topic", Shared), Cause("partition", "0"), Cause("offset", "0"), Cause("group", "covert-group"), Cause("message", "payload-reason")],
+                Headers = [Cause("topic", Shared), Cause("partition", "0"), Cause("offset", "0"), Cause("group", "covert-group"), Cause("message", "hush-reason")],
             });
         }
 
         // The transaction stays open.
         var producer = new Producer(client, new ProducerOptions { TransactionalId = "covert-transaction", TransactionTimeout = TimeSpan.FromMinutes(10) });
         await producer.ProduceAsync(new ProducerRecord(Shared, Bytes("key"), Bytes("value")) { Headers = [new RecordHeader("name", Bytes("header"))] });
-        await producer.ProduceAsync(new ProducerRecord(Topic, null, Bytes("payload-open")));
+        await producer.ProduceAsync(new ProducerRecord(Topic, null, Bytes("hush-open")));
         await client.CommitOffsetsAsync("covert-group", new Dictionary<TopicPartition, long> { [new(Topic, 0)] = 1, [new(Shared, 0)] = 1 });
 
         using ConsoleHttp registry = new ConsoleHttp(kafka.Brokers[0].RegistryUrls[0]).As("admin", "admin-pw");

@@ -67,6 +67,9 @@ export function RequestList({ requests, withClient, label }) {
     const hasBrokers = requests.some(request => request.broker !== requests[0].broker);
     return html`
         <ul class="clients-requests" aria-label=${label}>
+            <li class="clients-head" aria-hidden="true">
+                <span>Last</span><span>Request</span><span>Result</span><span class="number">Count</span><span class="number">Took</span>
+            </li>
             ${requests.map(request => html`
                 <li>
                     <time class="quiet mono" title=${formatWhen(request.lastAt)}>${formatClock(request.lastAt)}</time>

@@ -15,7 +15,7 @@ namespace Compat.Web.Console.Records.Sending;
 /// <param name="call">The request.</param>
 /// <param name="topic">The topic.</param>
 /// <param name="forEach">Passes each record to an action.</param>
-internal sealed class RecordSender(ConsoleCall call, string topic, Action<Action<RecordLine>> forEach)
+internal sealed class RecordImporter(ConsoleCall call, string topic, Action<Action<RecordLine>> forEach)
 {
     private const int MaxListed = 1000;
     private const int BufferBytes = 4 << 20;

@@ -7,7 +7,7 @@ using Compat.Wire;
 namespace Compat.Web.Console.Records;
 
 /// <summary>Reads a topic in short rounds. In each, all leaders scan their partitions at once, and their rows are merged by time.</summary>
-internal sealed class TopicReader(ConsoleCall call, ListRequest request, Uuid topicId)
+internal sealed class TopicScan(ConsoleCall call, ListRequest request, Uuid topicId)
 {
     /// <summary>Short enough that no broker reads far beyond a page which another one has filled.</summary>
     private const int RoundMs = 200;
