@@ -27,7 +27,7 @@ try {
             await page.goto(view.startsWith('#') ? broker.url + view : 'about:blank', { waitUntil: 'load' });
             const before = cpuMs();
             const output = await run(LOAD, ['produce', '--bootstrap', broker.bootstrap, '--topic', 'load', '--size', '100', '--warmup', '1', '--seconds', '2', '--json', ...options]);
-            rates.push(JSON.parse(/^\{.*/m.exec(output)?.[0] ?? output).perSecond);
+            rates.push(JSON.parse(/^\{.*/m.exec(output)?.[0] ?? output).steps[0].ratePerSecond);
             cpu.push(cpuMs() - before);
         }
     }
