@@ -19,12 +19,13 @@ internal static class Layers
         ["Coordination"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication"],
         ["Brokers"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination"],
         ["Images"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination", "Brokers"],
+        ["Seeding"] = ["Wire", "Platform", "Security", "Client", "Schemas", "Log", "Replication", "Coordination", "Brokers"],
         ["Tools"] = ["Wire", "Platform", "Security", "Client", "Schemas", "Log", "Replication", "Coordination"],
         ["Web"] = ["Wire", "Platform", "Security", "Client", "Schemas", "Log", "Replication", "Coordination", "Brokers"],
-        ["Server"] = ["Wire", "Platform", "Security", "Client", "Schemas", "Log", "Replication", "Coordination", "Brokers", "Images", "Tools", "Web"],
+        ["Server"] = ["Wire", "Platform", "Security", "Client", "Schemas", "Log", "Replication", "Coordination", "Brokers", "Images", "Seeding", "Tools", "Web"],
         // It starts the program and knows nothing of what is in it.
         ["Aspire"] = [],
-        ["Testing"] = ["Wire", "Platform", "Security", "Client", "Schemas", "Log", "Replication", "Coordination", "Brokers", "Web"],
+        ["Testing"] = ["Wire", "Platform", "Security", "Client", "Schemas", "Log", "Replication", "Coordination", "Brokers", "Seeding", "Web"],
     };
 
     public static string AssemblyNameOf(string project) => project == "Server" ? "compat" : "Compat." + project;

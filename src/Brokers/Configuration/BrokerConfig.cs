@@ -67,6 +67,7 @@ public sealed class BrokerConfig
         Replication = new ReplicationConfig(Read);
         Metrics = new MetricsConfig(Read);
         Console = new ConsoleConfig(Read);
+        Seed = new SeedConfig(Read);
         Registry = RegistryConfig.From(Values, Node, Listeners, Security);
         if (Metrics is { TakesFaults: true, Port: null } && !Console.AllowsChanges)
         {
@@ -124,6 +125,9 @@ public sealed class BrokerConfig
 
     /// <inheritdoc cref="ConsoleConfig"/>
     public ConsoleConfig Console { get; }
+
+    /// <inheritdoc cref="SeedConfig"/>
+    public SeedConfig Seed { get; }
 
     /// <inheritdoc cref="RegistryConfig"/>
     public RegistryConfig Registry { get; }

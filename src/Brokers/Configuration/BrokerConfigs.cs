@@ -61,6 +61,7 @@ public static class BrokerConfigs
         _ = new MetricsConfig(read);
         _ = new RegistryConfig(read);
         _ = new ConsoleConfig(read);
+        _ = new SeedConfig(read);
         _ = new ZooKeeperConfig(read);
         UnusedSettings.Declare(read);
         TopicConfigs.DeclareUnused(read);

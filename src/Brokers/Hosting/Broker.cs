@@ -11,6 +11,7 @@ using Compat.Brokers.Platform;
 using Compat.Brokers.Quotas;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Client.Peers;
 using Compat.Log;
 using Compat.Platform;
 using Compat.Replication.Brokers;
@@ -47,6 +48,9 @@ public sealed partial class Broker : IAsyncDisposable
     private RegistryPorts? _registry;
     private StartProgress? _progress;
     private CancellationTokenSource? _starting;
+    private ApiHandlers? _handlers;
+    private RequestDispatcher? _dispatcher;
+    private bool _isListening;
 
     /// <summary>Makes a broker that does nothing before it is started.</summary>
     public Broker(BrokerOptions options)
@@ -102,6 +106,12 @@ public sealed partial class Broker : IAsyncDisposable
     /// <summary>The connections, once started.</summary>
     internal ConnectionServer Server => _server ?? throw new InvalidOperationException("The broker is not started.");
 
+    /// <summary>Runs the requests of clients, once started.</summary>
+    internal RequestDispatcher Dispatcher => _dispatcher ?? throw new InvalidOperationException("The broker is not started.");
+
+    /// <summary>The address at which other brokers reach this one; null for a controller.</summary>
+    private BrokerEndpoint? PeerEndpoint => Parts.Endpoints.FirstOrDefault(endpoint => endpoint.ListenerName == Config.Listeners.InterBrokerListenerName);
+
     /// <summary>
     /// Starts: takes the ports and the data directories, replays the metadata, opens the logs, and then serves. Until then clients are refused, so
     /// that they try another broker at once. Kafka does the same.
@@ -133,20 +143,34 @@ public sealed partial class Broker : IAsyncDisposable
             }
 
             IChannelDialer dialer = _discovery ?? _network.Dialer;
-            _parts = new BrokerParts(_options, dialer, _listeners, _controllerListeners);
+            _parts = new BrokerParts(_options, _options.Gate?.Wrap(dialer) ?? dialer, _listeners, _controllerListeners);
+            MemoryChannelListener? replicas = _options.Gate is { } gate && PeerEndpoint is { } advertised ? gate.Add(advertised) : null;
             _progress = new StartProgress(_parts, dialer, _options.Loggers.CreateLogger<StartProgress>());
             _starting = new CancellationTokenSource();
             _ = _progress.ReportAsync(_starting.Token);
             // Controllers have to hear each other, and brokers them, before any of them is ready.
-            _controllerServer = _controllerListeners.Count > 0 ? Serve(ApiHandlerList.CreateForController(_parts), _controllerListeners) : null;
+            if (_controllerListeners.Count > 0)
+            {
+                ApiHandlers ofController = ApiHandlerList.CreateForController(_parts);
+                _controllerServer = CreateServer(ofController, isForClients: false);
+                Accept(_controllerServer, ofController, _controllerListeners);
+            }
+
             BrokerParts parts = _parts;
             _discovery?.OnOpened(parts.ClusterId, () => parts.Image);
             // Beside the start: they need the parts, but not that these have started.
             Task<ApiHandlers> handlers = Task.Run(() => ApiHandlerList.Create(parts), CancellationToken.None);
             await parts.StartAsync(cancellationToken);
-            _registry?.Listen(parts);
-            Serve(parts, await handlers);
-            _discovery?.OnReady();
+            CreateClientServer(parts, _handlers = await handlers);
+            if (replicas is not null)
+            {
+                Accept(Server, _handlers, [_listeners.First(listener => listener.Endpoint.Name == Config.Listeners.InterBrokerListenerName) with { Sockets = [replicas] }]);
+            }
+
+            if (_options.Gate is null)
+            {
+                Listen();
+            }
         }
         catch (Exception e) when (e
             is BrokerStartException or LogDirectoryException or MetadataException or BrokerRegistrationException or IOException or UnauthorizedAccessException)
@@ -159,6 +183,33 @@ public sealed partial class Broker : IAsyncDisposable
             await DisposeAsync();
             throw;
         }
+    }
+
+    /// <summary>Opens the listeners for clients and the schema registry, and reports ready. The start does it, unless it has a <see cref="StartGate"/>.</summary>
+    /// <exception cref="BrokerStartException">Another process has taken a port meanwhile.</exception>
+    public void Listen()
+    {
+        BrokerParts parts = Parts;
+        _registry?.Listen(parts);
+        if (parts.Console.IsOn)
+        {
+            parts.Console.Start(Dispatcher, Listeners, RegistryUrls);
+            Server.ServeHttp = parts.Console.ServeAsync;
+        }
+
+        Accept(Server, _handlers!, _listeners);
+        if (_options.Gate is { } gate && PeerEndpoint is { } advertised)
+        {
+            gate.Remove(advertised);
+        }
+
+        _isListening = true;
+        _monitoring?.Serve(
+            parts.Views.View,
+            MonitoredParts.Sources(parts, Server, _connectionQuotas!, Listeners),
+            MonitoredParts.Checks(parts, Listeners),
+            () => DurabilityPromise.Of(parts.Config.Current.Topics.Log));
+        _discovery?.OnReady();
     }
 
     /// <summary>Warns of given names that no setting has. Of several brokers with the same settings one is enough.</summary>
@@ -177,7 +228,7 @@ public sealed partial class Broker : IAsyncDisposable
     public string DescribeStart(TimeSpan age) => StartLine.Describe(this, age);
 
     /// <summary>What it is doing, in a line.</summary>
-    public async ValueTask<string> DescribeAsync() => _server is { } server && _parts is { } parts
+    public async ValueTask<string> DescribeAsync() => _isListening && _server is { } server && _parts is { } parts
         ? $"Serving {server.Connections.Count} connections and {parts.Logs.Count} partitions"
         : $"Not ready, {await DescribeStartAsync(default)}";
 
@@ -267,18 +318,14 @@ public sealed partial class Broker : IAsyncDisposable
     }
 
     private async ValueTask<string> DescribeStartAsync(CancellationToken cancellation) =>
-        _progress is { } progress ? $"waiting for {await progress.DescribeAsync(cancellation)}" : "the broker is starting";
+        _server is not null && !_isListening && _options.Gate is not null ? "loading seed data"
+        : _progress is { } progress ? $"waiting for {await progress.DescribeAsync(cancellation)}" : "the broker is starting";
 
-    private void Serve(BrokerParts parts, ApiHandlers handlers)
+    private void CreateClientServer(BrokerParts parts, ApiHandlers handlers)
     {
-        _server = Serve(handlers, _listeners, RequestObservers.Join(parts.Views.Clients.Recorder, _options.ObserveRequests?.Invoke(parts)), InterceptorOf(parts));
+        _server = CreateServer(handlers, isForClients: true, RequestObservers.Join(parts.Views.Clients.Recorder, _options.ObserveRequests?.Invoke(parts)), InterceptorOf(parts));
         ApplyLimits(parts.Config, _server.Connections);
         parts.Views.Clients.Connections = _server.Connections.Connections;
-        _monitoring?.Serve(
-            parts.Views.View,
-            MonitoredParts.Sources(parts, _server, _connectionQuotas!, Listeners),
-            MonitoredParts.Checks(parts, Listeners),
-            () => DurabilityPromise.Of(parts.Config.Current.Topics.Log));
     }
 
     private IRequestInterceptor? InterceptorOf(BrokerParts parts)
@@ -293,16 +340,9 @@ public sealed partial class Broker : IAsyncDisposable
         return _options.Intercept(new FaultInterceptor(faults, Config.Node.NodeId, topicOf, sessions.Of, _options.Time));
     }
 
-    private ConnectionServer Serve(
-        ApiHandlers handlers, IReadOnlyList<BoundListener> listeners, IRequestObserver? observer = null, IRequestInterceptor? interceptor = null)
+    private ConnectionServer CreateServer(ApiHandlers handlers, bool isForClients, IRequestObserver? observer = null, IRequestInterceptor? interceptor = null)
     {
-        foreach (BoundListener listener in listeners)
-        {
-            listener.Listen();
-        }
-
         // Whoever comes by a controller's listener is a node, or an administrator.
-        bool isForClients = listeners == _listeners;
         BrokerLifecycle lifecycle = Parts.Lifecycle;
         var dispatcher = new RequestDispatcher(
             handlers, _options.Time, Parts.DeferredWork, RequestObservers.Join(_monitoring?.Requests, observer), interceptor, isForClients ? Parts.Quotas : null)
@@ -315,12 +355,7 @@ public sealed partial class Broker : IAsyncDisposable
         {
             server.OnClosed = Clients.Recorder.OnClosed;
             server.Quota = _connectionQuotas = new ConnectionQuotas(Parts.Quotas.Table, () => server.Connections.Limits, _options.Time, Parts.Quotas.Windows);
-
-            if (Parts.Console.IsOn)
-            {
-                Parts.Console.Start(dispatcher, Listeners, RegistryUrls);
-                server.ServeHttp = Parts.Console.ServeAsync;
-            }
+            _dispatcher = dispatcher;
 
             // Waiting requests end too. A JoinGroup would wait for members that have gone to the new coordinator.
             lifecycle.Withdrawn += () =>
@@ -332,6 +367,16 @@ public sealed partial class Broker : IAsyncDisposable
             };
         }
 
+        return server;
+    }
+
+    private void Accept(ConnectionServer server, ApiHandlers handlers, IReadOnlyList<BoundListener> listeners)
+    {
+        foreach (BoundListener listener in listeners)
+        {
+            listener.Listen();
+        }
+
         foreach (BoundListener listener in listeners)
         {
             IListenerSecurity? security = Parts.Security?.Of(listener.Endpoint.Name, ((ApiVersionsHandler)handlers.Find((short)ApiKey.ApiVersions)!).Answer);
@@ -340,8 +385,6 @@ public sealed partial class Broker : IAsyncDisposable
                 server.Start(listener.Endpoint.Name, socket, listener.Endpoint.Protocol, security);
             }
         }
-
-        return server;
     }
 
     private IReadOnlyList<BoundListener> Bind(IReadOnlyList<ListenerEndpoint> endpoints) =>

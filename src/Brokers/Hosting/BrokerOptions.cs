@@ -58,6 +58,9 @@ public sealed record BrokerOptions
     /// <summary>Creates the discovery for zookeeper.connect from these options and the broker's dialer. Without it the broker runs alone.</summary>
     public Func<BrokerOptions, IChannelDialer, IClusterDiscovery>? CreateDiscovery { get; init; }
 
+    /// <summary>Keeps the client listeners closed after the start, until <see cref="Broker.Listen"/>; null opens them at once.</summary>
+    public StartGate? Gate { get; init; }
+
     /// <summary>Whether the data is thrown away afterwards, so that nothing needs to be flushed when the broker stops.</summary>
     public bool IsEphemeral { get; init; }
 

@@ -7,6 +7,7 @@ using Compat.Brokers.Platform;
 using Compat.Brokers.Quotas;
 using Compat.Brokers.Security;
 using Compat.Brokers.Telemetry;
+using Compat.Client.Peers;
 using Compat.Coordination;
 using Compat.Coordination.Groups;
 using Compat.Coordination.Transactions;
@@ -40,7 +41,7 @@ internal sealed class BrokerParts : IAsyncDisposable
         Quotas = new ClientQuotas(() => Metadata.Image, options.Time, new QuotaWindows(network.QuotaSamples, network.QuotaSample, network.ChangeQuotaWindow));
         Telemetry = new ClientTelemetry(
             new TelemetrySubscriptions(() => Metadata.Image), options.Config.Metrics.Port is not null, options.Config.Metrics.MaxTelemetryBytes, options.Time, options.CreateRandom());
-        Authorizer = options.Config.Authorizer is { } authorizer ? new Authorizer(() => Metadata.Image, authorizer) : null;
+        Authorizer = options.Config.Authorizer is { } authorizer ? new Authorizer(() => Metadata.Image, authorizer) { Own = options.Gate?.Principal } : null;
         Membership = new MembershipModule(_node, Storage, Metadata);
         Replication = new ReplicationModule(_node, Storage, Metadata, Lifecycle);
         Requests = new RequestModule(_node, Metadata, Partitions);
@@ -100,6 +101,7 @@ internal sealed class BrokerParts : IAsyncDisposable
     public Authorizer? Authorizer { get; }
 
     public BrokerOptions Options => _node.Options;
+    public IReadOnlyList<BrokerEndpoint> Endpoints => _node.Endpoints;
     public string ClusterId => _node.ClusterId;
     public int NodeId => _node.NodeId;
     public DynamicBrokerConfig Config => _node.Settings;

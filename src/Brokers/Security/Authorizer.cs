@@ -31,6 +31,9 @@ internal sealed class Authorizer(Func<MetadataImage> image, AuthorizerConfig con
 
     private volatile Memory _memory = new(AccessRulesImage.Empty);
 
+    /// <summary>A further super user, as which the process applies seed data.</summary>
+    public Principal? Own { get; init; }
+
     /// <summary>The rules as of now.</summary>
     public AccessRulesImage Rules => image().AccessRules;
 
@@ -75,7 +78,7 @@ internal sealed class Authorizer(Func<MetadataImage> image, AuthorizerConfig con
             .Any(rule => Allows(principal, host, operation, type, rule.PatternType == (sbyte)AclPatternType.Prefixed ? rule.ResourceName + Unnamed : rule.ResourceName));
     }
 
-    private bool IsSuper(Principal principal) => config.SuperUsers.Contains(principal.ToString());
+    private bool IsSuper(Principal principal) => principal == Own || config.SuperUsers.Contains(principal.ToString());
 
     private bool Decide(AccessRulesImage rules, Question question)
     {

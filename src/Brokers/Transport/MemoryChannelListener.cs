@@ -17,11 +17,16 @@ internal sealed class MemoryChannelListener(IPEndPoint endPoint) : IChannelListe
     /// <summary>Connects to the listener and returns the client's side.</summary>
     public async ValueTask<MemoryChannel> ConnectAsync(IPAddress? from = null)
     {
-        int port = FirstClientPort + (Interlocked.Increment(ref _clients) % (IPEndPoint.MaxPort - FirstClientPort));
-        (MemoryChannel client, MemoryChannel server) =
-            MemoryChannel.CreatePair(new IPEndPoint(from ?? IPAddress.Loopback, port), EndPoint);
+        (MemoryChannel client, MemoryChannel server) = MemoryChannel.CreatePair(NextClient(from), EndPoint);
         await _waiting.Writer.WriteAsync(server);
         return client;
+    }
+
+    /// <summary>Connects without waiting; null if the listener is closed or its queue is full.</summary>
+    public MemoryChannel? TryConnect()
+    {
+        (MemoryChannel client, MemoryChannel server) = MemoryChannel.CreatePair(NextClient(null), EndPoint);
+        return _waiting.Writer.TryWrite(server) ? client : null;
     }
 
     /// <summary>Nothing: whoever connects waits to be accepted.</summary>
@@ -33,4 +38,7 @@ internal sealed class MemoryChannelListener(IPEndPoint endPoint) : IChannelListe
         await _waiting.Reader.WaitToReadAsync() && _waiting.Reader.TryRead(out IByteChannel? channel) ? new(channel, null) : AcceptResult.Closed;
 
     public void Dispose() => _waiting.Writer.TryComplete();
+
+    private IPEndPoint NextClient(IPAddress? from) =>
+        new(from ?? IPAddress.Loopback, FirstClientPort + (Interlocked.Increment(ref _clients) % (IPEndPoint.MaxPort - FirstClientPort)));
 }

@@ -1,6 +1,7 @@
 using Compat.Log;
 using Compat.Log.Epochs;
 using Compat.Wire;
+using Compat.Wire.Records;
 
 namespace Compat.Replication.Partitions;
 
@@ -73,6 +74,39 @@ public sealed partial class Partition
             _environment.IsrChanges.Submit(proposal);
         }
         return code;
+    }
+
+    /// <summary>
+    /// Appends seed data: batches with their own offsets, which are checked as a follower checks them. They get this leader's epoch in place.
+    /// NOT_LEADER_OR_FOLLOWER if this broker does not lead.
+    /// </summary>
+    public AppendResult AppendLoaded(Memory<byte> batches)
+    {
+        AppendResult result;
+        using (BeginWork())
+        {
+            if (_role is not LeaderRole leader)
+            {
+                return PartitionRole.NotLeading(Log);
+            }
+
+            for (Span<byte> rest = batches.Span; !rest.IsEmpty;)
+            {
+                long size = rest.Length < RecordBatch.HeaderSize ? 0 : RecordBatchHeader.Read(rest).SizeInBytes;
+                if (size < RecordBatch.HeaderSize || size > rest.Length)
+                {
+                    return AppendResult.Failed(ErrorCode.CorruptMessage, "A batch is incomplete.", Log.LogStartOffset);
+                }
+
+                RecordBatchPatch.SetPartitionLeaderEpoch(rest, leader.Registration.LeaderEpoch);
+                rest = rest[(int)size..];
+            }
+
+            result = Log.AppendAsFollower(batches);
+            leader.AdvanceHighWatermark(Log);
+        }
+        _waiters.Notify(this);
+        return result;
     }
 
     /// <summary>Removes followers from the ISR that have not caught up for replica.lag.time.max.ms.</summary>

@@ -1,0 +1,38 @@
+using Compat.Brokers.Configuration;
+using Compat.Brokers.Hosting;
+using Compat.Brokers.Platform;
+using Compat.Platform;
+using Microsoft.Extensions.Logging;
+
+namespace Compat.Seeding.Sources;
+
+/// <summary>What a source knows while it checks its files. No broker runs yet.</summary>
+/// <param name="Config">The settings of the first broker. <see cref="BrokerConfig.Seed"/> has those for seed data.</param>
+/// <param name="Brokers">The number of brokers in this process.</param>
+/// <param name="IsWholeCluster">Whether the cluster has no other nodes.</param>
+/// <param name="Files">Reads further files, such as passwords.</param>
+/// <param name="Time">The clock.</param>
+/// <param name="Logger">The log.</param>
+public sealed record SeedContext(BrokerConfig Config, int Brokers, bool IsWholeCluster, SettingFiles Files, TimeProvider Time, ILogger Logger)
+{
+    /// <summary>The topics of <c>create.topics</c> and of the image dialects.</summary>
+    public IReadOnlyList<DeclaredTopic> Topics { get; init; } = [];
+
+    /// <summary>Logs one line at the level Warning, with control characters escaped.</summary>
+    public void Warn(string line) => SeedLog.Write(Logger, LogLevel.Warning, line);
+
+    /// <summary>Logs one line at the level Information, with control characters escaped.</summary>
+    public void Inform(string line) => SeedLog.Write(Logger, LogLevel.Information, line);
+}
+
+internal static partial class SeedLog
+{
+    public static void Write(ILogger logger, LogLevel level, string line)
+    {
+        string escaped = LogText.Escape(line);
+        LogLine(logger, level, escaped);
+    }
+
+    [LoggerMessage(Message = "{Line}")]
+    private static partial void LogLine(ILogger logger, LogLevel level, string line);
+}
