@@ -1,0 +1,53 @@
+using Compat.Wire.Records;
+
+namespace Compat.Log.States;
+
+/// <summary>
+/// Collects batches on disk for a state whose lengths are not known in advance, because state.json comes first. Dispose it after the state is written.
+/// It belongs to one thread at a time.
+/// </summary>
+public sealed class SegmentSpool : IDisposable
+{
+    private const int MaxSegmentBytes = 1 << 30;
+
+    private readonly PendingFile _file;
+    private SavedSegment? _last;
+    private long _length;
+
+    /// <summary>Creates a nameless file in the directory of <paramref name="path"/>.</summary>
+    /// <exception cref="IOException">It cannot be created; the message is one line for the user.</exception>
+    public SegmentSpool(string path)
+    {
+        _file = new PendingFile(path);
+        _file.Unlink();
+    }
+
+    /// <summary>Adds whole batches to a partition's segments. Each change of the partition begins a segment. The caller sets the partition's start and end.</summary>
+    public void Append(SavedPartition partition, ReadOnlySpan<byte> batches)
+    {
+        if (batches.IsEmpty)
+        {
+            return;
+        }
+
+        Stream file = _file.Stream;
+        if (_last is null || partition.Segments is not [.., var last] || last != _last || last.Length + batches.Length > MaxSegmentBytes)
+        {
+            long start = _length;
+            _last = new SavedSegment(RecordBatchHeader.Read(batches).BaseOffset, 0, (destination, position) =>
+            {
+                file.Position = start + position;
+                return file.Read(destination);
+            });
+            partition.Segments.Add(_last);
+        }
+
+        file.Position = _length;
+        file.Write(batches);
+        _length += batches.Length;
+        _last.Length += batches.Length;
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _file.Dispose();
+}
