@@ -69,13 +69,14 @@ internal static class AlterUserScramCredentials
     private static MetadataRecord RecordOf(Upsertion upsertion)
     {
         ScramHash hash = ScramHash.Find(upsertion.Mechanism)!;
+        bool hasKeys = upsertion.StoredKey.Length == hash.Bytes && upsertion.ServerKey.Length == hash.Bytes;
         var credential = new UserScramCredentialRecord
         {
             Name = upsertion.Name,
             Mechanism = upsertion.Mechanism,
             Salt = upsertion.Salt.ToArray(),
-            StoredKey = hash.StoredKey(upsertion.SaltedPassword.Span),
-            ServerKey = hash.ServerKey(upsertion.SaltedPassword.Span),
+            StoredKey = hasKeys ? upsertion.StoredKey.ToArray() : hash.StoredKey(upsertion.SaltedPassword.Span),
+            ServerKey = hasKeys ? upsertion.ServerKey.ToArray() : hash.ServerKey(upsertion.SaltedPassword.Span),
             Iterations = upsertion.Iterations,
         };
         return new MetadataRecord(credential, 0);

@@ -49,7 +49,7 @@ internal static class HelpText
 
         string[] similar =
         [
-            .. options.Where(option => option.RemovalAdvice is null && name.Length > 2 && (option.Name.StartsWith(name, StringComparison.Ordinal) || Distance(name, option.Name) <= 2))
+            .. options.Where(option => option.RemovalAdvice is null && name.Length > 2 && (option.Name.StartsWith(name, StringComparison.Ordinal) || Spelling.Distance(name, option.Name) <= 2))
                 .Limit(2).Select(option => $"--{option.Name}"),
         ];
         return similar.Length > 0 ? $"Did you mean {string.Join(" or ", similar)}?" : null;
@@ -90,21 +90,5 @@ internal static class HelpText
         }
 
         text.Append('\n');
-    }
-
-    /// <summary>The Levenshtein distance.</summary>
-    private static int Distance(string one, string other)
-    {
-        int[] row = [.. Enumerable.Range(0, other.Length + 1)];
-        foreach (char letter in one)
-        {
-            int diagonal = row[0]++;
-            for (int i = 1; i < row.Length; i++)
-            {
-                (diagonal, row[i]) = (row[i], Math.Min(diagonal + (letter == other[i - 1] ? 0 : 1), Math.Min(row[i], row[i - 1]) + 1));
-            }
-        }
-
-        return row[^1];
     }
 }

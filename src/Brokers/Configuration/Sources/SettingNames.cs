@@ -1,4 +1,5 @@
 using Compat.Log.Configuration;
+using Compat.Platform;
 using Compat.Platform.Settings;
 
 namespace Compat.Brokers.Configuration.Sources;
@@ -37,26 +38,8 @@ internal static class SettingNames
     {
         int mostEdits = Math.Min(typed.Length / 5, 3);
         IEnumerable<string> names = BrokerConfigs.Catalog.Public.Select(definition => definition.Name);
-        return names.Where(name => Math.Abs(name.Length - typed.Length) <= mostEdits && Distance(typed, name) <= mostEdits).MinBy(name => Distance(typed, name))
+        return Spelling.Nearest(typed, names, mostEdits)
             ?? names.FirstOrDefault(name => name.LastIndexOf('.') == typed.Length && name.StartsWith(typed, StringComparison.Ordinal));
-    }
-
-    /// <summary>The Levenshtein distance.</summary>
-    private static int Distance(string one, string other)
-    {
-        int[] row = [.. Enumerable.Range(0, other.Length + 1)];
-        foreach (char character in one)
-        {
-            int diagonal = row[0]++;
-            for (int i = 1; i < row.Length; i++)
-            {
-                int replaced = diagonal + (character == other[i - 1] ? 0 : 1);
-                diagonal = row[i];
-                row[i] = Math.Min(replaced, Math.Min(row[i], row[i - 1]) + 1);
-            }
-        }
-
-        return row[^1];
     }
 
     /// <summary>A name without its first part.</summary>
