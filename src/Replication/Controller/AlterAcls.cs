@@ -90,21 +90,22 @@ internal static class AlterAcls
         PermissionType = creation.PermissionType,
     };
 
+    public static string? ProblemWith(Creation creation) =>
+        creation.ResourceType is < (sbyte)AclResourceType.Topic or > (sbyte)AclResourceType.User ? "Invalid resourceType UNKNOWN"
+        : creation.ResourceType == (sbyte)AclResourceType.Cluster && creation.ResourceName != ClusterName ? $"The only valid name for the CLUSTER resource is {ClusterName}"
+        : creation.ResourceName.Length == 0 ? "Invalid empty resource name"
+        : creation.ResourcePatternType is not ((sbyte)AclPatternType.Literal or (sbyte)AclPatternType.Prefixed) ? "Invalid patternType UNKNOWN"
+        : creation.Operation is < 2 or > (sbyte)AclOperation.TwoPhaseCommit ? "Invalid operation UNKNOWN"
+        : creation.PermissionType is not (Deny or Allow) ? "Invalid permissionType UNKNOWN"
+        : !creation.Principal.Contains(':', StringComparison.Ordinal)
+            ? $"Could not parse principal from `{creation.Principal}` (no colon is present separating the principal type from the principal name)"
+        : creation.Host.Length == 0 ? "Host pattern cannot be null or empty"
+        : creation.Host.Contains('/', StringComparison.Ordinal) && !IPNetwork.TryParse(creation.Host, out _) ? $"Invalid CIDR notation '{creation.Host}'"
+        : null;
+
     private static ApiError Check(ControllerTurn turn, Creation creation)
     {
-        string? problem =
-            creation.ResourceType is < (sbyte)AclResourceType.Topic or > (sbyte)AclResourceType.User ? "Invalid resourceType UNKNOWN"
-            : creation.ResourceType == (sbyte)AclResourceType.Cluster && creation.ResourceName != ClusterName ? $"The only valid name for the CLUSTER resource is {ClusterName}"
-            : creation.ResourceName.Length == 0 ? "Invalid empty resource name"
-            : creation.ResourcePatternType is not ((sbyte)AclPatternType.Literal or (sbyte)AclPatternType.Prefixed) ? "Invalid patternType UNKNOWN"
-            : creation.Operation is < 2 or > (sbyte)AclOperation.TwoPhaseCommit ? "Invalid operation UNKNOWN"
-            : creation.PermissionType is not (Deny or Allow) ? "Invalid permissionType UNKNOWN"
-            : !creation.Principal.Contains(':', StringComparison.Ordinal)
-                ? $"Could not parse principal from `{creation.Principal}` (no colon is present separating the principal type from the principal name)"
-            : creation.Host.Length == 0 ? "Host pattern cannot be null or empty"
-            : creation.Host.Contains('/', StringComparison.Ordinal) && !IPNetwork.TryParse(creation.Host, out _) ? $"Invalid CIDR notation '{creation.Host}'"
-            : null;
-        return problem is not null ? new ApiError(ErrorCode.InvalidRequest, problem)
+        return ProblemWith(creation) is { } problem ? new ApiError(ErrorCode.InvalidRequest, problem)
             : creation.Host.Contains('/', StringComparison.Ordinal) && turn.MetadataVersion.Level < AddressRangesLevel
                 ? new ApiError(ErrorCode.UnsupportedVersion, turn.MetadataVersion.DescribeTooOld("A range of addresses in an access rule", AddressRangesLevel))
             : ApiError.None;

@@ -34,7 +34,7 @@ internal static class AlterClientQuotas
         return new Decision<AlterClientQuotasResponse>(records, response);
     }
 
-    private static ApiError Check(Entry entry)
+    public static ApiError Check(Entry entry)
     {
         if (entry.Entity.Count == 0)
         {

@@ -1,0 +1,174 @@
+using System.Security.Cryptography;
+using Compat.Brokers.Configuration;
+using Compat.Replication.Metadata;
+using Compat.Security.Sasl;
+using Compat.Seeding.Sources;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Seeding.Declarations;
+
+/// <summary>Creates the missing users, ACLs and quotas, and takes them back if the start fails.</summary>
+internal sealed class AccessApplier(DeclarationSet set, SeedTarget target)
+{
+    private const int SaltBytes = 20;
+
+    private SeedContext Context => target.Context;
+
+    /// <summary>Users and ACLs are stored in any case, so that they hold as soon as the settings enforce them.</summary>
+    public void WarnIfUnenforced()
+    {
+        BrokerConfig config = Context.Config;
+        if (set.Users.FirstOrDefault(user => !IsOffered(user.Hash)) is { } user)
+        {
+            Context.Warn($"{user.Origin}: the user {user.Name} cannot log in, because no listener offers {user.Hash.Name}; "
+                + $"start with --secure, or add a SASL listener with {user.Hash.Name} in sasl.enabled.mechanisms");
+        }
+
+        if (config.Authorizer is null && set.Acls.FirstOrDefault() is { } acl)
+        {
+            Context.Warn($"{acl.Origin}: ACLs are not enforced, because the broker has no authorizer; set authorizer.class.name={AuthorizerConfig.StandardAuthorizer}");
+        }
+
+        bool IsOffered(ScramHash hash) => config.Listeners.Listeners.Any(listener =>
+            config.Security?.ByListener.GetValueOrDefault(listener.Name)?.Sasl?.Enabled.Contains(hash.Name) == true);
+    }
+
+    public Task ApplyQuotasAsync(CancellationToken cancellation)
+    {
+        Dictionary<string, ClientQuotaRecord> present = target.Image.Retained.Of<ClientQuotaRecord>().ToDictionary(DeclaredQuota.NameOf);
+        List<DeclaredQuota> missing = [];
+        foreach (DeclaredQuota quota in set.Quotas)
+        {
+            string name = DeclaredQuota.NameOf(quota.Quota);
+            if (!present.TryGetValue(name, out ClientQuotaRecord? other))
+            {
+                missing.Add(quota);
+            }
+            else if (other.Value != quota.Quota.Value)
+            {
+                Context.Warn($"{quota.Origin}: {name} stays {other.Value} (declared: {quota.Quota.Value})");
+            }
+        }
+
+        target.OnFailure(undo => SendAsync(isRemoval: true, undo));
+        return SendAsync(isRemoval: false, cancellation);
+
+        Task SendAsync(bool isRemoval, CancellationToken token) => Batches.SendAsync<DeclaredQuota, AlterClientQuotasResponse>(
+            target,
+            missing,
+            _ => 1,
+            batch => new AlterClientQuotasRequest { Entries = [.. batch.Select(quota => quota.ToEntry(isRemoval))] },
+            (batch, response) => response.Entries.FindIndex(result => result.ErrorCode != ErrorCode.None) is >= 0 and var i
+                && Batches.MustRepeat(response.Entries[i].ErrorCode, response.Entries[i].ErrorMessage, batch[i].Origin),
+            isRemoval ? null : (image, quota) => image.Retained.Of<ClientQuotaRecord>().Select(DeclaredQuota.NameOf).Contains(DeclaredQuota.NameOf(quota.Quota)),
+            token);
+    }
+
+    public Task ApplyAclsAsync(CancellationToken cancellation)
+    {
+        HashSet<string> present = [.. target.Image.AccessRules.ById.Values.Select(DeclaredAcl.KeyOf)];
+        List<DeclaredAcl> missing = [.. set.Acls.Where(acl => !present.Contains(acl.Key))];
+        target.OnFailure(undo => Batches.SendAsync<DeclaredAcl, DeleteAclsResponse>(
+            target,
+            missing,
+            Weigh,
+            batch => new DeleteAclsRequest { Filters = [.. batch.Select(acl => FilterOf(acl.Rule))] },
+            (_, response) => response.FilterResults.Exists(result => result.ErrorCode == ErrorCode.NotController),
+            isApplied: null,
+            undo));
+        return Batches.SendAsync<DeclaredAcl, CreateAclsResponse>(
+            target,
+            missing,
+            Weigh,
+            batch => new CreateAclsRequest { Creations = [.. batch.Select(acl => acl.Rule)] },
+            (batch, response) => response.Results.FindIndex(result => result.ErrorCode != ErrorCode.None) is >= 0 and var i
+                && Batches.MustRepeat(response.Results[i].ErrorCode, response.Results[i].ErrorMessage, batch[i].Origin),
+            (image, acl) => image.AccessRules.For((AclResourceType)acl.Rule.ResourceType, acl.Rule.ResourceName).Any(rule => DeclaredAcl.KeyOf(rule) == acl.Key),
+            cancellation);
+
+        static int Weigh(DeclaredAcl acl) => 1 + (acl.Key.Length / 1024);
+    }
+
+    public async Task ApplyUsersAsync(CancellationToken cancellation)
+    {
+        // A request may change each user once.
+        await ApplyUsersAsync(ScramHash.Sha256, cancellation);
+        await ApplyUsersAsync(ScramHash.Sha512, cancellation);
+    }
+
+    private static DeleteAclsRequest.DeleteAclsFilter FilterOf(CreateAclsRequest.AclCreation rule) => new()
+    {
+        ResourceTypeFilter = rule.ResourceType,
+        ResourceNameFilter = rule.ResourceName,
+        PatternTypeFilter = rule.ResourcePatternType,
+        PrincipalFilter = rule.Principal,
+        HostFilter = rule.Host,
+        Operation = rule.Operation,
+        PermissionType = rule.PermissionType,
+    };
+
+    private static AlterUserScramCredentialsRequest.ScramCredentialUpsertion Describe(DeclaredUser user)
+    {
+        var upsertion = new AlterUserScramCredentialsRequest.ScramCredentialUpsertion { Name = user.Name, Mechanism = user.Hash.Mechanism };
+        if (user.Credential is { } stored)
+        {
+            upsertion.Iterations = stored.Iterations;
+            upsertion.Salt = stored.Salt;
+            upsertion.StoredKey = stored.StoredKey;
+            upsertion.ServerKey = stored.ServerKey;
+        }
+        else
+        {
+            upsertion.Iterations = ScramHash.LeastIterations;
+            upsertion.Salt = RandomNumberGenerator.GetBytes(SaltBytes);
+            upsertion.SaltedPassword = user.Hash.SaltedPassword(user.Password!, upsertion.Salt.Span, upsertion.Iterations);
+        }
+
+        return upsertion;
+    }
+
+    private static bool HasPassword(DeclaredUser user, UserScramCredentialRecord present) => present.StoredKey.Span.SequenceEqual(
+        (user.Credential?.StoredKey ?? ScramCredential.Of(user.Hash, user.Password!, present.Salt, present.Iterations).StoredKey).Span);
+
+    private Task ApplyUsersAsync(ScramHash hash, CancellationToken cancellation)
+    {
+        List<DeclaredUser> missing = [];
+        foreach (DeclaredUser user in set.Users.Where(user => user.Hash == hash))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            if (target.Image.Retained.FindCredential(hash.Mechanism, user.Name) is not { } present)
+            {
+                missing.Add(user);
+            }
+            else if (!HasPassword(user, present))
+            {
+                Context.Warn($"{user.Origin}: the user {user.Name} exists and keeps another password");
+            }
+        }
+
+        target.OnFailure(undo => Batches.SendAsync<DeclaredUser, AlterUserScramCredentialsResponse>(
+            target,
+            missing,
+            Weigh,
+            batch => new AlterUserScramCredentialsRequest
+            {
+                Deletions = [.. batch.Select(user => new AlterUserScramCredentialsRequest.ScramCredentialDeletion { Name = user.Name, Mechanism = hash.Mechanism })],
+            },
+            (_, response) => response.Results.Exists(result => result.ErrorCode == ErrorCode.NotController),
+            isApplied: null,
+            undo));
+        return Batches.SendAsync<DeclaredUser, AlterUserScramCredentialsResponse>(
+            target,
+            missing,
+            Weigh,
+            batch => new AlterUserScramCredentialsRequest { Upsertions = [.. batch.Select(Describe)] },
+            (batch, response) => response.Results.FindIndex(result => result.ErrorCode != ErrorCode.None) is >= 0 and var i
+                && Batches.MustRepeat(response.Results[i].ErrorCode, response.Results[i].ErrorMessage, batch[i].Origin),
+            (image, user) => image.Retained.FindCredential(hash.Mechanism, user.Name) is not null,
+            cancellation);
+
+        // A password costs milliseconds, and a signal can end the start only between two requests.
+        static int Weigh(DeclaredUser user) => 50;
+    }
+}

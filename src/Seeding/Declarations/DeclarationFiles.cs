@@ -1,0 +1,76 @@
+using Compat.Platform;
+using Compat.Schemas.Yaml;
+using Compat.Seeding.Sources;
+
+namespace Compat.Seeding.Declarations;
+
+/// <summary>Reads YAML and JSON files, and the topics of the settings, into one set of declarations.</summary>
+public static class DeclarationFiles
+{
+    /// <summary>Reads the files of the kind <see cref="SeedKind.Declarations"/>. A document may refer to one in any of the files.</summary>
+    /// <exception cref="SeedException">A file is invalid.</exception>
+    public static DeclarationSet Read(IReadOnlyList<SeedFile> files, SeedContext context, CancellationToken cancellation)
+    {
+        var set = new DeclarationSet();
+        foreach (Brokers.Hosting.DeclaredTopic topic in context.Topics)
+        {
+            AddSetting(set, topic);
+        }
+
+        var gitOps = new GitOpsReader(set, context);
+        var resources = new ResourceReader(set, context);
+        try
+        {
+            foreach (SeedFile file in files.Where(file => file.Kind == SeedKind.Declarations))
+            {
+                cancellation.ThrowIfCancellationRequested();
+                List<YamlNode> documents = YamlReader.Read(SettingFiles.Read(file.Path, file.Path, file.Open, YamlReader.MaxBytes), file.Path);
+                if (documents.Count == 0)
+                {
+                    context.Warn($"{file.Path} is empty");
+                }
+
+                foreach (YamlNode root in documents)
+                {
+                    foreach (YamlNode document in root.Kind == YamlKind.List ? root.Items : [root])
+                    {
+                        if (document.Kind != YamlKind.Map)
+                        {
+                            throw document.Error("expected topics: or a resource with apiVersion and kind");
+                        }
+
+                        if (document.Find("apiVersion") is not null || document.Find("kind") is not null)
+                        {
+                            resources.Add(document);
+                        }
+                        else
+                        {
+                            gitOps.Add(document);
+                        }
+                    }
+                }
+            }
+
+            gitOps.Finish();
+            resources.Finish();
+        }
+        catch (Exception e) when (e is FormatException or IOException)
+        {
+            throw new SeedException(e.Message, e);
+        }
+
+        return set;
+    }
+
+    private static void AddSetting(DeclarationSet set, Brokers.Hosting.DeclaredTopic topic)
+    {
+        const string Origin = Brokers.Configuration.SeedConfig.TopicsSetting;
+        Dictionary<string, string> configs = [];
+        foreach ((string name, string value) in topic.Configs)
+        {
+            configs[name] = TopicSettings.ProblemWithValue(name, value) is { } problem ? throw new SeedException($"{Origin}: {topic.Name}: {problem}") : value;
+        }
+
+        set.Add(new DeclaredTopic(topic.Name, Origin) { Partitions = topic.Partitions, Replicas = topic.ReplicationFactor, Configs = configs });
+    }
+}

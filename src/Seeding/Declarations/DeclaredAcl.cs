@@ -1,0 +1,24 @@
+using Compat.Wire.Messages;
+
+namespace Compat.Seeding.Declarations;
+
+/// <summary>An ACL that should exist.</summary>
+/// <param name="rule">The ACL.</param>
+/// <param name="origin">Where it is declared.</param>
+public sealed class DeclaredAcl(CreateAclsRequest.AclCreation rule, string origin)
+{
+    /// <summary>The ACL.</summary>
+    public CreateAclsRequest.AclCreation Rule => rule;
+
+    /// <summary>Where it is declared.</summary>
+    public string Origin => origin;
+
+    /// <summary>The same text for equal ACLs, and another for each other ACL.</summary>
+    internal string Key { get; } = KeyOf(rule.ResourceType, rule.ResourcePatternType, rule.Operation, rule.PermissionType, rule.ResourceName, rule.Principal, rule.Host);
+
+    internal static string KeyOf(AccessControlEntryRecord rule) =>
+        KeyOf(rule.ResourceType, rule.PatternType, rule.Operation, rule.PermissionType, rule.ResourceName, rule.Principal, rule.Host);
+
+    private static string KeyOf(int type, int pattern, int operation, int permission, string name, string principal, string host) =>
+        $"{type} {pattern} {operation} {permission} {name.Length} {principal.Length} {name}{principal}{host}";
+}

@@ -1,0 +1,28 @@
+namespace Compat.Seeding.Declarations;
+
+/// <summary>A topic that should exist.</summary>
+/// <param name="name">Its name.</param>
+/// <param name="origin">Where it is declared, such as <c>topics.yaml:12</c>.</param>
+public sealed class DeclaredTopic(string name, string origin)
+{
+    /// <summary>The count that leaves the choice to the broker.</summary>
+    public const int Default = -1;
+
+    /// <summary>Its name.</summary>
+    public string Name => name;
+
+    /// <summary>Where it is declared.</summary>
+    public string Origin => origin;
+
+    /// <summary>The number of partitions, or <see cref="Default"/>.</summary>
+    public int Partitions { get; init; } = Default;
+
+    /// <summary>The number of replicas, or <see cref="Default"/>.</summary>
+    public int Replicas { get; init; } = Default;
+
+    /// <summary>Its own settings.</summary>
+    public Dictionary<string, string> Configs { get; init; } = [];
+
+    /// <summary>Whether the source only needs the topic to exist, as a file of records does. Any other declaration replaces this one.</summary>
+    public bool IsImplied { get; init; }
+}
