@@ -1,3 +1,4 @@
+using Compat.Seeding.Declarations;
 using Compat.Seeding.Sources;
 
 namespace Compat.Seeding.Start;
@@ -12,6 +13,8 @@ internal static class SourceList
         List<ISeedSource> sources = [];
 
         // Declarations come first, because they decide a topic's partitions and settings. They include context.Topics.
+        DeclarationSet declared = DeclarationFiles.Read(files, context, cancellation);
+        sources.Add(new DeclarationSource(declared, context));
 
         // States come before records, which then follow a state's last offset.
 
