@@ -78,6 +78,7 @@ public sealed partial class PartitionLog
             (segment.Size == 0 && next is not null)
             || (now - segment.RetentionTimestamp > config.RetentionMs
                 && !(config.TakesDeadLetters && now - segment.LastModifiedMs <= config.RetentionMs)
+                && now - LoadedMs() > config.RetentionMs
                 && now - segment.ConfirmedRetentionTimestamp() > config.RetentionMs));
     }
 

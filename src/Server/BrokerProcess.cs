@@ -81,15 +81,17 @@ internal static class BrokerProcess
         ImageSettings image = BrokerSettingsReader.Read(line);
         using var container = ContainerStart.Detect(HostMachine.ReadEnvironment());
         IReadOnlyList<BrokerConfig> configs = LoadConfigs(line, container?.ReserveMetricsPort(container.AddDataDirectory(image.Inputs)) ?? image.Inputs, temporary?.Path, secure);
-        container?.LeaveRoot(configs);
+        string? layoutWarning = temporary is null ? DataLayout.Check(configs, HostMachine.CreateStorage()) : null;
+        var seed = SeedStart.Find(configs, line.From, image, container);
+        container?.LeaveRoot(configs, seed?.Paths ?? []);
         await (secure?.PrepareAsync(configs) ?? Task.CompletedTask);
 
         // Only disposal waits for the last lines.
         var levels = new LoggerLevels(LogLevel.Information);
         using var log = new LineLoggerProvider(output, HostMachine.Time, levels);
-        IReadOnlyList<Broker> brokers = CreateBrokers(configs, image, container, temporary is not null, log, levels, onMachine ?? (options => options));
+        IReadOnlyList<Broker> brokers = CreateBrokers(configs, image, container, seed?.Gate, temporary is not null, log, levels, onMachine ?? (options => options));
         using var host = new ProcessHost();
-        var service = new BrokerService(brokers, host.Lifetime, host.Signals, log.CreateLogger<BrokerService>(), log, image, secure, container);
+        var service = new BrokerService(brokers, host.Lifetime, host.Signals, log.CreateLogger<BrokerService>(), log, image, secure, container) { Seed = seed, LayoutWarning = layoutWarning };
         host.Add(service);
         host.Lifetime.ApplicationStarted.Register(ProcessMemory.ReleaseConstants);
         try
@@ -135,7 +137,8 @@ internal static class BrokerProcess
         SecureUsers.Read(line, HostMachine.ReadEnvironment()) is { Count: > 0 } users ? new SecureStart(users, new SettingFiles(), HostMachine.Time) : null;
 
     private static IReadOnlyList<Broker> CreateBrokers(
-        IReadOnlyList<BrokerConfig> configs, ImageSettings image, ContainerStart? container, bool isEphemeral, ILoggerFactory loggers, LoggerLevels levels, Func<BrokerOptions, BrokerOptions> onMachine)
+        IReadOnlyList<BrokerConfig> configs, ImageSettings image, ContainerStart? container, StartGate? gate, bool isEphemeral,
+        ILoggerFactory loggers, LoggerLevels levels, Func<BrokerOptions, BrokerOptions> onMachine)
     {
         // One list, so that a fault for all brokers has one count of hits.
         FaultList? faults = configs.Count > 1 && configs[0].Metrics.TakesFaults ? new FaultList { IsOfCluster = true } : null;
@@ -153,6 +156,7 @@ internal static class BrokerProcess
             CreateRegistry = static host => RegistrySite.Create(host),
             CreateConsole = static host => ConsoleSite.Create(host),
             CreateDiscovery = static (options, dialer) => new ZooKeeperDiscovery(options, dialer),
+            Gate = gate,
             IsEphemeral = isEphemeral,
             NewClusterId = image.NewClusterId,
             IsLocalClient = container?.FindLocalClients(config),

@@ -41,12 +41,24 @@ internal sealed partial class BrokerService : IHostedService
         signals.Asked += () => _ = DescribeAsync();
     }
 
+    /// <summary>What is loaded before the listeners open; null for nothing.</summary>
+    public SeedStart? Seed { get; init; }
+
+    /// <summary>A line about data in the data directory that this start does not use.</summary>
+    public string? LayoutWarning { get; init; }
+
     /// <summary>Why a broker could not go on; null if it was asked to stop.</summary>
     public Exception? Failure { get; private set; }
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         _image.Prepare(_logger);
+        Seed?.Check(_log, cancellationToken);
+        if (LayoutWarning is not null)
+        {
+            LogWarning(LayoutWarning);
+        }
+
         _brokers[0].WarnOfUnknownSettings();
         if (_secure?.Warning is { } warning)
         {
@@ -73,7 +85,7 @@ internal sealed partial class BrokerService : IHostedService
                 await start;
             }
 
-            await DeclaredTopics.CreateAsync(_brokers[0], _image.Topics, _lifetime.ApplicationStopping);
+            await (Seed?.ApplyAndListenAsync(_brokers, _lifetime.ApplicationStopping) ?? Task.CompletedTask);
         }
         catch
         {

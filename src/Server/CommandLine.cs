@@ -22,6 +22,8 @@ internal sealed record CommandLine
 
     public int Brokers { get; private init; } = 1;
 
+    public IReadOnlyList<string> From { get; private init; } = [];
+
     public bool IsEphemeral { get; private init; }
 
     public bool IsSecure { get; private init; }
@@ -45,6 +47,8 @@ internal sealed record CommandLine
         Option<string[]> overrides = command.AddValue("--override", "NAME=VALUE", "set one setting; wins over the file and over KAFKA_* environment variables");
         Option<string[]> brokers = command.AddValue(
             "--brokers", "N", "run a cluster of N brokers in this process, with consecutive ports and node ids, and a directory for each under the data directory");
+        Option<string[]> from = command.AddValue(
+            "--from", "PATH", "before serving, load topics and users (.yaml), records (.jsonl) or a saved state (.tar.zst) from a file or folder; may be repeated");
         Option<bool> ephemeral = command.AddFlag("--ephemeral", "keep the data in a temporary directory that is removed at exit");
         Option<bool> secure = command.AddFlag("--secure", "encrypt with TLS, using generated certificates, and admit only the given users");
         Option<string[]> userFiles = command.AddValue(
@@ -65,6 +69,7 @@ internal sealed record CommandLine
             ConfigFile = result.Last(config) is { } file ? ParseFile(config.Name, file) : null,
             Overrides = result.GetValue(overrides) ?? [],
             Brokers = ParseNumber(brokers.Name, result.Last(brokers), 1, LocalCluster.MaxBrokers) ?? 1,
+            From = Array.ConvertAll(result.GetValue(from) ?? [], path => ParseFile(from.Name, path)),
             IsEphemeral = result.GetValue(ephemeral),
             IsSecure = result.GetValue(secure),
             UserFiles = Array.ConvertAll(result.GetValue(userFiles) ?? [], name => ParseFile(userFiles.Name, name)),

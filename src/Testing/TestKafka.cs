@@ -19,12 +19,14 @@ public sealed partial class TestKafka : IAsyncDisposable
 
     private readonly TestKafkaOptions _options;
     private readonly RegistryEndpoint _registry;
+    private readonly IReadOnlyList<BrokerConfig> _configs;
 
     private TestKafka(TestKafkaOptions options)
     {
         _options = options;
         Clock = new KafkaClock(options.Time ?? HostMachine.Time);
         IReadOnlyList<BrokerConfig> configs = ClusterConfigs.Create(options);
+        _configs = configs;
         Brokers = [.. configs.Select(config => new KafkaBroker(this, config, ClusterConfigs.StorageOf(options, Clock)))];
         _registry = new RegistryEndpoint(Brokers);
         DefaultPartitions = configs[0].Topics.DefaultPartitions;
@@ -103,7 +105,7 @@ public sealed partial class TestKafka : IAsyncDisposable
         var kafka = new TestKafka(options);
         try
         {
-            await kafka.StartBrokersAsync(cancellationToken);
+            await kafka.StartFirstAsync(cancellationToken);
             return kafka;
         }
         catch
@@ -132,6 +134,7 @@ public sealed partial class TestKafka : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _registry.Dispose();
+        await _disposing.CancelAsync();
         await Client.DisposeAsync();
         await Task.WhenAll(Brokers.Select(broker => broker.EndAsync(isForgotten: _options.DataDirectory is null)));
         Faults.Unfinished.ThrowIfAny();

@@ -27,6 +27,12 @@ public sealed record TestKafkaOptions
     /// </summary>
     public string? DataDirectory { get; init; }
 
+    /// <summary>
+    /// Files and folders to load before the start completes, as <c>compat --from</c> does: topics and users (.yaml), records (.jsonl) and saved
+    /// states (.tar.zst). They replace the setting <c>init.from</c>.
+    /// </summary>
+    public IReadOnlyList<string> From { get; init; } = [];
+
     /// <summary>The clock that <see cref="TestKafka.Clock"/> goes with; null is the machine's.</summary>
     public TimeProvider? Time { get; init; }
 

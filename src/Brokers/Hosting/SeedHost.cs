@@ -1,9 +1,12 @@
 using System.Net;
+using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
+using Compat.Brokers.Platform;
 using Compat.Brokers.Transport;
 using Compat.Client.Cluster;
 using Compat.Client.Peers;
 using Compat.Log;
+using Compat.Log.Storage;
 using Compat.Platform;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
@@ -39,17 +42,22 @@ public sealed class SeedHost(Broker broker)
     public LogManager Logs => broker.Parts.Logs;
 
     /// <summary>The path of the file that names the topics of an unfinished load.</summary>
-    public static string MarksPathOf(BrokerOptions first) => Path.Combine(first.Config.Storage.LogDirs[0], MarksFile);
+    public static string MarksPathOf(BrokerConfig first) => Path.Combine(first.Storage.LogDirs[0], MarksFile);
+
+    /// <summary>Whether the first broker's settings name seed data, or an earlier start has left a load unfinished.</summary>
+    public static bool HasWork(BrokerConfig first, IStorage storage) => first.Seed.From.Count > 0 || first.Seed.Topics.Length > 0 || storage.FileExists(MarksPathOf(first));
 
     /// <summary>A client whose connections are in memory. It passes all ACL checks of brokers that have a <see cref="StartGate"/>.</summary>
     public static KafkaClient CreateClient(IReadOnlyList<SeedHost> hosts, TimeSpan timeout)
     {
         BrokerOptions options = hosts[0].Options;
         var network = new Network(hosts);
+
+        // The machine's clock, because that of a test may stand still.
         return new KafkaClient(
-            new PeerNetwork(network, new PeerOptions { ClientId = ClientId, SoftwareVersion = StartLine.Version }, options.Time),
+            new PeerNetwork(network, new PeerOptions { ClientId = ClientId, SoftwareVersion = StartLine.Version }, HostMachine.Time),
             new ClientOptions { Directory = network, ClientId = ClientId, Timeout = timeout, RequestTimeout = timeout, Backoff = Backoff.FromMilliseconds(5, 50) },
-            options.Time,
+            HostMachine.Time,
             options.CreateRandom());
     }
 

@@ -1,6 +1,7 @@
 using System.Net;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
+using Compat.Brokers.Platform;
 using Compat.Platform;
 
 namespace Compat.Images.Containers;
@@ -9,6 +10,7 @@ namespace Compat.Images.Containers;
 public sealed class ContainerStart : IDisposable
 {
     private const string Origin = "the image";
+    private const string InitFolder = "/docker-entrypoint-initdb.d";
     private const int MetricsPort = 9404;
 
     private readonly List<string> _warnings = [];
@@ -28,6 +30,9 @@ public sealed class ContainerStart : IDisposable
     /// <summary>One line with the words that Testcontainers and scripts wait for in the log of the replaced images.</summary>
     public static string DescribeReady(int nodeId) =>
         $"For scripts that wait for Kafka's log: [KafkaServer id={nodeId}] started (kafka.server.KafkaServer); Transitioning from RECOVERY to RUNNING; Kafka Server started";
+
+    /// <summary>The default of init.from: the folder that database images load, if it exists.</summary>
+    public static IReadOnlyList<string> FindInitFolder() => HostMachine.CreateStorage().DirectoryExists(InitFolder) ? [InitFolder] : [];
 
     /// <summary>The inputs with a data directory, unless they name one.</summary>
     public ConfigInputs AddDataDirectory(ConfigInputs inputs)
@@ -73,7 +78,7 @@ public sealed class ContainerStart : IDisposable
     }
 
     /// <summary>Changes to a user without privileges who owns the data directories. Does nothing if the container was given a user, including root.</summary>
-    public void LeaveRoot(IReadOnlyList<BrokerConfig> configs)
+    public void LeaveRoot(IReadOnlyList<BrokerConfig> configs, IReadOnlyList<string> seedFiles)
     {
         // The image starts as root with its own group. A file that asks for root gets the group 0.
         if (ContainerSystem.Identity != (0, BrokerUser.Own))
@@ -85,7 +90,7 @@ public sealed class ContainerStart : IDisposable
 
         // The brokers of one process have their directories in a common one, where --secure writes its certificates.
         directories = configs.Count > 1 ? [.. directories.Select(path => Path.GetDirectoryName(path)!).Distinct()] : directories;
-        string[] files = [.. configs[0].Static.Values.Where(value => value.StartsWith('/') && _files.Exists(value) && !directories.Contains(Path.GetDirectoryName(value)))];
+        string[] files = [.. configs[0].Static.Values.Where(value => value.StartsWith('/') && _files.Exists(value) && !directories.Contains(Path.GetDirectoryName(value))), .. seedFiles];
         try
         {
             var user = BrokerUser.Select(directories, files, path => ContainerSystem.OwnerOf(path));

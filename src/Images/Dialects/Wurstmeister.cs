@@ -1,8 +1,6 @@
-using System.Globalization;
 using Compat.Brokers.Hosting;
 using Compat.Images.Commands;
 using Compat.Platform.Settings;
-using Compat.Replication.Metadata;
 
 namespace Compat.Images.Dialects;
 
@@ -48,15 +46,7 @@ internal static class Wurstmeister
             DefaultFrom(HostCommand, "advertised.host.name", isRequired: false);
         }
 
-        string separator = translation.Take("KAFKA_CREATE_TOPICS_SEPARATOR") ?? ",";
-        if (!Bitnami.HasSettings(translation))
-        {
-            ReadTopics(translation, "KAFKA_CREATE_TOPICS", separator);
-        }
-        else if (translation.Take("KAFKA_CREATE_TOPICS") is not null)
-        {
-            translation.Warnings.Add("KAFKA_CREATE_TOPICS is ignored beside KAFKA_CFG_* variables, as in Bitnami's image");
-        }
+        ReadTopics(translation, "KAFKA_CREATE_TOPICS", translation.Take("KAFKA_CREATE_TOPICS_SEPARATOR") ?? ",");
 
         void DefaultFrom(string command, string setting, bool isRequired)
         {
@@ -74,25 +64,12 @@ internal static class Wurstmeister
     public static void ReadTopics(Translation translation, string variable, string separator)
     {
         char[] separators = separator.Contains(@"\n", StringComparison.Ordinal) || separator.Contains("$'", StringComparison.Ordinal) ? ['\n'] : [.. separator, '\n'];
-        foreach (string entry in (translation.Take(variable) ?? "").Trim().Trim('"', '\'').Split(separators, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
-        {
-            string[] parts = [.. entry.Split(':', StringSplitOptions.TrimEntries), "", "", ""];
-            if (TopicName.IsValid(parts[0]) && TryCount(parts[1], out short partitions) && TryCount(parts[2], out short replicas))
-            {
-                translation.Topics.Add(new DeclaredTopic(parts[0], partitions, replicas, parts[3].Length > 0 ? new() { ["cleanup.policy"] = parts[3] } : new Dictionary<string, string>()));
-            }
-            else
-            {
-                // The image's broker also starts without such a topic.
-                translation.Warnings.Add($"{entry} in {variable} is ignored: write name:partitions:replicas with a valid topic name and positive numbers");
-            }
-        }
-    }
 
-    private static bool TryCount(string text, out short count)
-    {
-        count = -1;
-        return text.Length == 0 || (short.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out count) && count > 0);
+        // The image's broker also starts without a topic whose entry is invalid.
+        if (translation.Take(variable) is { } entries)
+        {
+            translation.Topics.AddRange(TopicEntries.Parse(entries, separators, entry => translation.Warnings.Add($"{entry} in {variable} is ignored: {TopicEntries.Advice}")));
+        }
     }
 
     /// <summary>The output of the command in a variable; null if the variable is not set, or if an optional command fails.</summary>

@@ -236,7 +236,8 @@ public sealed partial class LogDirectory : IDisposable
 
         if (found?.NodeId is { } nodeId && nodeId != options.NodeId)
         {
-            throw new LogDirectoryException($"The log directory {Path} belongs to the node {nodeId}, not to {options.NodeId} (node.id).");
+            throw new LogDirectoryException($"The log directory {Path} belongs to the node {nodeId}, not to {options.NodeId} (node.id). "
+                + "To move its data to another id, run compat save FILE with the earlier options, and start with --from FILE and another log.dirs.");
         }
 
         IsUnknown = found is null;

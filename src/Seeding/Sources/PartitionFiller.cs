@@ -15,16 +15,20 @@ public sealed class PartitionFiller
 
     private readonly Partition _leader;
     private readonly Partition[] _replicas;
+    private readonly bool _isEphemeral;
     private long _startOffset;
     private long _unflushedBytes;
 
-    internal PartitionFiller(Partition leader, Partition[] replicas) => (_leader, _replicas) = (leader, replicas);
+    internal PartitionFiller(Partition leader, Partition[] replicas, bool isEphemeral)
+    {
+        (_leader, _replicas, _isEphemeral) = (leader, replicas, isEphemeral);
+
+        // Before the first record, because retention may look at any time.
+        Array.ForEach(replicas, replica => replica.Log.MarkLoaded());
+    }
 
     /// <summary>The offset after the last batch.</summary>
     public long EndOffset => _leader.Log.LogEndOffset;
-
-    /// <summary>Whether the data is thrown away at exit, so that nothing needs to reach the device.</summary>
-    internal bool IsEphemeral { get; init; }
 
     /// <summary>Appends batches with their own offsets, which may leave gaps. Their leader epoch is replaced in place.</summary>
     /// <exception cref="SeedException">A batch is damaged or begins below <see cref="EndOffset"/>, or the disk fails.</exception>
@@ -36,7 +40,7 @@ public sealed class PartitionFiller
             throw Failure(result.ErrorMessage ?? $"{result.ErrorCode}");
         }
 
-        if (!IsEphemeral && (_unflushedBytes += batches.Length) >= WriteBackBytes)
+        if (!_isEphemeral && (_unflushedBytes += batches.Length) >= WriteBackBytes)
         {
             _unflushedBytes = 0;
             Array.ForEach(_replicas, replica => replica.Log.StartFlush());
@@ -83,6 +87,45 @@ public sealed class PartitionFiller
             Append(batch);
         }
     }
+
+    /// <summary>Appends what is still missing, and has the device begin to write.</summary>
+    internal void Close()
+    {
+        EndAt(_startOffset);
+        if (!_isEphemeral)
+        {
+            _leader.Log.StartFlush();
+        }
+    }
+
+    /// <summary>Waits until the followers have all batches, for as long as they make progress. Then it sets the log start offset.</summary>
+    internal async Task CommitAsync(TimeSpan patience, CancellationToken cancellation)
+    {
+        long end = EndOffset;
+        ErrorCode code;
+        long before;
+        do
+        {
+            before = _leader.HighWatermark;
+            code = await _leader.WaitUntilCommittedAsync(end, _leader.LeaderEpoch, patience, cancellation);
+            cancellation.ThrowIfCancellationRequested();
+        }
+        while (code == ErrorCode.RequestTimedOut && _leader.HighWatermark > before);
+
+        if (code != ErrorCode.None)
+        {
+            throw Failure($"its replicas have not copied the records ({code})");
+        }
+
+        // A follower would learn both offsets only from its next fetch, after the checkpoints are written.
+        foreach (Partition replica in _replicas)
+        {
+            replica.Log.AdvanceHighWatermark(Math.Min(end, replica.Log.LogEndOffset));
+            replica.Log.DeleteRecordsBefore(_startOffset);
+        }
+    }
+
+    internal void Flush() => Array.ForEach(_replicas, replica => replica.Log.FlushLoaded());
 
     private SeedException Failure(string reason) => new($"The partition {_leader.TopicPartition} cannot be filled: {reason}");
 }

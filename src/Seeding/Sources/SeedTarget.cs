@@ -1,4 +1,5 @@
 using Compat.Brokers.Hosting;
+using Compat.Brokers.Platform;
 using Compat.Client.Cluster;
 using Compat.Client.Peers;
 using Compat.Replication.Metadata;
@@ -12,6 +13,9 @@ public sealed class SeedTarget : IAsyncDisposable
 {
     /// <summary>The longest wait for the controller or a replica.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    // From so many partitions on, one flush of the volume is faster than a flush of each file.
+    private const int ManyPartitions = 64;
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(20);
 
@@ -50,9 +54,10 @@ public sealed class SeedTarget : IAsyncDisposable
     /// <summary>The topics that were missing when this start began.</summary>
     internal IReadOnlyCollection<string> NewTopics => _missing;
 
-    internal IReadOnlyCollection<PartitionFiller> Fillers => _fillers.Values;
-
     internal IReadOnlyList<Func<CancellationToken, Task>> Undo => _undo;
+
+    // The clock of a test may stand still.
+    private static TimeProvider Waits => HostMachine.Time;
 
     /// <summary>Whether a topic of <see cref="ISeedSource.Topics"/> was missing when this start began. Only such a topic may be filled.</summary>
     public bool IsNew(string topic) => _missing.Contains(topic);
@@ -67,8 +72,8 @@ public sealed class SeedTarget : IAsyncDisposable
     public async Task<TResponse> AskControllerAsync<TResponse>(IRequest<TResponse> request, Func<TResponse, bool> isNotController, CancellationToken cancellation)
         where TResponse : class, IWireMessage<TResponse>
     {
-        long start = Context.Time.GetTimestamp();
-        while (Context.Time.GetElapsedTime(start) < Patience)
+        long start = Waits.GetTimestamp();
+        while (Waits.GetElapsedTime(start) < Patience)
         {
             // The caller keeps the response, so its buffer is left to the garbage collector.
             PeerAnswer<TResponse> answer = await Hosts[0].Controller.SendAsync(PeerRequest.Of(request, Patience), cancellation);
@@ -78,7 +83,7 @@ public sealed class SeedTarget : IAsyncDisposable
             }
 
             answer.Dispose();
-            await Task.Delay(RetryDelay, Context.Time, cancellation);
+            await Task.Delay(RetryDelay, Waits, cancellation);
         }
 
         throw new SeedException($"Seed data cannot be applied: no controller has responded for {Patience.TotalSeconds} s");
@@ -87,7 +92,7 @@ public sealed class SeedTarget : IAsyncDisposable
     /// <summary>Waits until every broker of this process has applied metadata that meets a condition.</summary>
     public async Task WaitUntilAsync(Func<MetadataImage, bool> condition, CancellationToken cancellation)
     {
-        using var timeout = new CancellationTokenSource(Patience, Context.Time);
+        using var timeout = new CancellationTokenSource(Patience, Waits);
         using var wait = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         foreach (SeedHost host in Hosts)
         {
@@ -117,13 +122,67 @@ public sealed class SeedTarget : IAsyncDisposable
             {
                 Partition[] replicas = [.. Hosts.Select(host => host.FindReplica(topic, partition)).OfType<Partition>()];
                 _fillers[key] = filler = new PartitionFiller(
-                    Array.Find(replicas, replica => replica.IsLeader) ?? throw new SeedException($"The topic {topic} has no partition {partition} with a leader"), replicas);
+                    Array.Find(replicas, replica => replica.IsLeader) ?? throw new SeedException($"The topic {topic} has no partition {partition} with a leader"),
+                    replicas,
+                    Brokers[0].Options.IsEphemeral);
             }
 
             return filler;
         }
     }
 
+    /// <summary>Ends the filling: returns when all replicas have the records on their devices.</summary>
+    public async Task CommitAsync(CancellationToken cancellation)
+    {
+        if (_fillers.Count == 0)
+        {
+            return;
+        }
+
+        foreach (PartitionFiller filler in _fillers.Values)
+        {
+            filler.Close();
+        }
+
+        foreach (PartitionFiller filler in _fillers.Values)
+        {
+            await filler.CommitAsync(Patience, cancellation);
+        }
+
+        BrokerOptions first = Brokers[0].Options;
+        if (!first.IsEphemeral)
+        {
+            Flush(first.Storage.CanFlushVolume && _fillers.Count >= ManyPartitions);
+        }
+
+        foreach (SeedHost host in Hosts)
+        {
+            host.Logs.WriteLogStartOffsets();
+            host.Logs.WriteHighWatermarks();
+        }
+    }
+
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _client?.DisposeAsync() ?? default;
+
+    private void Flush(bool byVolume)
+    {
+        if (byVolume)
+        {
+            foreach (Broker broker in Brokers)
+            {
+                foreach (string directory in broker.Config.Storage.LogDirs)
+                {
+                    broker.Options.Storage.FlushVolume(directory);
+                }
+            }
+
+            return;
+        }
+
+        foreach (PartitionFiller filler in _fillers.Values)
+        {
+            filler.Flush();
+        }
+    }
 }

@@ -34,6 +34,7 @@ internal sealed class BrokerProcess
             GroupTime = new ProcessClock(kafka.Clock, _gate, members.IsAnyBehind),
             CreateRandom = HostMachine.CreateRandom,
             Loggers = _loggers,
+            Gate = kafka.SeedGate,
             IsEphemeral = options.DataDirectory is null,
             MaxOpenFiles = OpenFiles.Limit / options.Brokers,
             FindMachineName = static () => "localhost",
@@ -63,6 +64,13 @@ internal sealed class BrokerProcess
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         await Broker.StartAsync(cancellationToken);
+
+        // The brokers need their listeners to reach each other. The machine hides them from clients while seed data is applied.
+        if (Broker.Options.Gate is not null)
+        {
+            Broker.Listen();
+        }
+
         _host = Broker.Parts.Registry;
     }
 

@@ -75,7 +75,7 @@ public class BitnamiTests
         new Service("KAFKA_CFG_NODE_ID=0", "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS=0@kafka:9093") { Mounted = { ["/var/lib/compat/meta.properties"] = "node.id=1" } }.Has("node.id=1");
 
     [Fact]
-    public void The_image_creates_no_topics() => Assert.Empty(new Service("KAFKA_CFG_NODE_ID=0", "KAFKA_CREATE_TOPICS=a:1:1").Image.Topics);
+    public void Topics_are_declared_beside_its_variables() => Assert.Single(new Service("KAFKA_CFG_NODE_ID=0", "KAFKA_CREATE_TOPICS=a:1:1").Image.Topics);
 
     private static string UsersOf(Service service, string prefix) => string.Join(' ', Assert.Single(JaasText.ReadEntries(service[$"listener.name.{prefix}.sasl.jaas.config"]!))
         .Users.Select(user => $"{user.Key}:{user.Value}").Order(StringComparer.Ordinal));

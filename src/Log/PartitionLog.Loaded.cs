@@ -1,0 +1,44 @@
+using System.Globalization;
+using Compat.Log.Storage;
+
+namespace Compat.Log;
+
+/// <summary>When seed data was loaded into the log. Its records keep their timestamps, so their age for retention counts from that time.</summary>
+public sealed partial class PartitionLog
+{
+    private const string LoadedFile = "loaded-at";
+    private const long NotRead = -1;
+
+    private long _loadedMs = NotRead;
+
+    /// <summary>Notes that the log is filled with seed data now.</summary>
+    /// <exception cref="IOException">The device fails.</exception>
+    public void MarkLoaded()
+    {
+        lock (_lock)
+        {
+            _loadedMs = _context.NowMs;
+            _context.Storage.ReplaceAllText(_folder.File(LoadedFile), _loadedMs.ToString(CultureInfo.InvariantCulture), flush: false);
+        }
+    }
+
+    /// <summary>Returns when the records and the time of their loading are on the device.</summary>
+    /// <exception cref="IOException">The device fails.</exception>
+    public void FlushLoaded()
+    {
+        Flush();
+        _context.Storage.FlushFile(_folder.File(LoadedFile));
+        _context.Storage.FlushDirectory(_folder.Path);
+    }
+
+    /// <summary>0 for a log without seed data. The file is read only when a segment is old enough to go, so a start does not pay for it.</summary>
+    private long LoadedMs()
+    {
+        if (_loadedMs == NotRead)
+        {
+            _loadedMs = long.TryParse(_context.Storage.ReadAllText(_folder.File(LoadedFile)), NumberStyles.None, CultureInfo.InvariantCulture, out long ms) ? ms : 0;
+        }
+
+        return _loadedMs;
+    }
+}

@@ -1,0 +1,82 @@
+using Compat.Brokers.Configuration;
+using Compat.Brokers.Hosting;
+using Compat.Platform;
+using Compat.Seeding.Sources;
+using Microsoft.Extensions.Logging;
+
+namespace Compat.Seeding.Start;
+
+/// <summary>
+/// The seed data of one start. The caller creates the plan, calls <see cref="Check"/>, starts the brokers behind a <see cref="StartGate"/>,
+/// calls <see cref="ApplyAsync"/> and then opens the listeners. Every error is a <see cref="BrokerStartException"/> with one line for the user.
+/// </summary>
+public sealed class SeedPlan
+{
+    private readonly IReadOnlyList<BrokerConfig> _configs;
+    private readonly SeedFiles _files;
+    private readonly IReadOnlyList<DeclaredTopic> _topics;
+    private SeedContext? _context;
+    private List<ISeedSource> _sources = [];
+
+    /// <summary>Finds the files, without reading them.</summary>
+    /// <param name="configs">The settings of the brokers in this process.</param>
+    /// <param name="paths">The files and folders to load.</param>
+    /// <param name="topics">Topics to create in addition to those of <c>create.topics</c>.</param>
+    public SeedPlan(IReadOnlyList<BrokerConfig> configs, IEnumerable<string> paths, IEnumerable<DeclaredTopic> topics)
+    {
+        _configs = configs;
+        List<DeclaredTopic> ofSetting = TopicEntries.Parse(
+            configs[0].Seed.Topics, [',', '\n'], entry => throw new BrokerStartException($"{SeedConfig.TopicsSetting}: {entry} is not valid; {TopicEntries.Advice}"));
+        _topics = [.. ofSetting.Concat(topics).DistinctBy(topic => topic.Name)];
+        try
+        {
+            _files = new SeedFiles(paths);
+        }
+        catch (SeedException e)
+        {
+            throw new BrokerStartException(e.Message, e);
+        }
+    }
+
+    /// <summary>The files that will be read.</summary>
+    public IEnumerable<string> Paths => _files.Found.Select(file => file.Path);
+
+    /// <summary>Whether replicas have to copy records before the listeners open.</summary>
+    public bool HasRecords => FirstWithRecords is not null;
+
+    private SeedFile? FirstWithRecords => _files.Found.Find(file => file.Kind != SeedKind.Declarations);
+
+    /// <summary>Reads and validates all files. It changes nothing.</summary>
+    public void Check(TimeProvider time, ILogger logger, CancellationToken cancellation)
+    {
+        BrokerConfig config = _configs[0];
+        bool hasOthers = _configs.Count == 1 && config.Quorum.HasOthers;
+
+        // With ZooKeeper, only the running broker knows whether it is alone.
+        _context = new SeedContext(config, _configs.Count, !hasOthers && config.ZooKeeper is null, new SettingFiles(), time, logger) { Topics = _topics };
+        try
+        {
+            if (hasOthers && config.ZooKeeper is null && FirstWithRecords is { } file)
+            {
+                throw SeedRun.NeedsOneProcess(file);
+            }
+
+            _sources = SourceList.Check(_files.Found, _context, cancellation);
+        }
+        catch (SeedException e)
+        {
+            throw new BrokerStartException(e.Message, e);
+        }
+
+        if (_files.Warning is { } warning)
+        {
+            _context.Warn(warning);
+        }
+    }
+
+    /// <summary>Applies everything or nothing.</summary>
+    /// <param name="brokers">The started brokers, in the order of their settings.</param>
+    /// <param name="stopping">Cancelled when the brokers stop.</param>
+    public Task ApplyAsync(IReadOnlyList<Broker> brokers, CancellationToken stopping) =>
+        new SeedRun(_context ?? throw new InvalidOperationException("The plan is not checked."), brokers, _sources, FirstWithRecords).RunAsync(stopping);
+}

@@ -1,0 +1,47 @@
+using Compat.Brokers.Hosting;
+using Compat.Brokers.Platform;
+using Compat.Log.Storage;
+using Compat.Seeding.Start;
+using Microsoft.Extensions.Logging;
+
+namespace Compat.Testing;
+
+/// <summary>The first start, which loads seed data.</summary>
+public sealed partial class TestKafka
+{
+    private readonly CancellationTokenSource _disposing = new();
+
+    /// <summary>The gate of the brokers that are loading seed data; null for all later starts.</summary>
+    internal StartGate? SeedGate { get; private set; }
+
+    private Task StartFirstAsync(CancellationToken cancellationToken)
+    {
+        IStorage storage = Brokers[0].Machine.Device;
+        _ = DataLayout.Check(_configs, storage);
+        return _options.From.Count > 0 || SeedHost.HasWork(_configs[0], storage) ? StartSeededAsync(cancellationToken) : StartBrokersAsync(cancellationToken);
+    }
+
+    private async Task StartSeededAsync(CancellationToken cancellationToken)
+    {
+        var plan = new SeedPlan(_configs, _options.From.Count > 0 ? _options.From : _configs[0].Seed.From, []);
+        plan.Check(Clock, Loggers.CreateLogger<SeedPlan>(), cancellationToken);
+        SeedGate = new StartGate(HostMachine.CreateRandom(), connectsReplicas: false);
+        Hide(true);
+        await StartBrokersAsync(cancellationToken);
+        using (cancellationToken.Register(_disposing.Cancel))
+        {
+            await plan.ApplyAsync([.. Brokers.Select(broker => broker.Broker)], _disposing.Token);
+        }
+
+        SeedGate = null;
+        Hide(false);
+
+        void Hide(bool isHidden)
+        {
+            foreach (KafkaBroker broker in Brokers)
+            {
+                broker.Machine.IsHidden = isHidden;
+            }
+        }
+    }
+}
