@@ -15,13 +15,16 @@ public static class SchemasTopic
     private const int BatchOverheadBytes = 1024;
 
     /// <summary>The settings of a new topic.</summary>
-    /// <param name="replicationFactor">offsets.topic.replication.factor if it is set.</param>
-    internal static InternalTopic Describe(short? replicationFactor) => new(Name, 1, replicationFactor, new Dictionary<string, string>
+    public static Dictionary<string, string> Settings() => new()
     {
         ["cleanup.policy"] = "compact",
         ["max.message.bytes"] = (MaxRecordBytes + BatchOverheadBytes).ToString(CultureInfo.InvariantCulture),
 
         // A leader without the latest records would assign their ids again.
         ["unclean.leader.election.enable"] = "false",
-    });
+    };
+
+    /// <summary>Describes a new topic.</summary>
+    /// <param name="replicationFactor">offsets.topic.replication.factor if it is set.</param>
+    internal static InternalTopic Describe(short? replicationFactor) => new(Name, 1, replicationFactor, Settings());
 }

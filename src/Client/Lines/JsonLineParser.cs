@@ -15,6 +15,9 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
 
     public static JsonReaderOptions Options => new() { MaxDepth = 10_000 };
 
+    /// <summary>The length of the text that has been read.</summary>
+    public readonly int Consumed => (int)_json.BytesConsumed;
+
     public RecordLine ReadRecord()
     {
         var record = new RecordLine { Line = source.Line };
@@ -38,13 +41,14 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
                     record.Topic = ReadScalar(name);
                     break;
                 case "partition":
-                    record.Partition = ReadScalar(name) is { } partition ? source.ParsePartition(partition) : null;
+                    record.Partition = _json.TokenType == JsonTokenType.Number && _json.TryGetInt32(out int index) && index >= 0 ? index
+                        : ReadScalar(name) is { } partition ? source.ParsePartition(partition) : null;
                     break;
                 case "timestamp" or "ts":
-                    record.Timestamp = ReadScalar(name) is { } timestamp ? source.ParseTimestamp(timestamp) : null;
+                    record.Timestamp = ReadTimestamp(name);
                     break;
                 case "time":
-                    time = record.Timestamp is null && ReadScalar(name) is { } iso ? source.ParseTimestamp(iso) : null;
+                    time = record.Timestamp is null ? ReadTimestamp(name) : null;
                     _json.Skip();
                     break;
                 case "state":
@@ -147,10 +151,32 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
             return null;
         }
 
-        string name = Encoding.UTF8.GetString(_json.ValueIsEscaped ? ReadString().Span : _json.ValueSpan);
+        string name = NameOf(_json.ValueIsEscaped ? ReadString().Span : _json.ValueSpan);
         _json.Read();
         return name;
     }
+
+    /// <summary>The names that most records have need no new string.</summary>
+    private static string NameOf(ReadOnlySpan<byte> name)
+    {
+        string likely = name.IsEmpty ? "" : (char)name[0] switch
+        {
+            'k' => "key",
+            'v' => "value",
+            'h' => "headers",
+            'o' => "offset",
+            'b' => "broker",
+            'p' => name.Length == 7 ? "payload" : "partition",
+            _ => name.Length switch { 2 => "ts", 5 => "topic", 6 => "tstype", _ => "timestamp" },
+        };
+        return Ascii.Equals(name, likely) ? likely : Encoding.UTF8.GetString(name);
+    }
+
+    /// <summary>Reads the two usual forms without a string, and the others through <see cref="TimeText"/>.</summary>
+    private long? ReadTimestamp(string name) =>
+        _json.TokenType == JsonTokenType.Number && _json.TryGetInt64(out long ms) && ms >= 0 ? ms
+        : _json.TokenType == JsonTokenType.String && _json.ValueSpan is [(byte)'2', .., (byte)'Z'] && !_json.ValueIsEscaped && _json.TryGetDateTimeOffset(out DateTimeOffset time) ? time.ToUnixTimeMilliseconds()
+        : ReadScalar(name) is { } timestamp ? source.ParseTimestamp(timestamp) : null;
 
     private readonly string? ReadScalar(string name) => _json.TokenType switch
     {

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Unicode;
 
 namespace Compat.Client.Lines;
 
@@ -11,7 +12,10 @@ public sealed class JsonLineReader(Stream input, TimeText times) : RecordLineRea
 {
     private const string Example = """{"key":"42","value":"hello"}""";
 
+    private const int ShortLineBytes = 16 << 10;
+
     private bool _isInArray;
+    private bool _hasOtherLayout;
 
     /// <inheritdoc/>
     public override RecordLine? Read()
@@ -20,6 +24,11 @@ public sealed class JsonLineReader(Stream input, TimeText times) : RecordLineRea
         {
             while (SkipToRecord())
             {
+                if (ReadShortLine() is { } usual)
+                {
+                    return usual;
+                }
+
                 var reader = new Utf8JsonReader(Rest, IsAtEnd, new JsonReaderState(JsonLineParser.Options));
                 if (reader.Read() && reader.TrySkip())
                 {
@@ -39,6 +48,32 @@ public sealed class JsonLineReader(Stream input, TimeText times) : RecordLineRea
         }
 
         return _isInArray ? throw Error("The array of records has no closing bracket.") : null;
+    }
+
+    /// <summary>Parses a record on a line of its own once, without a search for its end. Null leaves everything else, also each error, to the general path.</summary>
+    private RecordLine? ReadShortLine()
+    {
+        ReadOnlySpan<byte> line = Rest;
+        line = line[..Math.Min(line.Length, _hasOtherLayout ? 0 : ShortLineBytes)];
+        line = line[..Math.Max(line.IndexOf((byte)'\n'), 0)];
+        if (line is not ([.., (byte)'}'] or [.., (byte)'}', (byte)'\r']) || !Utf8.IsValid(line))
+        {
+            return null;
+        }
+
+        try
+        {
+            var parser = new JsonLineParser(this, line);
+            RecordLine record = parser.ReadRecord();
+            Consume(parser.Consumed);
+            return record;
+        }
+        catch (Exception e) when (e is JsonException or LineException)
+        {
+            // An exception for each record would be slow.
+            _hasOtherLayout = true;
+            return null;
+        }
     }
 
     private bool SkipToRecord()

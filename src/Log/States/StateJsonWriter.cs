@@ -31,7 +31,12 @@ internal static class StateJsonWriter
     {
         json.WriteString("name", topic.Name);
         json.WriteNumber("replicationFactor", topic.ReplicationFactor);
-        WriteTexts(json, "settings", topic.Settings!);
+
+        // These two name nodes.
+        var settings = new Dictionary<string, string>(topic.Settings);
+        settings.Remove("leader.replication.throttled.replicas");
+        settings.Remove("follower.replication.throttled.replicas");
+        WriteTexts(json, "settings", settings!);
         WriteList(json, "partitions", topic.Partitions, WritePartition);
     }
 

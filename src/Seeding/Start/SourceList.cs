@@ -1,5 +1,7 @@
 using Compat.Seeding.Declarations;
+using Compat.Seeding.Records;
 using Compat.Seeding.Sources;
+using Compat.Seeding.States;
 
 namespace Compat.Seeding.Start;
 
@@ -10,16 +12,12 @@ internal static class SourceList
     /// <exception cref="SeedException">A file is invalid.</exception>
     public static List<ISeedSource> Check(IReadOnlyList<SeedFile> files, SeedContext context, CancellationToken cancellation)
     {
-        List<ISeedSource> sources = [];
-
-        // Declarations come first, because they decide a topic's partitions and settings. They include context.Topics.
+        // Declarations come first, because they decide a topic's partitions and settings. They include context.Topics. States and records add what they need.
         DeclarationSet declared = DeclarationFiles.Read(files, context, cancellation);
-        sources.Add(new DeclarationSource(declared, context));
 
         // States come before records, which then follow a state's last offset.
-
-        // Records.
-
-        return sources;
+        List<ISeedSource> states = StateSource.Check(files.Where(file => file.Kind == SeedKind.State), declared, context, cancellation);
+        var records = new RecordSource(files.Where(file => file.Kind == SeedKind.Records), declared, context, cancellation);
+        return [new DeclarationSource(declared, context), .. states, records];
     }
 }

@@ -1,0 +1,79 @@
+using System.Text;
+using Compat.Brokers.Configuration;
+using Compat.Client.Lines;
+using Compat.Log.Configuration;
+using Compat.Seeding.Declarations;
+using Compat.Wire.Records;
+
+namespace Compat.Seeding.Records;
+
+/// <summary>A topic that files have records for, and the rules that its declaration sets for them.</summary>
+internal sealed class RecordTopic
+{
+    /// <summary>The limit of topics in all files, and of the partitions of a topic that nothing declares.</summary>
+    public const int MaxImplied = 10_000;
+
+    private readonly DeclaredTopic _declared;
+    private readonly bool _needsKeys;
+    private int _partitions;
+
+    public RecordTopic(string name, DeclaredTopic? declared, string origin, BrokerConfig config)
+    {
+        _declared = declared ?? new DeclaredTopic(name, origin) { IsImplied = true, Configs = name == SchemasTopic.Name ? SchemasTopic.Settings() : [] };
+        _partitions = _declared.Partitions > 0 ? _declared.Partitions : name == SchemasTopic.Name ? 1 : config.Topics.DefaultPartitions;
+        LogConfig log = _declared.Configs.Count == 0 ? config.Topics.Log : new LogConfig(config.Values.ForTopic(_declared.Configs));
+        (_needsKeys, MaxBatchBytes) = (log.CleanupCompact, Math.Min(log.MaxMessageBytes, log.SegmentBytes));
+    }
+
+    public string Name => _declared.Name;
+
+    public int MaxBatchBytes { get; }
+
+    /// <summary>The size of a batch with only this record. A record adds less than that to any batch.</summary>
+    public static long SizeOf(RecordLine record)
+    {
+        // The attributes and two deltas take a byte each.
+        long size = 3 + Field(record.Key.Bytes?.Length) + Field(record.Value.Bytes?.Length) + Varint(record.Headers?.Length ?? 0);
+        foreach (RecordHeader header in record.Headers ?? [])
+        {
+            size += Field(Encoding.UTF8.GetByteCount(header.Key)) + Field(header.Value?.Length);
+        }
+
+        return RecordBatch.HeaderSize + Varint(size) + size;
+
+        static long Field(int? length) => length is { } bytes ? Varint(bytes) + bytes : 1;
+
+        static int Varint(long value) => (int)(long.Log2((2 * value) | 1) / 7) + 1;
+    }
+
+    /// <summary>Refuses what the broker would refuse from a producer.</summary>
+    /// <exception cref="LineException">The record does not fit the topic.</exception>
+    public void Check(RecordLine record)
+    {
+        if (record.Partition is { } partition && partition >= _partitions)
+        {
+            _partitions = _declared.IsImplied && partition < MaxImplied ? partition + 1 : throw new LineException(record.Line, _declared.IsImplied
+                ? $"The partition {partition} needs a declaration of the topic {Name}. Without one, a topic has at most {MaxImplied} partitions."
+                : $"The topic {Name} has no partition {partition}: {_declared.Origin} gives it {_partitions}. Declare more partitions, or remove the record's partition.");
+        }
+
+        string? problem = _needsKeys && record.Key.Bytes is null ? $"The record needs a key, because the topic {Name} is compacted."
+            : (record.Key.Subject ?? record.Key.SchemaId ?? record.Value.Subject ?? record.Value.SchemaId) is not null
+                ? "The record names a schema, but a start serializes nothing. Give its bytes as value_base64 or key_base64, or use compat pull."
+            : SizeOf(record) is var size && size > MaxBatchBytes ? $"The record needs {size} bytes, and the topic {Name} takes {MaxBatchBytes}. Raise its max.message.bytes."
+            : null;
+        if (problem is not null)
+        {
+            throw new LineException(record.Line, problem);
+        }
+    }
+
+    /// <summary>Declares the topic, with the partitions that its records need, unless something else does.</summary>
+    public void Declare(DeclarationSet declarations)
+    {
+        if (_declared.IsImplied)
+        {
+            declarations.Add(new DeclaredTopic(Name, _declared.Origin) { IsImplied = true, Partitions = _partitions, Configs = _declared.Configs });
+        }
+    }
+}
