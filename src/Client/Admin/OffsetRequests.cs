@@ -68,7 +68,11 @@ public static class OffsetRequests
         (await client.ListOffsetsAsync([partition], timestamp, readCommitted, cancellation))[partition].OrThrow().Offset;
 
     /// <summary>All offsets that a group has committed.</summary>
-    public static async Task<Dictionary<TopicPartition, long>> CommittedOffsetsAsync(this KafkaClient client, string group, CancellationToken cancellation = default)
+    public static Task<Dictionary<TopicPartition, long>> CommittedOffsetsAsync(this KafkaClient client, string group, CancellationToken cancellation = default) =>
+        client.CommittedOffsetsAsync(group, Destination.Group(group), cancellation);
+
+    /// <summary>All offsets that a group has committed, from a broker that the caller chooses.</summary>
+    public static async Task<Dictionary<TopicPartition, long>> CommittedOffsetsAsync(this KafkaClient client, string group, Destination coordinator, CancellationToken cancellation)
     {
         PeerRequest<OffsetFetchResponse> request = client.Request(
             ApiKey.OffsetFetch,
@@ -77,7 +81,7 @@ public static class OffsetRequests
                 : new OffsetFetchRequest { GroupId = group, Topics = null },
             minVersion: 2,
             LastWithTopicNames);
-        OffsetFetchResponse response = await client.SendAsync(Destination.Group(group), request, errorOf: null, cancellation);
+        OffsetFetchResponse response = await client.SendAsync(coordinator, request, errorOf: null, cancellation);
         KafkaException.ThrowIfError(response.Groups is [var only] ? only.ErrorCode : response.ErrorCode, $"group {group}");
         var offsets = new Dictionary<TopicPartition, long>();
         response.Topics.ForEach(topic => topic.Partitions.ForEach(each => Add(topic.Name, each.PartitionIndex, each.CommittedOffset)));

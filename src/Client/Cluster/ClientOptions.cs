@@ -29,6 +29,9 @@ public sealed record ClientOptions
     /// <summary><c>retry.backoff.ms</c> and <c>retry.backoff.max.ms</c>.</summary>
     public Backoff Backoff { get; init; } = Backoff.FromMilliseconds(10, 1_000);
 
+    /// <summary>Whether the client refuses every request that is not among <see cref="ReadOnlyRequests"/>.</summary>
+    public bool IsReadOnly { get; init; }
+
     /// <summary>Receives each error that the client retries, so that a tool can name a cause before the deadline. It runs on any thread and must not block.</summary>
     public Action<KafkaException>? OnRetry { get; init; }
 

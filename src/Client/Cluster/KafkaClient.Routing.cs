@@ -18,8 +18,6 @@ public sealed record PartitionResult<T>(TopicPartition Partition, ErrorCode Erro
 /// <summary>Looks up topics, leaders, coordinators and the controller.</summary>
 public sealed partial class KafkaClient
 {
-    // Older versions of Metadata always create a missing topic.
-    private const short FirstWithoutCreation = 4;
     private const short FirstBatchedCoordinators = 4;
 
     /// <summary>Tries each bootstrap server once, so that a wrong address fails at once instead of at the deadline.</summary>
@@ -47,7 +45,7 @@ public sealed partial class KafkaClient
     public async Task<List<TopicMetadata>> RefreshOnceAsync(IReadOnlyCollection<string>? topics, bool create, CancellationToken cancellation = default)
     {
         var request = new MetadataRequest { Topics = topics?.Select(name => new MetadataRequest.MetadataRequestTopic { Name = name }).ToList(), AllowAutoTopicCreation = create };
-        using PeerAnswer<MetadataResponse> answer = await ExchangeAsync(_channels, PickBroker(), Request(request, FirstWithoutCreation), cancellation);
+        using PeerAnswer<MetadataResponse> answer = await ExchangeAsync(_channels, PickBroker(), Request(request, ReadOnlyRequests.FirstMetadataWithoutCreation), cancellation);
         return Metadata.Update(answer.Response);
     }
 

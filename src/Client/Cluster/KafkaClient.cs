@@ -104,7 +104,7 @@ public sealed partial class KafkaClient : IAsyncDisposable
 
     /// <summary>Sends a request to a broker once. A failure is a value, and the caller disposes of the answer.</summary>
     public ValueTask<PeerAnswer<TResponse>> TrySendAsync<TResponse>(int brokerId, PeerRequest<TResponse> request, CancellationToken cancellation = default)
-        where TResponse : class, IWireMessage<TResponse> => _channels.SendAsync(brokerId, request, cancellation);
+        where TResponse : class, IWireMessage<TResponse> => _channels.SendAsync(brokerId, Allowed(request), cancellation);
 
     /// <summary>Repeats an attempt while it throws a retriable <see cref="KafkaException"/>, until <see cref="ClientOptions.Timeout"/>.</summary>
     public async Task<T> RetryAsync<T>(Func<Task<T>> attempt, CancellationToken cancellation = default)
@@ -156,7 +156,7 @@ public sealed partial class KafkaClient : IAsyncDisposable
         PeerAnswer<TResponse> answer;
         try
         {
-            answer = await (channels ?? _channels).SendAsync(id, request, cancellation);
+            answer = await (channels ?? _channels).SendAsync(id, Allowed(request), cancellation);
         }
         catch (InvalidOperationException e)
         {
@@ -173,6 +173,12 @@ public sealed partial class KafkaClient : IAsyncDisposable
         ObjectDisposedException.ThrowIf((channels ?? _channels).IsDisposed, this);
         throw endpoint is null ? new KafkaException(ErrorCode.NetworkException, answer.Reason!) : await ExplainAsync(id, endpoint, answer.Failure, answer.Reason!, cancellation);
     }
+
+    private PeerRequest<TResponse> Allowed<TResponse>(PeerRequest<TResponse> request)
+        where TResponse : class, IWireMessage<TResponse> =>
+        !Options.IsReadOnly || ReadOnlyRequests.Allows(request.Key, request.MinVersion, request.Build(request.MaxVersion))
+            ? request
+            : throw new KafkaException(ErrorCode.PolicyViolation, $"this client only reads, so it does not send this {request.Key} request");
 
     private async Task<KafkaException> ExplainAsync(int id, BrokerEndpoint endpoint, PeerFailure failure, string reason, CancellationToken cancellation)
     {

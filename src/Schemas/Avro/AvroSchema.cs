@@ -34,6 +34,8 @@ public sealed class AvroSchema : ParsedSchema
     /// <summary>The full name if the schema is a record.</summary>
     public override string? Name => _root.Kind == AvroKind.Record ? _root.FullName : null;
 
+    internal AvroType Root => _root;
+
     private string Identity => _identity ??= AvroPrinter.Identity(_root);
 
     /// <summary>Parses a schema. A reference makes all its named types available, whatever name the reference has.</summary>

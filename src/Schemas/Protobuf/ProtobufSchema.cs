@@ -40,6 +40,8 @@ public sealed class ProtobufSchema : ParsedSchema
         _ => null,
     };
 
+    internal FileSet Files => _files;
+
     /// <summary>Parses a <c>.proto</c> text or a base64 <c>FileDescriptorProto</c>.</summary>
     /// <exception cref="SchemaException">The schema or one of its references is invalid.</exception>
     public static ParsedSchema Parse(SchemaSource source)

@@ -40,6 +40,35 @@ public sealed class RegistryClient(IRegistryConnection connection) : IDisposable
     /// <summary>A version of a subject. One that is named by its number may be soft-deleted.</summary>
     public RemoteSchema Get(string subject, int version) => Send($"{PathOf(subject)}/versions/{(version == Latest ? "latest" : $"{version}?deleted=true")}");
 
+    /// <summary>The number of the schema with a GUID, and the prefix of its context; 0 if the registry has no such schema.</summary>
+    public int NumberOf(string guid, out string context)
+    {
+        using JsonDocument json = connection.Send($"/schemas/guids/{Uri.EscapeDataString(guid)}/ids");
+        JsonElement first = json.RootElement.ValueKind == JsonValueKind.Array && json.RootElement.GetArrayLength() > 0 ? json.RootElement[0] : default;
+        context = RemoteSchema.TextOf(first, "context") is { } name and not "." ? $":{name}:" : "";
+        return RemoteSchema.NumberOf(first, "id");
+    }
+
+    /// <summary>The versions that have an id, also soft-deleted ones. The subject selects the context. Empty if the registry does not list them.</summary>
+    public List<RemoteReference> VersionsOf(int id, string subject)
+    {
+        List<RemoteReference> versions = [];
+        try
+        {
+            using JsonDocument json = connection.Send($"/schemas/ids/{id}/versions?deleted=true{(subject.StartsWith(':') ? $"&subject={Uri.EscapeDataString(subject)}" : "")}");
+            foreach (JsonElement item in json.RootElement.ValueKind == JsonValueKind.Array ? json.RootElement.EnumerateArray() : throw new JsonException())
+            {
+                versions.Add(new RemoteReference("", RemoteSchema.TextOf(item, "subject") ?? throw new JsonException(), RemoteSchema.NumberOf(item, "version")));
+            }
+        }
+        catch (Exception e) when (e is JsonException or RegistryClientException { Status: 403 or 404 or 405 or 501 })
+        {
+            versions.Clear();
+        }
+
+        return versions;
+    }
+
     /// <summary>Registers a schema unless the subject has it. The result has the id.</summary>
     public RemoteSchema Register(string subject, RemoteSchema schema, bool normalize) => Send($"{PathOf(subject)}/versions{QueryOf(normalize)}", schema.ToRequest());
 

@@ -34,6 +34,9 @@ public sealed record RemoteSchema(SchemaType Type, string Text)
     /// <summary>The subject. References without a context are in its context.</summary>
     public string? Subject { get; init; }
 
+    /// <summary>The version in that subject; 0 if the response has none.</summary>
+    public int Version { get; init; }
+
     /// <summary>Reads a list of references.</summary>
     /// <exception cref="JsonException">It is not such a list.</exception>
     public static List<RemoteReference> ReadReferences(JsonElement list)
@@ -60,6 +63,7 @@ public sealed record RemoteSchema(SchemaType Type, string Text)
         Id = NumberOf(json, "id"),
         Guid = TextOf(json, "guid"),
         Subject = TextOf(json, "subject"),
+        Version = NumberOf(json, "version"),
     };
 
     internal static string? TextOf(JsonElement json, string name)

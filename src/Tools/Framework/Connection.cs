@@ -68,7 +68,9 @@ public static class Connection
     /// <param name="run">The run.</param>
     /// <param name="properties">The settings; null for <see cref="ClientProperties"/>.</param>
     /// <param name="failure">Kafka's message for settings that cannot be used, such as "Failed to construct kafka consumer"; null for the cause itself.</param>
-    public static async Task<KafkaClient> ConnectAsync(this ToolRun run, Dictionary<string, string>? properties = null, string? failure = "Failed to create new KafkaAdminClient")
+    /// <param name="isReadOnly">Whether the client refuses requests that could change the cluster.</param>
+    public static async Task<KafkaClient> ConnectAsync(
+        this ToolRun run, Dictionary<string, string>? properties = null, string? failure = "Failed to create new KafkaAdminClient", bool isReadOnly = false)
     {
         bool isFromUser = properties is null;
         properties = new(properties ?? run.ClientProperties());
@@ -87,7 +89,7 @@ public static class Connection
         }
 
         HashSet<string> causes = [];
-        ClientOptions options = ClientOptions.From(settings) with { OnRetry = Report };
+        ClientOptions options = ClientOptions.From(settings) with { OnRetry = Report, IsReadOnly = isReadOnly };
         KafkaClient client = Create(options);
         if (!isController)
         {

@@ -139,10 +139,10 @@ internal static class ReadTool
         (_, var other) => throw new UsageException($"--output is text or json, not {other}"),
     };
 
-    private static long? CountOf(ParsedArguments arguments, string option) =>
+    internal static long? CountOf(ParsedArguments arguments, string option) =>
         arguments.Text(option) is not { } text ? null : JavaText.TryParse(text, min: 0) ?? throw new UsageException($"--{option} needs a whole number from 0 on, not {text}");
 
-    private static long? TimeOf(ToolRun run, string option)
+    internal static long? TimeOf(ToolRun run, string option)
     {
         if (run.Arguments.Text(option) is not { } text)
         {

@@ -28,9 +28,9 @@ internal static class RegistrySetup
     }
 
     /// <summary>The registry of a short command. A person waits for it, so it gives up sooner than Confluent's tools.</summary>
-    public static RemoteSchemas RegistryOfCommand(this ToolRun run, Dictionary<string, string> clientProperties)
+    public static RemoteSchemas RegistryOfCommand(this ToolRun run, Dictionary<string, string> clientProperties, string option = "registry")
     {
-        var settings = new Dictionary<string, string>(clientProperties) { [RegistrySettings.UrlSetting] = UrlOf(run.Arguments.Text("registry"), clientProperties) };
+        var settings = new Dictionary<string, string>(clientProperties) { [RegistrySettings.UrlSetting] = UrlOf(run.Arguments.Text(option), clientProperties) };
         settings.TryAdd("max.retries", "1");
         settings.TryAdd("http.read.timeout.ms", "10000");
         return Connect(run, settings);
@@ -55,6 +55,6 @@ internal static class RegistrySetup
     }
 
     /// <summary>A URL or HOST:PORT. Neither a topic's name nor JSON has that form.</summary>
-    private static bool IsUrl(string word) =>
+    public static bool IsUrl(string word) =>
         word is [not ('{' or '[' or '"'), ..] && word.Split(':') is [_, [var next, ..], ..] && (next == '/' || char.IsAsciiDigit(next));
 }
