@@ -43,7 +43,8 @@ public sealed class MaskRule(MaskType type)
     /// <summary>Those of <see cref="Fields"/> that a record had.</summary>
     public HashSet<string> FoundFields { get; } = [];
 
-    internal bool SelectsAll => Fields.Length == 0 && MatchesName is null;
+    /// <summary>Whether it names no field, and so selects all.</summary>
+    public bool SelectsAll => Fields.Length == 0 && MatchesName is null;
 
     internal string MaskCharacters(string text)
     {

@@ -1,0 +1,232 @@
+using System.Buffers;
+using Compat.Client.Reading;
+using Compat.Log.States;
+using Compat.Wire.Records;
+
+namespace Compat.Tools.Pulling;
+
+/// <summary>
+/// Turns one partition's fetched batches into segments. It sends nothing itself: it says which offset it needs next.
+/// </summary>
+/// <remarks>
+/// Markers, compaction and filters leave offsets without a selected record, so the last N records are found in windows that go back and grow.
+/// A window that might have too many records is counted before it is copied.
+/// </remarks>
+internal sealed class PartitionCopy
+{
+    private const int SmallestWindow = 1000;
+
+    /// <summary>A rebuilt batch is split at this size, because a compressed one can hold any amount.</summary>
+    private const int MaxBatchBytes = 16 << 20;
+
+    private readonly RecordRules? _rules;
+    private readonly PullLimits _limits;
+    private readonly SegmentSpool _spool;
+    private SavedPartition _window = new();
+    private long _windowStart, _windowEnd, _windowRecords, _step = SmallestWindow;
+    private long _counted, _toSkip;
+    private bool _isCounting;
+
+    /// <summary>Without rules, it copies every record as it is.</summary>
+    public PartitionCopy(Slice slice, RecordRules? rules, PullLimits limits, SegmentSpool spool)
+    {
+        (Slice, _rules, _limits, _spool) = (slice, rules, limits, spool);
+        (_windowStart, _windowEnd) = (Math.Max(slice.Start, slice.End - (slice.Last ?? slice.End)), slice.End);
+        (Position, IsDone, slice.Saved.Start) = (_windowStart, _windowStart >= _windowEnd, slice.Saved.End);
+    }
+
+    public Slice Slice { get; }
+
+    /// <summary>Whether it is of no use unless it is complete.</summary>
+    public bool MustBeWhole => _rules is null;
+
+    /// <summary>The offset to fetch.</summary>
+    public long Position { get; private set; }
+
+    public bool IsDone { get; private set; }
+
+    public bool IsCutShort { get; private set; }
+
+    public long Records { get; private set; }
+
+    /// <summary>The offset of the last record; -1 without one.</summary>
+    public long LastOffset { get; private set; } = -1;
+
+    /// <summary>The replica that the leader has recommended; -1 for the leader.</summary>
+    public int Replica { get; set; } = -1;
+
+    public bool HasReplicaFailed { get; set; }
+
+    private long Missing => (Slice.Last ?? long.MaxValue) - Records;
+
+    public void Accept(FetchedRecords fetched, ArrayBufferWriter<byte> buffer)
+    {
+        foreach (RecordBatch batch in fetched.Batches)
+        {
+            if (!IsDone && batch.BaseOffset < _windowEnd)
+            {
+                _limits.Read += batch.SizeInBytes;
+                Copy(batch, buffer);
+            }
+        }
+
+        SkipTo(fetched.NextOffset);
+    }
+
+    /// <summary>Continues at a later offset.</summary>
+    public void SkipTo(long offset)
+    {
+        Position = offset;
+        if (IsDone || Position < _windowEnd)
+        {
+            return;
+        }
+
+        if (_isCounting && _counted > 0)
+        {
+            (_isCounting, _toSkip, Position) = (false, Math.Max(0, _counted - Missing), _windowStart);
+            return;
+        }
+
+        KeepWindow();
+        IsDone = Missing <= 0 || _windowStart <= Slice.Start;
+        _step = Math.Min(Math.Max(_step, Missing), _windowStart - Slice.Start);
+        (_windowStart, _windowEnd) = (_windowStart - _step, _windowStart);
+        (Position, _isCounting, _counted, _toSkip) = (_windowStart, _step > Missing, 0, 0);
+        _step = Math.Min(_step, long.MaxValue / 2) * 2;
+    }
+
+    /// <summary>Ends the copy early. A part of an earlier window is dropped, because it would leave a hole.</summary>
+    public void CutShort()
+    {
+        if (Records == 0)
+        {
+            KeepWindow();
+        }
+
+        IsDone = IsCutShort = true;
+    }
+
+    private void KeepWindow()
+    {
+        Slice.Saved.Segments.InsertRange(0, _window.Segments);
+        Slice.Saved.Start = _window.Segments is [var first, ..] ? first.BaseOffset : Slice.Saved.Start;
+        LastOffset = Math.Max(LastOffset, _window.End - 1);
+        (Records, _window, _windowRecords) = (Records + _windowRecords, new SavedPartition(), 0);
+    }
+
+    private void Copy(in RecordBatch batch, ArrayBufferWriter<byte> buffer)
+    {
+        RecordBatchBuilder? builder = null;
+        long last = -1;
+        try
+        {
+            foreach (Record record in batch.Records())
+            {
+                if (IsDone || !Selects(record))
+                {
+                    continue;
+                }
+
+                if (builder is { UncompressedSize: > MaxBatchBytes })
+                {
+                    builder.BuildTo(buffer);
+                    Write(buffer, builder.Count, last);
+                    builder.Dispose();
+                    builder = null;
+                }
+
+                builder ??= new RecordBatchBuilder
+                {
+                    BaseOffset = record.Offset,
+                    PartitionLeaderEpoch = 0,
+                    Compression = Compression.Of(batch.CompressionType),
+                    LogAppendTimeMs = batch.TimestampType == TimestampType.LogAppendTime ? batch.MaxTimestamp : null,
+                };
+                last = record.Offset;
+                if (_rules is null)
+                {
+                    builder.Append(record);
+                }
+                else
+                {
+                    _rules.Append(record, builder);
+                }
+            }
+
+            if (builder is null)
+            {
+                return;
+            }
+
+            // An old delete horizon would let the first cleaning remove the tombstones.
+            if (builder.Count == batch.LastOffsetDelta + 1L && _rules is not { Masks: true } && !batch.HasDeleteHorizon)
+            {
+                CopyWithoutProducer(batch, buffer);
+            }
+            else
+            {
+                builder.BuildTo(buffer);
+            }
+
+            Write(buffer, builder.Count, last);
+        }
+        finally
+        {
+            builder?.Dispose();
+        }
+    }
+
+    private static void CopyWithoutProducer(in RecordBatch batch, ArrayBufferWriter<byte> buffer)
+    {
+        Span<byte> bytes = buffer.GetSpan(batch.SizeInBytes)[..batch.SizeInBytes];
+        batch.Memory.Span.CopyTo(bytes);
+        RecordBatchHeader header = batch.Header with
+        {
+            PartitionLeaderEpoch = 0,
+            Attributes = batch.Attributes & ~RecordBatchAttributes.Transactional,
+            ProducerId = RecordBatch.NoProducerId,
+            ProducerEpoch = RecordBatch.NoProducerEpoch,
+            BaseSequence = RecordBatch.NoSequence,
+        };
+        header.Write(bytes);
+        RecordBatchPatch.UpdateCrc(bytes);
+        buffer.Advance(bytes.Length);
+    }
+
+    private bool Selects(in Record record)
+    {
+        if (record.Offset < Position || record.Offset >= _windowEnd)
+        {
+            return false;
+        }
+
+        if (Slice.Last is null && _rules?.IsInTime(record) == true)
+        {
+            _windowEnd = Math.Max(_windowEnd, Math.Min(Slice.Limit, record.Offset + 1 + Slice.LateOffsets));
+        }
+
+        bool isSelected = _rules?.Selects(record) != false;
+        _counted += isSelected && _isCounting ? 1 : 0;
+        return isSelected && !_isCounting && --_toSkip < 0;
+    }
+
+    private void Write(ArrayBufferWriter<byte> batch, int records, long lastOffset)
+    {
+        if (!IsDone && _limits.Written + batch.WrittenCount > _limits.MaxBytes)
+        {
+            CutShort();
+        }
+
+        if (!IsDone)
+        {
+            _spool.Append(_window, batch.WrittenSpan);
+            _window.End = lastOffset + 1;
+            _windowRecords += records;
+            _limits.Written += batch.WrittenCount;
+            _limits.Records += records;
+        }
+
+        batch.ResetWrittenCount();
+    }
+}

@@ -1,0 +1,114 @@
+using Compat.Client.Cluster;
+using Compat.Log.States;
+using Compat.Schemas.Formats;
+using Compat.Schemas.Registry;
+using Compat.Schemas.Remote;
+using Compat.Tools.Framework;
+using Compat.Tools.Registry;
+using Compat.Wire;
+
+namespace Compat.Tools.Pulling;
+
+/// <summary>compat pull: copies a part of some topics from any Kafka into a state file, and never changes the source.</summary>
+internal static class PullTool
+{
+    public static Command Declare() => new(
+        Dialect.Jopt,
+        "Copies a part of some topics, with their offsets, into a file for compat --from.\nIt only reads, joins no group, and limits its rate. Without a selector it takes the last 1000 records of each partition.",
+        RunAsync)
+    {
+        Words = "TOPIC...",
+        HelpExitCode = 0,
+        Version = null,
+        FinishesAfterInterrupt = true,
+        OnFailure = ReportFailure,
+        Options =
+        [
+            Option.Value("to", "FILE", $"the file to write, ending with {StateWriter.Endings}"),
+            Option.Value("last", "N", "of the selected records, only the last N of each partition").Short('n'),
+            Option.Value("since", "TIME", "records from this time on: an age such as 15m, 2h or 7d, 2026-01-31T12:00 (UTC unless it has an offset), or milliseconds since 1970"),
+            Option.Value("before", "TIME", "records before this time"),
+            Option.Value("partition", "N", "only this partition").Short('p').Repeated(),
+            Option.Value("offsets", "FIRST-LAST", "only these offsets; LAST may be left out"),
+            Option.Value("key", "TEXT", "only records with this key, or with one of these").Repeated(),
+            Option.Value("header", "NAME=VALUE", "only records with this header").Repeated(),
+            Option.Value("where", "FILTER", "only records that fit a filter, such as customer.id=7").Repeated(),
+            Option.Value("group", "GROUP", "keep the positions of this consumer group").Repeated(),
+            Option.OptionalValue("schemas", "URL", "add the topic _schemas, or from the registry at URL the schemas that the records name").TakesOnly(RegistrySetup.IsUrl),
+            Option.Value("mask", "FILE", "YAML file with rules that remove, replace, mask or hash fields"),
+            RegistrySetup.RegistryOption("read Avro and Protobuf for --mask, --key and --where; --schemas URL does that too"),
+            Option.Value("max-bytes", "SIZE", "the most to read and to write").Default("1GB"),
+            Option.Value("rate", "SIZE", "the most to read in a second").Default("20MB"),
+            Option.Flag("dry-run", "print topics, offsets and requests, and read no record"),
+            Option.Value("bootstrap-server", "HOST:PORT", "brokers to connect to, separated by commas; default: localhost:9092").Short('b'),
+            Connection.CommandConfig(),
+            Connection.CommandProperty(),
+        ],
+    };
+
+    private static int ReportFailure(ToolRun run, ToolException error)
+    {
+        run.Error.WriteLine($"compat pull: {OutputWriter.Escape(error.Message)}");
+        return 1;
+    }
+
+    private static async Task<int> RunAsync(ToolRun run)
+    {
+        ParsedArguments arguments = run.Arguments;
+        List<string> topics = arguments.Words.Count > 0 ? [.. arguments.Words.Distinct()] : throw new UsageException("Name at least one topic, as in: compat pull orders --to orders.tar.zst");
+        string? path = arguments.Has("dry-run") ? null : arguments.Text("to") ?? throw new UsageException("Name the file to write, as in: --to orders.tar.zst");
+        if (path is not null && StateWriter.CompressionOf(path) is null)
+        {
+            throw new UsageException($"--to needs a name that ends with {StateWriter.Endings}, not {path}");
+        }
+
+        var selection = new Selection(run);
+        var limits = new PullLimits(arguments, run.Time);
+        Dictionary<string, string> properties = run.ClientProperties();
+        properties.TryAdd("bootstrap.servers", "localhost:9092");
+
+        // A settings file may belong to an application, whose quota this command must not use up.
+        properties["client.id"] = arguments.Properties("command-property").GetValueOrDefault("client.id", "compat-pull");
+        var schemas = new PulledSchemas(run, properties);
+        var masks = new MaskFile(run, schemas);
+        try
+        {
+            using SegmentSpool? spool = path is null ? null : new SegmentSpool(run.Files.FullPath(path));
+            KafkaClient client = await run.ConnectAsync(properties, failure: null, isReadOnly: true);
+            await client.ConnectAsync(run.Interrupted);
+            var source = new SourceCluster(run, client);
+            await source.DescribeAsync(topics, withSchemas: arguments.Has("schemas") && !schemas.IsExported);
+
+            // Positions come first, so that none lies behind its partition's end.
+            await source.ReadGroupsAsync(arguments.All("group"));
+            List<Slice> slices = await source.SelectAsync(selection);
+            if (spool is null)
+            {
+                PullReport.PrintPlan(run, slices, selection, limits);
+                return 0;
+            }
+
+            using var report = new PullReport(run, limits);
+            List<PartitionCopy> copies = [];
+            foreach (IGrouping<string, Slice> topic in slices.GroupBy(slice => slice.Partition.Topic))
+            {
+                RecordRules? rules = topic.Key == source.SchemasTopic ? null : new RecordRules(topic.Key, selection, masks.For(topic.Key), schemas);
+                copies.AddRange(topic.Select(slice => new PartitionCopy(slice, rules, limits, spool)));
+            }
+
+            await new SliceReader(client, limits, properties.GetValueOrDefault("client.rack", ""), run.Interrupted).ReadAsync(copies, report);
+            schemas.Export(source.State, spool);
+            source.MovePositions();
+            report.Stage = $"writing {path}";
+            long bytes = StateWriter.WriteFile(source.State, run.Files.FullPath(path!), run.Time.GetUtcNow().ToUnixTimeMilliseconds(), run.Interrupted);
+            report.PrintSummary(copies, source.State, path!, bytes);
+            masks.Report(source.State);
+            schemas.Report();
+            return 0;
+        }
+        catch (Exception e) when (e is KafkaException or RegistryClientException or RegistryException or SchemaException or WireFormatException)
+        {
+            throw new ToolException(e.Message);
+        }
+    }
+}
