@@ -10,6 +10,7 @@ using Compat.Tools.Looking;
 using Compat.Tools.Nodes;
 using Compat.Tools.Partitions;
 using Compat.Tools.Producing;
+using Compat.Tools.Pulling;
 using Compat.Tools.Reading;
 using Compat.Tools.Shell;
 using Compat.Tools.Storage;
@@ -52,6 +53,7 @@ public static class ToolList
         // Consuming
         new("console-consumer", ConsoleConsumerTool.Declare),
         new("read", ReadTool.Declare, IsKafkaTool: false),
+        new("pull", PullTool.Declare, IsKafkaTool: false),
         new("console-share-consumer", ConsoleShareConsumerTool.Declare),
         new("consumer-perf-test", ConsumerPerfTestTool.Declare),
         new("share-consumer-perf-test", ShareConsumerPerfTestTool.Declare),

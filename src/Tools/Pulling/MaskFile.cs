@@ -57,7 +57,7 @@ internal sealed class MaskFile
         }
     }
 
-    /// <summary>Names what may not have been masked as the user expects.</summary>
+    /// <summary>Names what may not have been masked as the user expects. In strict mode, a rule or field without a match is an error.</summary>
     public void Report(SavedState state)
     {
         foreach (Entry entry in _rules)
@@ -69,7 +69,8 @@ internal sealed class MaskFile
                 : null;
             if (problem is not null)
             {
-                PullReport.Warn(_run, $"{entry.Node.Origin}: the rule {problem}");
+                string line = $"{entry.Node.Origin}: the rule {problem}";
+                PullReport.Warn(_run, _run.LenientExitCode == 0 ? line : throw new ToolException(line));
             }
         }
 

@@ -99,11 +99,11 @@ internal static class PullTool
             await new SliceReader(client, limits, properties.GetValueOrDefault("client.rack", ""), run.Interrupted).ReadAsync(copies, report);
             schemas.Export(source.State, spool);
             source.MovePositions();
+            schemas.Report();
+            masks.Report(source.State);
             report.Stage = $"writing {path}";
             long bytes = StateWriter.WriteFile(source.State, run.Files.FullPath(path!), run.Time.GetUtcNow().ToUnixTimeMilliseconds(), run.Interrupted);
             report.PrintSummary(copies, source.State, path!, bytes);
-            masks.Report(source.State);
-            schemas.Report();
             return 0;
         }
         catch (Exception e) when (e is KafkaException or RegistryClientException or RegistryException or SchemaException or WireFormatException)
