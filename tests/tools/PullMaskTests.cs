@@ -1,0 +1,95 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Compat.Testing;
+
+namespace Compat.Tools.Tests;
+
+public sealed class PullMaskTests(SharedKafka shared)
+{
+    [Fact]
+    public async Task Keys_values_and_headers_are_masked_and_hashes_join_across_topics()
+    {
+        (string people, string orders) = (await shared.CreateTopicAsync(), await shared.CreateTopicAsync());
+        await shared.Kafka.Topic(people).ProduceAsync("secret-ann", """{"cards":[{"pin":"secret"}],"total":12.50}""", [new("token", "secret"), new("trace", "1"), new("user", "Secret")]);
+        await shared.Kafka.Topic(people).ProduceAsync(null, "secret text");
+        await shared.Kafka.Topic(people).ProduceAsync("secret-ann", null);
+        await shared.Kafka.Topic(orders).ProduceAsync("1", """{"buyer":"secret-ann"}""");
+        string rules = $$"""
+            - { type: HASH, topicKeysPattern: {{people}} }
+            - { type: MASK, fieldsNamePattern: "p.n|user" }
+            - { type: hash, fields: [buyer, seller], topicValuesPattern: ".*" }
+            - { type: REMOVE, fields: [token], topicHeadersPattern: ".*" }
+            - { type: REMOVE, fields: [emial] }
+            - { type: REMOVE, topicValuesPattern: other }
+            """;
+
+        PulledFile file = await PulledFile.PullAsync(shared.Address, [people, orders], "\uFEFF" + rules.ReplaceLineEndings("\r\n"));
+
+        Assert.DoesNotContain("secret", file.Text, StringComparison.OrdinalIgnoreCase);
+        string hash = file.Records[0].Key!;
+        Assert.Equal(
+            [(hash, """{"cards":[{"pin":"xxxxxx"}],"total":12.50}""", "trace=1,user=Xxxxxx"), (null, "xxxxxx xxxx", ""), (hash, null, ""), ("1", $$"""{"buyer":"{{hash}}"}""", "")],
+            file.Records.Select(record => (record.Key, record.Value, record.Headers)));
+        Assert.Equal(
+            $"""
+            compat pull: mask.yaml:3: the rule matched only in part: no record has seller
+            compat pull: mask.yaml:5: the rule matched nothing: no record has emial
+            compat pull: mask.yaml:6: the rule matched nothing: its patterns fit no pulled topic
+            compat pull: 1 key(s) and value(s) of {people} were masked whole, because their fields cannot be read
+
+            """,
+            file.Result.Error);
+    }
+
+    [Theory]
+    [InlineData("", "mask.yaml has no rules")]
+    [InlineData("- type: MASK\n  feilds: [a]", "mask.yaml:2: ")]
+    [InlineData("masking:\n- type: BLUR", "mask.yaml:2: ")]
+    [InlineData("- { type: MASK, topicKeysPattern: '(' }", "is not a regular expression")]
+    [InlineData("- { type: MASK, maskingCharsReplacement: [a] }", "needs 4 texts")]
+    [InlineData("kafka:\n  clusters:\n  - masking:\n    - { type: MASK, fields: [a] }", "mask.yaml:4: the rule matched nothing")]
+    public async Task A_doubtful_mask_leaves_no_file_in_strict_mode(string rules, string message)
+    {
+        using var call = new ToolCall { Files = { ["mask.yaml"] = rules } };
+
+        ToolResult result = await call.StartAsync("pull", await shared.CreateTopicAsync(), "-b", shared.Address, "--mask", "mask.yaml", "--to", "a.tar", "--strict");
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains(message, Assert.Single(result.Error.TrimEnd().Split('\n')));
+        Assert.Single(Directory.GetFileSystemEntries(call.Directory));
+    }
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    public async Task Schemas_keep_their_ids_and_references_and_their_records_are_masked(bool byUrl, bool idInHeader)
+    {
+        await using TestKafka source = await TestKafka.StartAsync();
+        using var http = new HttpClient { BaseAddress = new Uri(source.SchemaRegistryUrl) };
+        await RegisterAsync("unused", new { schema = "\"int\"" });
+        await RegisterAsync("customer", new { schema = """{"type":"record","name":"Customer","fields":[{"name":"email","type":"string"}]}""" });
+        await RegisterAsync("orders-value", new
+        {
+            schema = """{"type":"record","name":"Order","fields":[{"name":"id","type":"int"},{"name":"customer","type":"Customer"}]}""",
+            references = new[] { new { name = "Customer", subject = "customer", version = 1 } },
+        });
+        string[] header = idInHeader ? ["--command-property", "value.schema.id.serializer=io.confluent.kafka.serializers.schema.id.HeaderSchemaIdSerializer"] : [];
+        string[] values = ["""{"id":1,"customer":{"email":"secret"}}""", """{"id":2,"customer":{"email":"secret"}}"""];
+        (await ToolCall.RunAsync("send", ["orders", "-b", source.BootstrapServers, "--registry", source.SchemaRegistryUrl, .. header, .. values])).Succeeded();
+
+        string[] schemas = byUrl ? ["--schemas", source.SchemaRegistryUrl] : ["--schemas", "--registry", source.SchemaRegistryUrl];
+        PulledFile file = await PulledFile.PullAsync(source.BootstrapServers, ["orders", "--where", "id=2", .. schemas], "- { type: MASK, fields: [email] }");
+
+        using var directory = new TemporaryDirectory();
+        string path = Path.Combine(directory.Path, PulledFile.Name);
+        await File.WriteAllBytesAsync(path, System.Text.Encoding.Latin1.GetBytes(file.Text));
+        await using TestKafka target = await TestKafka.StartAsync(new TestKafkaOptions { From = [path] });
+        ToolResult read = await ToolCall.RunAsync("read", "orders", "-b", target.BootstrapServers, "--registry", target.SchemaRegistryUrl, "--format", "%o %s");
+        Assert.Equal("""1 {"id":2,"customer":{"email":"xxxxxx"}}""", read.Succeeded());
+        Assert.Equal(3, (int)(await http.GetFromJsonAsync<JsonNode>($"{target.SchemaRegistryUrl}/subjects/orders-value/versions/1"))!["id"]!);
+        Assert.Equal(!byUrl, file.Text.Contains("unused", StringComparison.Ordinal));
+
+        async Task RegisterAsync(string subject, object schema) => (await http.PostAsJsonAsync($"/subjects/{subject}/versions", schema)).EnsureSuccessStatusCode();
+    }
+}
