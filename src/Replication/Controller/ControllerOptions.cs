@@ -13,6 +13,9 @@ public sealed record ControllerOptions(SettingReader Read = default) : TopicDefa
     /// <summary>node.id.</summary>
     public required int NodeId { get; init; }
 
+    /// <summary>Whether this process is removing seed data that no client has seen. delete.topic.enable does not protect that.</summary>
+    public Func<bool>? IsRemovingSeedData { get; init; }
+
     /// <summary>Whether the node is also a broker. That broker's previous process has ended when this one starts.</summary>
     public bool IsBroker { get; init; } = true;
 

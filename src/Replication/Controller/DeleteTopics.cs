@@ -14,7 +14,7 @@ internal sealed class DeleteTopics(ControllerTurn turn)
 
     public static Decision<DeleteTopicsResponse> Decide(ControllerTurn turn, DeleteTopicsRequest request, short version)
     {
-        if (!turn.Options.DeleteTopicEnable)
+        if (!turn.Options.DeleteTopicEnable && turn.Options.IsRemovingSeedData?.Invoke() != true)
         {
             // Versions below 3 have no code of their own for it.
             ApiError disabled = version < 3

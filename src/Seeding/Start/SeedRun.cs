@@ -54,12 +54,20 @@ internal sealed class SeedRun(SeedContext context, IReadOnlyList<Broker> brokers
 
     private static async Task DeleteAsync(SeedTarget target, IEnumerable<string> topics, CancellationToken stopping)
     {
-        // A topic whose creation has failed on another source's error may not have reached this broker's image yet, so all names are sent.
+        StartGate? gate = target.Brokers[0].Options.Gate;
+
+        // A topic that was just created may not be in this broker's image yet, so all names are sent.
         foreach (string[] names in topics.Chunk(TopicsPerRequest))
         {
-            var request = new DeleteTopicsRequest { Topics = [.. names.Select(name => new DeleteTopicsRequest.DeleteTopicState { Name = name })] };
+            var request = new DeleteTopicsRequest
+            {
+                Topics = [.. names.Select(name => new DeleteTopicsRequest.DeleteTopicState { Name = name })],
+                TimeoutMs = (int)SeedTarget.Patience.TotalMilliseconds,
+            };
+            gate?.IsRemoving = true;
             DeleteTopicsResponse response = await target.AskControllerAsync(
                 request, static response => response.Responses.Exists(result => result.ErrorCode == ErrorCode.NotController), stopping);
+            gate?.IsRemoving = false;
             if (response.Responses.Find(result => result.ErrorCode is not (ErrorCode.None or ErrorCode.UnknownTopicOrPartition)) is { } refused)
             {
                 throw new SeedException($"The incompletely loaded topic {refused.Name} cannot be deleted: {refused.ErrorMessage ?? $"{refused.ErrorCode}"}");

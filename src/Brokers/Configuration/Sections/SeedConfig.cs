@@ -12,7 +12,7 @@ public sealed class SeedConfig(SettingReader read)
 
     public const string TopicsSetting = "create.topics";
 
-    public IReadOnlyList<string> From { get; } = read.List(FromSetting, "", null,
+    public IReadOnlyList<string> From { get; } = read.Path.List(FromSetting, "", null,
         "Files and folders with topics, users, records or saved states. They are loaded before the listeners open. --from replaces this list.");
 
     public string Topics { get; } = read.Text(TopicsSetting, "", null,

@@ -27,6 +27,7 @@ internal sealed class MetadataModule : IBrokerIdentity
                 NodeId = node.NodeId,
                 IsBroker = node.Config.Node.IsBroker,
                 ClusterId = node.ClusterId,
+                IsRemovingSeedData = node.Options.Gate is { } gate ? () => gate.IsRemoving : null,
                 IsReplicationFactorSet = isFactorSet,
 
                 // The size of a discovered cluster is unknown at the start, and the setting of a single broker should not report three replicas.
