@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
@@ -89,6 +90,7 @@ public sealed partial class TestKafka : IAsyncDisposable
     /// <summary>Starts a Kafka; it serves when the task completes.</summary>
     /// <exception cref="BrokerStartException">It cannot start, for example because a setting's port is in use.</exception>
     /// <exception cref="Compat.Platform.Settings.ConfigException">A setting is not valid.</exception>
+    [OverloadResolutionPriority(1)] // So that StartAsync(new() { ... }) means the options and not the number of brokers.
     public static async Task<TestKafka> StartAsync(TestKafkaOptions? options = null, CancellationToken cancellationToken = default)
     {
         options ??= new TestKafkaOptions();
