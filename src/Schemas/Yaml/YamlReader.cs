@@ -76,7 +76,7 @@ public sealed class YamlReader
     {
         try
         {
-            ParsingEvent next = _parser.MoveNext() ? _parser.Current! : throw Invalid("the file ends too early");
+            ParsingEvent next = _parser.MoveNext() ? _parser.Current! : throw new YamlException("the file ends too early");
             _line = next.Start.Line;
             return next;
         }
@@ -85,7 +85,7 @@ public sealed class YamlReader
             _line = Math.Max(_line, e.End.Line);
             throw Invalid(e.Message.TrimEnd('.'));
         }
-        catch (Exception e) when (e is InvalidOperationException or ArgumentException or OverflowException or UriFormatException or IndexOutOfRangeException)
+        catch (Exception e) when (e is InvalidOperationException or ArgumentException or OverflowException or FormatException or IndexOutOfRangeException)
         {
             // The parser does not report all malformed input by its own exception.
             throw Invalid("the syntax is wrong on this line or soon after it");

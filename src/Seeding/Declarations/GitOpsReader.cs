@@ -8,6 +8,7 @@ namespace Compat.Seeding.Declarations;
 internal sealed class GitOpsReader(DeclarationSet set, SeedContext context)
 {
     private readonly List<YamlNode> _documents = [];
+    private readonly HashSet<string> _readSections = [];
 
     public void Add(YamlNode document)
     {
@@ -104,7 +105,7 @@ internal sealed class GitOpsReader(DeclarationSet set, SeedContext context)
     private List<YamlNode> Sections(YamlNode document, string section)
     {
         List<YamlNode> documents = [document];
-        if (document.Find("settings")?.Find("files")?.Find(section) is { } name)
+        if (document.Find("settings")?.Find("files")?.Find(section) is { } name && _readSections.Add($"{section} {Path.GetFullPath(PathOf(name))}"))
         {
             try
             {

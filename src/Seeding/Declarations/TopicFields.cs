@@ -9,6 +9,7 @@ namespace Compat.Seeding.Declarations;
 internal static class TopicFields
 {
     private const int MaxValueLength = 32_767;
+    private const int MaxSettings = 200;
 
     public static int Partitions(YamlNode? node) => Count(node, "partitions", DeclarationSet.MaxPartitionsOfTopic) ?? DeclaredTopic.Default;
 
@@ -35,6 +36,10 @@ internal static class TopicFields
 
             value = TopicSettings.Normalize(name, value);
             configs[name] = TopicSettings.ProblemWithValue(name, value) is { } problem ? throw node.Error(problem) : value;
+            if (configs.Count > MaxSettings)
+            {
+                throw key.Error($"the topic has more than {MaxSettings} settings");
+            }
         }
 
         return configs;
