@@ -66,7 +66,7 @@ public sealed partial class ImageSettings
     public string? NewClusterId { get; }
 
     /// <summary>The topics to create.</summary>
-    public IReadOnlyList<DeclaredTopic> Topics { get; }
+    public IReadOnlyList<TopicEntry> Topics { get; }
 
     /// <summary>One line for each thing that the start asks for and does not get.</summary>
     public IReadOnlyList<string> Warnings { get; }

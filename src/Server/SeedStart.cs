@@ -13,7 +13,7 @@ internal sealed class SeedStart
 {
     private readonly SeedPlan _plan;
 
-    private SeedStart(IReadOnlyList<BrokerConfig> configs, IReadOnlyList<string> paths, IReadOnlyList<DeclaredTopic> topics)
+    private SeedStart(IReadOnlyList<BrokerConfig> configs, IReadOnlyList<string> paths, IReadOnlyList<TopicEntry> topics)
     {
         _plan = new SeedPlan(configs, paths, topics);
         Paths = [.. _plan.Paths];

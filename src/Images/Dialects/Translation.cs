@@ -27,7 +27,7 @@ internal sealed class Translation(ConfigInputs given, IReadOnlyDictionary<string
     /// <summary>What is ignored without a visible effect.</summary>
     public List<string> Notes { get; } = [];
 
-    public List<DeclaredTopic> Topics { get; } = [];
+    public List<TopicEntry> Topics { get; } = [];
 
     public ConfigInputs Inputs => given with { File = File, Environment = Environment, Overrides = Overrides };
 

@@ -1,3 +1,5 @@
+using Compat.Brokers.Configuration;
+using Compat.Brokers.Hosting;
 using Compat.Platform;
 using Compat.Schemas.Yaml;
 using Compat.Seeding.Sources;
@@ -12,9 +14,9 @@ public static class DeclarationFiles
     public static DeclarationSet Read(IReadOnlyList<SeedFile> files, SeedContext context, CancellationToken cancellation)
     {
         var set = new DeclarationSet();
-        foreach (Brokers.Hosting.DeclaredTopic topic in context.Topics)
+        foreach (TopicEntry topic in context.Topics)
         {
-            AddSetting(set, topic);
+            set.Add(new DeclaredTopic(topic.Name, SeedConfig.TopicsSetting) { Partitions = topic.Partitions, Replicas = topic.ReplicationFactor, Configs = new(topic.Configs) });
         }
 
         var gitOps = new GitOpsReader(set, context);
@@ -60,17 +62,5 @@ public static class DeclarationFiles
         }
 
         return set;
-    }
-
-    private static void AddSetting(DeclarationSet set, Brokers.Hosting.DeclaredTopic topic)
-    {
-        const string Origin = Brokers.Configuration.SeedConfig.TopicsSetting;
-        Dictionary<string, string> configs = [];
-        foreach ((string name, string value) in topic.Configs)
-        {
-            configs[name] = TopicSettings.ProblemWithValue(name, value) is { } problem ? throw new SeedException($"{Origin}: {topic.Name}: {problem}") : value;
-        }
-
-        set.Add(new DeclaredTopic(topic.Name, Origin) { Partitions = topic.Partitions, Replicas = topic.ReplicationFactor, Configs = configs });
     }
 }

@@ -16,7 +16,7 @@ namespace Compat.Seeding.Sources;
 public sealed record SeedContext(BrokerConfig Config, int Brokers, bool IsWholeCluster, SettingFiles Files, TimeProvider Time, ILogger Logger)
 {
     /// <summary>The topics of <c>create.topics</c> and of the image dialects.</summary>
-    public IReadOnlyList<DeclaredTopic> Topics { get; init; } = [];
+    public IReadOnlyList<TopicEntry> Topics { get; init; } = [];
 
     /// <summary>Logs one line at the level Warning, with control characters escaped.</summary>
     public void Warn(string line) => SeedLog.Write(Logger, LogLevel.Warning, line);

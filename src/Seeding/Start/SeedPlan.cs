@@ -14,7 +14,7 @@ public sealed class SeedPlan
 {
     private readonly IReadOnlyList<BrokerConfig> _configs;
     private readonly SeedFiles _files;
-    private readonly IReadOnlyList<DeclaredTopic> _topics;
+    private readonly IReadOnlyList<TopicEntry> _topics;
     private SeedContext? _context;
     private List<ISeedSource> _sources = [];
 
@@ -22,10 +22,10 @@ public sealed class SeedPlan
     /// <param name="configs">The settings of the brokers in this process.</param>
     /// <param name="paths">The files and folders to load.</param>
     /// <param name="topics">Topics to create in addition to those of <c>create.topics</c>.</param>
-    public SeedPlan(IReadOnlyList<BrokerConfig> configs, IEnumerable<string> paths, IEnumerable<DeclaredTopic> topics)
+    public SeedPlan(IReadOnlyList<BrokerConfig> configs, IEnumerable<string> paths, IEnumerable<TopicEntry> topics)
     {
         _configs = configs;
-        List<DeclaredTopic> ofSetting = TopicEntries.Parse(
+        List<TopicEntry> ofSetting = TopicEntries.Parse(
             configs[0].Seed.Topics, [',', '\n'], entry => throw new BrokerStartException($"{SeedConfig.TopicsSetting}: {entry} is not valid; {TopicEntries.Advice}"));
         _topics = [.. ofSetting.Concat(topics).DistinctBy(topic => topic.Name)];
         try

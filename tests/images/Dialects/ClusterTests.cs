@@ -2,6 +2,7 @@ using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
 using Compat.Log.Storage;
 using Compat.Replication.Metadata;
+using Compat.Seeding.Start;
 
 namespace Compat.Images.Tests.Dialects;
 
@@ -9,18 +10,18 @@ namespace Compat.Images.Tests.Dialects;
 public class ClusterTests
 {
     [Fact]
-    public async Task Declared_topics_are_created_once_and_when_a_seeded_cluster_has_enough_brokers()
+    public async Task Declared_topics_are_created_once_and_get_their_replicas_when_a_seeded_cluster_has_enough_brokers()
     {
         using var ports = new HeldPorts(4);
         using var stopping = new CancellationTokenSource();
         var logger = new ListLogger();
         await using Broker first = await StartAsync("one:2:1,two:3:2,bad:1:1:none", $"--kafka-addr 127.0.0.1:{ports[0]} --rpc-addr 127.0.0.1:{ports[1]}");
         Assert.Equal(2, PartitionsOf(first, "one"));
-        Assert.Single(logger.Lines, line => line.Contains("two will be created when the cluster has 2 brokers", StringComparison.Ordinal));
-        Assert.Single(logger.Lines, line => line.Contains("bad cannot be created", StringComparison.Ordinal));
+        Assert.Single(logger.Lines, line => line.Contains("two gets 1 replica instead of 2", StringComparison.Ordinal));
+        Assert.Equal((3, 0), (PartitionsOf(first, "two"), PartitionsOf(first, "bad")));
 
         await using Broker second = await StartAsync("one:9:1", $"--kafka-addr 127.0.0.1:{ports[2]} --rpc-addr 127.0.0.1:{ports[3]} --seeds 127.0.0.1:{ports[1]}");
-        await Eventually.True(() => PartitionsOf(second, "two") == 3);
+        await Eventually.True(() => second.Parts.Image.Topics.ByName["two"].Partitions.All(partition => partition.Isr.Length == 2));
         Assert.Equal(2, PartitionsOf(second, "one"));
         await stopping.CancelAsync();
         await Task.WhenAll(first.EndAsync(isWholeCluster: true).AsTask(), second.EndAsync(isWholeCluster: true).AsTask());
@@ -30,7 +31,9 @@ public class ClusterTests
             var service = new Service($"KAFKA_CREATE_TOPICS={topics}") { Command = ["redpanda start", flags] };
             var broker = new Broker(OptionsOf(service, new MemoryStorage(TimeProvider.System), logger));
             await broker.StartAsync(stopping.Token).WaitAsync(Eventually.Patience, stopping.Token);
-            await DeclaredTopics.CreateAsync(broker, service.Image.Topics, stopping.Token);
+            var plan = new SeedPlan([broker.Config], [], service.Image.Topics);
+            plan.Check(TimeProvider.System, logger, stopping.Token);
+            await plan.ApplyAsync([broker], stopping.Token);
             return broker;
         }
     }

@@ -29,6 +29,11 @@ public class WurstmeisterTests
             .Select(topic => $"{topic.Name} {topic.Partitions} {topic.ReplicationFactor} {topic.Configs.GetValueOrDefault("cleanup.policy")}"));
 
     [Fact]
+    public void Further_settings_may_follow_the_policy() => Assert.Equal(
+        new Dictionary<string, string> { ["cleanup.policy"] = "delete", ["retention.ms"] = "5", ["segment.ms"] = "6" },
+        Assert.Single(new Service("KAFKA_CREATE_TOPICS=a:1:1:delete --config=retention.ms=5 --config segment.ms=6,b:1:1:delete --config x=1").Image.Topics).Configs);
+
+    [Fact]
     public void A_malformed_topic_gets_a_line_and_the_others_stay()
     {
         var service = new Service("KAFKA_CREATE_TOPICS=a b:1:1,c:0:1,d:1:x,e:1:1");

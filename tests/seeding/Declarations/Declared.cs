@@ -24,6 +24,7 @@ internal sealed class Declared : SettingFiles
 
     public static BrokerConfig ConfigOf(params string[] settings) => BrokerConfig.Load(new ConfigInputs
     {
+        Host = new HostProfile(false, "/data"),
         Overrides = [.. settings.Prepend("listeners=PLAINTEXT://127.0.0.1:0").Select(line => line.Split('=', 2)).Select(pair => new ConfigAssignment(pair[0], pair[1], "test"))],
     });
 
