@@ -21,7 +21,7 @@ public class ClusterTests
         Assert.Equal((3, 0), (PartitionsOf(first, "two"), PartitionsOf(first, "bad")));
 
         await using Broker second = await StartAsync("one:9:1", $"--kafka-addr 127.0.0.1:{ports[2]} --rpc-addr 127.0.0.1:{ports[3]} --seeds 127.0.0.1:{ports[1]}");
-        await Eventually.True(() => second.Parts.Image.Topics.ByName["two"].Partitions.All(partition => partition.Isr.Length == 2));
+        await Eventually.True(() => second.Parts.Image.Topics.ByName.GetValueOrDefault("two")!.Partitions.All(partition => partition.Isr.Length == 2));
         Assert.Equal(2, PartitionsOf(second, "one"));
         await stopping.CancelAsync();
         await Task.WhenAll(first.EndAsync(isWholeCluster: true).AsTask(), second.EndAsync(isWholeCluster: true).AsTask());

@@ -50,7 +50,7 @@ public sealed class ApplyingTests : IAsyncLifetime
         Assert.Equal(
             ["a.yaml:1: a exists and stays as it is, with 6 partitions (declared: 3), retention.ms=5 (declared: 6), no flush.ms (declared: 1), segment.ms=7 (not declared)"],
             await ApplyAsync("topics: {a: {partitions: 3, configs: {retention.ms: 6, flush.ms: 1, preallocate: TRUE}}, b: }"));
-        Assert.Equal((6, "5", 2), (Image.Topics.ByName["a"].Partitions.Length, Image.Configs.Of(ConfigResource.Topic("a"))["retention.ms"], Image.Topics.Count));
+        Assert.Equal((6, "5", 2), (Image.Topics.ByName.GetValueOrDefault("a")!.Partitions.Length, Image.Configs.Of(ConfigResource.Topic("a"))["retention.ms"], Image.Topics.Count));
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Text;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
+using Compat.Brokers.Platform;
 using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Seeding.Declarations;

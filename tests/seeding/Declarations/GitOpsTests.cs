@@ -92,7 +92,7 @@ public sealed class GitOpsTests
     [InlineData("services:\n  s: {type: application}", "2: \"s\" has no principal")]
     [InlineData("users:\n  u: {principal: ann}", "2: the principal \"ann\" has no type")]
     [InlineData("users:\n  u: {principal: 'User:u', roles: [raeder]}", "2: unknown role \"raeder\"; did you mean reader?")]
-    [InlineData("customUserAcls:\n  u:\n    x: {name: t, type: TOPIC, operation: READ, principal: 'User:u', host: 1/2}", "3: Invalid CIDR")]
+    [InlineData("customUserAcls:\n  u:\n    x: {name: t, type: TOPIC, operation: READ, principal: 'User:u', host: a/b}", "3: Invalid CIDR")]
     [InlineData("settings:\n  files: {topics: gone.txt}", "2: gone.txt: there is no such file")]
     [InlineData("{\"topic\": \"a\", \"value\": 1}", "1: this looks like a record")]
     public void A_mistake_is_named_with_its_line(string text, string error) => Assert.StartsWith($"a.yaml:{error}", Declared.Yaml(text).Error(), StringComparison.Ordinal);

@@ -91,7 +91,7 @@ public sealed class YamlTests
     public void A_damaged_file_is_read_or_refused_with_a_line()
     {
         string[] pieces = ["", "", "\n", " ", "\t", ": ", "- ", "? ", ",", "[", "]", "{", "}", "&a ", "*a", "<<: ", "!", "!!str ", "!<%zz> ", "%YAML 9", "%TAG ", "\"", "'", "\\U", "\\ud800", "|9", ">", "#", "\n---\n", "\n...\n", "~", "\u0085", "😀"];
-        Gen.Select(Gen.OneOfConst(GitOpsTests.State, ResourceTests.User + ResourceTests.Secret, Clean), Gen.Select(Gen.Int[0, 5000], Gen.Int[0, 12], Gen.OneOfConst(pieces)).Array[1, 4]).Sample(
+        Gen.Select(Gen.OneOf(GitOpsTests.State, ResourceTests.User + ResourceTests.Secret, Clean), Gen.Select(Gen.Int[0, 5000], Gen.Int[0, 12], Gen.OneOf(pieces)).Array[1, 4]).Sample(
             (text, edits) =>
             {
                 foreach ((int position, int length, string piece) in edits)
