@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Text;
 
 namespace Compat.Log.States;
@@ -139,6 +140,19 @@ internal static class Tar
 
     private static string Text(ReadOnlySpan<byte> field) => Encoding.UTF8.GetString(field.IndexOf((byte)0) is >= 0 and var end ? field[..end] : field);
 
-    private static string? PaxPath(ReadOnlySpan<byte> records) =>
-        records.IndexOf(" path="u8) is >= 0 and var start && records[start..].IndexOf((byte)'\n') is > 0 and var length ? Text(records[(start + 6)..(start + length)]) : null;
+    // Each record is "LENGTH KEY=VALUE" and a line break, and its length includes all of that.
+    private static string? PaxPath(ReadOnlySpan<byte> records)
+    {
+        while (Utf8Parser.TryParse(records, out int length, out int digits) && length > digits + 1 && length <= records.Length)
+        {
+            if (records[digits..(length - 1)] is var record && record.StartsWith(" path="u8))
+            {
+                return Text(record[6..]);
+            }
+
+            records = records[length..];
+        }
+
+        return null;
+    }
 }
