@@ -27,7 +27,7 @@ internal sealed class AccessApplier(DeclarationSet set, SeedTarget target)
 
         if (config.Authorizer is null && set.Acls.FirstOrDefault() is { } acl)
         {
-            Context.Warn($"{acl.Origin}: ACLs are not enforced, because the broker has no authorizer; set authorizer.class.name={AuthorizerConfig.StandardAuthorizer}");
+            Context.Warn($"{acl.Origin}: ACLs are not enforced or stored, because the broker has no authorizer; set authorizer.class.name={AuthorizerConfig.StandardAuthorizer}");
         }
 
         bool IsOffered(ScramHash hash) => config.Listeners.Listeners.Any(listener =>
@@ -67,8 +67,9 @@ internal sealed class AccessApplier(DeclarationSet set, SeedTarget target)
 
     public Task ApplyAclsAsync(CancellationToken cancellation)
     {
+        // A controller without an authorizer refuses ACLs from other nodes.
         HashSet<string> present = [.. target.Image.AccessRules.ById.Values.Select(DeclaredAcl.KeyOf)];
-        List<DeclaredAcl> missing = [.. set.Acls.Where(acl => !present.Contains(acl.Key))];
+        List<DeclaredAcl> missing = [.. set.Acls.Where(acl => Context.Config.Authorizer is not null && !present.Contains(acl.Key))];
         target.OnFailure(undo => Batches.SendAsync<DeclaredAcl, DeleteAclsResponse>(
             target,
             missing,

@@ -11,6 +11,7 @@ internal sealed class SettingsApplier
 {
     private const sbyte Set = 0;
     private const sbyte Delete = 1;
+    private const int MaxKept = 200;
 
     private readonly List<DeclaredSettings> _usable = [];
 
@@ -18,14 +19,26 @@ internal sealed class SettingsApplier
     {
         foreach (DeclaredSettings settings in declared)
         {
-            if (ProblemWith(settings, context.Config) is { } problem)
-            {
-                context.Warn($"{settings.Origin}: the settings of {NameOf(settings.Resource)} cannot work on this broker and are left out: {problem}");
-            }
-            else
+            if (ProblemWith(settings, context.Config) is not { } problem)
             {
                 _usable.Add(settings);
+                continue;
             }
+
+            // Each setting that works with the earlier ones is kept.
+            var kept = new DeclaredSettings(settings.Resource, [], settings.Origin);
+            foreach ((string name, string value) in settings.Values)
+            {
+                kept.Values[name] = value;
+                if (kept.Values.Count > MaxKept || ProblemWith(kept, context.Config) is not null)
+                {
+                    kept.Values.Remove(name);
+                }
+            }
+
+            _usable.Add(kept);
+            string names = string.Join(", ", settings.Values.Keys.Where(name => !kept.Values.ContainsKey(name)));
+            context.Warn($"{settings.Origin}: settings of {NameOf(settings.Resource)} cannot work on this broker and are left out ({names}): {problem}");
         }
     }
 

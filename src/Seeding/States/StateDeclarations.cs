@@ -7,9 +7,11 @@ using Compat.Wire.Messages;
 namespace Compat.Seeding.States;
 
 /// <summary>Turns state.json into declarations.</summary>
-internal static class StateDeclarations
+internal sealed class StateDeclarations(DeclarationSet set, SeedContext context)
 {
-    public static void Add(SavedState state, string file, DeclarationSet set, SeedContext context)
+    private readonly Dictionary<ConfigResource, DeclaredSettings> _settings = [];
+
+    public void Add(SavedState state, string file)
     {
         foreach (SavedTopic topic in state.Topics)
         {
@@ -31,9 +33,17 @@ internal static class StateDeclarations
 
         void AddSettings(ConfigResource resource, Dictionary<string, string> settings)
         {
-            if (settings.Count > 0)
+            if (_settings.TryGetValue(resource, out DeclaredSettings? earlier))
             {
-                set.Add(new DeclaredSettings(resource, settings, file));
+                // A request may name a resource only once. The first state's value stays, as an existing value does.
+                foreach ((string name, string value) in settings)
+                {
+                    earlier.Values.TryAdd(name, value);
+                }
+            }
+            else if (settings.Count > 0)
+            {
+                set.Add(_settings[resource] = new DeclaredSettings(resource, settings, file));
             }
         }
     }

@@ -21,6 +21,7 @@ internal sealed class StateSource : ISeedSource
     {
         List<ISeedSource> sources = [];
         Dictionary<string, string> owners = [];
+        var declared = new StateDeclarations(declarations, context);
         foreach (SeedFile file in files)
         {
             StateReader reader;
@@ -38,7 +39,7 @@ internal sealed class StateSource : ISeedSource
                 throw SeedException.At(file.Path, 0, $"The topic {shared.Name} is also in {owners[shared.Name]}. Load only one of the two states.");
             }
 
-            StateDeclarations.Add(reader.State, file.Path, declarations, context);
+            declared.Add(reader.State, file.Path);
             sources.Add(new StateSource(file, reader));
         }
 

@@ -72,7 +72,7 @@ public sealed class ApplyingTests : IAsyncLifetime
         Assert.Equal(
             ["a.yaml:13: producer_byte_rate of user \"ann\" stays 1024 (declared: 9)", "a.yaml:3: the user ann exists and keeps another password"],
             (await ApplyAsync(ResourceTests.User.Replace("1024", "9", StringComparison.Ordinal) + ResourceTests.Secret.Replace("c2Vj", "AAAA", StringComparison.Ordinal))).ToArray()[2..]);
-        Assert.Equal((offset, 4), (Image.Provenance.LastContainedOffset, Image.AccessRules.ById.Count));
+        Assert.Equal((offset, 0), (Image.Provenance.LastContainedOffset, Image.AccessRules.ById.Count));
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Compat.Log.States;
 using Compat.Server.Hosting;
 using Compat.Testing;
 
@@ -51,6 +52,19 @@ public sealed class StateSourceTests : IDisposable
             Assert.Equal(["done", "second", "third", "fourth"], (await kafka.Topic("jobs").ReadAsync()).Select(record => record.Value));
             Assert.Equal(2 * start, _log.Count(line => line.Contains("no records are loaded into existing topics", StringComparison.Ordinal)));
         }
+    }
+
+    [Fact]
+    public async Task Only_the_cluster_settings_that_cannot_work_are_left_out()
+    {
+        string first = Path.Combine(_directory.Path, "first.tar"), second = Path.Combine(_directory.Path, "second.tgz");
+        StateWriter.WriteFile(new SavedState { ClusterSettings = { ["node.id"] = "7", ["message.max.bytes"] = "200" } }, first, 0, Token);
+        StateWriter.WriteFile(new SavedState { ClusterSettings = { ["message.max.bytes"] = "9000" }, Topics = { new("empty", 1) { Partitions = { new() } } } }, second, 0, Token);
+        await using TestKafka kafka = await TestKafka.StartAsync(new() { From = [first, second], Log = _log.Enqueue }, Token);
+
+        Assert.Single(_log, line => line.Contains("are left out (node.id)", StringComparison.Ordinal));
+        Assert.Equal(0, await kafka.Topic("empty").ProduceAsync("k", "small"));
+        await Assert.ThrowsAnyAsync<Exception>(() => kafka.Topic("empty").ProduceAsync("k", new string('x', 300)));
     }
 
     [Fact]
