@@ -21,7 +21,7 @@ public class LoadedStateTests
         // A new cluster gives this producer the id that the state's first batch had.
         using (IProducer<Null, string> producer = new ProducerBuilder<Null, string>(new ProducerConfig { BootstrapServers = broker.Bootstrap, EnableIdempotence = true }).Build())
         {
-            Assert.Equal(122, (await producer.ProduceAsync(new("orders", 0), new() { Value = "new" }, TestContext.Current.CancellationToken)).Offset);
+            Assert.Equal(122, (await producer.ProduceAsync(new Confluent.Kafka.TopicPartition("orders", 0), new() { Value = "new" }, TestContext.Current.CancellationToken)).Offset);
         }
 
         broker.Kill();
