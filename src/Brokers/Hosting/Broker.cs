@@ -144,7 +144,6 @@ public sealed partial class Broker : IAsyncDisposable
 
             IChannelDialer dialer = _discovery ?? _network.Dialer;
             _parts = new BrokerParts(_options, _options.Gate?.Wrap(dialer) ?? dialer, _listeners, _controllerListeners);
-            MemoryChannelListener? replicas = _options.Gate is { } gate && PeerEndpoint is { } advertised ? gate.Add(advertised) : null;
             _progress = new StartProgress(_parts, dialer, _options.Loggers.CreateLogger<StartProgress>());
             _starting = new CancellationTokenSource();
             _ = _progress.ReportAsync(_starting.Token);
@@ -162,7 +161,9 @@ public sealed partial class Broker : IAsyncDisposable
             Task<ApiHandlers> handlers = Task.Run(() => ApiHandlerList.Create(parts), CancellationToken.None);
             await parts.StartAsync(cancellationToken);
             CreateClientServer(parts, _handlers = await handlers);
-            if (replicas is not null)
+
+            // Not before the registration: a controller takes a refused connection as proof that this broker's previous process is gone.
+            if (_options.Gate is { } gate && PeerEndpoint is { } advertised && gate.Add(advertised) is { } replicas)
             {
                 Accept(Server, _handlers, [_listeners.First(listener => listener.Endpoint.Name == Config.Listeners.InterBrokerListenerName) with { Sockets = [replicas] }]);
             }

@@ -11,7 +11,7 @@ namespace Compat.Brokers.Hosting;
 /// <param name="connectsReplicas">Whether the brokers reach each other in memory meanwhile, so that followers can copy records.</param>
 public sealed class StartGate(Random random, bool connectsReplicas)
 {
-    private readonly Dictionary<string, MemoryChannelListener> _listeners = [];
+    private readonly Dictionary<string, Entry> _entries = [];
 
     /// <summary>While true, the controllers of this process delete topics in spite of delete.topic.enable=false.</summary>
     public bool IsRemoving { get; set; }
@@ -19,44 +19,63 @@ public sealed class StartGate(Random random, bool connectsReplicas)
     /// <summary>The principal of <see cref="SeedHost.CreateClient"/>, a super user. Its name is random, so no login can have it.</summary>
     internal Principal Principal { get; } = new("Seed", Uuid.Create(random).ToString());
 
-    internal IChannelDialer Wrap(IChannelDialer network) => connectsReplicas ? new Dialer(this, network) : network;
+    internal IChannelDialer Wrap(IChannelDialer network) => new Dialer(this, network);
 
-    /// <summary>Takes the other brokers' connections to an advertised address, until <see cref="Remove"/>. Null if replicas need no connections.</summary>
+    /// <summary>
+    /// Takes the other brokers' connections to an advertised address, until <see cref="Remove"/>. They arrive at the returned listener. If replicas
+    /// need no connections yet, it is null, and the brokers wait instead of logging that they are refused.
+    /// </summary>
     internal MemoryChannelListener? Add(BrokerEndpoint advertised)
     {
-        lock (_listeners)
+        var entry = new Entry(connectsReplicas ? new(new IPEndPoint(IPAddress.Loopback, advertised.Port)) : null);
+        lock (_entries)
         {
-            return connectsReplicas ? _listeners[$"{advertised.Host}:{advertised.Port}"] = new(new IPEndPoint(IPAddress.Loopback, advertised.Port)) : null;
+            _entries[$"{advertised.Host}:{advertised.Port}"] = entry;
         }
+
+        return entry.Listener;
     }
 
     /// <summary>Sends new connections to the socket. Existing ones stay, because a broken one would make the leader look dead.</summary>
     internal void Remove(BrokerEndpoint advertised)
     {
-        lock (_listeners)
+        lock (_entries)
         {
-            _listeners.Remove($"{advertised.Host}:{advertised.Port}");
+            if (_entries.Remove($"{advertised.Host}:{advertised.Port}", out Entry? entry))
+            {
+                entry.Opened.SetResult();
+            }
         }
     }
 
-    private MemoryChannelListener? Find(string host, int port)
+    private Entry? Find(string host, int port)
     {
-        lock (_listeners)
+        lock (_entries)
         {
-            return _listeners.GetValueOrDefault($"{host}:{port}");
+            return _entries.GetValueOrDefault($"{host}:{port}");
         }
+    }
+
+    private sealed class Entry(MemoryChannelListener? listener)
+    {
+        public MemoryChannelListener? Listener => listener;
+
+        public TaskCompletionSource Opened { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
     private sealed class Dialer(StartGate gate, IChannelDialer network) : IChannelDialer
     {
         public async ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation)
         {
-            if (gate.Find(host, port) is not { } listener)
+            Entry? entry = gate.Find(host, port);
+            if (entry?.Listener is { } listener)
             {
-                return await network.DialAsync(host, port, cancellation);
+                return listener.TryConnect() is { } channel ? new DialResult(channel, null) : new DialResult(null, "Connection refused");
             }
 
-            return listener.TryConnect() is { } channel ? new DialResult(channel, null) : new DialResult(null, "Connection refused");
+            // The network reports a cancellation in its own way.
+            await (entry?.Opened.Task.WaitAsync(cancellation) ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return await network.DialAsync(host, port, cancellation);
         }
     }
 }
