@@ -35,7 +35,8 @@ public class LoadedStateTests
                 await Task.Run(() => Enumerable.Range(0, 4).Select(_ => consumer.Consume(Wait.Limit)).Select(read => $"{read.Offset.Value} {read.Message.Value}").ToArray()));
         }
 
-        Assert.Equal([101, 5_000_000_000], await Reference.OffsetsAsync(broker.Bootstrap, "orders", 2, OffsetSpec.Earliest()));
+        long[] starts = await Reference.OffsetsAsync(broker.Bootstrap, "orders", 2, OffsetSpec.Earliest());
+        Assert.Equal([101, 5_000_000_000], starts);
         await using (var worker = new ShareConsumer(broker.Bootstrap, "workers", "jobs"))
         {
             await Wait.UntilAsync(() => worker.Records.Count >= 2, worker.ToString);
