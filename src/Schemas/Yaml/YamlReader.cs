@@ -94,15 +94,24 @@ public sealed class YamlReader
 
     private FormatException Invalid(string reason)
     {
-        ReadOnlySpan<char> line = _text;
-        for (long number = 1; number < _line && line.IndexOf('\n') is >= 0 and var end; number++)
+        using var lines = new StringReader(_text);
+        string line = "";
+        for (long number = 1; number <= _line; number++)
         {
-            line = line[(end + 1)..];
+            line = lines.ReadLine() ?? "";
         }
 
-        line = line.IndexOf('\n') is >= 0 and var length ? line[..length] : line;
-        string advice = line.Contains("{{", StringComparison.Ordinal) ? "; render the template first"
-            : line.TrimStart(' ').StartsWith("\t", StringComparison.Ordinal) ? "; indent with spaces, not tabs"
+        // The parser may report a tab at the key above it.
+        bool isTab = reason.Contains(" tab ", StringComparison.Ordinal);
+        for (long number = _line + 1; isTab && !line.Contains('\t', StringComparison.Ordinal) && lines.ReadLine() is { } later; number++)
+        {
+            line = later;
+            _line = number;
+        }
+
+        string advice = isTab ? "; indent with spaces, not tabs"
+            : line.Contains("{{", StringComparison.Ordinal) || line.Contains("{%", StringComparison.Ordinal) ? "; render the template first"
+            : line.StartsWith('{') && reason.Contains("<document", StringComparison.Ordinal) ? "; put --- between documents, or end a file of records in .jsonl"
             : "";
         return new FormatException($"{_file}:{_line}: not valid YAML or JSON: {reason}{advice}");
     }

@@ -25,7 +25,8 @@ internal static class TopicSettings
 
     /// <summary>What is wrong with a value that a user has written, or null.</summary>
     public static string? ProblemWithValue(string name, string value) =>
-        TopicConfigs.Catalog.TryGet(name, out ConfigDefinition? definition) && !definition.Effect.IsOnlyDefault && definition.ProblemWith(value) is { } problem
+        TopicConfigs.Catalog.TryGet(name, out ConfigDefinition? definition) && !definition.Effect.IsOnlyDefault && !WasValid(name, value)
+        && definition.ProblemWith(value) is { } problem
             ? new ConfigException(name, value, problem).Message
             : null;
 
@@ -46,6 +47,9 @@ internal static class TopicSettings
     public static bool IsSame(string name, string one, string other) => one == other
         || (CanWork(name, one) && CanWork(name, other) && TopicConfigs.Catalog[name] is var definition
             && ConfigText.Format(definition.Parse(one)) == ConfigText.Format(definition.Parse(other)));
+
+    /// <summary>Kafka before version 4 took segments from 14 bytes, and many files ask for less than today's 1 MiB.</summary>
+    private static bool WasValid(string name, string value) => name == "segment.bytes" && int.TryParse(value, CultureInfo.InvariantCulture, out int bytes) && bytes >= 14;
 
     /// <summary>Settings of Kafka before version 4, and of other vendors' brokers.</summary>
     private static bool IsOfOtherBroker(string name) =>

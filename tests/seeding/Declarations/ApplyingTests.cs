@@ -32,10 +32,10 @@ public sealed class ApplyingTests : IAsyncLifetime
     [Fact]
     public async Task A_production_topic_is_adapted_once_and_is_no_difference_afterwards()
     {
-        const string Text = "topics:\n  a: {replication: 3, configs: {min.insync.replicas: 2, remote.storage.enable: true, message.format.version: 2.8, confluent.tier.enable: true}}";
+        const string Text = "topics:\n  a: {replication: 3, configs: {min.insync.replicas: 2, remote.storage.enable: true, message.format.version: 2.8, confluent.x: 1, segment.bytes: 100}}";
         Assert.Equal(
             [
-                "a.yaml:2: a is created without settings that cannot work on this broker: remote.storage.enable, message.format.version, confluent.tier.enable",
+                "a.yaml:2: a is created without settings that cannot work on this broker: remote.storage.enable, message.format.version, confluent.x, segment.bytes",
                 "a.yaml:2: a gets 1 replica instead of 3 and min.insync.replicas=1 instead of 2, because the cluster has 1 broker",
             ],
             await ApplyAsync(Text));

@@ -54,6 +54,7 @@ public sealed class YamlTests
     [InlineData("x-a: &a {}\n---\ntopics: *a", "a.yaml:3: ", "anchor")]
     [InlineData("topics:\n  a: {<<: 5}", "a.yaml:2: expected keys with values")]
     [InlineData("topics:\n  a:\0\n  b:", "a.yaml:2: the file has a zero byte")]
+    [InlineData("{\"value\": 1}\n{\"value\": 2}", "a.yaml:2: ", ".jsonl")]
     [InlineData("orders", "a.yaml:1: expected topics:")]
     public void Malformed_text_is_refused_with_its_line(string text, string start, string advice = "")
     {
