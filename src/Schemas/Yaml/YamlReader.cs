@@ -45,6 +45,12 @@ public sealed class YamlReader
 
         // Files that were joined have a byte-order mark at the start of each part.
         string text = SavedText.Decode(content).Replace("\n\uFEFF", "\n", StringComparison.Ordinal).TrimStart('\uFEFF');
+        if (file.EndsWith(".json", StringComparison.OrdinalIgnoreCase))
+        {
+            // Editors allow comment lines in JSON, whose strings cannot span lines.
+            text = string.Join('\n', Array.ConvertAll(text.Split('\n'), line => line.AsSpan().TrimStart().StartsWith("//", StringComparison.Ordinal) ? "" : line));
+        }
+
         return new YamlReader(text, file).ReadDocuments();
     }
 
@@ -112,6 +118,7 @@ public sealed class YamlReader
         string advice = isTab ? "; indent with spaces, not tabs"
             : line.Contains("{{", StringComparison.Ordinal) || line.Contains("{%", StringComparison.Ordinal) ? "; render the template first"
             : line.StartsWith('{') && reason.Contains("<document", StringComparison.Ordinal) ? "; put --- between documents, or end a file of records in .jsonl"
+            : _text.Contains('\u00A0', StringComparison.Ordinal) ? "; the file has no-break spaces, which do not count as spaces"
             : "";
         return new FormatException($"{_file}:{_line}: not valid YAML or JSON: {reason}{advice}");
     }

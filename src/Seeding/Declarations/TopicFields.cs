@@ -59,6 +59,7 @@ internal static class TopicFields
     }
 
     private static int? Count(YamlNode? node, string what, int most) => node is null ? null
-        : node.Kind == YamlKind.Scalar && int.TryParse(node.Text, CultureInfo.InvariantCulture, out int count) && (count == DeclaredTopic.Default || (count > 0 && count <= most)) ? count
+        : node.Kind == YamlKind.Scalar && int.TryParse(node.Text.EndsWith(".0", StringComparison.Ordinal) ? node.Text[..^2] : node.Text, CultureInfo.InvariantCulture, out int count)
+            && (count == DeclaredTopic.Default || (count > 0 && count <= most)) ? count
         : throw node.Error($"{what} must be a number from 1 to {most}, not {node}");
 }

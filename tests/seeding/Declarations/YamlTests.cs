@@ -41,8 +41,8 @@ public sealed class YamlTests
 
     [Theory]
     [InlineData("""{"topics":{"\u0061":{"partitions":3,"configs":{"preallocate":true}}},"x-note":"\ud83d\ude00 \/"}""")]
-    [InlineData("{\r\n\t\"topics\": {\r\n\t\t\"a\":\t{\"partitions\": \"3\", \"configs\": {\"preallocate\": true},},\r\n\t}\r\n}\r\n")]
-    [InlineData("""[{"apiVersion": "kafka.strimzi.io/v1", "kind": "KafkaTopic", "metadata": {"name": "a"}, "spec": {"partitions": 3, "config": {"preallocate": "true"}}}]""")]
+    [InlineData("{\r\n\t// note: a\r\n\t\"topics\": {\r\n\t\t\"a\":\t{\"partitions\": \"3\", \"configs\": {\"preallocate\": true},},\r\n\t}\r\n}\r\n")]
+    [InlineData("""[{"apiVersion": "kafka.strimzi.io/v1", "kind": "KafkaTopic", "metadata": {"name": "a"}, "spec": {"partitions": 3.0, "config": {"preallocate": "true"}}}]""")]
     public void Json_is_read(string text) => Assert.Equal(["a 3 -1 preallocate=true"], new Declared { ["a.json"] = text }.Topics());
 
     [Theory]
