@@ -15,7 +15,7 @@ internal sealed class AccessApplier(DeclarationSet set, SeedTarget target)
 
     private SeedContext Context => target.Context;
 
-    /// <summary>Users and ACLs are stored in any case, so that they hold as soon as the settings enforce them.</summary>
+    /// <summary>Warns of users and ACLs that have no effect with the broker's settings.</summary>
     public void WarnIfUnenforced()
     {
         BrokerConfig config = Context.Config;

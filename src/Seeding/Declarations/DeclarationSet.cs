@@ -82,7 +82,10 @@ public sealed class DeclarationSet
             : !string.IsNullOrEmpty(user.Password);
         Refuse(user.Origin, user.Name.Length == 0 ? "the user has no name" : TooLong(user.Name) ?? (isUsable ? null : $"the user {user.Name} has no valid password"));
         DeclaredUser first = Keep(_users, $"{user.Hash.Name} {user.Name}", user, user.Origin, "users");
-        Refuse(user.Origin, first.Password == user.Password ? null : $"the user {user.Name} has another password at {first.Origin}; remove one, or make them equal");
+
+        // A saved state may have the credential of a declared user. The first one counts.
+        Refuse(user.Origin, first.Password is null || user.Password is null || first.Password == user.Password ? null
+            : $"the user {user.Name} has another password at {first.Origin}; remove one, or make them equal");
     }
 
     /// <summary>Adds an ACL.</summary>

@@ -85,7 +85,8 @@ public sealed class ApplyingTests : IAsyncLifetime
         var group = new ConfigResource(ConfigResourceType.Group, "g");
         set.Add(new DeclaredSettings(group, new() { ["share.auto.offset.reset"] = "earliest" }, "state"));
 
-        await using SeedTarget target = await ApplyAsync(declared, set);
+        await using SeedTarget target = await ApplyAsync(declared, set, "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+        Assert.Equal(4, Image.AccessRules.ById.Count);
         UserScramCredentialRecord stored = Image.Retained.FindCredential(1, "ann")!;
         Assert.Equal([.. keys.StoredKey.Span, .. keys.ServerKey.Span], (byte[])[.. stored.StoredKey.Span, .. stored.ServerKey.Span]);
         Assert.Single(Image.Configs.Of(group));
@@ -106,9 +107,9 @@ public sealed class ApplyingTests : IAsyncLifetime
         return declared.Log.Lines;
     }
 
-    private async Task<SeedTarget> ApplyAsync(Declared declared, DeclarationSet set)
+    private async Task<SeedTarget> ApplyAsync(Declared declared, DeclarationSet set, params string[] settings)
     {
-        SeedContext context = declared.ContextOf(_broker.Config);
+        SeedContext context = declared.ContextOf(Declared.ConfigOf(settings));
         var source = new DeclarationSource(set, context);
         var target = new SeedTarget(context, [_broker], source.Topics);
         await source.CreateTopicsAsync(target, Token);

@@ -1,3 +1,6 @@
+using Compat.Seeding.Declarations;
+using Compat.Seeding.Sources;
+
 namespace Compat.Seeding.Tests.Declarations;
 
 public sealed class ResourceTests
@@ -77,6 +80,15 @@ public sealed class ResourceTests
         string error = Declared.Yaml(User).Error();
         Assert.StartsWith("a.yaml:3: the user ann has no password", error, StringComparison.Ordinal);
         Assert.Equal("PASSWORD", Assert.Single(Declared.Yaml($"{User}---\n{error[error.IndexOf('{', StringComparison.Ordinal)..]}").Read().Users).Password);
+    }
+
+    [Fact]
+    public void A_declared_password_wins_over_a_saved_credential_and_conflicts_with_another_password()
+    {
+        DeclarationSet set = Declared.Yaml(User + Secret).Read();
+        set.Add(new DeclaredUser("ann", "state") { Credential = new() { Mechanism = 2, StoredKey = new byte[64], ServerKey = new byte[64], Iterations = 4096 } });
+        Assert.Equal("secé", Assert.Single(set.Users).Password);
+        Assert.Throws<SeedException>(() => set.Add(new DeclaredUser("ann", "b.yaml:1") { Password = "other" }));
     }
 
     [Fact]
