@@ -113,6 +113,14 @@ public sealed class RecordMaskTests : ISchemaLookup
     }
 
     [Fact]
+    public void Protobuf_without_a_message_index_is_the_first_message()
+    {
+        Encode(SchemaType.Protobuf, Protobuf, ProtobufOrder);
+
+        Assert.Equal(WireFormat.WithPrefix(1, "\n\u0003Xxx"u8), Mask(MaskType.Mask, "e_mail", WireFormat.WithPrefix(1, "\n\u0003Ann"u8)));
+    }
+
+    [Fact]
     public void Billions_of_empty_items_are_masked_whole()
     {
         _schema = SchemaParser.Parse(SchemaType.Avro, new SchemaSource("""{"type":"array","items":"null"}""", []));

@@ -112,7 +112,11 @@ public sealed class PullToolTests(SharedKafka shared)
         await using var setup = new GroupSetup(kafka);
         string topic = await setup.TopicAsync();
         await ToolCall.RunAsync("acls", "--bootstrap-server", kafka.BootstrapServers, "--add", "--allow-principal", "User:alice", "--consumer", "--topic", topic, "--group", "*");
-        string[] login = ["--command-property", "security.protocol=SASL_PLAINTEXT", "--command-property", "sasl.mechanism=PLAIN", "--command-property", $"sasl.jaas.config={Module} username=\"alice\" password=\"secret\";"];
+        string[] login =
+        [
+            "--command-property", "security.protocol=SASL_PLAINTEXT", "--command-property", "sasl.mechanism=PLAIN",
+            "--command-property", $"sasl.jaas.config={Module} username=\"alice\" password=\"secret\";",
+        ];
         await PulledFile.PullAsync($"127.0.0.1:{ports[1]}", [topic, "--group", "nobody", .. login]);
         Assert.Equal(0, kafka.PartitionsOf("__consumer_offsets"));
 
@@ -199,6 +203,18 @@ public sealed class PullToolTests(SharedKafka shared)
 
         Assert.Equal(10, file.Records.Count);
         Assert.Contains(kafka.Traffic, request => request is { Client: "compat-pull", Api: Api.Fetch } && request.Broker == follower.Id);
+    }
+
+    [Fact]
+    public async Task The_oldest_release_is_a_source()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Release = Enum.GetValues<KafkaRelease>().Min() });
+        await using var setup = new GroupSetup(kafka);
+        string topic = await setup.TopicAsync();
+
+        PulledFile file = await PulledFile.PullAsync(kafka.BootstrapServers, [topic, "--last", "2", "--group", await setup.IdleGroupAsync(topic), "--command-property", "client.rack=a"]);
+
+        Assert.Equal((4, 2, 1), (file.Records.Count, file.State.Groups.Single().Positions.Count, file.State.Topics.Single().Settings.Count));
     }
 
     [Fact]

@@ -14,11 +14,7 @@ internal sealed class ProtobufMask(MaskSet rules, FileSet files, byte[] data)
     /// <exception cref="SchemaException">The payload does not fit the schema.</exception>
     public byte[] Apply()
     {
-        // The serializer of kafkajs writes no message index. No tag is below 8, and a real index is.
-        bool hasIndex = data is [< 8, ..];
-        var reader = new ProtoReader(hasIndex ? data : [0]);
-        Message type = MessageIndexes.Read(ref reader, files.Effective);
-        int start = hasIndex ? reader.Position : 0;
+        Message type = ReadIndex(out int start);
         _output.Raw(data.AsSpan(0, start));
         CopyMessage(type, new ProtoReader(data, start, data.Length), rules.Start(), 0);
         return _output.Written.ToArray();
@@ -34,6 +30,24 @@ internal sealed class ProtobufMask(MaskSet rules, FileSet files, byte[] data)
         }
 
         return found;
+    }
+
+    private Message ReadIndex(out int length)
+    {
+        var reader = new ProtoReader(data);
+        try
+        {
+            Message type = MessageIndexes.Read(ref reader, files.Effective);
+            length = reader.Position;
+            return type;
+        }
+        catch (SchemaException) when (data is [] or [>= 8, ..])
+        {
+            // The serializer of kafkajs writes no index, so its payload begins with a tag.
+            reader = new ProtoReader([0]);
+            length = 0;
+            return MessageIndexes.Read(ref reader, files.Effective);
+        }
     }
 
     private void CopyMessage(Message type, ProtoReader message, ulong selection, int depth)

@@ -38,8 +38,9 @@ public sealed class PullTests(SecurityTests.SecuredBroker source) : IClassFixtur
         Assert.Equal(Describe(original.Records.Where(record => record.Offset >= 900)), Describe(reader.Records));
     }
 
-    [Fact]
-    public async Task Every_client_passes_the_gaps_and_new_records_follow_the_former_end()
+    [Theory]
+    [MemberData(nameof(ClientKinds.All), MemberType = typeof(ClientKinds))]
+    public async Task A_client_passes_the_gaps_and_new_records_follow_the_former_end(string name)
     {
         await using ClientProcess original = await ConnectAsync();
         await original.ProduceAsync(_topic, Enumerable.Range(0, 20).Select(index => new OutgoingRecord([1], Key: [(byte)(index is 3 or 9 ? 'a' : 'b')], Partition: 0)));
@@ -49,13 +50,10 @@ public sealed class PullTests(SecurityTests.SecuredBroker source) : IClassFixtur
         await using BrokerProcess target = await BrokerProcess.StartAsync(new Dictionary<string, string> { ["init.from"] = State });
         await using ClientProcess writer = await ClientProcess.StartAsync(ClientKinds.Dotnet, target.Bootstrap);
         await writer.ProduceAsync(_topic, [new OutgoingRecord([2], Partition: 0)]);
-        foreach (ClientKind kind in ClientKinds.List)
-        {
-            await using ClientProcess reader = await ClientProcess.StartAsync(kind, target.Bootstrap);
-            await reader.AssignAsync(_topic, [0]);
-            await Wait.UntilAsync(() => reader.Records.Count >= 3, () => reader.Evidence);
-            Assert.Equal([3, 9, 20], reader.Records.Select(record => record.Offset));
-        }
+        await using ClientProcess reader = await ClientProcess.StartAsync(ClientKinds.Named(name), target.Bootstrap);
+        await reader.AssignAsync(_topic, [0]);
+        await Wait.UntilAsync(() => reader.Records.Count >= 3, () => reader.Evidence);
+        Assert.Equal([3, 9, 20], reader.Records.Select(record => record.Offset));
     }
 
     [Fact]
