@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Compat.Brokers.Configuration;
-using Compat.Replication.Metadata;
 using Compat.Security.Sasl;
 using Compat.Seeding.Sources;
 using Compat.Wire;
