@@ -69,7 +69,7 @@ internal sealed class OffsetCheckpoint(LogContext context, string path, Func<Par
     private static string FormatLine(KeyValuePair<TopicPartition, long> entry) =>
         string.Create(CultureInfo.InvariantCulture, $"{entry.Key.Topic} {entry.Key.Partition} {entry.Value}");
 
-    private static KeyValuePair<TopicPartition, long>? ParseLine(string[] fields) =>
+    public static KeyValuePair<TopicPartition, long>? ParseLine(string[] fields) =>
         fields.Length == 3
         && int.TryParse(fields[1], CultureInfo.InvariantCulture, out int partition)
         && long.TryParse(fields[2], CultureInfo.InvariantCulture, out long offset)

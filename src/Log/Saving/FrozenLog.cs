@@ -1,0 +1,73 @@
+using Compat.Log.Segments;
+using Compat.Log.Storage;
+using Compat.Wire;
+using Compat.Wire.Records;
+
+namespace Compat.Log.Saving;
+
+/// <summary>
+/// The batches that a partition's log had at one moment. They stay readable until this is disposed, even if retention, compaction or a deletion
+/// removes their segments.
+/// </summary>
+public sealed class FrozenLog : IDisposable
+{
+    private readonly List<FrozenSegment> _segments;
+
+    internal FrozenLog(int nodeId, TopicPartition partition, Uuid topicId, long startOffset, List<FrozenSegment> segments)
+    {
+        NodeId = nodeId;
+        Partition = partition;
+        TopicId = topicId;
+        StartOffset = startOffset;
+        _segments = segments;
+    }
+
+    /// <summary>The broker that has this replica.</summary>
+    public int NodeId { get; }
+
+    /// <summary>Whose log it is.</summary>
+    public TopicPartition Partition { get; }
+
+    /// <summary>The topic's id; zero if the directory does not say.</summary>
+    public Uuid TopicId { get; }
+
+    /// <summary>The log start offset. It may lie inside the first batch.</summary>
+    public long StartOffset { get; }
+
+    /// <summary>Whether the last walk left out damaged bytes. An incomplete write at the end is no damage.</summary>
+    public bool IsDamaged { get; private set; }
+
+    /// <summary>The intact batches from the start offset on. A batch is valid until the next one is asked for, and the caller may change it.</summary>
+    /// <exception cref="IOException">The device fails, or the log was truncated.</exception>
+    public IEnumerable<RecordBatch> Batches()
+    {
+        long next = 0;
+        bool hasSkipped = false;
+        foreach (FrozenSegment segment in _segments)
+        {
+            using IStorageFile file = segment.Open();
+            using BatchReader reader = new(file, 0, segment.Size);
+            while (reader.MoveNext())
+            {
+                RecordBatch batch = reader.Current;
+                if (batch.BaseOffset < next || !batch.IsCrcValid())
+                {
+                    hasSkipped = true;
+                    continue;
+                }
+
+                IsDamaged |= hasSkipped;
+                next = batch.NextOffset;
+                if (next > StartOffset)
+                {
+                    yield return batch;
+                }
+            }
+
+            hasSkipped |= reader.Problem is not null;
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _segments.ForEach(segment => segment.Dispose());
+}
