@@ -5,6 +5,7 @@ using Compat.Brokers.Platform;
 using Compat.Brokers.Transport;
 using Compat.Client.Cluster;
 using Compat.Client.Peers;
+using Compat.Coordination.Transactions;
 using Compat.Log;
 using Compat.Log.Storage;
 using Compat.Platform;
@@ -40,6 +41,12 @@ public sealed class SeedHost(Broker broker)
 
     /// <summary>The broker's logs.</summary>
     public LogManager Logs => broker.Parts.Logs;
+
+    /// <summary>This node's controller, which need not be the active one.</summary>
+    public QuorumController OwnController => broker.Parts.Controller;
+
+    /// <summary>The broker's transaction coordinator.</summary>
+    public TransactionCoordinator Transactions => broker.Parts.Transactions;
 
     /// <summary>The path of the file that names the topics of an unfinished load.</summary>
     public static string MarksPathOf(BrokerConfig first) => Path.Combine(first.Storage.LogDirs[0], MarksFile);

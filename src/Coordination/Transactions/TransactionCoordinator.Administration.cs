@@ -70,6 +70,17 @@ public sealed partial class TransactionCoordinator
             .ToDictionary(state => state.ToString(), state => shards.Sum(counts => counts.GetValueOrDefault(state)));
     }
 
+    /// <summary>
+    /// Keeps the open transactions of a partition of <c>__transaction_state</c> from committing, because a restore has removed their records.
+    /// False if this broker does not serve the partition yet, or markers are still being written.
+    /// </summary>
+    public async Task<bool> ForbidCommitsAsync(int partition)
+    {
+        var decision = new Decision<TransactionShard, object?, PartitionsAnswer>(
+            "forbid-commits", static (shard, _, turn) => shard.ForbidCommits(turn), static (_, error) => new PartitionsAnswer(error));
+        return (await Runtime.RunAsync(partition, decision, null).ConfigureAwait(false)).Error == ErrorCode.None;
+    }
+
     // Runs outside the shards, so that a slow pattern delays no transaction.
     private static ListTransactionsResponse KeepMatching(ListTransactionsResponse response, UserPattern pattern)
     {

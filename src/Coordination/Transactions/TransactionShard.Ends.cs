@@ -18,6 +18,28 @@ internal sealed partial class TransactionShard
         static (shard, call, reply, turn) => shard.Decide(call.Request.TransactionalId, reply, (entry, later) => shard.End(entry, call, later), turn),
         static (call, error) => call.Request.Refuse(error));
 
+    /// <summary>Marks a transaction whose records a restore has removed. No topic can have this name, so it gets no marker.</summary>
+    private static TopicPartition LostPartition => new("(lost in a restore)", 0);
+
+    /// <summary>Keeps all open transactions from committing. The error is CONCURRENT_TRANSACTIONS while the markers of another one are being written.</summary>
+    public PartitionsAnswer ForbidCommits(Turn turn)
+    {
+        ErrorCode error = ErrorCode.None;
+        foreach (TransactionEntry entry in _transactions.Values)
+        {
+            if (entry.State is { Status: TransactionStatus.Ongoing } open)
+            {
+                // The timeout starts again, so that its markers do not reach partitions that are still being filled.
+                Change(entry.TransactionalId, open with { Partitions = open.Partitions.Add(LostPartition), StartMs = turn.NowMs }, turn);
+                SetTimeout(entry, open.TimeoutMs, turn);
+            }
+
+            error = entry.State.IsEnding ? ErrorCode.ConcurrentTransactions : error;
+        }
+
+        return new PartitionsAnswer(error);
+    }
+
     /// <summary>Aborts a transaction that has been open for too long.</summary>
     public void TimeOut(TransactionEntry entry, Turn turn)
     {
@@ -46,6 +68,12 @@ internal sealed partial class TransactionShard
         if (step.Error == ErrorCode.ConcurrentTransactions)
         {
             return null;
+        }
+
+        if (step is { Error: ErrorCode.None, IsDone: false } && call.Request.Committed && state.Partitions.Contains(LostPartition))
+        {
+            // Clients answer these errors with an abort and go on. They would stop for good if they were fenced.
+            step = new EndStep(call.ClientVersion >= TransactionState.EpochBumpVersion ? ErrorCode.TransactionAbortable : ErrorCode.UnknownProducerId);
         }
 
         if (step.Error == ErrorCode.None && !step.IsDone)

@@ -7,7 +7,8 @@ namespace Compat.Log;
 /// <summary>One of a broker's log directories.</summary>
 public sealed partial class LogDirectory : IDisposable
 {
-    private const string LockName = ".lock";
+    internal const string LockName = ".lock";
+    internal const string StartOffsetsName = "log-start-offset-checkpoint";
 
     private readonly LogContext _context;
     private readonly Lock _checkpointLock = new();
@@ -20,7 +21,7 @@ public sealed partial class LogDirectory : IDisposable
         _context = context;
         Path = path;
         RecoveryPoints = new(context, PathOf("recovery-point-offset-checkpoint"), log => log.RecoveryPoint);
-        LogStartOffsets = new(context, PathOf("log-start-offset-checkpoint"), log => log.LogStartOffset > log.FirstSegmentOffset ? log.LogStartOffset : null);
+        LogStartOffsets = new(context, PathOf(StartOffsetsName), log => log.LogStartOffset > log.FirstSegmentOffset ? log.LogStartOffset : null);
         HighWatermarks = new(context, PathOf("replication-offset-checkpoint"), log => log.HighWatermark);
         CleanedOffsets = new(context, PathOf("cleaner-offset-checkpoint"), log => log.CleanedOffset);
     }

@@ -1,4 +1,5 @@
 using Compat.Log.Segments;
+using Compat.Log.States;
 using Compat.Log.Storage;
 using Compat.Wire;
 using Compat.Wire.Records;
@@ -11,7 +12,13 @@ namespace Compat.Log.Saving;
 /// </summary>
 public sealed class FrozenLog : IDisposable
 {
+    private const int ChunkBytes = 256 << 10;
+
     private readonly List<FrozenSegment> _segments;
+
+    // Where the batch is that the walk has reached.
+    private FrozenSegment? _segment;
+    private int _position;
 
     internal FrozenLog(int nodeId, TopicPartition partition, Uuid topicId, long startOffset, List<FrozenSegment> segments)
     {
@@ -37,7 +44,7 @@ public sealed class FrozenLog : IDisposable
     /// <summary>Whether the last walk left out damaged bytes. An incomplete write at the end is no damage.</summary>
     public bool IsDamaged { get; private set; }
 
-    /// <summary>The intact batches from the start offset on. A batch is valid until the next one is asked for, and the caller may change it.</summary>
+    /// <summary>The intact batches from the start offset on. A batch is valid until the next one is asked for.</summary>
     /// <exception cref="IOException">The device fails, or the log was truncated.</exception>
     public IEnumerable<RecordBatch> Batches()
     {
@@ -46,7 +53,7 @@ public sealed class FrozenLog : IDisposable
         foreach (FrozenSegment segment in _segments)
         {
             using IStorageFile file = segment.Open();
-            using BatchReader reader = new(file, 0, segment.Size);
+            using BatchReader reader = new(file, 0, segment.Size, ChunkBytes);
             while (reader.MoveNext())
             {
                 RecordBatch batch = reader.Current;
@@ -60,12 +67,37 @@ public sealed class FrozenLog : IDisposable
                 next = batch.NextOffset;
                 if (next > StartOffset)
                 {
+                    (_segment, _position) = (segment, reader.Position);
                     yield return batch;
                 }
             }
 
             hasSkipped |= reader.Problem is not null;
         }
+    }
+
+    /// <summary>Checks all batches, and describes them for a state file. Each run of intact batches is one segment.</summary>
+    /// <inheritdoc cref="Batches" path="/exception"/>
+    public SavedPartition Describe(CancellationToken cancellation)
+    {
+        var saved = new SavedPartition { Start = StartOffset, End = StartOffset };
+        FrozenSegment? run = null;
+        int runEnd = 0;
+        foreach (RecordBatch batch in Batches())
+        {
+            cancellation.ThrowIfCancellationRequested();
+            if (_segment != run || _position != runEnd)
+            {
+                run = _segment!;
+                saved.Segments.Add(new SavedSegment(batch.BaseOffset, 0, run.ContentFrom(_position)));
+            }
+
+            saved.Segments[^1].Length += batch.SizeInBytes;
+            saved.End = batch.NextOffset;
+            runEnd = _position + batch.SizeInBytes;
+        }
+
+        return saved;
     }
 
     /// <inheritdoc/>

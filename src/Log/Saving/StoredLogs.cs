@@ -9,18 +9,15 @@ namespace Compat.Log.Saving;
 /// <summary>Reads the logs of a stopped broker without opening them, because recovery and retention depend on settings that only the broker knows.</summary>
 public static class StoredLogs
 {
-    /// <summary>The file of a log directory that a running broker keeps locked.</summary>
-    public const string LockName = ".lock";
-
-    /// <summary>The checkpoint of the log start offsets.</summary>
-    internal const string StartOffsetsName = "log-start-offset-checkpoint";
+    /// <summary>Takes the lock of a log directory; null if a broker has it.</summary>
+    public static IDisposable? TryLock(IStorage storage, string directory) => storage.TryLock(Path.Combine(directory, LogDirectory.LockName));
 
     /// <summary>The logs of a log directory, including the metadata log. The caller holds the directory's lock.</summary>
     /// <exception cref="IOException">The device fails.</exception>
     public static List<FrozenLog> Read(IStorage storage, string directory, int nodeId)
     {
         Dictionary<TopicPartition, long> starts = [];
-        string checkpoint = Path.Combine(directory, StartOffsetsName);
+        string checkpoint = Path.Combine(directory, LogDirectory.StartOffsetsName);
         if (storage.FileExists(checkpoint))
         {
             CheckpointFile.Read(storage, checkpoint, OffsetCheckpoint.ParseLine)?.ForEach(entry => starts[entry.Key] = entry.Value);

@@ -182,7 +182,7 @@ public sealed class StateReader
         Tar.ReadPadding(tar, length);
     }
 
-    private static void Skip(Stream tar, long length)
+    internal static void Skip(Stream tar, long length)
     {
         Span<byte> ignored = stackalloc byte[16 << 10];
         for (long unread = length; unread > 0; unread -= ignored.Length)

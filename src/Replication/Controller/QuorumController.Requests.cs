@@ -1,3 +1,4 @@
+using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -33,6 +34,12 @@ public sealed partial class QuorumController
             TimeoutOf(request),
             cancellation).ConfigureAwait(false);
     }
+
+    /// <summary>Appends the records with which a restore removes the former state. False if this node is not active or they were not committed.</summary>
+    /// <param name="recordsFor">The records for the controller's image. Any first part of them must be valid alone.</param>
+    /// <param name="cancellation">Ends the wait, not the change.</param>
+    public ValueTask<bool> ClearAsync(Func<MetadataImage, List<MetadataRecord>> recordsFor, CancellationToken cancellation) => SubmitAsync(
+        turn => new Decision<bool>(recordsFor(turn.Image), true) { MayBeSplit = true }, _ => false, NoTimeout, cancellation);
 
     /// <summary>Notes that a broker's heartbeat connection broke. The process is gone, or it will use another connection.</summary>
     /// <param name="brokerId">The broker.</param>

@@ -1,0 +1,112 @@
+using Compat.Brokers.Hosting;
+using Compat.Log.States;
+using Compat.Platform;
+using Compat.Replication.Metadata;
+using Compat.Seeding.Sources;
+using Compat.Wire.Messages;
+
+namespace Compat.Seeding.Saving;
+
+/// <summary>
+/// Removes what a restore replaces, from started brokers that serve no client yet. The metadata log and <c>__transaction_state</c> stay. So the cluster keeps
+/// its id, new partitions get higher leader epochs than the deleted ones, and producers keep their ids. Repeating it after a kill does no harm.
+/// </summary>
+internal sealed class FormerState(SavedState next, bool replacesUsers)
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(5);
+
+    public static async Task RemoveAsync(SeedTarget target, SavedState next, bool hasUsers, CancellationToken cancellation)
+    {
+        // Brokers that log in to each other would be locked out by the users of another cluster.
+        bool needsOwnUsers = target.Brokers.Count > 1 && target.Brokers[0].Listeners.Any(listener =>
+            listener.Name == target.Context.Config.Listeners.InterBrokerListenerName && listener.Protocol is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl);
+        var former = new FormerState(next, hasUsers && !needsOwnUsers);
+        await RepeatAsync(target, "the controller", host => host.OwnController.ClearAsync(former.RemovalsOf, cancellation).AsTask(), cancellation);
+        await target.WaitUntilAsync(image => former.RemovalsOf(image).Count == 0, cancellation);
+
+        int partitions = target.Image.Topics.TryGet(TopicName.TransactionState, out TopicImage? topic) ? topic.Partitions.Length : 0;
+        await Task.WhenAll(Enumerable.Range(0, partitions)
+            .Select(partition => RepeatAsync(target, "a transaction coordinator", host => host.Transactions.ForbidCommitsAsync(partition), cancellation)));
+    }
+
+    /// <summary>Tries a step on each broker until it succeeds on one.</summary>
+    private static async Task RepeatAsync(SeedTarget target, string who, Func<SeedHost, Task<bool>> step, CancellationToken cancellation)
+    {
+        TimeProvider time = target.Context.Time;
+        for (long start = time.GetTimestamp(); time.GetElapsedTime(start) < SeedTarget.Patience; await Task.Delay(RetryDelay, time, cancellation))
+        {
+            foreach (SeedHost host in target.Hosts)
+            {
+                if (await step(host))
+                {
+                    return;
+                }
+            }
+        }
+
+        throw new SeedException($"The former state cannot be removed: {who} has not responded for {SeedTarget.Patience.TotalSeconds} s");
+    }
+
+    private static string KeyOf(sbyte resourceType, string name, sbyte patternType, string principal, string host, sbyte operation, sbyte permission) =>
+        $"{resourceType} {patternType} {operation} {permission} {name.Length} {principal.Length} {name}{principal}{host}";
+
+    private List<MetadataRecord> RemovalsOf(MetadataImage image)
+    {
+        List<MetadataRecord> records = [];
+        foreach (TopicImage topic in image.Topics.ById.Values.Where(topic => topic.Name != TopicName.TransactionState))
+        {
+            records.Add(new MetadataRecord(new RemoveTopicRecord { TopicId = topic.Id }, 0));
+        }
+
+        foreach (ConfigResource resource in image.Configs.ByResource.Keys.Where(resource => resource.Type == ConfigResourceType.Group || resource == ConfigResource.BrokerDefault))
+        {
+            foreach (string name in image.Configs.Of(resource).Keys.Where(name => name != FrozenCluster.MinInsyncReplicas))
+            {
+                records.Add(new MetadataRecord(new ConfigRecord { ResourceType = (sbyte)resource.Type, ResourceName = resource.Name, Name = name, Value = null }, 0));
+            }
+        }
+
+        RemoveAccess(image, records);
+        return records;
+    }
+
+    // What the next state has too stays, because the brokers may need it to replicate.
+    private void RemoveAccess(MetadataImage image, List<MetadataRecord> records)
+    {
+        HashSet<string> acls = [.. next.Acls.Select(acl => KeyOf(acl.ResourceType, acl.ResourceName, acl.PatternType, acl.Principal, acl.Host, acl.Operation, acl.PermissionType))];
+        HashSet<string> users = [.. next.Credentials.Select(user => $"{user.Mechanism} {user.User}")];
+        foreach (MetadataRecord record in image.Retained.ByKey.Values)
+        {
+            switch (record.Message)
+            {
+                case AccessControlEntryRecord acl when !acls.Contains(KeyOf(acl.ResourceType, acl.ResourceName, acl.PatternType, acl.Principal, acl.Host, acl.Operation, acl.PermissionType)):
+                    records.Add(new MetadataRecord(new RemoveAccessControlEntryRecord { Id = acl.Id }, 0));
+                    break;
+                case ClientQuotaRecord quota:
+                    records.Add(new MetadataRecord(new ClientQuotaRecord { Entity = quota.Entity, Key = quota.Key, Remove = true }, 0));
+                    break;
+                case UserScramCredentialRecord user when replacesUsers && !users.Contains($"{user.Mechanism} {user.Name}"):
+                    records.Add(new MetadataRecord(new RemoveUserScramCredentialRecord { Name = user.Name, Mechanism = user.Mechanism }, 0));
+                    break;
+            }
+        }
+
+        // The state's source adds only users that are missing, so the passwords of the others are replaced here.
+        foreach (SavedCredential user in replacesUsers ? next.Credentials : [])
+        {
+            if (image.Retained.FindCredential(user.Mechanism, user.User)?.StoredKey.Span.SequenceEqual(user.StoredKey) != true)
+            {
+                var credential = new UserScramCredentialRecord
+                {
+                    Name = user.User,
+                    Mechanism = user.Mechanism,
+                    Iterations = user.Iterations,
+                    Salt = user.Salt,
+                    StoredKey = user.StoredKey,
+                    ServerKey = user.ServerKey,
+                };
+                records.Add(new MetadataRecord(credential, 0));
+            }
+        }
+    }
+}
