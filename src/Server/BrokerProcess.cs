@@ -41,6 +41,7 @@ internal static class BrokerProcess
             {
                 [] => RunBrokerAsync(new CommandLine(), output, onMachine),
                 ["redrive", ..] => RedriveArguments.RunAsync([.. arguments.Drop(1)], output),
+                [var name and ("save" or "restore"), ..] => StateCommand.Run(name, arguments.Drop(1), output, error),
                 _ => CommandLine.Parse(arguments, output) switch
                 {
                     null => Task.FromResult(true),
@@ -119,7 +120,7 @@ internal static class BrokerProcess
     };
 
     /// <summary>The configurations of the brokers of this process, one in most.</summary>
-    private static IReadOnlyList<BrokerConfig> LoadConfigs(CommandLine line, ConfigInputs inputs, string? temporary, SecureStart? secure)
+    public static IReadOnlyList<BrokerConfig> LoadConfigs(CommandLine line, ConfigInputs inputs, string? temporary, SecureStart? secure)
     {
         IEnumerable<string> directories = temporary is null ? [] : ["log.dirs", "metadata.log.dir"];
         inputs = secure?.Protect(inputs) ?? inputs;

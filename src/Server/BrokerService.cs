@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
 using Compat.Images;
@@ -13,13 +14,14 @@ internal sealed partial class BrokerService : IHostedService
     /// <summary>Fewer files than this are worth a warning: a few hundred partitions and clients need them.</summary>
     private const int FewOpenFiles = 4096;
 
-    private readonly IReadOnlyList<Broker> _brokers;
     private readonly IHostApplicationLifetime _lifetime;
     private readonly ILogger<BrokerService> _logger;
     private readonly LineLoggerProvider _log;
     private readonly ImageSettings _image;
     private readonly SecureStart? _secure;
     private readonly ContainerStart? _container;
+    private IReadOnlyList<Broker> _brokers;
+    private ControlSocket? _control;
 
     public BrokerService(
         IReadOnlyList<Broker> brokers,
@@ -50,6 +52,12 @@ internal sealed partial class BrokerService : IHostedService
     /// <summary>Why a broker could not go on; null if it was asked to stop.</summary>
     public Exception? Failure { get; private set; }
 
+    /// <summary>The brokers. A restore replaces them.</summary>
+    public IReadOnlyList<Broker> Brokers => _brokers;
+
+    /// <summary>Held by a restore, by a save while it freezes the logs, and by the stop.</summary>
+    public SemaphoreSlim Turn { get; } = new(1);
+
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         _image.Prepare(_logger);
@@ -75,25 +83,8 @@ internal sealed partial class BrokerService : IHostedService
             LogFewOpenFiles(limit);
         }
 
-        // All at once: none of them is ready before a majority of the controllers is there.
-        using var failed = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task[] starts = [.. _brokers.Select(broker => StartAsync(broker, failed.Token))];
-        try
-        {
-            await foreach (Task start in Task.WhenEach(starts))
-            {
-                await start;
-            }
-
-            await (Seed?.ApplyAndListenAsync(_brokers, _lifetime.ApplicationStopping) ?? Task.CompletedTask);
-        }
-        catch
-        {
-            await failed.CancelAsync();
-            await Task.WhenAll(starts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await EndAsync();
-            throw;
-        }
+        await StartBrokersAsync(Seed, cancellationToken);
+        OpenControl();
 
         // Only now can a topic get a replica on each broker, and scripts create topics as soon as they see the first line.
         foreach (Broker broker in _brokers)
@@ -114,8 +105,70 @@ internal sealed partial class BrokerService : IHostedService
 
     public async Task StopAsync(CancellationToken cancellationToken)
     {
+        _control?.Dispose();
+        await Turn.WaitAsync(CancellationToken.None);
         await EndAsync();
         LogStopped();
+    }
+
+    /// <summary>Starts new brokers after <see cref="EndAsync"/>. They apply a pending restore before they serve.</summary>
+    public async Task StartAgainAsync(BrokerOptions[] options)
+    {
+        var seed = SeedStart.FindRestore(Array.ConvertAll(options, each => each.Config));
+        seed?.Check(_log, _lifetime.ApplicationStopping);
+        _brokers = Array.ConvertAll(options, each => new Broker(each with { Gate = seed?.Gate }));
+        await StartBrokersAsync(seed, _lifetime.ApplicationStopping);
+        LogReady(seed is null ? "Serving again, because the restore has failed" : "Serving the restored state");
+    }
+
+    /// <summary>Stops the brokers.</summary>
+    public async Task EndAsync() => await Task.WhenAll(_brokers.Select(broker => broker.EndAsync(isWholeCluster: _brokers.Count > 1).AsTask()));
+
+    /// <summary>Ends the process with an error.</summary>
+    public void Fail(Exception failure)
+    {
+        Failure = failure;
+        LogFatal(failure);
+        _lifetime.StopApplication();
+    }
+
+    private void OpenControl()
+    {
+        try
+        {
+            _control = ControlSocket.Open(
+                SeedStart.HomeOf([.. _brokers.Select(broker => broker.Config)]),
+                _brokers[0].Listeners is [var first, ..] ? first.Port : 0,
+                channel => new StateService(this, channel, _lifetime.ApplicationStopping).Serve(),
+                usesPort: !OperatingSystem.IsLinux());
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or SocketException)
+        {
+            LogWarning($"compat save and compat restore cannot reach this broker until its next start: {e.Message}");
+        }
+    }
+
+    private async Task StartBrokersAsync(SeedStart? seed, CancellationToken cancellationToken)
+    {
+        // All at once: none of them is ready before a majority of the controllers is there.
+        using var failed = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task[] starts = [.. _brokers.Select(broker => StartAsync(broker, failed.Token))];
+        try
+        {
+            await foreach (Task start in Task.WhenEach(starts))
+            {
+                await start;
+            }
+
+            await (seed?.ApplyAndListenAsync(_brokers, _lifetime.ApplicationStopping) ?? Task.CompletedTask);
+        }
+        catch
+        {
+            await failed.CancelAsync();
+            await Task.WhenAll(starts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await EndAsync();
+            throw;
+        }
     }
 
     private async Task StartAsync(Broker broker, CancellationToken cancellationToken)
@@ -123,8 +176,6 @@ internal sealed partial class BrokerService : IHostedService
         await broker.StartAsync(cancellationToken);
         _ = WatchAsync(broker.Fatal);
     }
-
-    private async Task EndAsync() => await Task.WhenAll(_brokers.Select(broker => broker.EndAsync(isWholeCluster: _brokers.Count > 1).AsTask()));
 
     private async Task DescribeAsync()
     {
@@ -134,13 +185,8 @@ internal sealed partial class BrokerService : IHostedService
         }
     }
 
-    private async Task WatchAsync(Task<Exception> fatal)
-    {
-        // A broker that cannot follow its metadata must not go on as if nothing had happened.
-        Failure = await fatal;
-        LogFatal(Failure);
-        _lifetime.StopApplication();
-    }
+    // A broker that cannot follow its metadata must not go on as if nothing had happened.
+    private async Task WatchAsync(Task<Exception> fatal) => Fail(await fatal);
 
     [LoggerMessage(1, LogLevel.Information, "{Line}")]
     private partial void LogReady(string line);

@@ -53,6 +53,11 @@ internal sealed class EphemeralDirectory : IDisposable
         }
     }
 
+    /// <summary>The ephemeral directories of all processes and users.</summary>
+    public static IEnumerable<string> FindAll(IStorage storage, string parent) => storage.List(parent)
+        .Where(entry => entry.IsDirectory && entry.Name.StartsWith(HostMachine.TemporaryPrefix, StringComparison.Ordinal))
+        .Select(entry => System.IO.Path.Combine(parent, entry.Name));
+
     /// <summary>Removes it with everything in it.</summary>
     public void Dispose()
     {
@@ -67,9 +72,8 @@ internal sealed class EphemeralDirectory : IDisposable
 
     private static void RemoveAbandoned(IStorage storage, string parent)
     {
-        foreach (StorageEntry entry in storage.List(parent).Where(entry => entry.IsDirectory && entry.Name.StartsWith(HostMachine.TemporaryPrefix, StringComparison.Ordinal)))
+        foreach (string path in FindAll(storage, parent))
         {
-            string path = System.IO.Path.Combine(parent, entry.Name);
             string lockPath = System.IO.Path.Combine(path, LockName);
             try
             {

@@ -29,7 +29,9 @@ internal static class ToolProcess
     {
         output.WriteLine("Tools (compat TOOL --help lists the options, and compat links DIRECTORY adds Kafka's names such as kafka-topics):");
         IEnumerable<string[]> rows = ToolList.All().Select(tool => new[] { tool.Name, tool.Declare().Description.Split('\n')[0] })
-            .Append(["redrive", "Sends the dead letters of share groups back to their topics."]);
+            .Append(["redrive", "Sends the dead letters of share groups back to their topics."])
+            .Append(["restore", StateArguments.RestoreDescription])
+            .Append(["save", StateArguments.SaveDescription]);
         foreach (string[] row in rows.OrderBy(row => row[0], StringComparer.Ordinal))
         {
             output.WriteLine($"  {row[0],-26} {row[1]}");

@@ -57,6 +57,9 @@ public sealed class TestBroker : IAsyncDisposable
     /// <summary>Stops and starts the broker; clients lose their connections and nothing else.</summary>
     public Task RestartAsync(CancellationToken cancellationToken = default) => _kafka.Brokers[0].RestartAsync(cancellationToken);
 
+    /// <inheritdoc cref="TestKafka.SaveAsync"/>
+    public Task SaveAsync(string path, bool withPasswords = false, CancellationToken cancellationToken = default) => _kafka.SaveAsync(path, withPasswords, cancellationToken);
+
     /// <summary>Stops the broker for good.</summary>
     public ValueTask DisposeAsync() => _kafka.DisposeAsync();
 }

@@ -21,16 +21,22 @@ public sealed partial class TestKafka
         return _options.From.Count > 0 || SeedHost.HasWork(_configs[0], storage) ? StartSeededAsync(cancellationToken) : StartBrokersAsync(cancellationToken);
     }
 
-    private async Task StartSeededAsync(CancellationToken cancellationToken)
+    private Task StartSeededAsync(CancellationToken cancellationToken)
     {
         var plan = new SeedPlan(_configs, _options.From.Count > 0 ? _options.From : _configs[0].Seed.From, []);
         plan.Check(Clock, Loggers.CreateLogger<SeedPlan>(), cancellationToken);
+        return StartHiddenAsync(plan.ApplyAsync, cancellationToken);
+    }
+
+    /// <summary>Starts the brokers, and hides them from clients until a step has filled them.</summary>
+    private async Task StartHiddenAsync(Func<IReadOnlyList<Broker>, CancellationToken, Task> fill, CancellationToken cancellationToken)
+    {
         SeedGate = new StartGate(HostMachine.CreateRandom(), connectsReplicas: false);
         Hide(true);
         await StartBrokersAsync(cancellationToken);
         using (cancellationToken.Register(_disposing.Cancel))
         {
-            await plan.ApplyAsync([.. Brokers.Select(broker => broker.Broker)], _disposing.Token);
+            await fill([.. Brokers.Select(broker => broker.Broker)], _disposing.Token);
         }
 
         SeedGate = null;

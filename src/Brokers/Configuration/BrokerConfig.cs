@@ -184,6 +184,10 @@ public sealed class BrokerConfig
     /// <exception cref="ConfigException">The settings do not suit a broker among others.</exception>
     internal BrokerConfig With(DiscoveredQuorum discovered) => new(_static.With(discovered), DynamicDefaults, DynamicOwn, (_, _) => false);
 
+    /// <summary>The configuration with another static value.</summary>
+    internal BrokerConfig With(string name, string value) => new(
+        _static with { Values = new Dictionary<string, string>(_static.Values, StringComparer.Ordinal) { [name] = value } }, DynamicDefaults, DynamicOwn, (_, _) => !Quorum.HasUnknownVoters);
+
     private static Dictionary<string, string> Empty => [];
 
     private bool IsStatic(string name) => !DynamicDefaults.ContainsKey(name) && !DynamicOwn.ContainsKey(name);

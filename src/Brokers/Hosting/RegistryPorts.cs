@@ -23,6 +23,9 @@ internal sealed partial class RegistryPorts(BrokerOptions options, ILogger logge
     /// <summary>The URLs for clients, with the bound ports.</summary>
     public List<string> Urls { get; } = [];
 
+    /// <summary>The value of schema.registry.listeners with the bound ports.</summary>
+    public string BoundListeners => string.Join(',', options.Config.Registry.Listeners.Select((endpoint, index) => endpoint with { Port = _ports[index].Port }));
+
     /// <summary>A port for a registry that is not bound yet. Its connections may use a quarter of the broker's files.</summary>
     public static HttpPort CreatePort(BrokerOptions options, Func<IHttpServer?> server) =>
         new(server, options.Time, options.Loggers.CreateLogger<HttpPort>())

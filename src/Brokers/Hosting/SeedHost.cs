@@ -20,7 +20,7 @@ namespace Compat.Brokers.Hosting;
 public sealed class SeedHost(Broker broker)
 {
     /// <summary>The file in the first broker's first log directory that names the topics of an unfinished load.</summary>
-    private const string MarksFile = "unfinished-topics";
+    public const string MarksFile = "unfinished-topics";
 
     private const string ClientId = "compat-seed";
 

@@ -65,6 +65,10 @@ public static class HostMachine
     /// <summary>A name for a temporary directory that nobody else has.</summary>
     public static string NewTemporaryDirectory() => Path.Combine(Path.GetTempPath(), $"{TemporaryPrefix}{Environment.ProcessId}-{Path.GetRandomFileName()}");
 
+    /// <summary>Whether only its owner may read a file. Windows has a temporary directory for each user, so there every file passes.</summary>
+    /// <exception cref="IOException">There is no such file.</exception>
+    public static bool IsPrivate(string path) => OperatingSystem.IsWindows() || (File.GetUnixFileMode(path) & (UnixFileMode.GroupRead | UnixFileMode.OtherRead)) == 0;
+
     /// <summary>How long this process has existed.</summary>
     public static TimeSpan ProcessAge => TimeProvider.System.GetUtcNow() - Process.GetCurrentProcess().StartTime;
 #pragma warning restore RS0030

@@ -39,14 +39,12 @@ public sealed class FrozenCluster : IDisposable
     internal HashSet<string> SkippedTopics { get; } = [];
 
     /// <summary>Freezes running brokers. Their writes wait only while the lengths of the segments are noted.</summary>
-    /// <param name="brokers">The running brokers of this process.</param>
-    /// <param name="nodeIds">The ids of all brokers of this process, running or not.</param>
     /// <exception cref="IOException">The cluster has other nodes, or a broker is stopping.</exception>
-    public static FrozenCluster Of(IReadOnlyList<Broker> brokers, HashSet<int> nodeIds)
+    public static FrozenCluster Of(IReadOnlyList<Broker> brokers)
     {
         SeedHost[] hosts = [.. brokers.Select(broker => new SeedHost(broker))];
         MetadataImage image = hosts[0].Metadata.Image;
-        DemandWhole(image, nodeIds);
+        DemandWhole(image, [.. hosts.Select(host => host.NodeId)]);
         List<FrozenLog> logs = LogManager.Freeze(Array.ConvertAll(hosts, host => host.Logs), () =>
         {
             foreach (SeedHost host in hosts)

@@ -18,6 +18,9 @@ public sealed record SeedContext(BrokerConfig Config, int Brokers, bool IsWholeC
     /// <summary>The topics of <c>create.topics</c> and of the image dialects.</summary>
     public IReadOnlyList<TopicEntry> Topics { get; init; } = [];
 
+    /// <summary>Whether a state's users, ACLs, quotas and settings of groups and brokers are left out, as by <c>restore --add</c>.</summary>
+    public bool AddsOnlyTopics { get; init; }
+
     /// <summary>Logs one line at the level Warning, with control characters escaped.</summary>
     public void Warn(string line) => SeedLog.Write(Logger, LogLevel.Warning, line);
 

@@ -40,7 +40,7 @@ internal sealed class SeedFiles
         : $"Not loaded: {string.Join(", ", _ignored.Limit(MostNamesInWarning))}{(_ignored.Count > MostNamesInWarning ? $" and {_ignored.Count - MostNamesInWarning} more" : "")}. "
             + "Only files that end in .yaml, .yml, .json, .jsonl or .tar are loaded, the last two also with .gz or .zst. Scripts do not run, and a subfolder needs its own --from";
 
-    private static Stream Open(string path)
+    public static Stream Open(string path)
     {
         try
         {

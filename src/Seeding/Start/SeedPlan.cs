@@ -44,6 +44,16 @@ public sealed class SeedPlan
     /// <summary>Whether replicas have to copy records before the listeners open.</summary>
     public bool HasRecords => FirstWithRecords is not null;
 
+    /// <summary>Whether the files are all that is loaded, without the topics of <c>create.topics</c>.</summary>
+    internal bool IsRestore { get; init; }
+
+    /// <inheritdoc cref="SeedContext.AddsOnlyTopics"/>
+    internal bool AddsOnlyTopics { get; init; }
+
+    internal List<SeedFile> Files => _files.Found;
+
+    internal SeedContext Context => _context ?? throw new InvalidOperationException("The plan is not checked.");
+
     private SeedFile? FirstWithRecords => _files.Found.Find(file => file.Kind != SeedKind.Declarations);
 
     /// <summary>Reads and validates all files. It changes nothing.</summary>
@@ -53,7 +63,11 @@ public sealed class SeedPlan
         bool hasOthers = _configs.Count == 1 && config.Quorum.HasOthers;
 
         // With ZooKeeper, only the running broker knows whether it is alone.
-        _context = new SeedContext(config, _configs.Count, !hasOthers && config.ZooKeeper is null, new SettingFiles(), time, logger) { Topics = _topics };
+        _context = new SeedContext(config, _configs.Count, !hasOthers && config.ZooKeeper is null, new SettingFiles(), time, logger)
+        {
+            Topics = IsRestore ? [] : _topics,
+            AddsOnlyTopics = AddsOnlyTopics,
+        };
         try
         {
             if (hasOthers && config.ZooKeeper is null && FirstWithRecords is { } file)
@@ -78,5 +92,5 @@ public sealed class SeedPlan
     /// <param name="brokers">The started brokers, in the order of their settings.</param>
     /// <param name="stopping">Cancelled when the brokers stop.</param>
     public Task ApplyAsync(IReadOnlyList<Broker> brokers, CancellationToken stopping) =>
-        new SeedRun(_context ?? throw new InvalidOperationException("The plan is not checked."), brokers, _sources, FirstWithRecords).RunAsync(stopping);
+        new SeedRun(Context, brokers, _sources, FirstWithRecords).RunAsync(stopping);
 }

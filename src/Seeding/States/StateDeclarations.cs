@@ -25,6 +25,11 @@ internal sealed class StateDeclarations(DeclarationSet set, SeedContext context)
             }
         }
 
+        if (context.AddsOnlyTopics)
+        {
+            return;
+        }
+
         AddSettings(ConfigResource.BrokerDefault, state.ClusterSettings);
         state.Groups.ForEach(group => AddSettings(new ConfigResource(ConfigResourceType.Group, group.Id), group.Settings));
         state.Acls.ForEach(acl => set.Add(new DeclaredAcl(RuleOf(acl), file)));

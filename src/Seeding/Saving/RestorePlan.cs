@@ -1,0 +1,54 @@
+using Compat.Brokers.Configuration;
+using Compat.Brokers.Hosting;
+using Compat.Log.States;
+using Compat.Seeding.Sources;
+using Compat.Seeding.Start;
+using Microsoft.Extensions.Logging;
+
+namespace Compat.Seeding.Saving;
+
+/// <summary>A checked state file that replaces the state of a cluster: the former state is removed, and the file is loaded as <c>--from</c> loads it.</summary>
+public sealed class RestorePlan
+{
+    private readonly SeedPlan _plan;
+    private readonly RestoreMode _mode;
+
+    /// <summary>Reads and validates the file. It changes nothing.</summary>
+    /// <exception cref="BrokerStartException">The file is damaged, or does not suit the brokers.</exception>
+    public RestorePlan(IReadOnlyList<BrokerConfig> configs, string file, RestoreMode mode, TimeProvider time, ILogger logger, CancellationToken cancellation)
+    {
+        _mode = mode;
+        _plan = new SeedPlan(configs, [file], []) { IsRestore = true, AddsOnlyTopics = mode == RestoreMode.Add };
+        if (_plan.Files is not [{ Kind: SeedKind.State } state])
+        {
+            throw new BrokerStartException($"{file}: a state is one file whose name ends with {StateWriter.Endings}");
+        }
+
+        _plan.Check(time, logger, cancellation);
+        State = StateReader.ReadState(state.Open);
+    }
+
+    /// <summary>The file's description.</summary>
+    public SavedState State { get; }
+
+    /// <summary>Applies the file to started brokers that serve no client yet. After an error or a kill it has to be applied again.</summary>
+    /// <exception cref="BrokerStartException">It cannot be applied.</exception>
+    public async Task ApplyAsync(IReadOnlyList<Broker> brokers, CancellationToken stopping)
+    {
+        if (_mode != RestoreMode.Add)
+        {
+            try
+            {
+                await using var target = new SeedTarget(_plan.Context, brokers, []);
+                await FormerState.RemoveAsync(target, State, hasUsers: _mode == RestoreMode.Undo || State.Credentials.Count > 0, stopping);
+                new TopicMarks(brokers[0].Options).Remove();
+            }
+            catch (SeedException e)
+            {
+                throw new BrokerStartException(e.Message, e);
+            }
+        }
+
+        await _plan.ApplyAsync(brokers, stopping);
+    }
+}

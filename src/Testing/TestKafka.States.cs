@@ -1,0 +1,44 @@
+using Compat.Brokers.Hosting;
+using Compat.Log.States;
+using Compat.Seeding.Saving;
+using Microsoft.Extensions.Logging;
+
+namespace Compat.Testing;
+
+/// <summary>State files, as <c>compat save</c> and <c>compat restore</c> have them.</summary>
+public sealed partial class TestKafka
+{
+    /// <summary>
+    /// Writes topics, records, group positions, ACLs and quotas to a file, as they are at the call. <see cref="TestKafkaOptions.From"/> and
+    /// <c>compat --from</c> load it, on any number of brokers. A committed transaction is in it whole or not at all.
+    /// </summary>
+    /// <param name="path">A name that ends with .tar.zst, .tar.gz or .tar.</param>
+    /// <param name="withPasswords">Whether the file has the SCRAM credentials.</param>
+    /// <param name="cancellationToken">Stops the copy, and leaves no file.</param>
+    /// <exception cref="InvalidOperationException">A broker is stopped or paused.</exception>
+    /// <exception cref="IOException">The file cannot be written.</exception>
+    public async Task SaveAsync(string path, bool withPasswords = false, CancellationToken cancellationToken = default)
+    {
+        Broker[] brokers = [.. Brokers.Select(broker => broker.Awake ?? throw new InvalidOperationException($"A state needs all brokers, and broker {broker.Id} is stopped or paused."))];
+        using var cluster = FrozenCluster.Of(brokers);
+        await Task.Run(() => StateWriter.WriteFile(cluster.Describe(withPasswords, cancellationToken), path, Clock.GetUtcNow().ToUnixTimeMilliseconds(), cancellationToken), cancellationToken);
+    }
+
+    /// <summary>
+    /// Replaces topics, records, groups, ACLs and quotas with those of a state file. All brokers restart on their addresses, and running clients
+    /// continue: consumers join their groups again at the file's positions, and an open transaction has to be aborted.
+    /// </summary>
+    /// <exception cref="BrokerStartException">The file is damaged, and nothing has changed; or it cannot be applied.</exception>
+    public async Task RestoreAsync(string path, CancellationToken cancellationToken = default)
+    {
+        var plan = new RestorePlan(_configs, path, RestoreMode.Replace, Clock, Loggers.CreateLogger<RestorePlan>(), cancellationToken);
+        await Task.WhenAll(Brokers.Select(broker => broker.KillAsync()));
+        foreach (KafkaBroker broker in Brokers)
+        {
+            broker.RepairDisk();
+            broker.Rejoin();
+        }
+
+        await StartHiddenAsync(plan.ApplyAsync, cancellationToken);
+    }
+}
