@@ -28,7 +28,7 @@ internal sealed record FoundBroker(string Directory, IReadOnlyList<BrokerConfig>
         IReadOnlyList<BrokerConfig> configs = BrokerProcess.LoadConfigs(line, container?.AddDataDirectory(inputs) ?? inputs, temporary: null, secure: null);
         if (line.IsEphemeral)
         {
-            return FindEphemeral(storage, configs, line.Port)
+            return FindEphemeral(storage, configs, line.Port is > 0 ? line.Port : null)
                 ?? throw new IOException($"No broker of this user runs with --ephemeral{(line.Port is null ? "" : $" on port {line.Port}")}.");
         }
 

@@ -157,7 +157,7 @@ public class SaveTests
     }
 
     private static Task<DeliveryResult<Null, string>> SendAsync(IProducer<Null, string> producer, string value, int partition = 0) =>
-        producer.ProduceAsync(new TopicPartition("orders", partition), new() { Value = value }).WaitAsync(Wait.Limit);
+        producer.ProduceAsync(new Confluent.Kafka.TopicPartition("orders", partition), new() { Value = value }).WaitAsync(Wait.Limit);
 
     private static IConsumer<Null, string> Consumer(SavingBroker broker, string group, GroupProtocol protocol) => new ConsumerBuilder<Null, string>(new ConsumerConfig
     {
