@@ -23,7 +23,7 @@ public class SaveTests
         }
 
         string file = source.PathOf("state.tar.zst");
-        Assert.StartsWith("Saved 1 topic, 1 partition and 1 group", await source.RunAsync("save", file), StringComparison.Ordinal);
+        Assert.StartsWith("Saved 1 topic, 1 partition and 1 group", await source.RunAsync("save", file, "--ephemeral"), StringComparison.Ordinal);
 
         Assert.InRange(new FileInfo(file).Length, 1, 1_000_000);
         using var target = new SavingBroker();
