@@ -5,6 +5,7 @@ using Compat.Brokers.Transport;
 using Compat.Coordination.Groups;
 using Compat.Coordination.Transactions;
 using Compat.Log;
+using Compat.Log.Configuration;
 using Compat.Platform.Settings;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
@@ -18,6 +19,9 @@ namespace Compat.Brokers.Configuration;
 /// </summary>
 public sealed class BrokerConfig
 {
+    /// <summary>The value of authorizer.class.name that turns ACLs on.</summary>
+    public const string AuthorizerClass = AuthorizerConfig.StandardAuthorizer;
+
     private readonly StaticSettings _static;
 
     private BrokerConfig(
@@ -92,6 +96,9 @@ public sealed class BrokerConfig
 
     /// <summary>The settings of authorization; null if all requests are allowed.</summary>
     internal AuthorizerConfig? Authorizer { get; }
+
+    /// <summary>Whether ACLs are enforced.</summary>
+    public bool HasAuthorizer => Authorizer is not null;
 
     /// <summary>The rules of delegation tokens; null if tokens are disabled.</summary>
     internal DelegationTokenRules? Tokens { get; }
@@ -176,6 +183,12 @@ public sealed class BrokerConfig
     public BrokerConfig WithDynamic(IReadOnlyDictionary<string, string> defaults, IReadOnlyDictionary<string, string> own) =>
         // The name service is asked once, at the start: its answer may change, and the node's place in the quorum must not.
         new(_static, defaults, own, (_, _) => !Quorum.HasUnknownVoters);
+
+    /// <summary>Whether a listener accepts logins with a SASL mechanism.</summary>
+    public bool HasMechanism(string listener, string mechanism) => Security?.ByListener.GetValueOrDefault(listener)?.Sasl?.Enabled.Contains(mechanism) == true;
+
+    /// <summary>The settings of a topic with these values of its own.</summary>
+    public LogConfig OfTopic(IReadOnlyDictionary<string, string> own) => new(Values.ForTopic(own));
 
     /// <summary>Whether the user has set a value.</summary>
     public bool IsSet(string name) => Values.IsSet(name);

@@ -24,13 +24,13 @@ internal sealed class AccessApplier(DeclarationSet set, SeedTarget target)
                 + $"start with --secure, or add a SASL listener with {user.Hash.Name} in sasl.enabled.mechanisms");
         }
 
-        if (config.Authorizer is null && set.Acls.FirstOrDefault() is { } acl)
+        if (!config.HasAuthorizer && set.Acls.FirstOrDefault() is { } acl)
         {
-            Context.Warn($"{acl.Origin}: ACLs are not enforced or stored, because the broker has no authorizer; set authorizer.class.name={AuthorizerConfig.StandardAuthorizer}");
+            Context.Warn($"{acl.Origin}: ACLs are not enforced or stored, because the broker has no authorizer; set authorizer.class.name={BrokerConfig.AuthorizerClass}");
         }
 
         bool IsOffered(ScramHash hash) => config.Listeners.Listeners.Any(listener =>
-            config.Security?.ByListener.GetValueOrDefault(listener.Name)?.Sasl?.Enabled.Contains(hash.Name) == true);
+            config.HasMechanism(listener.Name, hash.Name));
     }
 
     public Task ApplyQuotasAsync(CancellationToken cancellation)
@@ -68,7 +68,7 @@ internal sealed class AccessApplier(DeclarationSet set, SeedTarget target)
     {
         // A controller without an authorizer refuses ACLs from other nodes.
         HashSet<string> present = [.. target.Image.AccessRules.ById.Values.Select(DeclaredAcl.KeyOf)];
-        List<DeclaredAcl> missing = [.. set.Acls.Where(acl => Context.Config.Authorizer is not null && !present.Contains(acl.Key))];
+        List<DeclaredAcl> missing = [.. set.Acls.Where(acl => Context.Config.HasAuthorizer && !present.Contains(acl.Key))];
         target.OnFailure(undo => Batches.SendAsync<DeclaredAcl, DeleteAclsResponse>(
             target,
             missing,

@@ -21,7 +21,7 @@ internal sealed class RecordTopic
     {
         _declared = declared ?? new DeclaredTopic(name, origin) { IsImplied = true, Configs = name == SchemasTopic.Name ? SchemasTopic.Settings() : [] };
         _partitions = _declared.Partitions > 0 ? _declared.Partitions : name == SchemasTopic.Name ? 1 : config.Topics.DefaultPartitions;
-        LogConfig log = _declared.Configs.Count == 0 ? config.Topics.Log : new LogConfig(config.Values.ForTopic(_declared.Configs));
+        LogConfig log = _declared.Configs.Count == 0 ? config.Topics.Log : config.OfTopic(_declared.Configs);
         (_needsKeys, MaxBatchBytes) = (log.CleanupCompact, Math.Min(log.MaxMessageBytes, log.SegmentBytes));
     }
 

@@ -8,7 +8,7 @@ namespace Compat.Brokers.Configuration.Resources;
 /// Checks the settings a broker, or all of them, would have beside what they started with (KIP-226). As in Apache
 /// Kafka a name that no setting has is taken, because plugins bring settings of their own.
 /// </summary>
-internal static class BrokerConfigChange
+public static class BrokerConfigChange
 {
     /// <summary>The problem with the settings, or null.</summary>
     /// <param name="isDefault">Whether they are for all brokers rather than for this one.</param>

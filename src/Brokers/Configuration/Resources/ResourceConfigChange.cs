@@ -7,7 +7,7 @@ using Compat.Platform.Settings;
 namespace Compat.Brokers.Configuration.Resources;
 
 /// <summary>Validates all values that a topic, group or client-metrics subscription would have. Each check returns the first problem, or null.</summary>
-internal static class ResourceConfigChange
+public static class ResourceConfigChange
 {
     private const int MinIntervalMs = 100;
     private const int MaxIntervalMs = 3_600_000;
@@ -15,6 +15,7 @@ internal static class ResourceConfigChange
     private static readonly string[] MatchNames =
         ["client_instance_id", "client_id", "client_software_name", "client_software_version", "client_source_address", "client_source_port"];
 
+    /// <summary>The problem with the settings of a topic, or null.</summary>
     public static ConfigProblem? CheckTopic(IReadOnlyDictionary<string, string> values, BrokerConfig broker)
     {
         var config = new LogConfig(broker.Values.ForTopic(values));
@@ -24,6 +25,7 @@ internal static class ResourceConfigChange
             ?? Refuse(TopicConfigs.WantRemoteStorage(values), "Tiered storage is disabled in the broker, so a topic cannot use remote storage");
     }
 
+    /// <summary>The problem with the settings of a group, or null.</summary>
     public static ConfigProblem? CheckGroup(string group, IReadOnlyDictionary<string, string> values, BrokerConfig broker)
     {
         if (group.Length == 0)
@@ -43,6 +45,7 @@ internal static class ResourceConfigChange
             ?? Refuse(config.Share.DeadLetterTopic.StartsWith("__", StringComparison.Ordinal), "errors.deadletterqueue.topic.name: DLQ topic name must not start with '__'");
     }
 
+    /// <summary>The problem with the settings of a subscription to client metrics, or null.</summary>
     public static ConfigProblem? CheckClientMetrics(string subscription, IReadOnlyDictionary<string, string> values)
     {
         if (subscription.Length == 0)
