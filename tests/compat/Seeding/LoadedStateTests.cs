@@ -8,12 +8,29 @@ namespace Compat.Clients.Tests.Seeding;
 /// <summary>What real clients find after a start with the sample of format 1. StateSourceTests.cs describes its content.</summary>
 public class LoadedStateTests
 {
+    private static string Sample => Path.Combine(Paths.Repository, "tests", "seeding", "States", "format-1.tar.zst");
+
+    [Theory]
+    [MemberData(nameof(ClientKinds.All), MemberType = typeof(ClientKinds))]
+    public async Task Every_client_passes_the_gaps_and_the_empty_batch(string name)
+    {
+        await using BrokerProcess broker = await BrokerProcess.StartAsync(new Dictionary<string, string> { ["init.from"] = Sample });
+        await using ClientProcess client = await ClientProcess.StartAsync(ClientKinds.Named(name), broker.Bootstrap);
+
+        await client.AssignAsync("orders", [0]);
+        await Wait.UntilAsync(() => client.Records.Any(record => record.Offset == 116), () => client.Evidence);
+        await Reference.ProduceAsync(broker.Bootstrap, "orders", ["new"]);
+
+        await Wait.UntilAsync(() => client.Records.Any(record => record.Offset == 122), () => client.Evidence);
+        Assert.Equal(101, client.Records[0].Offset);
+    }
+
     [Fact]
     public async Task Clients_find_everything_also_after_a_kill()
     {
         await using BrokerProcess broker = await BrokerProcess.StartAsync(new Dictionary<string, string>
         {
-            ["init.from"] = Path.Combine(Paths.Repository, "tests", "seeding", "States", "format-1.tar.zst"),
+            ["init.from"] = Sample,
             ["authorizer.class.name"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             ["super.users"] = "User:ANONYMOUS",
         });
