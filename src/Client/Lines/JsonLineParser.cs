@@ -15,6 +15,8 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
 
     public static JsonReaderOptions Options => new() { MaxDepth = 10_000 };
 
+    private static ReadOnlySpan<byte> WhiteSpace => " \t\r\n"u8;
+
     /// <summary>The length of the text that has been read.</summary>
     public readonly int Consumed => (int)_json.BytesConsumed;
 
@@ -182,7 +184,7 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
     {
         JsonTokenType.Null => null,
         JsonTokenType.Number => Encoding.UTF8.GetString(_json.ValueSpan),
-        JsonTokenType.String => Encoding.UTF8.GetString(ReadString().Span),
+        JsonTokenType.String => Encoding.UTF8.GetString(_json.ValueIsEscaped ? ReadString().Span : _json.ValueSpan),
         _ => throw source.Error($"The member {name} must be a string or a number."),
     };
 
@@ -195,16 +197,16 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
         }
 
         int start = (int)_json.TokenStartIndex;
-        JsonLineParser inside = this;
         _json.Skip();
-        if (inside._json.TokenType == JsonTokenType.StartObject && inside.NextMember() == "base64" && inside._json.TokenType == JsonTokenType.String
-            && _text[(int)inside._json.BytesConsumed..(int)_json.TokenStartIndex].Trim(" \t\r\n"u8).IsEmpty)
-        {
-            return inside.ReadBase64();
-        }
-
-        return _text[start..(int)_json.BytesConsumed].ToArray();
+        ReadOnlySpan<byte> written = _text[start..Consumed];
+        return written[0] == '{' && written[1..].TrimStart(WhiteSpace) is [(byte)'"', (byte)'b' or (byte)'\\', ..] && new JsonLineParser(source, written).ReadOnlyBase64() is { } decoded
+            ? decoded
+            : written.ToArray();
     }
+
+    /// <summary>Reads a text that holds one object; null unless its only member is the string base64.</summary>
+    private ReadOnlyMemory<byte>? ReadOnlyBase64() =>
+        _json.Read() && NextMember() == "base64" && _json.TokenType == JsonTokenType.String && _text[Consumed..^1].Trim(WhiteSpace).IsEmpty ? ReadBase64() : null;
 
     private readonly ReadOnlyMemory<byte>? ReadBase64() => _json.TokenType switch
     {
@@ -217,6 +219,12 @@ internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> t
     {
         try
         {
+            // The callers have checked that the text is UTF-8.
+            if (!_json.ValueIsEscaped)
+            {
+                return _json.ValueSpan.ToArray();
+            }
+
             byte[] bytes = new byte[_json.ValueSpan.Length];
             return bytes.AsMemory(0, _json.CopyString(bytes));
         }
