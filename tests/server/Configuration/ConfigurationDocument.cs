@@ -59,6 +59,7 @@ internal static class ConfigurationDocument
         ("Not in Apache Kafka", @"^(cluster\.|java\.|org\.|metrics\.|faults\.)"),
         ("Schema registry", @"^schema\.registry\."),
         ("Web console", @"^console\."),
+        ("Seed data", @"^(init\.|create\.topics$)"),
         ("Metrics", @"^telemetry\."),
         ("Quotas", @"quota|throttled|^replica\.alter"),
         ("Security", @"^(authorizer\.|super\.|allow\.|connections\.)"),
