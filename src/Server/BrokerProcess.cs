@@ -82,7 +82,8 @@ internal static class BrokerProcess
         ImageSettings image = BrokerSettingsReader.Read(line);
         using var container = ContainerStart.Detect(HostMachine.ReadEnvironment());
         IReadOnlyList<BrokerConfig> configs = LoadConfigs(line, container?.ReserveMetricsPort(container.AddDataDirectory(image.Inputs)) ?? image.Inputs, temporary?.Path, secure);
-        string? layoutWarning = temporary is null ? DataLayout.Check(configs, HostMachine.CreateStorage()) : null;
+        bool isDefaultDirectory = (image.Inputs.Find("log.dirs") ?? image.Inputs.Find("log.dir")) is null;
+        string? layoutWarning = temporary is null ? DataLayout.Check(configs, HostMachine.CreateStorage(), isDefaultDirectory) : null;
         var seed = SeedStart.Find(configs, line.From, image, container);
         container?.LeaveRoot(configs, seed?.Paths ?? []);
         await (secure?.PrepareAsync(configs) ?? Task.CompletedTask);

@@ -11,8 +11,11 @@ namespace Compat.Brokers.Hosting;
 public static class DataLayout
 {
     /// <summary>Compares the brokers of a start with those that have used the data directory. Returns a warning, or null.</summary>
+    /// <param name="configs">The brokers of this start.</param>
+    /// <param name="storage">The files.</param>
+    /// <param name="isDefaultDirectory">Whether the user named no directory. People try one broker and three there in turn, so that is only a warning.</param>
     /// <exception cref="BrokerStartException">The start would be empty, although the directory has topics.</exception>
-    public static string? Check(IReadOnlyList<BrokerConfig> configs, IStorage storage)
+    public static string? Check(IReadOnlyList<BrokerConfig> configs, IStorage storage, bool isDefaultDirectory = false)
     {
         bool hasOwnData = false;
         foreach (BrokerConfig config in configs)
@@ -31,7 +34,7 @@ public static class DataLayout
         string first = configs[0].Storage.LogDirs[0];
         try
         {
-            return Compare(configs, storage, configs.Count == 1 ? first : Path.GetDirectoryName(first)!, hasOwnData);
+            return Compare(configs, storage, configs.Count == 1 ? first : Path.GetDirectoryName(first)!, hasOwnData, isDefaultDirectory);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -40,7 +43,7 @@ public static class DataLayout
         }
     }
 
-    private static string? Compare(IReadOnlyList<BrokerConfig> configs, IStorage storage, string root, bool hasOwnData)
+    private static string? Compare(IReadOnlyList<BrokerConfig> configs, IStorage storage, string root, bool hasOwnData, bool isDefaultDirectory)
     {
         List<string> others = [];
         foreach (StorageEntry entry in storage.List(root))
@@ -67,9 +70,10 @@ public static class DataLayout
             return $"{found}, which do not run now, so partitions may be offline. {Advice}";
         }
 
-        return (isOfOneBroker && HasTopics(storage, root)) || others.Exists(id => HasTopics(storage, Path.Combine(root, id)))
+        bool hasTopics = (isOfOneBroker && HasTopics(storage, root)) || others.Exists(id => HasTopics(storage, Path.Combine(root, id)));
+        return hasTopics && !isDefaultDirectory
             ? throw new BrokerStartException($"{found}, which this start would not see. {Advice}. To start empty, use --ephemeral or another log.dirs")
-            : $"{found}. It has no topics, and this start begins a new cluster beside it. {Advice}";
+            : $"{found}. This start begins an empty cluster beside it. {Advice}";
     }
 
     private static bool IsUsed(IStorage storage, string directory) => storage.FileExists(Path.Combine(directory, MetaProperties.FileName));

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Compat.Clients.Tests.Broker;
 using Compat.Clients.Tests.Drivers;
 using Confluent.Kafka;
@@ -28,6 +29,30 @@ public class StartTests
         Assert.Equal("compact", await Reference.TopicConfigAsync(bootstrap, "prices", "cleanup.policy"));
         broker.Terminate();
         Assert.True(await broker.ExitsWithinAsync(Wait.Limit));
+    }
+
+    [Fact]
+    public async Task Three_brokers_on_the_default_directory_of_one_start_with_a_warning()
+    {
+        using var home = new TemporaryDirectory();
+
+        Assert.DoesNotContain("empty cluster", await OutputOfAsync("--override", "create.topics=orders"), StringComparison.Ordinal);
+        Assert.Matches("a single broker.*empty cluster.*compat save FILE", await OutputOfAsync("--brokers", "3"));
+
+        async Task<string> OutputOfAsync(params string[] options)
+        {
+            (string file, string[] arguments) = BrokerBinary.Command(null);
+            ConcurrentQueue<string> lines = [];
+            using ChildProcess broker = ChildProcess.Start(
+                file,
+                [.. arguments, "--override", "listeners=PLAINTEXT://127.0.0.1:0", .. options],
+                lines.Enqueue,
+                new Dictionary<string, string> { ["XDG_DATA_HOME"] = home.Path, ["HOME"] = home.Path, ["LOCALAPPDATA"] = home.Path });
+            await Wait.UntilAsync(() => lines.Any(line => line.Contains(" is ready on ", StringComparison.Ordinal)), () => $"the start\n{broker.ErrorText}");
+            broker.Terminate();
+            Assert.True(await broker.ExitsWithinAsync(Wait.Limit));
+            return string.Join('\n', lines);
+        }
     }
 
     [Fact]
