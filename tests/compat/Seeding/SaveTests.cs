@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using Compat.Clients.Tests.Drivers;
 using Confluent.Kafka;
-using Confluent.Kafka.Admin;
 
 namespace Compat.Clients.Tests.Seeding;
 
