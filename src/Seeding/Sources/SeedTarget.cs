@@ -57,7 +57,7 @@ public sealed class SeedTarget : IAsyncDisposable
     internal IReadOnlyList<Func<CancellationToken, Task>> Undo => _undo;
 
     // The clock of a test may stand still.
-    private static TimeProvider Waits => HostMachine.Time;
+    private static TimeProvider WaitTime => HostMachine.Time;
 
     /// <summary>Whether a topic of <see cref="ISeedSource.Topics"/> was missing when this start began. Only such a topic may be filled.</summary>
     public bool IsNew(string topic) => _missing.Contains(topic);
@@ -72,8 +72,8 @@ public sealed class SeedTarget : IAsyncDisposable
     public async Task<TResponse> AskControllerAsync<TResponse>(IRequest<TResponse> request, Func<TResponse, bool> isNotController, CancellationToken cancellation)
         where TResponse : class, IWireMessage<TResponse>
     {
-        long start = Waits.GetTimestamp();
-        while (Waits.GetElapsedTime(start) < Patience)
+        long start = WaitTime.GetTimestamp();
+        while (WaitTime.GetElapsedTime(start) < Patience)
         {
             // The caller keeps the response, so its buffer is left to the garbage collector.
             PeerAnswer<TResponse> answer = await Hosts[0].Controller.SendAsync(PeerRequest.Of(request, Patience), cancellation);
@@ -83,7 +83,7 @@ public sealed class SeedTarget : IAsyncDisposable
             }
 
             answer.Dispose();
-            await Task.Delay(RetryDelay, Waits, cancellation);
+            await Task.Delay(RetryDelay, WaitTime, cancellation);
         }
 
         throw new SeedException($"Seed data cannot be applied: no controller has responded for {Patience.TotalSeconds} s");
@@ -92,7 +92,7 @@ public sealed class SeedTarget : IAsyncDisposable
     /// <summary>Waits until every broker of this process has applied metadata that meets a condition.</summary>
     public async Task WaitUntilAsync(Func<MetadataImage, bool> condition, CancellationToken cancellation)
     {
-        using var timeout = new CancellationTokenSource(Patience, Waits);
+        using var timeout = new CancellationTokenSource(Patience, WaitTime);
         using var wait = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         foreach (SeedHost host in Hosts)
         {
