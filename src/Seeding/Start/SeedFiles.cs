@@ -38,7 +38,7 @@ internal sealed class SeedFiles
     /// <summary>One line about all that is not loaded; null if there is nothing.</summary>
     public string? Warning => _ignored.Count == 0 ? null
         : $"Not loaded: {string.Join(", ", _ignored.Limit(MostNamesInWarning))}{(_ignored.Count > MostNamesInWarning ? $" and {_ignored.Count - MostNamesInWarning} more" : "")}. "
-            + "Only files that end in .yaml, .yml, .json, .jsonl or .tar are loaded, the last two also with .gz or .zst. Scripts do not run, and a subfolder needs its own --from";
+            + "Only files that end in .yaml, .yml, .json, .jsonl or .tar are loaded, the last two also with .gz or .zst. The broker itself runs no scripts, and a subfolder needs its own --from";
 
     public static Stream Open(string path)
     {

@@ -30,6 +30,25 @@ public class VolumeTests
     }
 
     [Fact]
+    public async Task The_init_folder_is_loaded_and_the_state_can_be_saved_and_restored()
+    {
+        using TemporaryDirectory folder = new();
+        await File.WriteAllTextAsync(Path.Combine(folder.Path, "t.jsonl"), """{"value":"seeded"}""", TestContext.Current.CancellationToken);
+        await using Container container = await Container.StartAsync(new() { Volumes = [$"{folder.Path}:/docker-entrypoint-initdb.d"] });
+        await container.HealthyAsync();
+        Assert.Equal("seeded", await container.ShellAsync(Read));
+
+        await container.ShellAsync("""
+            set -e
+            /app/compat save - > /tmp/state.tar.zst
+            kafka-topics --bootstrap-server localhost:9092 --delete --topic t
+            /app/compat restore - < /tmp/state.tar.zst
+            """);
+
+        Assert.Equal("seeded", await container.ShellAsync(Read));
+    }
+
+    [Fact]
     public async Task The_default_image_continues_a_volume_of_the_minimal_one()
     {
         using TemporaryDirectory volume = new(), other = new();

@@ -20,10 +20,11 @@ public sealed partial class InFlightRecords
                 Count = span.DeliveryCount,
                 LeftMs = Math.Max(0, span.DueAtMs - nowMs),
             },
-            DeliveryState.Archiving => (journal?.FindArchived(offset, StartOffset)
-                ?? new(span.DeliveryCount < limits.DeliveryCount ? DeliveryOutcome.Rejected : DeliveryOutcome.GivenUp, StartOffset) { Count = span.DeliveryCount })
-                with { AwaitsDeadLetter = true },
+            DeliveryState.Archiving => (journal?.FindArchived(offset, StartOffset) ?? InferArchived()) with { AwaitsDeadLetter = true },
             _ => journal?.FindFinished(offset, StartOffset) ?? new(DeliveryOutcome.Finished, StartOffset),
         };
+
+        RecordDelivery InferArchived() =>
+            new(span.DeliveryCount < limits.DeliveryCount ? DeliveryOutcome.Rejected : DeliveryOutcome.GivenUp, StartOffset) { Count = span.DeliveryCount };
     }
 }

@@ -84,7 +84,9 @@ public sealed class WhyTests
         await using ConsoleFixture fixture = await ConsoleFixture.StartAsync("log.cleaner.backoff.ms=20");
         await fixture.Client.CreateTopicAsync("t", settings: new Dictionary<string, string>
         {
-            ["cleanup.policy"] = "compact,delete", ["segment.ms"] = "1000", ["min.cleanable.dirty.ratio"] = "0",
+            ["cleanup.policy"] = "compact,delete",
+            ["segment.ms"] = "1000",
+            ["min.cleanable.dirty.ratio"] = "0",
         });
         long now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
         await using var producer = new Producer(fixture.Client, new ProducerOptions { Linger = TimeSpan.FromMinutes(1) });
