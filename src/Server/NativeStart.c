@@ -1,6 +1,6 @@
 // Memory advice for the start of the native binary on Linux.
 //
-// At each start the runtime unpacks about 10 MB of type data from the binary's read-only data into its zero-filled data. That happens before Main,
+// At each start the runtime unpacks more than 10 MB of type data from the binary's read-only data into its zero-filled data. That happens before Main,
 // so this file is in C. The program also works if the kernel rejects the advice.
 #define _DEFAULT_SOURCE
 #include <stdint.h>

@@ -6,16 +6,16 @@ using Compat.Clients.Tests.Broker;
 namespace Compat.Clients.Tests;
 
 /// <summary>
-/// Limits for the start of the native binary. They are counts, so a busy machine does not change them. Each limit is 5 to 10 % above the figure in
+/// Limits for the start of the native binary. They are counts, so a busy machine does not change them. Each limit is a few per cent above the figure in
 /// docs/PERFORMANCE.md.
 /// </summary>
 [Trait("Needs", "Release")]
 public partial class BudgetTests
 {
-    private const long MaxInstructions = 80_000_000;
+    private const long MaxInstructions = 78_000_000;
     private const long MaxPageFaults = 4_200;
     private const long MaxPrivateKilobytes = 15_800;
-    private const long MaxBinaryBytes = 34_500_000;
+    private const long MaxBinaryBytes = 33_500_000;
 
     // This limit has more room, because every change of the start's code outdates some entries of the order file. Without the file, the count is 1,200.
     private const long MaxCodePages = 650;
