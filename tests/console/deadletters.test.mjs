@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { BINARY, openPage, run, startBroker } from './harness.mjs';
 
-test('check 10: rejected records go back as they were, once', async t => {
+test('rejected records go back as they were, once', async t => {
     const broker = await startBroker(t, { settings: { 'num.partitions': 3 } });
     await broker.tool('topics', '--create', '--topic', 'dlq.mail', '--config', 'errors.deadletterqueue.group.enable=true');
     await broker.tool('configs', '--alter', '--entity-type', 'groups', '--entity-name', 'mail', '--add-config',

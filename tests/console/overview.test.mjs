@@ -3,7 +3,7 @@ import test from 'node:test';
 import { greeting, languages, startExample } from './examples.mjs';
 import { clipboard, openPage, startBroker } from './harness.mjs';
 
-test('check 1: the first visit ends with the own client on the page', async t => {
+test('the first visit ends with the own client on the page', async t => {
     const broker = await startBroker(t);
     const page = await openPage(t, broker);
     await page.getByText('Waiting for your client').waitFor();

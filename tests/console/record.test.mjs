@@ -18,7 +18,7 @@ const part = (page, name) => pane(page).getByRole('group', { name, exact: true }
 /** What a real client reads. @param {string} topic @param {string} format */
 const consume = (topic, format) => broker.kcat(['-C', '-t', topic, '-e', '-q', '-Z', '-f', format]);
 
-test('check 5: every value looks different, keeps its digits, and downloads exactly', async t => {
+test('every value looks different, keeps its digits, and downloads exactly', async t => {
     const json = '{"id":9007199254740993,"x":1.10,"x":2}';
     const values = [json, null, '', 'null', ' ', Buffer.from([0xc3, 0x28]), gzipSync('hello'), 'empty ', '\ufeffa\r\n', '{"a":"\\"[,: ","b":[ ],"c":[1e400,-0]}']
         .map(value => typeof value === 'string' ? Buffer.from(value) : value);
@@ -58,7 +58,7 @@ test('markup, control and bidirectional characters stay visible text', async t =
     assert.doesNotMatch(await page.locator('main').innerText(), /[\u202e\u200b]/);
 });
 
-test('check 12: find a topic, copy a value and send it again, without a mouse', async t => {
+test('find a topic, copy a value and send it again, without a mouse', async t => {
     await createTopic(broker, 'keyboard', 1, numbers(3).map(n => ({ key: `k${n}`, value: `line\r\n${n}`, headers: [['trace', `t${n}`]] })));
     const page = await openPage(t, broker, '#/topics');
     const press = async (/** @type {string} */ key) => {
@@ -92,7 +92,7 @@ test('check 12: find a topic, copy a value and send it again, without a mouse', 
     await until('the filtered topics', () => page.url().endsWith('#/topics?q=keyb'));
 });
 
-test('check 14: records of 20 MB are listed, opened, downloaded and sent again', async t => {
+test('records of 20 MB are listed, opened, downloaded and sent again', async t => {
     const large = await startBroker(t);
     await createTopic(large, 'large', 1, [], { 'max.message.bytes': '30000000' });
     const value = randomBytes(15_000_000).toString('base64');

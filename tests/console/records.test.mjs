@@ -6,7 +6,7 @@ import { createTopic, download, grid, numbers, pane, progress, rows, scrollThrou
 
 const broker = await startBroker({ after });
 
-test('check 3: newest first is by time over all partitions and pages, while records arrive', async t => {
+test('newest first is by time over all partitions and pages, while records arrive', async t => {
     const start = Date.now() - 1000;
     const record = (/** @type {number} */ n) => ({ value: String(n), partition: (n * n + (n >> 2)) % 3, timestamp: start + n });
     const send = (/** @type {number[]} */ list) => broker.api('POST', 'topics/order/records', list.map(record));
@@ -34,7 +34,7 @@ test('check 3: newest first is by time over all partitions and pages, while reco
     await progress(page).getByText('314 rows').waitFor();
 });
 
-test('check 4: a search of a million records shows progress, stops and continues', async t => {
+test('a search of a million records shows progress, stops and continues', async t => {
     await createTopic(broker, 'haystack', 3);
     for (const partition of [0, 1, 2]) {
         const lines = numbers(partition === 0 ? 333_334 : 333_333).map(n => partition === 1 && n === 10 ? '{"id":"needle"}' : `{"id":"hay-${n}"}`);
@@ -63,7 +63,7 @@ test('check 4: a search of a million records shows progress, stops and continues
     t.diagnostic(await progress(page).innerText());
 });
 
-test('check 15: both of the repeated hours can be chosen, and table, address and export agree', async t => {
+test('both of the repeated hours can be chosen, and table, address and export agree', async t => {
     const times = ['00:29', '00:30', '00:31', '01:29', '01:30', '01:31'];
     await createTopic(broker, 'night', 1, times.map(time => ({ value: time, timestamp: `2025-10-26T${time}:00Z` })));
     const page = await openPage(t, broker, '#/topics/night', { timezoneId: 'Europe/Berlin' });
