@@ -61,6 +61,14 @@ public sealed partial class ConsoleHost
         LogFailedLogin(logger, level, connection.RemoteEndPoint, connection.ListenerName);
     }
 
+    /// <summary>Logs a request that is meant for metrics.port or the registry, such as a health check, within the limits of <see cref="WarningLimiter"/>.</summary>
+    public void NoteMisdirected(ConnectionInfo connection)
+    {
+        LogLevel level = (_warnings ??= new WarningLimiter(Time)).LevelOf(connection.RemoteEndPoint.Address, "misdirected HTTP");
+        ILogger logger = Options.Loggers.CreateLogger<ConsoleHost>();
+        LogMisdirected(logger, level, connection.RemoteEndPoint, connection.ListenerName);
+    }
+
     internal void Start(IRequestDispatcher dispatcher, IReadOnlyList<ListenerEndpoint> listeners, IReadOnlyList<string> registryUrls) =>
         (Listeners, RegistryUrls, _dispatcher) = (listeners, registryUrls, dispatcher);
 
@@ -168,6 +176,9 @@ public sealed partial class ConsoleHost
             }
         }
     }
+
+    [LoggerMessage(Message = "An HTTP request from {Client} on {Listener} is not for the console; metrics and health are on metrics.port, and schemas on schema.registry.listeners")]
+    private static partial void LogMisdirected(ILogger logger, LogLevel level, IPEndPoint client, string listener);
 
     [LoggerMessage(Message = "A login to the console from {Client} on {Listener} failed")]
     private static partial void LogFailedLogin(ILogger logger, LogLevel level, IPEndPoint client, string listener);

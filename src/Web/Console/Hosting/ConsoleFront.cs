@@ -38,7 +38,7 @@ internal sealed class ConsoleFront(ConsoleHost host, ConsoleRouter router) : IHt
             var target = new RequestTarget(context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
             _browsers.Check(request, isApi: target.ApiPath is not null);
             Principal principal = await AuthenticateAsync(context, connection.Listener!);
-            await (target.ApiPath is null ? _page.SendAsync(context, target) : CallAsync(context, connection, target, principal));
+            await (target.ApiPath is null ? _page.SendAsync(context, target, () => host.NoteMisdirected(connection.Listener!)) : CallAsync(context, connection, target, principal));
         }
         catch (Exception e)
         {

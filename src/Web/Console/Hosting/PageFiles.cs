@@ -34,7 +34,7 @@ internal sealed class PageFiles
         _policy = $"{BrowserRules.Policy}; script-src 'self'{hashes}; style-src 'self'; img-src 'self'; connect-src 'self'";
     }
 
-    public Task SendAsync(HttpContext context, RequestTarget target)
+    public Task SendAsync(HttpContext context, RequestTarget target, Action noteMisdirected)
     {
         (HttpRequest request, string[] path) = (context.Request, target.Segments);
         if (request.Method is not ("GET" or "HEAD"))
@@ -53,6 +53,11 @@ internal sealed class PageFiles
         // Any other path may be a proxy's prefix. The page adds a missing last slash itself. A probe or a registry client must not get status 200.
         bool isPage = path.Length == 0 || target.EndsWithSlash || request.Headers.Accept.ToString().Contains("text/html", StringComparison.Ordinal) || !path[^1].Contains('.');
         bool isOtherService = path is ["api" or "metrics" or "health" or "faults" or "groups" or "subjects" or "schemas" or "config" or "v1", ..];
+        if (isOtherService)
+        {
+            noteMisdirected();
+        }
+
         return isPage && !isOtherService && _files.TryGetValue(Index, out PageFile? index) ? SendAsync(context, Index, index) : throw NotFound();
     }
 

@@ -67,11 +67,13 @@ public class BrowserRulesTests
             await kafka.Http.JsonAsync($"{prefix}/api/v1");
         }
 
+        Assert.DoesNotContain(kafka.Log.Lines, line => line.Contains("is not for the console", StringComparison.Ordinal));
         foreach (string path in (string[])["/health/ready", "/subjects", "/api/v2/topics", "/missing.js", "/README.md", "/..%2f..%2fWeb.csproj"])
         {
             Assert.Equal(HttpStatusCode.NotFound, (await kafka.Http.AskAsync("GET", path)).Status);
         }
 
+        Assert.Contains(kafka.Log.Lines, line => line.Contains("is not for the console", StringComparison.Ordinal));
         using HttpResponseMessage packed = await SendAsync(kafka, "GET", "/", "Accept-Encoding: br, gzip", "Sec-Fetch-Site: cross-site");
         Assert.Equal(page, await new StreamReader(new GZipStream(await packed.Content.ReadAsStreamAsync(), CompressionMode.Decompress)).ReadToEndAsync());
         Assert.Matches("^default-src 'none';.* require-trusted-types-for 'script';.* script-src 'self'( 'sha256-[^']+')+;", packed.Headers.GetValues("Content-Security-Policy").Single());
