@@ -121,7 +121,9 @@ public class RecipeTests
         KafkaBroker follower = kafka.Brokers.First(broker => broker != kafka.LeaderOf("orders") && broker != kafka.Controller);
         await follower.KillAsync();
 
-        using IProducer<string, string> producer = new ProducerBuilder<string, string>(new ProducerConfig { BootstrapServers = kafka.BootstrapServers }).Build();
+        // A record that arrives before the leader knows of the kill waits until its request times out.
+        var config = new ProducerConfig { BootstrapServers = kafka.BootstrapServers, RequestTimeoutMs = 1000 };
+        using IProducer<string, string> producer = new ProducerBuilder<string, string>(config).Build();
         Task<DeliveryResult<string, string>> waiting = producer.ProduceAsync("orders", Order);
         await kafka.WaitUntilAsync(() => kafka.Traffic.Any(request => request.Errors.Contains("NOT_ENOUGH_REPLICAS")));
 
