@@ -44,10 +44,10 @@ public class RequestBenchmarks
     [GlobalCleanup]
     public async Task StopAsync() => await _broker.DisposeAsync();
 
-    [Benchmark(OperationsPerInvoke = RequestsAConnection), Allocates(1150)]
+    [Benchmark(OperationsPerInvoke = RequestsAConnection), Allocates(1100)]
     public long Produce1Record() => Carry(_produceOfOne);
 
-    [Benchmark(OperationsPerInvoke = RequestsAConnection), Allocates(1150)]
+    [Benchmark(OperationsPerInvoke = RequestsAConnection), Allocates(1100)]
     public long Produce100Records() => Carry(_produceOfMany);
 
     [Benchmark(OperationsPerInvoke = RequestsAConnection), Allocates(2400)]

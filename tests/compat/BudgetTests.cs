@@ -13,7 +13,7 @@ namespace Compat.Clients.Tests;
 public partial class BudgetTests
 {
     private const long MaxInstructions = 78_000_000;
-    private const long MaxPageFaults = 4_200;
+    private const long MaxPageFaults = 4_000;
     private const long MaxPrivateKilobytes = 15_800;
     private const long MaxBinaryBytes = 33_500_000;
 

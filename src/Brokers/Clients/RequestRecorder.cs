@@ -44,7 +44,7 @@ internal sealed class RequestRecorder(ClientSources sources) : IRequestObserver
         }
 
         long now = sources.Time.GetTimestamp();
-        List<ResponseError>? errors = ((request.Response ?? request.UnsentResponse) as IResponse)?.FindErrors();
+        List<ResponseError>? errors = (request.Response as IResponse ?? request.UnsentResponse)?.FindErrors();
         bool isLong = now - request.ReceivedAt >= _longWait && WaitExplanations.IsOverdue(request, sources.Time.GetElapsedTime(request.ReceivedAt, now));
         bool isPlain = errors is null && !isLong && request.Quota is null && request.Kind is not FaultyRequest && !request.ClosesConnection
             && (request.ApiKey <= ApiKey.Fetch || !ApiCatalog.Get(request.ApiKey).IsForwarded);

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Compat.Brokers.Clients;
 
-/// <summary>Numbers in the sentences about clients.</summary>
+/// <summary>Numbers in sentences for users.</summary>
 public static class Wording
 {
     /// <summary>A duration such as <c>250 ms</c>, <c>4.2 s</c> or <c>5 min</c>.</summary>

@@ -37,7 +37,7 @@ public sealed class FaultList
         }
     }
 
-    /// <summary>Adds a fault, which is in force at once.</summary>
+    /// <summary>Adds a fault, which is active at once.</summary>
     /// <param name="fault">The fault.</param>
     /// <param name="leastId">The lowest id that it may get, so that its copies in other lists have the same.</param>
     /// <exception cref="ArgumentException">It fails <see cref="Check"/>.</exception>

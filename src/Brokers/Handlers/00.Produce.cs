@@ -165,7 +165,7 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
                 if (partition.ErrorCode != ErrorCode.None)
                 {
                     // The only way to tell a client that waits for no answer: it will ask for metadata when it is back.
-                    context.UnsentResponse = response;
+                    context.Work = response;
                     context.CloseConnection($"it produced with acks=0 to {NameOf(topic)}-{partition.Index}, which failed with {partition.ErrorCode}");
                     return default;
                 }

@@ -11,7 +11,7 @@ namespace Compat.Brokers.Hosting;
 /// <summary>A setting as DescribeConfigs shows it, so without secrets, and what that response lacks.</summary>
 public sealed class DescribedSetting(DescribeConfigsResponse.DescribeConfigsResourceResult entry, ConfigDefinition? definition, string? origin, string? inherited)
 {
-    /// <summary>The value in force, and all given values with the strongest first.</summary>
+    /// <summary>The effective value, and all given values with the strongest first.</summary>
     public DescribeConfigsResponse.DescribeConfigsResourceResult Entry => entry;
 
     /// <summary>Null for an unknown name.</summary>
@@ -33,7 +33,7 @@ public sealed partial class ConsoleHost
     /// <summary>The active controller; -1 if this broker knows none.</summary>
     public int ControllerId => _parts.Quorum.Leader.LeaderId;
 
-    /// <summary>The settings in force for a topic.</summary>
+    /// <summary>The effective settings of a topic.</summary>
     public LogConfig LogConfigOf(string topic) => Image.Configs.Of(ConfigResource.Topic(topic)) is { Count: > 0 } own ? new LogConfig(Config.Values.ForTopic(own)) : Config.Topics.Log;
 
     /// <summary>A topic's settings by name.</summary>

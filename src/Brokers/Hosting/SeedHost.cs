@@ -60,7 +60,7 @@ public sealed class SeedHost(Broker broker)
         BrokerOptions options = hosts[0].Options;
         var network = new Network(hosts);
 
-        // The machine's clock, because that of a test may stand still.
+        // The machine's clock, because a test's clock may be frozen.
         return new KafkaClient(
             new PeerNetwork(network, new PeerOptions { ClientId = ClientId, SoftwareVersion = StartLine.Version }, HostMachine.Time),
             new ClientOptions { Directory = network, ClientId = ClientId, Timeout = timeout, RequestTimeout = timeout, Backoff = Backoff.FromMilliseconds(5, 50) },

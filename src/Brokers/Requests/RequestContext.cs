@@ -9,7 +9,7 @@ namespace Compat.Brokers.Requests;
 public sealed class RequestContext : PendingRequest
 {
     private readonly IRequestOwner? _owner;
-    private TimeSpan _wait;
+    private Throttled? _throttled;
     private long _leftAt;
 
     internal RequestContext(
@@ -60,14 +60,14 @@ public sealed class RequestContext : PendingRequest
     /// <summary>The handler's state while the request waits. It explains the wait to those who ask.</summary>
     internal object? Work { get; set; }
 
-    /// <summary>The failed response of a request that gets none.</summary>
-    internal object? UnsentResponse { get; set; }
+    /// <summary>The failed response of a request that gets none. Its handler leaves it in <see cref="Work"/>.</summary>
+    internal IResponse? UnsentResponse => Work as IResponse;
 
     /// <summary>The quota that throttles the client the longest; null if none does.</summary>
-    internal string? Quota { get; private set; }
+    internal string? Quota => _throttled?.Quota;
 
     /// <summary>How long that quota throttles it.</summary>
-    internal TimeSpan ThrottleTime => _wait;
+    internal TimeSpan ThrottleTime => _throttled?.Time ?? TimeSpan.Zero;
 
     /// <summary>The operation of the first denial.</summary>
     internal AclOperation DeniedOperation { get; set; }
@@ -77,8 +77,7 @@ public sealed class RequestContext : PendingRequest
     {
         if (time > TimeSpan.Zero)
         {
-            Quota = time > _wait ? quota : Quota;
-            _wait = time > _wait ? time : _wait;
+            _throttled = time > ThrottleTime ? new Throttled(quota, time) : _throttled;
             _owner?.Mute(time);
         }
     }
@@ -121,9 +120,9 @@ public sealed class RequestContext : PendingRequest
     {
         Response = response;
         TimeQuota?.Count(this);
-        if (_wait > TimeSpan.Zero && response is IResponse answer)
+        if (ThrottleTime > TimeSpan.Zero && response is IResponse answer)
         {
-            answer.ThrottleTimeMs = (int)_wait.TotalMilliseconds;
+            answer.ThrottleTimeMs = (int)ThrottleTime.TotalMilliseconds;
         }
 
         _owner?.Complete(this);
@@ -143,4 +142,12 @@ public sealed class RequestContext : PendingRequest
 
     /// <summary>As the log names it: <c>Fetch v17</c>.</summary>
     public override string ToString() => $"{ApiKey} v{ApiVersion}";
+
+    /// <summary>An object of its own, so that the requests that are not throttled stay small.</summary>
+    private sealed class Throttled(string quota, TimeSpan time)
+    {
+        public string Quota => quota;
+
+        public TimeSpan Time => time;
+    }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Compat.Brokers.Clients;
 using Compat.Brokers.Configuration.Resources;
 using Compat.Replication.Metadata;
 using Compat.Seeding.Sources;
@@ -88,8 +89,6 @@ internal sealed class TopicApplier
         Configs = [.. plan.Configs.Keys.Select(name => new CreateTopicsRequest.CreatableTopicConfig { Name = name, Value = plan.Configs[name] })],
     };
 
-    private static string Count(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
-
     /// <summary>Nodes that start together should all get partitions. The number of voters is the only hint at how many there are.</summary>
     private async Task WaitForBrokersAsync(SeedTarget target, CancellationToken cancellation)
     {
@@ -118,7 +117,7 @@ internal sealed class TopicApplier
         List<string> changes = [];
         if (topic.Replicas > brokers)
         {
-            changes.Add($"{Count(brokers, "replica")} instead of {topic.Replicas}");
+            changes.Add($"{Wording.Count(brokers, "replica")} instead of {topic.Replicas}");
         }
 
         if (ReducedMinimum(plan, brokers) is { } minimum)
@@ -129,7 +128,7 @@ internal sealed class TopicApplier
 
         if (changes.Count > 0)
         {
-            _context.Inform($"{topic.Origin}: {topic.Name} gets {string.Join(" and ", changes)}, because the cluster has {Count(brokers, "broker")}");
+            _context.Inform($"{topic.Origin}: {topic.Name} gets {string.Join(" and ", changes)}, because the cluster has {Wording.Count(brokers, "broker")}");
         }
     }
 
@@ -144,13 +143,13 @@ internal sealed class TopicApplier
         List<string> differences = [];
         if (topic.Partitions > 0 && topic.Partitions != existing.Partitions.Length)
         {
-            differences.Add($"{Count(existing.Partitions.Length, "partition")} (declared: {topic.Partitions})");
+            differences.Add($"{Wording.Count(existing.Partitions.Length, "partition")} (declared: {topic.Partitions})");
         }
 
         PartitionRegistration first = existing.Partitions[0];
         if (topic.Replicas > 0 && topic.Replicas != first.TargetReplicationFactor && topic.Replicas != first.Replicas.Length && Math.Min(topic.Replicas, brokers) != first.Replicas.Length)
         {
-            differences.Add($"{Count(first.Replicas.Length, "replica")} (declared: {topic.Replicas})");
+            differences.Add($"{Wording.Count(first.Replicas.Length, "replica")} (declared: {topic.Replicas})");
         }
 
         foreach ((string name, string declared) in plan.Configs)

@@ -1,3 +1,4 @@
+using Compat.Brokers.Clients;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Log.States;
@@ -26,12 +27,8 @@ public sealed class DataDirectory(IStorage storage, string path, IReadOnlyList<B
     public bool HasPendingRestore => _files.Pending is not null;
 
     /// <summary>The topics, partitions and groups of a state, for messages.</summary>
-    private static string Summarize(SavedState state)
-    {
-        return $"{Count(state.Topics.Count, "topic")}, {Count(state.Topics.Sum(topic => topic.Partitions.Count), "partition")} and {Count(state.Groups.Count, "group")}";
-
-        static string Count(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
-    }
+    private static string Summarize(SavedState state) =>
+        $"{Wording.Count(state.Topics.Count, "topic")}, {Wording.Count(state.Topics.Sum(topic => topic.Partitions.Count), "partition")} and {Wording.Count(state.Groups.Count, "group")}";
 
     /// <summary>Writes frozen logs as a state. Returns its summary, followed by a line for each warning.</summary>
     /// <exception cref="IOException">A log cannot be read, or the output fails.</exception>

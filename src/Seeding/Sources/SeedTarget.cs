@@ -56,7 +56,7 @@ public sealed class SeedTarget : IAsyncDisposable
 
     internal IReadOnlyList<Func<CancellationToken, Task>> Undo => _undo;
 
-    // The clock of a test may stand still.
+    // A test's clock may be frozen.
     private static TimeProvider WaitTime => HostMachine.Time;
 
     /// <summary>Whether a topic of <see cref="ISeedSource.Topics"/> was missing when this start began. Only such a topic may be filled.</summary>

@@ -1,3 +1,4 @@
+using Compat.Brokers.Clients;
 using Compat.Client.Redrive;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
@@ -22,7 +23,7 @@ internal static class DeadLetterRoutes
         DeadLetterCounts counts = DeadLetterCounts.Of(call);
         List<TopicImage> topics = DeadLetterCounts.KnowsProgress(call) ? counts.FindTopics(call) : [];
         return (await counts.ReadAsync(call, topics, [])).FindAll(count => count.Waiting > 0).ConvertAll(count => new Problem(
-            $"{count.Topic} has {(count.IsComplete ? "" : "at least ")}{Words.Count(count.Waiting, "dead letter")}.",
+            $"{count.Topic} has {(count.IsComplete ? "" : "at least ")}{Wording.Count(count.Waiting, "dead letter")}.",
             "Correct the cause in the consumer, then send them back.",
             "dead-letters"));
     }

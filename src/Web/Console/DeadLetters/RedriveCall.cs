@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Compat.Brokers.Clients;
 using Compat.Client.Redrive;
 using Compat.Platform;
 using Compat.Web.Console.Api;
@@ -35,7 +36,7 @@ internal sealed class RedriveCall(ConsoleCall call)
 
         List<Target> targets = [.. _targets.Values.OrderBy(target => target.Partition.Topic, StringComparer.Ordinal).ThenBy(target => target.Partition.Partition)];
         string plan = result.Count == 0 ? $"No dead letter of {options.Topic} can be sent back."
-            : $"Send {Words.Count(result.Count, "record")} from {options.Topic} back to {Words.List(targets.ConvertAll(target => target.Name))}. "
+            : $"Send {Wording.Count(result.Count, "record")} from {options.Topic} back to {Words.List(targets.ConvertAll(target => target.Name))}. "
                 + $"Every group that reads there gets {(result.Count == 1 ? "it" : "them")} again.";
         foreach (string reason in result.Left.Keys.Limit(3))
         {

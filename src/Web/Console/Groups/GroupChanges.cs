@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Compat.Brokers.Clients;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Platform;
@@ -60,9 +61,9 @@ internal static class GroupChanges
             GroupIndex.Invalidate(call);
         }
 
-        string effect = (again > 0 ? $" It reads {Words.Count(again, "record")} again." : "") + (skipped > 0 ? $" It skips {Words.Count(skipped, "record")}." : "");
+        string effect = (again > 0 ? $" It reads {Wording.Count(again, "record")} again." : "") + (skipped > 0 ? $" It skips {Wording.Count(skipped, "record")}." : "");
         await call.ReplyPlanAsync(
-            $"{(report.State is "" ? "Create the group and move" : "Move")} {Words.Clip(id)} {move.Phrase} in {Words.Count(offsets.Count, "partition")} of "
+            $"{(report.State is "" ? "Create the group and move" : "Move")} {Words.Clip(id)} {move.Phrase} in {Wording.Count(offsets.Count, "partition")} of "
             + $"{Words.List([.. rows.Select(row => row.Id.Topic).Distinct()])}.{effect}",
             move.OptionsFor(report.Type) is { } target ? [.. CommandOf(call, report), "--reset-offsets", .. scope, .. target, "--execute"] : null,
             json =>
@@ -85,7 +86,7 @@ internal static class GroupChanges
         }
 
         List<OffsetReport> offsets = report.Offsets.FindAll(offset => call.Caller.MayTopic(AclOperation.Describe, offset.Topic));
-        string topics = offsets.Count == 0 ? "" : $" with its offsets in {Words.Count(offsets.Count, "partition")} of {Words.List([.. offsets.Select(offset => offset.Topic).Distinct()])}";
+        string topics = offsets.Count == 0 ? "" : $" with its offsets in {Wording.Count(offsets.Count, "partition")} of {Words.List([.. offsets.Select(offset => offset.Topic).Distinct()])}";
         await call.ReplyPlanAsync(
             $"Delete the group {Words.Clip(report.Id)}{topics}. A consumer that uses this id later starts where {(report.Type == GroupView.Share ? "share." : "")}auto.offset.reset says.",
             [.. CommandOf(call, report), "--delete"]);
@@ -106,7 +107,7 @@ internal static class GroupChanges
         report.Members.ForEach(member => lastMs = Math.Max(lastMs, member.SessionEndsMs));
         throw ConsoleException.Of(
             ErrorCode.NonEmptyGroup,
-            $"The group has {Words.Count(report.Members.Count, "member")}: {Words.List(report.Members.ConvertAll(member => $"{new Member(member, null, nowMs).Name} at {member.Host.TrimStart('/')}"))}. "
+            $"The group has {Wording.Count(report.Members.Count, "member")}: {Words.List(report.Members.ConvertAll(member => $"{new Member(member, null, nowMs).Name} at {member.Host.TrimStart('/')}"))}. "
             + $"Its consumers must stop before {purpose}.{(lastMs > nowMs ? $" One that was killed leaves within {Words.Duration(lastMs - nowMs)}." : "")}");
     }
 

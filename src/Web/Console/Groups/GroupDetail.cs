@@ -1,3 +1,4 @@
+using Compat.Brokers.Clients;
 using Compat.Brokers.Views;
 using Compat.Client.Admin;
 using Compat.Replication.Metadata;
@@ -129,7 +130,7 @@ internal sealed class GroupDetail
                 ?? Members.Find(member => member is { Duty: not null, Report.StepEndsMs: >= 0 })
                 ?? Members.Find(member => member.Duty is not null);
             return first is not null ? $"The rebalance waits for {Words.List(Members.FindAll(member => member.Duty == first.Duty).ConvertAll(member => member.Name))} to {first.Duty}{limit}."
-                : Report.PendingMembers > 0 ? $"The rebalance waits for {Words.Count(Report.PendingMembers, "new member")} to join{limit}."
+                : Report.PendingMembers > 0 ? $"The rebalance waits for {Wording.Count(Report.PendingMembers, "new member")} to join{limit}."
                 : "The rebalance waits for the next heartbeats.";
         }
     }

@@ -1,3 +1,4 @@
+using Compat.Brokers.Clients;
 using Compat.Client.Admin;
 using Compat.Platform;
 using Compat.Web.Console.Api;
@@ -74,8 +75,8 @@ internal static class GroupProblems
         }
 
         return !entry.IsGrowing || !(lag > 0) ? null
-            : report.Members.Count == 0 ? Of($"{Words.Count(lag.Value, "record")} behind and growing, and it has no members.", "Start a consumer, or delete the group if it is no longer used.")
-            : Of($"{Words.Count(lag.Value, "record")} behind and growing.", "Check that its consumers commit. Add consumers, or make them faster.");
+            : report.Members.Count == 0 ? Of($"{Wording.Count(lag.Value, "record")} behind and growing, and it has no members.", "Start a consumer, or delete the group if it is no longer used.")
+            : Of($"{Wording.Count(lag.Value, "record")} behind and growing.", "Check that its consumers commit. Add consumers, or make them faster.");
 
         Problem Of(string message, string remedy) => new($"{Words.Clip(group.Id)}: {message}", remedy, Problem.LinkTo("groups", group.Id));
     }

@@ -1,14 +1,9 @@
-using System.Globalization;
-
 namespace Compat.Web.Console.Groups;
 
-/// <summary>Numbers, durations and names in sentences.</summary>
+/// <summary>Durations and names in sentences.</summary>
 internal static class Words
 {
     private const int MaxNameLength = 300;
-
-    /// <summary>A count with its noun, such as "1 record" or "1,200 records".</summary>
-    public static string Count(long count, string noun) => $"{count.ToString("N0", CultureInfo.InvariantCulture)} {noun}{(count == 1 ? "" : "s")}";
 
     /// <summary>A duration, rounded up so that a countdown never shows 0 before its end.</summary>
     public static string Duration(long ms)

@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text.Json;
+using Compat.Brokers.Clients;
 using Compat.Brokers.Hosting;
 using Compat.Client.Cluster;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
-using Compat.Web.Console.Groups;
 using Compat.Web.Console.Settings;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -32,7 +32,7 @@ internal static class TopicChange
         if (partitions < topic.Partitions.Length || (settings.Count == 0 && partitions == topic.Partitions.Length))
         {
             throw ConsoleException.Of(
-                ErrorCode.InvalidPartitions, $"{topic.Name} has {Words.Count(topic.Partitions.Length, "partition")}, and the number can only grow. For fewer, clone the topic.");
+                ErrorCode.InvalidPartitions, $"{topic.Name} has {Wording.Count(topic.Partitions.Length, "partition")}, and the number can only grow. For fewer, clone the topic.");
         }
 
         partitions = partitions == topic.Partitions.Length ? null : partitions;

@@ -1,8 +1,8 @@
 using System.Globalization;
+using Compat.Brokers.Clients;
 using Compat.Client.Cluster;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
-using Compat.Web.Console.Groups;
 using Compat.Web.Console.Settings;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -42,7 +42,7 @@ internal static class TopicCreation
 
         // Without the right to describe settings, the response has no counts.
         (int partitions, int replicas) = (Math.Max(created.NumPartitions, topic.NumPartitions), Math.Max(created.ReplicationFactor, topic.ReplicationFactor));
-        string plan = $"Create the topic {name} with {(partitions > 0 ? Words.Count(partitions, "partition") : "the default number of partitions")}"
+        string plan = $"Create the topic {name} with {(partitions > 0 ? Wording.Count(partitions, "partition") : "the default number of partitions")}"
             + (replicas > 1 ? $" and the replication factor {replicas}." : ".")
             + (topic.Configs.Count == 0 ? "" : $" It has {string.Join(", ", topic.Configs.Select(config => $"{config.Name}={SettingText.Phrase(config.Name, config.Value)}"))}.")
             + (original is null ? "" : $" The records of {original.Name} are not copied.");

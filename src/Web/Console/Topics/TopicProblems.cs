@@ -1,7 +1,7 @@
+using Compat.Brokers.Clients;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Broker;
-using Compat.Web.Console.Groups;
 using Compat.Web.Console.Problems;
 using Compat.Wire;
 
@@ -32,7 +32,7 @@ internal static class TopicProblems
     {
         Trouble first = found.Find(trouble => !trouble.IsInternal) ?? found[0];
         int partitions = found.Sum(trouble => trouble.Partitions);
-        string subject = $"{Words.Count(partitions, "partition")} of {first.Topic}{(found.Count > 1 ? $" and {Words.Count(found.Count - 1, "other topic")}" : "")}";
+        string subject = $"{Wording.Count(partitions, "partition")} of {first.Topic}{(found.Count > 1 ? $" and {Wording.Count(found.Count - 1, "other topic")}" : "")}";
         string has = partitions == 1 ? "has" : "have";
         string remedy = $"Start or check {first.Brokers}";
         string link = Problem.LinkTo("topics", first.Topic) + "?tab=partitions";

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Compat.Brokers.Clients;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Platform;
@@ -30,7 +31,7 @@ internal static class TopicRemoval
         bool sees = call.Caller.MayTopic(AclOperation.Describe, name);
         Figures figures = sees ? (await ClusterFigures.ReadAsync(call, [topic]))[name] : new Figures();
         List<TopicReader> readers = sees ? (await GroupIndex.ReadAsync(call)).ReadersOf(call, name) : [];
-        string plan = $"Delete the topic {name}{(sees ? $" with {Words.Count(topic.Partitions.Length, "partition")} and {Records(figures, topic.Partitions.Length)}" : "")}."
+        string plan = $"Delete the topic {name}{(sees ? $" with {Wording.Count(topic.Partitions.Length, "partition")} and {Records(figures, topic.Partitions.Length)}" : "")}."
             + (readers.Count == 0 ? "" : $" The offsets of {Names(readers)} in it are deleted too.")
             + Warning(topic)
             + (readers.Exists(reader => reader.Members > 0) && call.Host.Config.Topics.AutoCreateEnable ? " A running client may create it again." : "")
@@ -104,7 +105,7 @@ internal static class TopicRemoval
             call.Aborted);
         if (results.Values.Where(result => result.Error != ErrorCode.None).ToList() is [var first, ..] failed)
         {
-            throw ConsoleException.Of(first.Error, $"{failed.Count} of {Words.Count(partitions.Count, "partition")} may still have records. {first.Partition}: {first.Error.Message()}");
+            throw ConsoleException.Of(first.Error, $"{failed.Count} of {Wording.Count(partitions.Count, "partition")} may still have records. {first.Partition}: {first.Error.Message()}");
         }
     }
 
@@ -117,11 +118,11 @@ internal static class TopicRemoval
     }
 
     private static string Records(Figures figures, int partitions) => figures.Partitions == 0 ? "an unknown number of records"
-        : (figures.Partitions < partitions ? "at least " : figures.IsEstimate ? "about " : "") + Words.Count(figures.Records, "record");
+        : (figures.Partitions < partitions ? "at least " : figures.IsEstimate ? "about " : "") + Wording.Count(figures.Records, "record");
 
     private static string Names(List<TopicReader> readers) =>
         string.Join(", ", readers.Limit(MaxNamedGroups).Select(reader => ConsoleException.Quote(reader.Group)))
-        + (readers.Count > MaxNamedGroups ? $" and {Words.Count(readers.Count - MaxNamedGroups, "more group")}" : "");
+        + (readers.Count > MaxNamedGroups ? $" and {Wording.Count(readers.Count - MaxNamedGroups, "more group")}" : "");
 
     private static string Warning(TopicImage topic) => !TopicList.IsInternal(topic) ? ""
         : topic.IsInternal ? " This is an internal topic: the cluster loses the groups or transactions in it." : " The schema registry loses all its schemas.";

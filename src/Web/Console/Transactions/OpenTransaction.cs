@@ -90,7 +90,7 @@ internal sealed class OpenTransaction
             List<HeldPartition> held = Partitions.FindAll(partition => partition.Hidden > 0);
             if (held.Count == 0)
             {
-                return PartitionCount > 0 ? $"holds {Words.Count(PartitionCount, "partition")}" : CommitsOffsets ? "holds a group's offsets" : "holds no partition that you may see";
+                return PartitionCount > 0 ? $"holds {Wording.Count(PartitionCount, "partition")}" : CommitsOffsets ? "holds a group's offsets" : "holds no partition that you may see";
             }
 
             long hidden = 0;
@@ -101,7 +101,7 @@ internal sealed class OpenTransaction
                 groups.AddRange(partition.Groups);
             }
 
-            return $"hides {(PartitionCount > MaxPartitions ? "at least " : "")}{Words.Count(hidden, "record")} of {Words.List(held.ConvertAll(each => each.Name))} "
+            return $"hides {(PartitionCount > MaxPartitions ? "at least " : "")}{Wording.Count(hidden, "record")} of {Words.List(held.ConvertAll(each => each.Name))} "
                 + $"from {(groups.Count == 0 ? "committed readers" : Words.List([.. groups.Distinct().Select(Words.Clip)]))}";
         }
     }

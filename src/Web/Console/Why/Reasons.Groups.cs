@@ -152,7 +152,7 @@ internal static partial class Reasons
 
     private static Reason NotReached(RecordFacts record, Member holder, long position) => new(
         "not-reached",
-        $"{(position >= record.Offset ? "It is the group's next record" : $"The group has not reached it: it is at offset {position}, {Words.Count(record.Offset - position, "offset")} earlier")}. "
+        $"{(position >= record.Offset ? "It is the group's next record" : $"The group has not reached it: it is at offset {position}, {Wording.Count(record.Offset - position, "offset")} earlier")}. "
         + $"{holder.Name} holds the partition. {holder.Note}")
     { Member = holder };
 }

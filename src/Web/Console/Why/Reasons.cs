@@ -1,3 +1,4 @@
+using Compat.Brokers.Clients;
 using Compat.Log;
 using Compat.Web.Console.Groups;
 
@@ -71,7 +72,7 @@ internal static partial class Reasons
     }
 
     private static Reason NotReplicated(string code, RecordFacts record) => !record.HasEnoughInSync
-        ? new(code, $"It is not committed, because {Words.Count(record.InSync, "replica")} of the required {record.Config.MinInsyncReplicas} {(record.InSync == 1 ? "is" : "are")} in sync.")
+        ? new(code, $"It is not committed, because {Wording.Count(record.InSync, "replica")} of the required {record.Config.MinInsyncReplicas} {(record.InSync == 1 ? "is" : "are")} in sync.")
         {
             Remedy = "Start the missing brokers, or lower min.insync.replicas.",
             Setting = "min.insync.replicas",

@@ -1,3 +1,4 @@
+using Compat.Brokers.Clients;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Lines;
@@ -142,7 +143,7 @@ internal sealed class RecordImporter(ConsoleCall call, string topic, Action<Acti
         if (_error is { } error)
         {
             string? setting = error.Error is ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend ? "min.insync.replicas" : null;
-            throw ConsoleException.Of(error.Error, $"{error.Message.TrimEnd('.')}. The broker has acknowledged {_delivered} of {SendPlan.Counted(_plan.Count, "record")}.", setting);
+            throw ConsoleException.Of(error.Error, $"{error.Message.TrimEnd('.')}. The broker has acknowledged {_delivered} of {Wording.Count(_plan.Count, "record")}.", setting);
         }
     }
 

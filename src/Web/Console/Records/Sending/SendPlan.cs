@@ -1,5 +1,6 @@
 using System.Numerics;
 using System.Text;
+using Compat.Brokers.Clients;
 using Compat.Client.Lines;
 using Compat.Log.Configuration;
 using Compat.Replication.Metadata;
@@ -57,14 +58,12 @@ internal sealed class SendPlan
 
     public long LargestBytes { get; private set; }
 
-    public string Sentence => (CreatesTopic ? $"Create the topic {Topic} with {Counted(Partitions, "partition")}, and send {Counted(Count, "record")} to it." : $"Send {Counted(Count, "record")} to {Topic}.")
+    public string Sentence => (CreatesTopic ? $"Create the topic {Topic} with {Wording.Count(Partitions, "partition")}, and send {Wording.Count(Count, "record")} to it." : $"Send {Wording.Count(Count, "record")} to {Topic}.")
         + (Count == 1 && _first!.Value.Bytes is null && _config.CleanupCompact ? " It has no value, so it deletes its key." : "")
-        + (Skipped > 0 ? $" Leave out {Counted(Skipped, "aborted record")}." : "")
+        + (Skipped > 0 ? $" Leave out {Wording.Count(Skipped, "aborted record")}." : "")
         + (_config is { CleanupDelete: true, RetentionMs: >= 0, MessageTimestampType: MessageTimestampType.CreateTime } && _nowMs - _oldestMs > _config.RetentionMs
             ? " Some timestamps are older than the topic's retention.ms, so these records may be deleted soon."
             : "");
-
-    public static string Counted(long count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
 
     /// <summary>Counts a record, or throws the error that the broker would return for it.</summary>
     public void Add(RecordLine record)

@@ -1,0 +1,101 @@
+using Compat.Brokers.Configuration;
+using Compat.Brokers.Configuration.Listeners;
+using Compat.Brokers.Faults;
+using Compat.Brokers.Handlers;
+using Compat.Brokers.Platform;
+using Compat.Brokers.Quotas;
+using Compat.Brokers.Requests;
+using Compat.Brokers.Transport;
+using Compat.Replication.Brokers;
+using Compat.Replication.Metadata;
+using Compat.Wire;
+using Microsoft.Extensions.Logging;
+
+namespace Compat.Brokers.Hosting;
+
+/// <summary>This part builds the connection servers of the client and controller listeners.</summary>
+public sealed partial class Broker
+{
+    /// <summary>What large requests may take together unless queued.max.request.bytes is set.</summary>
+    private const long MostRequestMemoryBytes = 256 * 1024 * 1024;
+
+    private void CreateClientServer(BrokerParts parts, ApiHandlers handlers)
+    {
+        _server = CreateServer(handlers, isForClients: true, RequestObservers.Join(parts.Views.Clients.Recorder, _options.ObserveRequests?.Invoke(parts)), InterceptorOf(parts));
+        ApplyLimits(parts.Config, _server.Connections);
+        parts.Views.Clients.Connections = _server.Connections.Connections;
+    }
+
+    private IRequestInterceptor? InterceptorOf(BrokerParts parts)
+    {
+        if (Faults is not { } faults)
+        {
+            return null;
+        }
+
+        Func<Uuid, string?> topicOf = id => parts.Image.Topics.TryGet(id, out TopicImage? topic) ? topic.Name : null;
+        var sessions = new SessionPartitions(parts.Requests.FetchSessions, parts.Sharing.Support.Sessions, topicOf);
+        return _options.Intercept(new FaultInterceptor(faults, Config.Node.NodeId, topicOf, sessions.Of, _options.Time));
+    }
+
+    private ConnectionServer CreateServer(ApiHandlers handlers, bool isForClients, IRequestObserver? observer = null, IRequestInterceptor? interceptor = null)
+    {
+        // Whoever comes by a controller's listener is a node, or an administrator.
+        BrokerLifecycle lifecycle = Parts.Lifecycle;
+        var dispatcher = new RequestDispatcher(
+            handlers, _options.Time, Parts.DeferredWork, RequestObservers.Join(_monitoring?.Requests, observer), interceptor, isForClients ? Parts.Quotas : null)
+        {
+            IsForNodes = !isForClients,
+            IsWithdrawn = isForClients ? () => lifecycle.IsWithdrawn : null,
+        };
+        var server = new ConnectionServer(LimitsOf(Config), dispatcher, _options.Time, _options.Loggers.CreateLogger<ConnectionServer>());
+        if (isForClients)
+        {
+            server.OnClosed = Clients.Recorder.OnClosed;
+            server.Quota = _connectionQuotas = new ConnectionQuotas(Parts.Quotas.Table, () => server.Connections.Limits, _options.Time, Parts.Quotas.Windows);
+            _dispatcher = dispatcher;
+
+            // Waiting requests end too. A JoinGroup would wait for members that have gone to the new coordinator.
+            lifecycle.Withdrawn += () =>
+            {
+                foreach (Connection connection in server.Connections.Connections)
+                {
+                    connection.Abort();
+                }
+            };
+        }
+
+        return server;
+    }
+
+    private void Accept(ConnectionServer server, ApiHandlers handlers, IReadOnlyList<BoundListener> listeners)
+    {
+        foreach (BoundListener listener in listeners)
+        {
+            listener.Listen();
+        }
+
+        foreach (BoundListener listener in listeners)
+        {
+            IListenerSecurity? security = Parts.Security?.Of(listener.Endpoint.Name, ((ApiVersionsHandler)handlers.Find((short)ApiKey.ApiVersions)!).Answer);
+            foreach (IChannelListener socket in listener.Sockets)
+            {
+                server.Start(listener.Endpoint.Name, socket, listener.Endpoint.Protocol, security);
+            }
+        }
+    }
+
+    private IReadOnlyList<BoundListener> Bind(IReadOnlyList<ListenerEndpoint> endpoints) =>
+        [.. endpoints.Select(endpoint => BoundListener.Bind(endpoint, _network!))];
+
+    /// <summary>Clients may have half of the files that the broker may open; the other half is for logs, other nodes and the runtime.</summary>
+    private void ApplyLimits(DynamicBrokerConfig config, ConnectionTable connections)
+    {
+        int files = _options.MaxOpenFiles / 2;
+        config.Changed += (_, after) => connections.Limits = LimitsOf(after) with { MaxOpenFiles = files };
+        connections.Limits = LimitsOf(config.Current) with { MaxOpenFiles = files };
+    }
+
+    private static ConnectionLimits LimitsOf(BrokerConfig config) =>
+        config.Connections with { MaxBytesOfRequests = config.Connections.MaxBytesOfRequests ?? Math.Min(HostMachine.MemoryBytes / 4, MostRequestMemoryBytes) };
+}
