@@ -52,7 +52,7 @@ ENTRYPOINT ["/app/compat"]
 
 # What health checks and scripts call in the replaced images. BusyBox supplies the rarer commands.
 FROM $BASE AS system
-RUN packages="busybox ca-certificates curl netcat-openbsd openssl procps" \
+RUN packages="busybox ca-certificates curl libgssapi-krb5-2 netcat-openbsd openssl procps" \
     && if ! dpkg --status $packages >/dev/null 2>&1; then \
         apt-get update && apt-get install --yes --no-install-recommends $packages && apt-get clean && rm -rf /var/lib/apt/lists/*; \
     fi

@@ -1,6 +1,7 @@
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
 using Compat.Images.Commands;
+using Compat.Images.Containers;
 using Compat.Images.Dialects;
 using Microsoft.Extensions.Logging;
 
@@ -11,6 +12,7 @@ public sealed partial class ImageSettings
 {
     private readonly ImageShell _shell;
     private readonly string? _initScript;
+    private readonly string? _kerberosConfig;
 
     /// <summary>Applies the dialects. Each recognizes its own variables, because a container does not know which image it replaces.</summary>
     /// <exception cref="FormatException">A variable or the command is not valid; the message is one line for the user.</exception>
@@ -21,6 +23,7 @@ public sealed partial class ImageSettings
         var translation = new Translation(inputs.Given, inputs.Variables, inputs.Files);
         _shell = inputs.Shell;
         _initScript = translation.Peek("KAFKA_ZOOKEEPER_CONNECT") is null ? null : translation.Peek("CUSTOM_INIT_SCRIPT");
+        _kerberosConfig = translation.Peek("KAFKA_OPTS") is { } java ? JavaOptions.PropertiesIn(java).GetValueOrDefault("java.security.krb5.conf") : null;
         if (command.IsInShell)
         {
             translation.Warnings.Add("Only the broker of the shell command starts: this program is not a shell. To run the other commands, make the shell the entrypoint");
@@ -50,10 +53,11 @@ public sealed partial class ImageSettings
         LegacyAddresses.Apply(translation);
         Bitnami.Apply(translation);
         Confluent.Apply(translation);
+        ClusterIdPorts = ClusterIdPort.Take(translation);
         Strimzi.Apply(translation);
         OAuthDefaults.Apply(translation);
         Apache.AddControllerListener(translation, isDefault: isDebezium && translation.Peek("CLUSTER_ID") is not null && translation.Find("listeners") is null);
-        Apache.RemoveKerberos(translation);
+        Keytabs = KerberosLogins.Apply(translation);
         Apache.DisableDefaultRegistry(translation);
         IgnoredVariables.Report(translation);
         (Inputs, Topics, Warnings, Notes) = (translation.Inputs, translation.Topics, translation.Warnings, translation.Notes);
@@ -65,6 +69,12 @@ public sealed partial class ImageSettings
     /// <summary>The cluster id for a new data directory. Unlike cluster.id, it need not match an existing one.</summary>
     public string? NewClusterId { get; }
 
+    /// <summary>The keytabs that the login modules name.</summary>
+    public IReadOnlyList<string> Keytabs { get; }
+
+    /// <summary>The ports on which Confluent Server would report the cluster id.</summary>
+    public IReadOnlyList<ClusterIdPort> ClusterIdPorts { get; }
+
     /// <summary>The topics to create.</summary>
     public IReadOnlyList<TopicEntry> Topics { get; }
 
@@ -74,7 +84,7 @@ public sealed partial class ImageSettings
     /// <summary>One line for each thing that is ignored without a visible effect.</summary>
     public IReadOnlyList<string> Notes { get; }
 
-    /// <summary>Logs what is ignored, and runs CUSTOM_INIT_SCRIPT. A broker calls it before it starts, and a health check does not.</summary>
+    /// <summary>Logs what is ignored, selects krb5.conf and runs CUSTOM_INIT_SCRIPT. A broker calls it before it starts, and a health check does not.</summary>
     public void Prepare(ILogger logger)
     {
         foreach (string note in Notes)
@@ -85,6 +95,11 @@ public sealed partial class ImageSettings
         foreach (string warning in Warnings)
         {
             LogLine(logger, LogLevel.Warning, warning);
+        }
+
+        if (_kerberosConfig is not null && OperatingSystem.IsLinux())
+        {
+            ContainerSystem.Export("KRB5_CONFIG", _kerberosConfig);
         }
 
         try

@@ -7,8 +7,8 @@ namespace Compat.Security;
 /// <summary>Protects the connections of a dialer: first the TLS handshake, then the SASL login.</summary>
 /// <param name="dialer">Makes the connections.</param>
 /// <param name="tls">The certificates; null for no encryption.</param>
-/// <param name="logIn">Logs in, as <see cref="SaslClient.LogInAsync"/> does; null for no login.</param>
-public sealed class SecuredDialer(IChannelDialer dialer, TlsSettings? tls, Func<IByteChannel, ValueTask<(string? Problem, IRenewableLogin? Login)>>? logIn) : IChannelDialer
+/// <param name="logIn">Logs in at a host, as <see cref="SaslClient.LogInAsync"/> does; null for no login.</param>
+public sealed class SecuredDialer(IChannelDialer dialer, TlsSettings? tls, Func<IByteChannel, string, ValueTask<(string? Problem, IRenewableLogin? Login)>>? logIn) : IChannelDialer
 {
     /// <inheritdoc/>
     public async ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation)
@@ -31,7 +31,7 @@ public sealed class SecuredDialer(IChannelDialer dialer, TlsSettings? tls, Func<
         IRenewableLogin? login = null;
         if (problem is null && logIn is not null)
         {
-            (problem, login) = await logIn(channel);
+            (problem, login) = await logIn(channel, host);
         }
 
         if (problem is null)

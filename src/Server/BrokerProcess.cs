@@ -85,7 +85,7 @@ internal static class BrokerProcess
         bool isDefaultDirectory = (image.Inputs.Find("log.dirs") ?? image.Inputs.Find("log.dir")) is null;
         string? layoutWarning = temporary is null ? DataLayout.Check(configs, HostMachine.CreateStorage(), isDefaultDirectory) : null;
         var seed = SeedStart.Find(configs, line.From, image, container);
-        container?.LeaveRoot(configs, seed?.Paths ?? []);
+        container?.LeaveRoot(configs, [.. seed?.Paths ?? [], .. image.Keytabs]);
         await (secure?.PrepareAsync(configs) ?? Task.CompletedTask);
 
         // Only disposal waits for the last lines.

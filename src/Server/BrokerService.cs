@@ -3,6 +3,8 @@ using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
 using Compat.Images;
 using Compat.Images.Containers;
+using Compat.Images.Dialects;
+using Compat.Web;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -20,6 +22,7 @@ internal sealed partial class BrokerService : IHostedService
     private readonly ImageSettings _image;
     private readonly SecureStart? _secure;
     private readonly ContainerStart? _container;
+    private readonly List<IAsyncDisposable> _clusterIdPorts = [];
     private IReadOnlyList<Broker> _brokers;
     private ControlSocket? _control;
 
@@ -85,6 +88,7 @@ internal sealed partial class BrokerService : IHostedService
 
         await StartBrokersAsync(Seed, cancellationToken);
         OpenControl();
+        OpenClusterIdPorts();
 
         // Only now can a topic get a replica on each broker, and scripts create topics as soon as they see the first line.
         foreach (Broker broker in _brokers)
@@ -106,6 +110,11 @@ internal sealed partial class BrokerService : IHostedService
     public async Task StopAsync(CancellationToken cancellationToken)
     {
         _control?.Dispose();
+        foreach (IAsyncDisposable port in _clusterIdPorts)
+        {
+            await port.DisposeAsync();
+        }
+
         await Turn.WaitAsync(CancellationToken.None);
         await EndAsync();
         LogStopped();
@@ -130,6 +139,23 @@ internal sealed partial class BrokerService : IHostedService
         Failure = failure;
         LogFatal(failure);
         _lifetime.StopApplication();
+    }
+
+    private void OpenClusterIdPorts()
+    {
+        foreach (ClusterIdPort port in _image.ClusterIdPorts)
+        {
+            string id = _brokers[0].ClusterId;
+            BrokerOptions options = _brokers[0].Options;
+            try
+            {
+                _clusterIdPorts.Add(SitePort.Open(port.Endpoint, port.Tls, () => ClusterIdSite.Create(id, options), options));
+            }
+            catch (IOException e)
+            {
+                LogWarning($"{port.Endpoint} does not report the cluster id: {e.Message}");
+            }
+        }
     }
 
     private void OpenControl()

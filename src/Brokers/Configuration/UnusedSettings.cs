@@ -1,5 +1,6 @@
 using Compat.Coordination.Groups.Assignors;
 using Compat.Platform.Settings;
+using Compat.Security.Configuration;
 using static Compat.Platform.Settings.ConfigRule;
 
 namespace Compat.Brokers.Configuration;
@@ -150,12 +151,16 @@ internal static class UnusedSettings
         unused.Bool("ssl.allow.dn.changes", false, "Whether a new certificate may have a different distinguished name.");
         unused.Bool("ssl.allow.san.changes", false, "Whether a new certificate may have different subject alternative names.");
 
+        // Strimzi's class adds the token to the principal, and only Strimzi's authorizers read it.
+        const string Builder = "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder";
+        unused = read.WithoutEffect("Kafka's default class and Strimzi's OAuthKafkaPrincipalBuilder give the same principals, and other classes are refused");
+        unused.PerBroker.Class(
+            "principal.builder.class", Builder, SecuritySettings.OneClass(Builder, "io.strimzi.kafka.oauth.server.OAuthKafkaPrincipalBuilder"), "Class that determines the principal of a connection.");
+
         unused = read.WithoutEffect("ssl.enabled.protocols selects the TLS versions");
         unused.PerBroker.Text("ssl.protocol", "TLSv1.3", null, "TLS version used to create TLS contexts.");
 
-        unused = read.WithoutEffect("Kerberos is not supported");
-        unused.PerBroker.List("sasl.kerberos.principal.to.local.rules", "DEFAULT", ListOf(true, false), "Rules that map a Kerberos principal to a user name.");
-        unused.PerBroker.Text("sasl.kerberos.service.name", null, null, "Kerberos service name of the broker.");
+        unused = read.WithoutEffect("a node gets Kerberos tickets from its keytab when it needs them");
         unused.PerBroker.Text("sasl.kerberos.kinit.cmd", "/usr/bin/kinit", null, "Path of the kinit command.");
         unused.PerBroker.Number("sasl.kerberos.ticket.renew.window.factor", 0.8, null, "Fraction of a ticket's lifetime after which it is renewed.");
         unused.PerBroker.Number("sasl.kerberos.ticket.renew.jitter", 0.05, null, "Random jitter applied to sasl.kerberos.ticket.renew.window.factor.");
@@ -205,7 +210,6 @@ internal static class UnusedSettings
         unused.Class("create.topic.policy.class.name", null, null, "Class that can reject the creation of a topic.");
         unused.Class("alter.config.policy.class.name", null, null, "Class that can reject a configuration change.");
         unused.Class("client.quota.callback.class", null, null, "Class that determines a client's quota.");
-        unused.PerBroker.Class("principal.builder.class", "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder", null, "Class that determines the principal of a connection.");
         unused.PerBroker.Class("ssl.engine.factory.class", null, null, "Class that creates TLS engines.");
         unused.Class("sasl.client.callback.handler.class", null, null, "Class that supplies credentials.");
         unused.Class("sasl.login.class", null, null, "Class that performs the login.");

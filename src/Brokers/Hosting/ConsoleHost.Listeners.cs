@@ -1,5 +1,6 @@
 using Compat.Brokers.Configuration;
 using Compat.Security.Configuration;
+using Compat.Security.Kerberos;
 using Compat.Security.Sasl;
 using Compat.Security.Tls;
 
@@ -29,7 +30,7 @@ public sealed partial class ConsoleHost
         // A user who has SCRAM credentials is probably unknown to PLAIN.
         int Rank(string mechanism) =>
             mechanism == "PLAIN" ? 1
-            : mechanism == OAuthConfig.Mechanism ? 3
+            : mechanism is OAuthConfig.Mechanism or KerberosIdentity.Mechanism ? 3
             : Image.Retained.FindCredential(ScramHash.Of(mechanism).Mechanism, user) is null ? 2 : 0;
     }
 }

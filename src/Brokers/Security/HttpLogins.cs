@@ -3,6 +3,7 @@ using System.Text;
 using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Security.Configuration;
+using Compat.Security.Kerberos;
 using Compat.Security.Sasl;
 
 namespace Compat.Brokers.Security;
@@ -36,6 +37,9 @@ public sealed class HttpLogins
 
     /// <summary>Whether the listener has OAUTHBEARER.</summary>
     public bool TakesTokens => _sasl().Find(OAuthConfig.Mechanism) is not null;
+
+    /// <summary>Whether the listener has only GSSAPI, so that nobody can log in over HTTP.</summary>
+    public bool HasOnlyKerberos => _sasl().Names is [KerberosIdentity.Mechanism];
 
     /// <summary>Whether the passwords of SCRAM users are accepted.</summary>
     internal bool TakesScram { get; init; } = true;

@@ -1,6 +1,7 @@
 using Compat.Brokers.Configuration;
 using Compat.Security.Configuration;
 using Compat.Security.Jaas;
+using Compat.Security.Kerberos;
 
 namespace Compat.Brokers.Security;
 
@@ -28,6 +29,7 @@ internal sealed class LoginModules(string listener, SaslConfig config, JaasFile?
         + "KafkaServer of the JAAS file, or disable the mechanism for this listener");
 
     private static string ClassOf(string mechanism) => mechanism == OAuthConfig.Mechanism ? "OAuthBearerLoginModule"
+        : mechanism == KerberosIdentity.Mechanism ? KerberosIdentity.Module
         : mechanism.StartsWith("SCRAM", StringComparison.Ordinal) ? "ScramLoginModule"
         : "PlainLoginModule";
 

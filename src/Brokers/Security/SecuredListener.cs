@@ -3,6 +3,7 @@ using Compat.Platform;
 using Compat.Security;
 using Compat.Security.Configuration;
 using Compat.Security.Jaas;
+using Compat.Security.Kerberos;
 using Compat.Security.OAuth;
 using Compat.Security.Sasl;
 using Compat.Security.Tls;
@@ -39,6 +40,9 @@ internal sealed class SecuredListener
     /// <summary>How it encrypts; null if it does not.</summary>
     public TlsSettings? Tls { get; }
 
+    /// <summary>Why it refused all Kerberos logins when it read its settings; null if it did not.</summary>
+    public string? KerberosProblem { get; private set; }
+
     /// <summary>How clients log in; null if they need not.</summary>
     public Func<SaslServer>? Sasl => _state is null ? null : () => _state!.Server;
 
@@ -64,7 +68,7 @@ internal sealed class SecuredListener
 
     /// <summary>Connects to this listener on other nodes.</summary>
     public IChannelDialer Secure(IChannelDialer dialer, string clientId) => new SecuredDialer(dialer, Tls, _state is null ? null
-        : channel => _state is var state && state.Own is { } own ? new SaslClient(own, clientId).LogInAsync(channel) : new((state.WhyNoLogin, null)));
+        : (channel, host) => _state is var state && state.Own is { } own ? new SaslClient(own, clientId).LogInAsync(channel, host) : new((state.WhyNoLogin, null)));
 
     /// <summary>This node's login at others, or why it has none. A node that knows of no others starts without one.</summary>
     private (OwnLogin? Login, string? Problem) FindOwnLogin(ListenerSecurityConfig config, SaslConfig sasl, LoginModules modules)
@@ -72,13 +76,24 @@ internal sealed class SecuredListener
         try
         {
             return sasl.ClientMechanism is { } mechanism
-                ? (LoginOf(mechanism, sasl, modules.Find(mechanism)), null)
+                ? (mechanism == KerberosIdentity.Mechanism ? KerberosLoginOf(sasl, modules) : LoginOf(mechanism, sasl, modules.Find(mechanism)), null)
                 : (null, $"this node cannot log in: sasl.mechanism.inter.broker.protocol or sasl.mechanism.controller.protocol must name a mechanism of {config.ListenerName}");
         }
         catch (Exception e) when (!config.NeedsOwnLogin && e is FormatException or IOException)
         {
             return (null, $"this node cannot log in: {e.Message}");
         }
+    }
+
+    private static KerberosIdentity IdentityOf(SaslConfig sasl, LoginModules modules) =>
+        new(modules.Find(KerberosIdentity.Mechanism) ?? throw modules.Missing(KerberosIdentity.Mechanism, "with a principal and a keytab"), sasl.KerberosService);
+
+    private static KerberosRules RulesOf(SaslConfig sasl) => new(sasl.KerberosRules, static () => KerberosIdentity.DefaultRealm);
+
+    private static OwnLogin KerberosLoginOf(SaslConfig sasl, LoginModules modules)
+    {
+        KerberosIdentity own = IdentityOf(sasl, modules);
+        return new OwnLogin(own, RulesOf(sasl).Apply(own.Principal.Contains('@', StringComparison.Ordinal) ? own.Principal : $"{own.Principal}@{KerberosIdentity.DefaultRealm}"));
     }
 
     private OwnLogin LoginOf(string mechanism, SaslConfig sasl, JaasEntry? module) =>
@@ -96,6 +111,13 @@ internal sealed class SecuredListener
             return oauth.Keys is not null || oauth.AsksForUnsignedTokens || (sasl.HasKeysElsewhere ? modules.FindAsKafka(name) : module) is not null
                 ? new OAuthMechanism(OAuth.CheckOf(oauth, module))
                 : throw modules.Missing(name, "and no sasl.oauthbearer.jwks.endpoint.url");
+        }
+
+        if (name == KerberosIdentity.Mechanism)
+        {
+            KerberosIdentity identity = IdentityOf(sasl, modules);
+            KerberosProblem = identity.FindProblem();
+            return new KerberosMechanism(identity, RulesOf(sasl).Apply);
         }
 
         if (name == "PLAIN")

@@ -67,11 +67,11 @@ public sealed class UserPattern
 
     /// <summary>
     /// Replaces every match as Java's <c>replaceAll</c> does: <c>$1</c> and <c>${name}</c> insert groups, and a backslash quotes the next character. As in
-    /// Kafka's principal mapping, a number beyond the last group is literal text.
+    /// Kafka's principal mapping, a number beyond the last group is literal text. With a limit, only so many matches are replaced.
     /// </summary>
     /// <returns>Null if the replacement is invalid, or if the pattern exceeds the time limit.</returns>
-    public string? ReplaceAll(string input, string replacement) =>
-        TranslateReplacement(replacement) is { } translated ? _replacer.Run(regex => regex.Replace(input, translated)) : null;
+    public string? ReplaceAll(string input, string replacement, int limit = -1) =>
+        TranslateReplacement(replacement) is { } translated ? _replacer.Run(regex => regex.Replace(input, translated, limit)) : null;
 
     private static bool IsMatch(Regex regex, string input)
     {

@@ -78,7 +78,7 @@ public sealed class ContainerStart : IDisposable
     }
 
     /// <summary>Changes to a user without privileges who owns the data directories. Does nothing if the container was given a user, including root.</summary>
-    public void LeaveRoot(IReadOnlyList<BrokerConfig> configs, IReadOnlyList<string> seedFiles)
+    public void LeaveRoot(IReadOnlyList<BrokerConfig> configs, IReadOnlyList<string> otherFiles)
     {
         // The image starts as root with its own group. A file that asks for root gets the group 0.
         if (ContainerSystem.Identity != (0, BrokerUser.Own))
@@ -90,7 +90,7 @@ public sealed class ContainerStart : IDisposable
 
         // The brokers of one process have their directories in a common one, where --secure writes its certificates.
         directories = configs.Count > 1 ? [.. directories.Select(path => Path.GetDirectoryName(path)!).Distinct()] : directories;
-        string[] files = [.. configs[0].Static.Values.Where(value => value.StartsWith('/') && _files.Exists(value) && !directories.Contains(Path.GetDirectoryName(value))), .. seedFiles];
+        string[] files = [.. configs[0].Static.Values.Where(value => value.StartsWith('/') && _files.Exists(value) && !directories.Contains(Path.GetDirectoryName(value))), .. otherFiles];
         try
         {
             var user = BrokerUser.Select(directories, files, path => ContainerSystem.OwnerOf(path));

@@ -78,6 +78,9 @@ internal static partial class ContainerSystem
         }
     }
 
+    /// <summary>Sets a variable for C libraries, which do not see .NET's copy of the environment.</summary>
+    public static void Export(string name, string value) => Check(SetVariable(name, value, 1), $"cannot set {name}");
+
     private static void Check(int result, string failure)
     {
         if (result != 0)
@@ -91,6 +94,9 @@ internal static partial class ContainerSystem
 
     [LibraryImport("libc", EntryPoint = "lchown", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int ChangeOwner(string path, uint user, uint group);
+
+    [LibraryImport("libc", EntryPoint = "setenv", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int SetVariable(string name, string value, int overwrites);
 
     [LibraryImport("libc", EntryPoint = "geteuid")]
     private static partial uint GetUser();

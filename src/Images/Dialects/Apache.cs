@@ -64,15 +64,4 @@ internal static class Apache
             translation.Default(RegistryConfig.ListenersSetting, "", "the image");
         }
     }
-
-    /// <summary>Removes Kerberos from a list that has other mechanisms, so that their clients can log in.</summary>
-    public static void RemoveKerberos(Translation translation)
-    {
-        const string Setting = "sasl.enabled.mechanisms";
-        if (translation.IsFromVariable(Setting) && translation.ListOf(Setting) is { Length: > 1 } mechanisms && mechanisms.Contains("GSSAPI"))
-        {
-            translation.Replace(Setting, string.Join(',', mechanisms.Where(mechanism => mechanism != "GSSAPI")), "");
-            translation.Warnings.Add($"GSSAPI in {Setting} is ignored: Kerberos is not supported");
-        }
-    }
 }

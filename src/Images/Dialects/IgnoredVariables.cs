@@ -13,6 +13,13 @@ internal static class IgnoredVariables
         Ignore(lost, "ZooKeeper is used without TLS and without a login", "KAFKA_ZOOKEEPER_USER", "KAFKA_ZOOKEEPER_PASSWORD*", "KAFKA_ZOOKEEPER_PROTOCOL", "KAFKA_ZOOKEEPER_TLS_*");
 
         List<string> harmless = translation.Notes;
+
+        // confluent-local and fast-data-dev need no variables, so a container cannot always tell that it replaces them.
+        if (translation.Peek("COMPAT_IMAGE") is not null && !lost.Exists(line => line.Contains("REST proxy", StringComparison.Ordinal)))
+        {
+            harmless.Add("This image has no REST proxy (port 8082), Kafka Connect or ZooKeeper, which confluent-local or fast-data-dev would also start");
+        }
+
         Ignore(harmless, "this broker runs no Java", "KAFKA_HEAP_OPTS", "KAFKA_JVM_PERFORMANCE_OPTS", "KAFKA_GC_LOG_OPTS", "KAFKA_DEBUG", "EXTRA_ARGS", "HEAP_OPTS");
         Ignore(harmless, "this broker does not use Log4j. Set log levels with kafka-configs --entity-type broker-loggers", "KAFKA_LOG4J_*", "KAFKA_TOOLS_LOG4J_LOGLEVEL", "LOG4J_LOGGER_*");
         Ignore(harmless, "no advertised listener uses TLS", "KAFKA_SSL_KEYSTORE_FILENAME", "KAFKA_SSL_TRUSTSTORE_FILENAME", "KAFKA_SSL_KEYSTORE_CREDENTIALS", "KAFKA_SSL_TRUSTSTORE_CREDENTIALS", "KAFKA_SSL_KEY_CREDENTIALS");

@@ -28,10 +28,6 @@ internal static class Strimzi
                     translation.Replace(setting.Name, $"{KafkaPackage}OAuthBearerLoginCallbackHandler", Origin);
                     AddLogin(new Listener(translation, setting.Name[..^LoginHandler.Length]));
                     break;
-                case "io.strimzi.kafka.oauth.server.OAuthKafkaPrincipalBuilder":
-                    translation.Remove(setting.Name);
-                    translation.Notes.Add($"{setting.Name} ({setting.Origin}) is ignored: only Strimzi's authorizers need the token in the principal");
-                    break;
             }
         }
     }
@@ -59,10 +55,7 @@ internal static class Strimzi
 
         string? claim = listener["oauth.username.claim"];
         listener.Set("sasl.oauthbearer.sub.claim.name", claim is ['[', ..] ? throw new ConfigException("Strimzi's oauth.username.claim must name one claim; a path is not supported") : claim);
-        if (listener.Flag("oauth.check.access.token.type") != false)
-        {
-            listener.Warn("Strimzi's check of the token type is not supported, so the provider's ID tokens are accepted too. To exclude them, set sasl.oauthbearer.expected.audience");
-        }
+        listener.Set("sasl.oauthbearer.expected.token.type", listener.Flag("oauth.check.access.token.type") == false ? null : "Bearer");
     }
 
     private static void AddLogin(Listener listener)
@@ -143,7 +136,7 @@ internal static class Strimzi
             _translation.Replace(OAuthConfig.AllowedUrls, string.Join(',', _translation.ListOf(OAuthConfig.AllowedUrls).Append(url)), Origin);
         }
 
-        public void Warn(string line)
+        private void Warn(string line)
         {
             if (!_translation.Warnings.Contains(line))
             {

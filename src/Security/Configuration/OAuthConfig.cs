@@ -66,6 +66,9 @@ public sealed class OAuthConfig(SettingReader read)
     public string? Issuer { get; } = read.Text("sasl.oauthbearer.expected.issuer", null, null,
         "Required token issuer.").OrNull();
 
+    public string? TokenType { get; } = read.Text("sasl.oauthbearer.expected.token.type", null, null,
+        "Required value of a signed token's claim typ, or else token_type. With Keycloak, Bearer excludes ID tokens. If not set, the type is not checked.").OrNull();
+
     public TokenRenewalConfig Renewal { get; } = new(
         read.PerBroker.Number("sasl.login.refresh.window.factor", 0.8, null, "Fraction of a credential's lifetime after which it is renewed."),
         read.PerBroker.Number("sasl.login.refresh.window.jitter", 0.05, null, "Random jitter applied to sasl.login.refresh.window.factor."),

@@ -4,15 +4,15 @@ using Compat.Platform.Settings;
 namespace Compat.Security.Configuration;
 
 /// <summary>Conversions and rules that several security settings share.</summary>
-internal static class SecuritySettings
+public static class SecuritySettings
 {
     // A retry loop without a pause would spin.
     private const long LeastPauseMs = 10;
 
     /// <summary>An empty value counts as not set.</summary>
-    public static string? OrNull(this string? text) => string.IsNullOrEmpty(text) ? null : text;
+    internal static string? OrNull(this string? text) => string.IsNullOrEmpty(text) ? null : text;
 
-    public static Backoff BackoffOf(long firstMs, long maxMs) =>
+    internal static Backoff BackoffOf(long firstMs, long maxMs) =>
         Backoff.FromMilliseconds(Math.Max(LeastPauseMs, ConfigTime.TimerMs(firstMs)), Math.Max(LeastPauseMs, ConfigTime.TimerMs(maxMs)));
 
     /// <summary>The rule for a setting that names one of Kafka's classes that are built in.</summary>
@@ -20,5 +20,5 @@ internal static class SecuritySettings
         string.Join(", ", Array.ConvertAll(known, SimpleName)),
         value => string.IsNullOrEmpty(value as string) || known.Contains(value) ? null : $"it must be one of {string.Join(", ", known)}, which are built in; Java classes are not loaded");
 
-    public static string SimpleName(string className) => className[(className.LastIndexOf('.') + 1)..];
+    internal static string SimpleName(string className) => className[(className.LastIndexOf('.') + 1)..];
 }

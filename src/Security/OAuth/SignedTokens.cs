@@ -36,6 +36,7 @@ internal sealed class SignedTokens(OAuthConfig config, IKeySource keys, TimeProv
             : token.Has("nbf") && !(token.Time("nbf") <= now + config.ClockSkew) ? "it is not valid yet"
             : config.Issuer is not null && token.Text("iss") != config.Issuer ? "it is not from sasl.oauthbearer.expected.issuer"
             : config.Audiences.Count > 0 && token.Texts("aud")?.Any(config.Audiences.Contains) != true ? "it is not for one of sasl.oauthbearer.expected.audience"
+            : config.TokenType is not null && token.Text(token.Has("typ") ? "typ" : "token_type") != config.TokenType ? "its type is not sasl.oauthbearer.expected.token.type"
             : string.IsNullOrEmpty(user) ? $"its claim {config.SubjectClaim} names no user"
             : !IsScope(token.Texts(config.ScopeClaim) ?? []) ? $"its claim {config.ScopeClaim} has an empty or repeated value"
             : null;

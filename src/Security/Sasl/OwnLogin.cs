@@ -1,9 +1,10 @@
 using Compat.Security.Configuration;
+using Compat.Security.Kerberos;
 using Compat.Security.OAuth;
 
 namespace Compat.Security.Sasl;
 
-/// <summary>By what this node logs in at others: a name and a password, or tokens. Holds secrets, so it is no record, which would print them.</summary>
+/// <summary>By what this node logs in at others: a name and a password, tokens or a keytab. Holds secrets, so it is no record, which would print them.</summary>
 public sealed class OwnLogin
 {
     /// <summary>A login by a password.</summary>
@@ -12,7 +13,10 @@ public sealed class OwnLogin
     /// <summary>A login by tokens, which say who it is.</summary>
     public OwnLogin(TokenSource tokens) => (Mechanism, Tokens) = (OAuthConfig.Mechanism, tokens);
 
-    /// <summary>The supported mechanisms, in the order in which Kafka names them.</summary>
+    /// <summary>A login by Kerberos tickets, which the other nodes map to <paramref name="user"/>.</summary>
+    public OwnLogin(KerberosIdentity kerberos, string? user) => (Mechanism, Kerberos, User) = (KerberosIdentity.Mechanism, kerberos, user);
+
+    /// <summary>The mechanisms of clients and nodes, in the order in which Kafka names them.</summary>
     public static IReadOnlyList<string> Mechanisms { get; } = ["PLAIN", "SCRAM-SHA-512", "SCRAM-SHA-256", OAuthConfig.Mechanism];
 
     /// <summary>The mechanism's name.</summary>
@@ -29,4 +33,7 @@ public sealed class OwnLogin
 
     /// <summary>The tokens; null with a password.</summary>
     public TokenSource? Tokens { get; }
+
+    /// <summary>The principal and keytab; null without Kerberos.</summary>
+    public KerberosIdentity? Kerberos { get; }
 }

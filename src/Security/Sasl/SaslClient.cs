@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Compat.Platform;
+using Compat.Security.Kerberos;
 using Compat.Security.OAuth;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -20,7 +21,7 @@ public sealed class SaslClient(OwnLogin login, string clientId)
     private int _lastCorrelationId;
 
     /// <summary>Returns why the login failed, or null, and how to keep it if it ends.</summary>
-    public async ValueTask<(string? Problem, IRenewableLogin? Login)> LogInAsync(IByteChannel channel)
+    public async ValueTask<(string? Problem, IRenewableLogin? Login)> LogInAsync(IByteChannel channel, string host)
     {
         var reader = new FrameReader(channel);
         try
@@ -30,6 +31,7 @@ public sealed class SaslClient(OwnLogin login, string clientId)
             return chosen is null ? ("it closed the connection before the login", null)
                 : chosen.ErrorCode != ErrorCode.None ? ($"it does not take {login.Mechanism} but {string.Join(", ", chosen.Mechanisms)}", null)
                 : login.Tokens is { } tokens ? await ShowAsync(channel, reader, tokens)
+                : login.Kerberos is { } kerberos ? (await ShowTicketAsync(channel, reader, kerberos, host), null)
                 : login.Mechanism == "PLAIN" ? ((await SendAsync(channel, reader, $"\0{login.User}\0{login.Password}")).Problem, null)
                 : (await ProveAsync(channel, reader, ScramHash.Of(login.Mechanism)), null);
         }
@@ -57,6 +59,52 @@ public sealed class SaslClient(OwnLogin login, string clientId)
             : answer.ErrorCode != ErrorCode.None || answer.AuthBytes.Length > 0
                 ? ($"{Refused} this node's token: {answer.ErrorMessage}{Encoding.UTF8.GetString(answer.AuthBytes.Span)}", null)
             : (null, answer.SessionLifetimeMs > 0 ? new TokenLogin(tokens, TimeSpan.FromMilliseconds(answer.SessionLifetimeMs)) : null);
+    }
+
+    private async ValueTask<string?> ShowTicketAsync(IByteChannel channel, FrameReader reader, KerberosIdentity own, string host)
+    {
+        if (KerberosIdentity.MissingLibrary is { } missing)
+        {
+            return missing;
+        }
+
+        using var context = new KerberosContext(own);
+        try
+        {
+            byte[] message = [];
+            await own.Turn.WaitAsync();
+            await Task.Run(() =>
+            {
+                try
+                {
+                    message = context.Initiate(host, []);
+                }
+                finally
+                {
+                    own.Turn.Release();
+                }
+            });
+
+            for (bool isLast = false; ;)
+            {
+                SaslAuthenticateResponse? answer = await AskAsync<SaslAuthenticateRequest, SaslAuthenticateResponse>(channel, reader, new() { AuthBytes = message }, AuthenticateVersion);
+                if (answer is null || answer.ErrorCode != ErrorCode.None || isLast)
+                {
+                    return answer is null ? "it closed the connection during the login"
+                        : answer.ErrorCode != ErrorCode.None ? $"{Refused} the login of {own.Principal}: {answer.ErrorMessage}"
+                        : null;
+                }
+
+                isLast = context.IsEstablished;
+                message = !isLast ? context.Initiate(host, answer.AuthBytes.Span)
+                    : (context.ReadLayers(answer.AuthBytes.Span) & KerberosContext.NoSecurityLayer) != 0 ? context.WriteLayer()
+                    : throw new KerberosException("the other node wants a security layer");
+            }
+        }
+        catch (KerberosException e)
+        {
+            return $"the Kerberos login of {own.Principal} failed: {e.Message}";
+        }
     }
 
     private async ValueTask<string?> ProveAsync(IByteChannel channel, FrameReader reader, ScramHash hash)

@@ -29,6 +29,9 @@ public class ImageTests
             kafka-broker-api-versions --bootstrap-server broker:9092 | grep '^127.0.0.2:9092 '
             dub wait localhost 9092 100
             dub path /etc/kafka/ writable
+            openssl req -x509 -newkey ed25519 -nodes -subj /CN=a -keyout /tmp/key -out /tmp/certificate
+            openssl pkcs12 -export -inkey /tmp/key -in /tmp/certificate -name own -passout pass:secret -out /tmp/store
+            keytool -list -keystore /tmp/store -storepass secret | grep 'own, PrivateKeyEntry'
             KAFKA_CREATE_TOPICS='a:2:1, b:1:1:compact,' create-topics.sh
             for tool in /opt/kafka/bin/ /usr/bin/ /opt/bitnami/kafka/bin/ /kafka/bin/ ''; do
                 "$tool"kafka-topics --bootstrap-server localhost:9092 --describe --topic a | grep 'PartitionCount: 2'

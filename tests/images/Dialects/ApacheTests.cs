@@ -47,10 +47,43 @@ public class ApacheTests
         Assert.Equal(ports, new Service(["COMPAT_IMAGE=1", .. variables.Split(' ')]).Config.Registry.Listeners.Select(listener => listener.Port));
 
     [Fact]
-    public void Kerberos_beside_other_mechanisms_is_dropped_with_a_line()
+    public void Kerberos_without_a_keytab_is_dropped_with_a_line()
     {
         var service = new Service("KAFKA_SASL_ENABLED_MECHANISMS=GSSAPI,PLAIN");
         service.Has("sasl.enabled.mechanisms=PLAIN");
         Assert.Contains("Kerberos", Assert.Single(service.Lines), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Kerberos_with_a_keytab_stays()
+    {
+        var service = new Service("KAFKA_SASL_ENABLED_MECHANISMS=GSSAPI,PLAIN", "KAFKA_OPTS=-Djava.security.auth.login.config=/jaas")
+        {
+            Mounted = { ["/jaas"] = """KafkaServer { Krb5LoginModule required keyTab="/broker"; }; Client { Krb5LoginModule required keyTab="/zookeeper"; };""" },
+        };
+        service.Has("sasl.enabled.mechanisms=GSSAPI,PLAIN");
+        Assert.Equal(["/broker"], service.Image.Keytabs);
+    }
+
+    [Theory]
+    [InlineData("KAFKA_NODE_ID=1")]
+    [InlineData("KAFKA_REST_LISTENERS=http://:8082")]
+    [InlineData("ADV_HOST=localhost")]
+    public void One_line_says_that_the_REST_proxy_is_missing(string variable) =>
+        Assert.Single(new Service("COMPAT_IMAGE=1", variable).Lines, line => line.Contains("REST proxy", StringComparison.Ordinal));
+
+    [Fact]
+    public void Confluent_s_composite_token_handler_needs_the_keys_of_its_own_listener()
+    {
+        const string Handlers = "KAFKA_LISTENER_NAME_A_OAUTHBEARER_SASL_SERVER_CALLBACK_HANDLER_CLASS=io.confluent.kafka.server.plugins.auth.token.";
+        const string Composite = $"{Handlers}CompositeBearerValidatorCallbackHandler";
+        const string Keys = "KAFKA_LISTENER_NAME_A_SASL_OAUTHBEARER_JWKS_ENDPOINT_URL=http://idp/keys";
+        var service = new Service(Composite, Keys);
+
+        service.Has("listener.name.a.oauthbearer.sasl.server.callback.handler.class=org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler");
+        Assert.Contains("only the identity provider's tokens", Assert.Single(service.Image.Warnings), StringComparison.Ordinal);
+        Assert.All(
+            [new Service(Composite), new Service(Composite, Keys.Replace("_A_", "_B_", StringComparison.Ordinal)), new Service($"{Handlers}TokenBearerValidatorCallbackHandler", Keys)],
+            refused => Assert.Contains("needs Confluent's metadata service", refused.Refusal, StringComparison.Ordinal));
     }
 }

@@ -16,16 +16,17 @@ public class StrimziTests
             $"{Listener}sasl.oauthbearer.expected.audience=broker", $"{Listener}sasl.oauthbearer.sub.claim.name=name",
             $"{Listener}sasl.oauthbearer.token.endpoint.url=http://idp/token", $"{Listener}sasl.oauthbearer.client.credentials.client.secret=hidden",
             $"{Listener}sasl.oauthbearer.allow.unverified.issuer=", $"{Listener}sasl.oauthbearer.allow.unverified.audience=");
-        Assert.Contains("principal.builder.class", Assert.Single(service.Lines), StringComparison.Ordinal);
+        service.Has("principal.builder.class=io.strimzi.kafka.oauth.server.OAuthKafkaPrincipalBuilder", $"{Listener}sasl.oauthbearer.expected.token.type=");
+        Assert.Empty(service.Image.Warnings);
     }
 
     [Fact]
-    public void What_is_not_checked_or_not_used_gets_a_warning()
+    public void The_token_s_type_is_checked_by_default_and_an_unused_option_gets_a_warning()
     {
         Service service = Start($"{Keys} oauth.check.issuer=\"false\" oauth.fail.fast=\"false\"");
 
-        service.Has($"{Listener}sasl.oauthbearer.allow.unverified.issuer=true");
-        Assert.All(["ID tokens", "oauth.fail.fast"], words => Assert.Single(service.Image.Warnings, line => line.Contains(words, StringComparison.Ordinal)));
+        service.Has($"{Listener}sasl.oauthbearer.allow.unverified.issuer=true", $"{Listener}sasl.oauthbearer.expected.token.type=Bearer");
+        Assert.Contains("oauth.fail.fast", Assert.Single(service.Image.Warnings), StringComparison.Ordinal);
     }
 
     [Theory]

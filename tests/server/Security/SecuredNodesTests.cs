@@ -52,7 +52,7 @@ public sealed class SecuredNodesTests : IDisposable
 
     [Theory]
     [InlineData("sasl.enabled.mechanisms", "listeners=SASL_PLAINTEXT://:9092", "inter.broker.listener.name=SASL_PLAINTEXT")]
-    [InlineData("sasl.enabled.mechanisms", "listeners=SASL_PLAINTEXT://:9092", "inter.broker.listener.name=SASL_PLAINTEXT", "sasl.enabled.mechanisms=PLAIN,GSSAPI")]
+    [InlineData("sasl.enabled.mechanisms", "listeners=SASL_PLAINTEXT://:9092", "inter.broker.listener.name=SASL_PLAINTEXT", "sasl.enabled.mechanisms=PLAIN,NTLM")]
     [InlineData("ssl.enabled.protocols", "listeners=SSL://:9092", "inter.broker.listener.name=SSL", "ssl.enabled.protocols=TLSv1.1")]
     [InlineData("ssl.keystore.type", "listeners=SSL://:9092", "inter.broker.listener.name=SSL", "ssl.keystore.type=BKS")]
     [InlineData("sasl.server.callback.handler.class", "sasl.server.callback.handler.class=com.example.Ldap")]

@@ -59,7 +59,10 @@ public sealed class RegistryConfig(SettingReader read)
         return config;
     }
 
-    private static ListenerEndpoint Parse(string url)
+    private static ListenerEndpoint Parse(string url) => ParseUrl(url) ?? throw new ConfigException(ListenersSetting, url, "write http://HOST:PORT or https://HOST:PORT");
+
+    /// <summary>Reads http://HOST:PORT or https://HOST:PORT; null if it is neither.</summary>
+    public static ListenerEndpoint? ParseUrl(string url)
     {
         int start = url.IndexOf("://", StringComparison.Ordinal);
         string scheme = start < 0 ? "" : url[..start].ToLowerInvariant();
@@ -69,7 +72,7 @@ public sealed class RegistryConfig(SettingReader read)
         bool hasHost = !address.StartsWith(':');
         return scheme is "http" or "https" && HostAndPort.Parse(hasHost ? address : $"any{address}") is var (host, port)
             ? new ListenerEndpoint(scheme, scheme == "http" ? SecurityProtocol.Plaintext : SecurityProtocol.Ssl, hasHost ? host : null, port)
-            : throw new ConfigException(ListenersSetting, url, "write http://HOST:PORT or https://HOST:PORT");
+            : null;
     }
 
     private ListenerSecurityConfig? ChooseSecurity(ListenerConfig listeners, SecurityConfig? security)

@@ -1,5 +1,6 @@
 using Compat.Platform.Settings;
 using Compat.Security.Configuration;
+using Compat.Security.Kerberos;
 using Compat.Security.Sasl;
 using static Compat.Platform.Settings.ConfigRule;
 
@@ -23,6 +24,12 @@ internal sealed class SaslConfig(SettingReader read, SettingReader broker)
     private readonly string? _sharedJaas = read.PerBroker.Password(Jaas,
         "Login module and its options, in JAAS format.");
 
+    public string[] KerberosRules { get; } = read.PerBroker.List("sasl.kerberos.principal.to.local.rules", "DEFAULT", ListOf(true, false),
+        "Rules that map a Kerberos principal to a user name.");
+
+    public string? KerberosService { get; } = read.PerBroker.Text("sasl.kerberos.service.name", null, null,
+        "First component of the other nodes' Kerberos principals. If not set, it is the login module's serviceName, or that of this node's principal.");
+
     public TimeSpan FailureDelay { get; } = ConfigTime.Milliseconds(broker.Int("connection.failed.authentication.delay.ms", 100, AtLeast(0),
         "Delay in milliseconds before the broker responds to a failed authentication."));
 
@@ -30,7 +37,7 @@ internal sealed class SaslConfig(SettingReader read, SettingReader broker)
         "Time in milliseconds after which a client must reauthenticate; 0 disables reauthentication.") is > 0 and var maxMs ? ConfigTime.Milliseconds(maxMs) : null;
 
     /// <summary>What this broker offers, in the order in which Kafka names it.</summary>
-    public static IReadOnlyList<string> Mechanisms => OwnLogin.Mechanisms;
+    public static IReadOnlyList<string> Mechanisms => [.. OwnLogin.Mechanisms, KerberosIdentity.Mechanism];
 
     /// <summary><c>listener.name.{listener}.{mechanism}.sasl.jaas.config</c> by mechanism.</summary>
     public Dictionary<string, JaasSetting> JaasByMechanism { get; } = [];
@@ -62,10 +69,13 @@ internal sealed class SaslConfig(SettingReader read, SettingReader broker)
         var config = new SaslConfig(values.ForListener(listener), values.Read);
         IReadOnlyList<string> enabled = config.Enabled;
         config.ClientMechanism = clientMechanism(enabled);
-        if (isServed && (enabled.Count == 0 || enabled.Except(Mechanisms).Any()))
+
+        // Kafka's default is GSSAPI, but a listener without this setting has more likely been overlooked.
+        bool isSet = values.IsSet(MechanismsSetting) || values.IsSetForListener(listener, MechanismsSetting);
+        if (isServed && (!isSet || enabled.Count == 0 || enabled.Except(Mechanisms).Any()))
         {
             string offered = $"listener {listener} uses SASL, for which there are {string.Join(", ", Mechanisms)}";
-            throw values.IsSet(MechanismsSetting) || values.IsSetForListener(listener, MechanismsSetting)
+            throw isSet
                 ? new ConfigException(MechanismsSetting, string.Join(',', enabled), offered)
                 : new ConfigException($"{MechanismsSetting} has to be set: {offered}") { Name = MechanismsSetting };
         }

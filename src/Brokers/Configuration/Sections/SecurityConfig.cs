@@ -3,6 +3,7 @@ using Compat.Brokers.Configuration.Sources;
 using Compat.Platform;
 using Compat.Platform.Settings;
 using Compat.Security.Configuration;
+using Compat.Security.Kerberos;
 
 namespace Compat.Brokers.Configuration;
 
@@ -18,7 +19,7 @@ internal sealed class SecurityConfig(SettingReader read)
     private readonly string _controllerMechanism = read.Text(ControllerMechanismSetting, "GSSAPI", null,
         "SASL mechanism that a node uses to authenticate to a controller.");
 
-    public string? JaasFile { get; } = PathOf(read.Path.Text("java.security.auth.login.config", null, null,
+    public string? JaasFile { get; } = JavaOptions.PathOf(read.Path.Text("java.security.auth.login.config", null, null,
         "JAAS file with login modules for SASL mechanisms that have no sasl.jaas.config; empty means no file. KAFKA_OPTS=-Djava.security.auth.login.config=FILE also sets it."));
 
     public IReadOnlyDictionary<string, string> SystemProperties { get; } = JavaOptions.PropertiesIn(read.Password(JavaOptions.SystemPropertiesSetting,
@@ -59,11 +60,6 @@ internal sealed class SecurityConfig(SettingReader read)
         return protocol == SecurityProtocol.Ssl || values.IsSetForListener(listener, "ssl.client.auth") ? tls : tls with { ClientCertificates = ClientCertificates.None };
     }
 
-    /// <summary>Java also takes a file: URL, and a second equals sign that makes the file the only one.</summary>
-    private static string? PathOf(string? location) => location?.TrimStart('=') is not { Length: > 0 } path ? null
-        : path.StartsWith("file:", StringComparison.Ordinal) ? Uri.TryCreate(path, UriKind.Absolute, out Uri? url) ? url.LocalPath : path["file:".Length..]
-        : path;
-
     /// <summary>The mechanism by which this node logs in at others; null if it knows no other node and the listener does not offer the mechanism.</summary>
     private string? MechanismOfNodes(string listener, IReadOnlyList<string> enabled, QuorumConfig quorum)
     {
@@ -73,9 +69,10 @@ internal sealed class SecurityConfig(SettingReader read)
             return enabled.Contains(mechanism) ? mechanism : null;
         }
 
-        return SaslConfig.Mechanisms.Contains(mechanism)
+        // GSSAPI is the default, which most clusters that have it have only forgotten to change.
+        return (mechanism == KerberosIdentity.Mechanism ? enabled : SaslConfig.Mechanisms).Contains(mechanism)
             ? mechanism
-            : throw new ConfigException(setting, mechanism, $"nodes log in at each other by {string.Join(", ", SaslConfig.Mechanisms)}");
+            : throw new ConfigException(setting, mechanism, $"nodes log in at each other by {string.Join(", ", SaslConfig.Mechanisms)}, if sasl.enabled.mechanisms has it");
     }
 }
 

@@ -18,4 +18,9 @@ public static class JavaOptions
 
         return properties;
     }
+
+    /// <summary>The path of a JAAS file. Java also takes a file: URL, and a second equals sign that makes the file the only one.</summary>
+    public static string? PathOf(string? location) => location?.TrimStart('=') is not { Length: > 0 } path ? null
+        : path.StartsWith("file:", StringComparison.Ordinal) ? Uri.TryCreate(path, UriKind.Absolute, out Uri? url) ? url.LocalPath : path["file:".Length..]
+        : path;
 }

@@ -39,6 +39,11 @@ internal sealed partial class SecurityModule
                     LogUnsecuredTokens(name);
                 }
 
+                if (_listeners[name].KerberosProblem is { } problem)
+                {
+                    LogNoKerberos(name, problem);
+                }
+
                 if (config.JaasFile is { } file && listener.Sasl?.SharedJaas is { } shared)
                 {
                     LogFileWins(name, file, shared.Name);
@@ -144,6 +149,9 @@ internal sealed partial class SecurityModule
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Listener} prefers the login modules of {File} to those of {Setting}, which Apache Kafka ignores because it names no mechanism")]
     private partial void LogFileWins(string listener, string file, string setting);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Listener} refuses Kerberos logins until this is fixed: {Problem}")]
+    private partial void LogNoKerberos(string listener, string problem);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Listener} lets the same users in as before, because the new settings cannot be used: {Problem}")]
     private partial void LogNotApplied(string listener, string problem);

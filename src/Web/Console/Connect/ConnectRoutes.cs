@@ -7,6 +7,7 @@ using Compat.Brokers.Hosting;
 using Compat.Client.Peers;
 using Compat.Platform;
 using Compat.Replication.Metadata;
+using Compat.Security.Kerberos;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Groups;
 using Compat.Wire;
@@ -44,6 +45,11 @@ internal sealed class ConnectRoutes
         _demands = call.Host.DemandsOf(_listener.ListenerName, call.Caller.Principal.Name);
         _access = new ClientSetup(AddressOf(_listener), FindAuthority(call), FindMechanism(call), user) { Certificate = _demands.NeedsCertificate ? CertificateFile : null };
         _examples = Example.All(_access, topic);
+        if (_access.Mechanism == KerberosIdentity.Mechanism)
+        {
+            _notes.Add("The examples have no Kerberos settings. Replace their user name and password with your principal, keytab and service name.");
+        }
+
         if (_demands.NeedsCertificate)
         {
             _notes.Add($"Save your client certificate and its private key (PKCS #8) together as {CertificateFile}.");

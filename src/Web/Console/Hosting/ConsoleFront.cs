@@ -131,6 +131,7 @@ internal sealed class ConsoleFront(ConsoleHost host, ConsoleRouter router) : IHt
         throw new ConsoleException(401, "SASL_AUTHENTICATION_FAILED",
             logins.TakesPasswords ? $"Log in as a user of the listener {listener.ListenerName}, with curl -u USER:PASSWORD or in the browser's dialog."
             : logins.TakesTokens ? $"Send an OAuth token of the listener {listener.ListenerName} in the header Authorization: Bearer TOKEN."
+            : logins.HasOnlyKerberos ? $"The listener {listener.ListenerName} has only Kerberos, and the console takes no tickets. Use a listener with another mechanism."
             : $"The listener {listener.ListenerName} has no TLS, so the console takes SCRAM passwords only from the broker's machine. Use a SASL_SSL listener.");
     }
 }

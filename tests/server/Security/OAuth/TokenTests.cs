@@ -93,6 +93,19 @@ public class TokenTests
         Assert.Contains(problem ?? "", verdict.Problem ?? "", StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("typ=Bearer", "alice")]
+    [InlineData("token_type=Bearer", "alice")]
+    [InlineData("typ=ID token_type=Bearer", null)]
+    [InlineData("other=Bearer", null)]
+    public async Task A_token_needs_the_expected_type(string types, string? user)
+    {
+        Dictionary<string, object> claims = Claims();
+        Array.ForEach(types.Split(' '), type => claims[type.Split('=')[0]] = type.Split('=')[1]);
+        Assert.Equal(user, (await CheckAsync(Key.Sign(claims), Key.PublicSet(), "sasl.oauthbearer.expected.token.type=Bearer")).User);
+        Assert.Equal("alice", (await CheckAsync(Key.Sign(claims), Key.PublicSet())).User);
+    }
+
     [Fact]
     public async Task Other_claims_may_name_the_user()
     {

@@ -1,0 +1,38 @@
+using System.Net;
+using System.Net.Sockets;
+using Compat.Brokers.Configuration.Listeners;
+using Compat.Brokers.Http;
+using Compat.Brokers.Security;
+using Compat.Platform;
+using Compat.Security.Configuration;
+using Compat.Security.Tls;
+using Microsoft.Extensions.Logging;
+
+namespace Compat.Brokers.Hosting;
+
+/// <summary>An HTTP port that a program opens beside a broker.</summary>
+public static class SitePort
+{
+    /// <summary>Starts to listen, and returns what closes the port.</summary>
+    /// <param name="endpoint">The address.</param>
+    /// <param name="tls">The certificate, if the endpoint's protocol is SSL.</param>
+    /// <param name="createServer">Creates the server at the first request.</param>
+    /// <param name="options">The broker's clock, files and log.</param>
+    /// <exception cref="IOException">The port or the certificate is not available.</exception>
+    public static IAsyncDisposable Open(ListenerEndpoint endpoint, TlsConfig tls, Func<IHttpServer> createServer, BrokerOptions options)
+    {
+        ILogger logger = options.Loggers.CreateLogger<HttpPort>();
+        var port = new HttpPort(createServer, options.Time, logger);
+        try
+        {
+            port.Security = endpoint.Protocol != SecurityProtocol.Ssl ? null
+                : new ListenerSecurity(new TlsSettings(endpoint.ToString(), tls, isServed: true, options.Files, options.Time, logger), sasl: null, versions: null!);
+            port.Listen(endpoint.BindAddresses ?? Dns.GetHostAddresses(endpoint.Host!), endpoint.Port);
+            return port;
+        }
+        catch (Exception e) when (e is SocketException or StoreException or FormatException or ArgumentException)
+        {
+            throw new IOException(e.Message, e);
+        }
+    }
+}

@@ -1,0 +1,123 @@
+using System.Globalization;
+using System.Text;
+using Compat.Coordination.Patterns;
+
+namespace Compat.Brokers.Security;
+
+/// <summary>
+/// sasl.kerberos.principal.to.local.rules: turns a Kerberos principal into a user by the first rule that fits. <c>DEFAULT</c> takes the first component of
+/// a principal in the default realm. The other form is <c>RULE:[components:format](pattern)s/from/to/g/L</c>, where all after the bracket is optional.
+/// </summary>
+internal sealed class KerberosRules
+{
+    private readonly Rule?[] _rules;
+    private readonly Func<string?> _defaultRealm;
+
+    /// <exception cref="FormatException">A rule is malformed.</exception>
+    public KerberosRules(string[] rules, Func<string?> defaultRealm)
+    {
+        _rules = Array.ConvertAll(rules, rule => rule == "DEFAULT" ? null : new Rule(rule));
+        _defaultRealm = defaultRealm;
+    }
+
+    /// <summary>The user of <c>name@REALM</c> or <c>name/host@REALM</c>; null if there is none.</summary>
+    public string? Apply(string principal)
+    {
+        // A backslash quotes a separator inside a component.
+        if (principal.Contains('\\', StringComparison.Ordinal) || principal.Split('@') is not [var name, var realm] || name.Split('/') is not { Length: <= 2 } components)
+        {
+            return null;
+        }
+
+        foreach (Rule? rule in _rules)
+        {
+            if ((rule is null ? realm == _defaultRealm() ? components[0] : null : rule.Apply(realm, components)) is { } user)
+            {
+                return user.Length == 0 || user.AsSpan().ContainsAny('/', '@') ? null : user;
+            }
+        }
+
+        return null;
+    }
+
+    private sealed class Rule
+    {
+        private readonly string _text;
+        private readonly int _components;
+        private readonly string _format;
+        private readonly UserPattern? _filter;
+        private readonly UserPattern? _from;
+        private readonly string _to = "";
+        private readonly bool _replacesAll;
+        private readonly string _case;
+        private string _rest;
+
+        public Rule(string text)
+        {
+            _text = _rest = text;
+            _components = Skip("RULE:[") && int.TryParse(Until(':'), NumberStyles.None, CultureInfo.InvariantCulture, out int count) ? count : throw Malformed();
+            _format = Until(']');
+            _filter = Skip("(") ? PatternOf(Until(')')) : null;
+            if (Skip("s/"))
+            {
+                _from = PatternOf(Until('/'));
+                _to = Until('/');
+                _replacesAll = Skip("g");
+            }
+
+            Skip("/");
+            _case = _rest is "" or "L" or "U" ? _rest : throw Malformed();
+        }
+
+        /// <summary>Null if the rule does not fit. Empty if it fails, so that no later rule gives the client another user.</summary>
+        public string? Apply(string realm, string[] components)
+        {
+            if (components.Length != _components)
+            {
+                return null;
+            }
+
+            string? name = Format([realm, .. components]);
+            bool? isMatch = name is null ? null : _filter is null ? true : _filter.Matches(name);
+            string user = (isMatch != true ? null : _from is null ? name : _from.ReplaceAll(name!, _to, _replacesAll ? -1 : 1)) ?? "";
+            return isMatch == false ? null : _case == "L" ? user.ToLowerInvariant() : _case == "U" ? user.ToUpperInvariant() : user;
+        }
+
+        /// <summary>$0 is the realm, and $1 and $2 are the components. Null if the format has another parameter.</summary>
+        private string? Format(string[] values)
+        {
+            string[] parts = _format.Split('$');
+            var name = new StringBuilder(parts[0]);
+            foreach (string part in parts.AsSpan(1))
+            {
+                if (part is not [>= '0' and <= '9', ..] or [_, >= '0' and <= '9', ..] || part[0] - '0' >= values.Length)
+                {
+                    return null;
+                }
+
+                name.Append(values[part[0] - '0']).Append(part.AsSpan(1));
+            }
+
+            return name.ToString();
+        }
+
+        private bool Skip(string start)
+        {
+            bool isThere = _rest.StartsWith(start, StringComparison.Ordinal);
+            _rest = isThere ? _rest[start.Length..] : _rest;
+            return isThere;
+        }
+
+        private string Until(char end)
+        {
+            string[] parts = _rest.Split(end, 2);
+            _rest = parts.Length == 2 ? parts[1] : throw Malformed();
+            return parts[0];
+        }
+
+        private UserPattern PatternOf(string text) => UserPattern.TryParse(text, PatternDialect.Java, out UserPattern? pattern, out string? error) ? pattern : throw Malformed(error);
+
+        private FormatException Malformed(string reason = "write DEFAULT or RULE:[components:format](pattern)s/from/to/") =>
+            new($"sasl.kerberos.principal.to.local.rules: {_text} is not valid: {reason}");
+    }
+}

@@ -1,0 +1,84 @@
+using System.Runtime.InteropServices;
+using System.Text;
+
+namespace Compat.Security.Kerberos;
+
+/// <summary>One side of one Kerberos login. It is a handle, because a client may leave in the middle. Its methods throw <see cref="KerberosException"/>.</summary>
+internal sealed unsafe class KerberosContext(KerberosIdentity own) : SafeHandle(0, ownsHandle: true)
+{
+    /// <summary>The security layer of RFC 4752 that adds nothing to later messages. Kafka has no other one.</summary>
+    public const byte NoSecurityLayer = 1;
+
+    private nint _credentials;
+
+    public override bool IsInvalid => handle == 0 && _credentials == 0;
+
+    /// <summary>Whether the other side has proved its identity.</summary>
+    public bool IsEstablished { get; private set; }
+
+    /// <summary>The client's principal, once an accepted context is established.</summary>
+    public string? Client { get; private set; }
+
+    /// <summary>Answers a client's token. Each login reads the keytab, so new keys need no restart.</summary>
+    public byte[] Accept(ReadOnlySpan<byte> token)
+    {
+        _credentials = _credentials != 0 ? _credentials : Gss.Acquire(own.Principal, own.Keytab, isClient: false);
+        fixed (byte* data = token)
+        {
+            int major = Gss.AcceptContext(out int minor, ref handle, _credentials, new Gss.Buffer(data, token.Length), 0, out nint client, 0, out Gss.Buffer output, 0, 0, 0);
+            Client = major == 0 && Gss.DisplayName(out _, client, out Gss.Buffer name, 0) == 0 ? Encoding.UTF8.GetString(Gss.Take(ref name)) : null;
+            _ = Gss.ReleaseName(out _, ref client);
+            IsEstablished = Client is not null;
+            return Finish(major, minor, ref output);
+        }
+    }
+
+    /// <summary>The next token for a server. The first call blocks while it asks the KDC for tickets.</summary>
+    public byte[] Initiate(string host, ReadOnlySpan<byte> token)
+    {
+        const int MutualAuthentication = 2;
+        const int Integrity = 32;
+        _credentials = _credentials != 0 ? _credentials : Gss.Acquire(own.Principal, own.Keytab, isClient: true);
+        nint target = Gss.NameOf(own.PrincipalAt(host));
+        fixed (byte* data = token)
+        {
+            int major = Gss.InitiateContext(
+                out int minor, _credentials, ref handle, target, 0, MutualAuthentication | Integrity, 0, 0, new Gss.Buffer(data, token.Length), 0, out Gss.Buffer output, 0, 0);
+            _ = Gss.ReleaseName(out _, ref target);
+            IsEstablished = major == 0;
+            return Finish(major, minor, ref output);
+        }
+    }
+
+    /// <summary>The signed message that offers or chooses <see cref="NoSecurityLayer"/>.</summary>
+    public byte[] WriteLayer()
+    {
+        byte* layer = stackalloc byte[] { NoSecurityLayer, 0, 0, 0 };
+        return Finish(Gss.Wrap(out int minor, handle, 0, 0, new Gss.Buffer(layer, sizeof(int)), 0, out Gss.Buffer output), minor, ref output);
+    }
+
+    /// <summary>The security layers in the other side's signed message, as bits.</summary>
+    public byte ReadLayers(ReadOnlySpan<byte> message)
+    {
+        fixed (byte* data = message)
+        {
+            byte[] content = Finish(Gss.Unwrap(out int minor, handle, new Gss.Buffer(data, message.Length), out Gss.Buffer output, 0, 0), minor, ref output);
+            return content.Length >= sizeof(int) ? content[0] : throw new KerberosException("the choice of a security layer is too short");
+        }
+    }
+
+    protected override bool ReleaseHandle()
+    {
+        _ = Gss.DeleteContext(out _, ref handle, 0);
+        _ = Gss.ReleaseCredentials(out _, ref _credentials);
+        return true;
+    }
+
+    private byte[] Finish(int major, int minor, ref Gss.Buffer output)
+    {
+        byte[] bytes = Gss.Take(ref output);
+        Gss.Check(major, minor);
+        GC.KeepAlive(this);
+        return bytes;
+    }
+}

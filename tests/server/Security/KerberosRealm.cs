@@ -1,0 +1,88 @@
+namespace Compat.Server.Tests.Security;
+
+/// <summary>Debian's MIT KDC on a loopback port, with a keytab for the brokers and one for each user. It starts with the first test that needs it.</summary>
+public sealed class KerberosRealm : IDisposable
+{
+    public const string Broker = "kafka/localhost@COMPAT.TEST";
+
+    private readonly HeldPorts _port = new(1);
+    private readonly TemporaryDirectory _directory = new();
+    private ChildProcess? _kdc;
+
+    public string Config => PathOf("krb5.conf");
+
+    private Dictionary<string, string> Variables => new() { ["KRB5_CONFIG"] = Config, ["KRB5_KDC_PROFILE"] = Config };
+
+    public string PathOf(string file) => Path.Combine(_directory.Path, file);
+
+    /// <summary>Without the packages the test is skipped, unless COMPAT_REQUIRE_CLIENTS is 1.</summary>
+    public async Task RequireAsync()
+    {
+        if (!File.Exists("/usr/sbin/kadmin.local") || !File.Exists("/usr/bin/kcat"))
+        {
+            Assert.False(Environment.GetEnvironmentVariable("COMPAT_REQUIRE_CLIENTS") == "1", "the packages krb5-admin-server and kcat are required");
+            Assert.Skip("the packages krb5-admin-server and kcat are not installed");
+        }
+
+        _kdc ??= await StartAsync();
+        await Wait.UntilAsync(
+            async () => (await ChildProcess.RunAsync("kinit", ["-k", "-t", PathOf("alice.keytab"), "-c", "MEMORY:probe", "alice"], Variables))?.ExitCode == 0,
+            () => Task.FromResult($"the KDC serves; {_kdc.Evidence}"));
+    }
+
+    /// <summary>Runs kcat with a user's keytab, and returns all that it prints.</summary>
+    public async Task<string> KcatAsync(string user, int port, params string[] arguments)
+    {
+        Dictionary<string, string> variables = Variables;
+        variables["KRB5_CLIENT_KTNAME"] = PathOf($"{user}.keytab");
+        variables["KRB5CCNAME"] = "MEMORY:kcat";
+        string[] settings = ["security.protocol=SASL_PLAINTEXT", "sasl.mechanisms=GSSAPI", "sasl.kerberos.min.time.before.relogin=0", "broker.address.family=v4"];
+        (_, string output, string error) = (await ChildProcess.RunAsync(
+            "kcat", ["-b", $"localhost:{port}", "-m", "60", .. settings.SelectMany(setting => new[] { "-X", setting }), .. arguments], variables))!.Value;
+        return output + error;
+    }
+
+    public void Dispose()
+    {
+        _kdc?.Dispose();
+        _directory.Dispose();
+        _port.Dispose();
+    }
+
+    private async Task<ChildProcess> StartAsync()
+    {
+        string address = $"127.0.0.1:{_port[0]}";
+        await File.WriteAllTextAsync(Config, $$"""
+            [libdefaults]
+            default_realm = COMPAT.TEST
+            dns_lookup_kdc = false
+            dns_canonicalize_hostname = false
+            qualify_shortname = ""
+            udp_preference_limit = 1
+            [kdcdefaults]
+            kdc_listen = ""
+            kdc_tcp_listen = {{address}}
+            [realms]
+            COMPAT.TEST = {
+              kdc = {{address}}
+              database_name = {{PathOf("principals")}}
+              key_stash_file = {{PathOf("stash")}}
+            }
+
+            """);
+        await RunAsync("kdb5_util", "create", "-s", "-P", "master");
+        foreach ((string principal, string file) in new[] { (Broker, "broker"), ("other/localhost", "other"), ("alice", "alice"), ("etl/host-7", "etl") })
+        {
+            await RunAsync("kadmin.local", "addprinc", "-randkey", principal);
+            await RunAsync("kadmin.local", "ktadd", "-k", PathOf($"{file}.keytab"), principal);
+        }
+
+        return ChildProcess.Start("/usr/sbin/krb5kdc", ["-n"], environment: Variables);
+    }
+
+    private async Task RunAsync(string tool, params string[] arguments)
+    {
+        (int exitCode, _, string error) = (await ChildProcess.RunAsync($"/usr/sbin/{tool}", arguments, Variables))!.Value;
+        Assert.True(exitCode == 0, error);
+    }
+}
