@@ -39,7 +39,10 @@ public sealed partial class ImageSettings
 
         MountedSettings.Read(translation, command, inputs.HasOwnFile);
         SettingVariables.Read(translation);
-        NewClusterId = clusterId ?? (translation.IsFromVariable("controller.quorum.voters") ? Apache.DefaultClusterId : null);
+        Bitnami.AddQuorum(translation, _shell);
+        OlderValues.Apply(translation);
+        bool hasQuorum = translation.IsFromVariable("controller.quorum.voters") || (translation.IsContainer && translation.IsFromVariable("controller.quorum.bootstrap.servers"));
+        NewClusterId = clusterId ?? (hasQuorum ? Apache.DefaultClusterId : null);
 
         if (command.RedpandaOptions is { } options)
         {

@@ -22,8 +22,10 @@ public static class MetricsSite
             new("/metrics", context => WriteMetricsAsync(context, monitoring)),
             new("/health/live", context => context.Response.SendTextAsync(StatusCodes.Status200OK, "alive\n")),
             new("/health/ready", context => WriteHealthAsync(context, monitoring)),
-            // Redpanda's name for it, which the health checks of its compose files request.
+            // Redpanda's routes, which the health checks of its compose files request.
             new("/v1/status/ready", context => WriteHealthAsync(context, monitoring)),
+            new("/v1/cluster/health_overview", context => WriteHealthAsync(context, monitoring, isOverview: true)),
+            new("/public_metrics", context => WriteMetricsAsync(context, monitoring)),
             new("/groups", context => WriteGroupsAsync(context, monitoring.View)),
         ];
         if (config.Metrics.TakesFaults)
@@ -44,9 +46,12 @@ public static class MetricsSite
         ? context.Response.SendJsonAsync(StatusCodes.Status200OK, writer => GroupsDocument.Write(writer, cluster))
         : context.Response.SendErrorAsync(StatusCodes.Status503ServiceUnavailable, "the broker is starting; /health/ready says what it waits for"));
 
-    private static async Task WriteHealthAsync(HttpContext context, Monitoring monitoring)
+    private static async Task WriteHealthAsync(HttpContext context, Monitoring monitoring, bool isOverview = false)
     {
         HealthReport report = await monitoring.CheckAsync(context.RequestAborted);
-        await context.Response.SendTextAsync(report.IsHealthy ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable, report.Text);
+        int status = report.IsHealthy ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
+        await (isOverview
+            ? context.Response.SendAsync(status, "application/json", (report.IsHealthy ? """{"is_healthy": true}"""u8 : """{"is_healthy": false}"""u8).ToArray())
+            : context.Response.SendTextAsync(status, report.Text));
     }
 }

@@ -1,5 +1,7 @@
 using Compat.Brokers.Configuration.Sources;
+using Compat.Images.Commands;
 using Compat.Platform;
+using Compat.Platform.Settings;
 
 namespace Compat.Images.Dialects;
 
@@ -72,6 +74,33 @@ internal static class Bitnami
             if (translation.Take(old) is { } value)
             {
                 variables[current] = value;
+            }
+        }
+    }
+
+    /// <summary>Takes the node's id and the voters from the variables that are no settings.</summary>
+    /// <exception cref="ConfigException">A command fails.</exception>
+    public static void AddQuorum(Translation translation, ImageShell shell)
+    {
+        const string Voters = "controller.quorum.voters";
+        SetFrom("KAFKA_NODE_ID_COMMAND", "node.id");
+        SetFrom("KAFKA_BROKER_ID_COMMAND", "broker.id");
+        SetFrom("KAFKA_CONTROLLER_QUORUM_VOTERS_COMMAND", Voters);
+
+        // An entry is id@host:port:directory. A single controller forms its quorum from the bootstrap servers.
+        const string Initial = "KAFKA_INITIAL_CONTROLLERS";
+        if (ConfigText.SplitLoosely(translation.Take(Initial) ?? "") is { Length: > 1 } controllers && translation.ValueOf(Voters) is null)
+        {
+            translation.Remove("controller.quorum.bootstrap.servers");
+            translation.Replace(Voters, string.Join(',', Array.ConvertAll(controllers, entry => entry[..Math.Max(0, entry.LastIndexOf(':'))])), Translation.OriginOf(Initial));
+        }
+
+        void SetFrom(string command, string setting)
+        {
+            if (Wurstmeister.Run(translation, shell, command, isRequired: true) is { } value)
+            {
+                translation.Remove(setting);
+                translation.Default(setting, value, $"output of {command}");
             }
         }
     }

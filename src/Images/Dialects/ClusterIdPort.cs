@@ -1,7 +1,6 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Platform;
 using Compat.Platform.Settings;
 using Compat.Security.Configuration;
 

@@ -73,7 +73,7 @@ internal static class Wurstmeister
     }
 
     /// <summary>The output of the command in a variable; null if the variable is not set, or if an optional command fails.</summary>
-    private static string? Run(Translation translation, ImageShell shell, string variable, bool isRequired)
+    public static string? Run(Translation translation, ImageShell shell, string variable, bool isRequired)
     {
         try
         {

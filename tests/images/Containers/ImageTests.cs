@@ -23,6 +23,9 @@ public class ImageTests
             wget -q -O - localhost:9404/health/ready
             netstat -ltn | grep 9092
             pgrep --full kafka.Kafka --list-name | grep compat
+            jps | grep ' Kafka$'
+            ncat -z localhost 9092
+            kafka-topics --bootstrap-server localhost:9092 --command-config /opt/bitnami/kafka/config/consumer.properties --list
             cub kafka-ready -b localhost:9092 1 100
             echo hello | kafka-console-producer --broker-list localhost:9092 --topic legacy
             kafka-broker-api-versions --bootstrap-server 127.0.0.1:9092 | grep '^localhost:9092 '
@@ -122,6 +125,37 @@ public class ImageTests
     }
 
     [Fact]
+    public async Task Redpanda_s_start_gets_the_properties_that_a_script_has_set()
+    {
+        await using Container container = await Container.StartAsync(
+            new() { Command = ["sh", "-c", "rpk redpanda mode dev && rpk redpanda config set redpanda.rack east && exec rpk redpanda start"] });
+        await container.HealthyAsync();
+
+        Assert.Contains("rack: east", await container.ShellAsync("kafka-broker-api-versions --bootstrap-server localhost:9092"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_script_for_topics_logs_in_on_a_SASL_listener()
+    {
+        await using Container container = await Container.StartAsync(new()
+        {
+            Environment =
+            [
+                "KAFKA_LISTENERS=OUT://:9092", "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=OUT:SASL_PLAINTEXT", "KAFKA_INTER_BROKER_LISTENER_NAME=OUT",
+                "KAFKA_SASL_ENABLED_MECHANISMS=PLAIN", "KAFKA_OPTS=-Djava.security.auth.login.config=/tmp/jaas",
+            ],
+            Command =
+            [
+                "sh", "-c",
+                """echo 'KafkaServer { PlainLoginModule required user_a="b"; }; KafkaClient { PlainLoginModule required username="a" password="b"; };' >/tmp/jaas; exec start-kafka.sh""",
+            ],
+        });
+        await container.HealthyAsync();
+
+        Assert.Contains("Created topic late", await container.ShellAsync("KAFKA_CREATE_TOPICS=late:1:1 create-topics.sh"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Redpanda_s_command_and_health_checks_work()
     {
         using TemporaryDirectory volume = new();
@@ -142,6 +176,11 @@ public class ImageTests
             echo hello | rpk topic produce a-b
             rpk topic describe a-b | grep 'PartitionCount: 4'
             kafka-console-consumer --bootstrap-server broker:29092 --topic a-b --from-beginning --max-messages 1 | grep hello
+            rpk topic alter-config a-b --set retention.ms=70000 -s cleanup.policy=compact,delete
+            rpk topic describe a-b | grep 'retention.ms=70000' | grep 'compact,delete'
+            rpk group list | grep console-consumer
+            curl -f localhost:9644/v1/cluster/health_overview | grep '"is_healthy": true'
+            curl -f localhost:9644/public_metrics | grep ^kafka_
             curl -f localhost:8081/subjects
             test -f /var/lib/redpanda/data/compat/meta.properties
             """);

@@ -79,4 +79,32 @@ public class BitnamiTests
 
     private static string UsersOf(Service service, string prefix) => string.Join(' ', Assert.Single(JaasText.ReadEntries(service[$"listener.name.{prefix}.sasl.jaas.config"]!))
         .Users.Select(user => $"{user.Key}:{user.Value}").Order(StringComparer.Ordinal));
+
+    [Fact]
+    public void Commands_supply_the_id_and_the_voters()
+    {
+        var service = new Service(
+            "KAFKA_CFG_NODE_ID=0", "KAFKA_NODE_ID_COMMAND=ordinal", "KAFKA_CONTROLLER_QUORUM_VOTERS_COMMAND=voters", "KAFKA_CFG_CONTROLLER_LISTENER_NAMES=CONTROLLER")
+        {
+            Outputs = { ["ordinal"] = "7", ["voters"] = "7@a:9093,8@b:9093" },
+        };
+
+        service.Has("node.id=7", "controller.quorum.voters=7@a:9093,8@b:9093");
+        Assert.Empty(service.Lines);
+        Assert.Contains("KAFKA_NODE_ID_COMMAND failed", new Service("KAFKA_NODE_ID_COMMAND=missing").Refusal, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("a:9093", "0@a:9093:AAAAAAAAAAAAAAAAAAAAQg", "")]
+    [InlineData("a:9093,b:9093", "0@a:9093:AAAAAAAAAAAAAAAAAAAAQg,1@b:9093:AAAAAAAAAAAAAAAAAAAAQw", "0@a:9093,1@b:9093")]
+    public void The_initial_controllers_form_the_quorum(string servers, string controllers, string voters)
+    {
+        var service = new Service(
+            "KAFKA_CFG_NODE_ID=0", "KAFKA_CFG_LISTENERS=PLAINTEXT://:9092,CONTROLLER://:9093", "KAFKA_CFG_CONTROLLER_LISTENER_NAMES=CONTROLLER",
+            $"KAFKA_CFG_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS={servers}", $"KAFKA_INITIAL_CONTROLLERS={controllers}");
+
+        service.Has($"controller.quorum.voters={voters}");
+        Assert.NotNull(service.Image.NewClusterId);
+        Assert.Empty(service.Lines);
+    }
 }

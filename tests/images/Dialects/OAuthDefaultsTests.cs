@@ -10,7 +10,7 @@ public class OAuthDefaultsTests
         Service service = Start(Image, "KAFKA_SASL_OAUTHBEARER_EXPECTED_AUDIENCE=kafka");
 
         service.Has("listener.name.client.sasl.oauthbearer.allow.unverified.issuer=true", "listener.name.client.sasl.oauthbearer.allow.unverified.audience=");
-        Assert.StartsWith("Tokens of any issuer", Assert.Single(service.Lines), StringComparison.Ordinal);
+        Assert.StartsWith("Tokens of any issuer", Assert.Single(service.Image.Warnings), StringComparison.Ordinal);
     }
 
     [Theory]
