@@ -57,32 +57,20 @@ internal static class FaultDocument
     /// <summary>Writes what is between the braces. A fault that is not in a list has no id, unless one is passed.</summary>
     public static void WriteMembers(Utf8JsonWriter writer, Fault fault, int id = 0)
     {
-        if (Math.Max(id, fault.Id) is > 0 and int known)
+        writer.WriteOptional("id", Math.Max(id, fault.Id) is > 0 and int known ? known : null);
+        writer.WriteOptional("api", fault.IsForRegistry ? RegistryApiName : fault.Api?.ToString());
+        writer.WriteOptional("subject", fault.Subject);
+        writer.WriteOptional("topic", fault.Topic);
+        if (fault.Partitions is { } partitions)
         {
-            writer.WriteNumber("id", known);
+            writer.WriteNumbers("partitions", partitions);
         }
 
-        WriteText(writer, "api", fault.IsForRegistry ? RegistryApiName : fault.Api?.ToString());
-        WriteText(writer, "subject", fault.Subject);
-        WriteText(writer, "topic", fault.Topic);
-        WritePartitions(writer, fault.Partitions);
-        WriteText(writer, "client", fault.ClientId);
-        if (fault.Broker is { } broker)
-        {
-            writer.WriteNumber("broker", broker);
-        }
-
+        writer.WriteOptional("client", fault.ClientId);
+        writer.WriteOptional("broker", fault.Broker);
         WriteEffect(writer, fault);
-        if (fault.After > 0)
-        {
-            writer.WriteNumber("after", fault.After);
-        }
-
-        if (fault.Times is { } times)
-        {
-            writer.WriteNumber("times", times);
-        }
-
+        writer.WriteOptional("after", fault.After > 0 ? fault.After : null);
+        writer.WriteOptional("times", fault.Times);
         if (fault.Probability < 1)
         {
             writer.WriteNumber("probability", fault.Probability);
@@ -100,28 +88,6 @@ internal static class FaultDocument
         catch (JsonException e)
         {
             throw new FormatException($"the body is not JSON: {e.Message}");
-        }
-    }
-
-    private static void WriteText(Utf8JsonWriter writer, string name, string? value)
-    {
-        if (value is not null)
-        {
-            writer.WriteString(name, value);
-        }
-    }
-
-    private static void WritePartitions(Utf8JsonWriter writer, IReadOnlyList<int>? partitions)
-    {
-        if (partitions is not null)
-        {
-            writer.WriteStartArray("partitions");
-            foreach (int partition in partitions)
-            {
-                writer.WriteNumberValue(partition);
-            }
-
-            writer.WriteEndArray();
         }
     }
 

@@ -11,42 +11,26 @@ internal static class GroupsDocument
     public static void Write(Utf8JsonWriter writer, ClusterOverview cluster)
     {
         writer.WriteStartObject();
-        WriteArray(writer, "groups", cluster.Groups, group =>
+        writer.WriteObjects("groups", cluster.Groups, group =>
         {
             writer.WriteString("id", group.Id);
             writer.WriteString("type", group.Type);
             writer.WriteString("state", group.State);
             writer.WriteNumber("coordinator", group.Coordinator);
             writer.WriteNumber("members", group.Members.Count);
-            WriteArray(writer, "offsets", group.Offsets, offset =>
+            writer.WriteObjects("offsets", group.Offsets, offset =>
             {
                 writer.WriteString("topic", offset.Partition.Topic);
                 writer.WriteNumber("partition", offset.Partition.Partition);
                 writer.WriteNumber("offset", offset.Offset);
-                if (offset.Lag is { } lag)
-                {
-                    writer.WriteNumber("lag", lag);
-                }
+                writer.WriteOptional("lag", offset.Lag);
             });
         });
-        WriteArray(writer, "unanswered", cluster.Unanswered, broker =>
+        writer.WriteObjects("unanswered", cluster.Unanswered, broker =>
         {
             writer.WriteNumber("broker", broker.Id);
             writer.WriteString("reason", broker.Reason);
         });
         writer.WriteEndObject();
-    }
-
-    private static void WriteArray<T>(Utf8JsonWriter writer, string name, IEnumerable<T> items, Action<T> writeMembers)
-    {
-        writer.WriteStartArray(name);
-        foreach (T item in items)
-        {
-            writer.WriteStartObject();
-            writeMembers(item);
-            writer.WriteEndObject();
-        }
-
-        writer.WriteEndArray();
     }
 }

@@ -50,7 +50,7 @@ internal sealed partial class AccessChecks
         OffsetDeleteResponse response = (await handler.HandleAsync(request, rights.Context))!;
         if (response.ErrorCode == ErrorCode.None)
         {
-            denied.ForEach(each => response.AddError(each.Entry, each.Error));
+            denied.ForEach((entry, denial) => response.AddError(entry, denial));
         }
 
         return response;
@@ -66,18 +66,18 @@ internal sealed partial class AccessChecks
         var denied = TakeOut(request.Topics ?? [], topic => rights.CheckTopic(AclOperation.Describe, topic.Name));
         OffsetFetchResponse? response = await handler.HandleAsync(request, rights.Context);
         response?.Topics.RemoveAll(topic => request.Topics is null && !rights.Sees(AclOperation.Describe, AclResourceType.Topic, topic.Name));
-        denied.ForEach(each => response?.AddError(each.Entry, each.Error));
+        denied.ForEach((entry, denial) => response?.AddError(entry, denial));
         return response;
     }
 
     private static ValueTask<OffsetFetchResponse?> FetchOffsetsOfGroupsAsync(OffsetFetchRequest request, Rights rights, ApiHandler<OffsetFetchRequest, OffsetFetchResponse> handler)
     {
         HashSet<string> asksForAll = [.. request.Groups.Where(group => group.Topics is null).Select(group => group.GroupId)];
-        Dictionary<string, List<(OffsetFetchRequest.OffsetFetchRequestTopics Entry, ErrorCode Error)>> denied = [];
+        Dictionary<string, Denials<OffsetFetchRequest.OffsetFetchRequestTopics>> denied = [];
         return SplitAsync(request, rights, handler, request.Groups, Check, response => response.Groups.ForEach(group =>
         {
             group.Topics.RemoveAll(topic => asksForAll.Contains(group.GroupId) && !MaySee(rights, topic.Name, topic.TopicId));
-            denied.GetValueOrDefault(group.GroupId)?.ForEach(each => group.AddError(each.Entry, each.Error));
+            denied.GetValueOrDefault(group.GroupId)?.ForEach((entry, denial) => group.AddError(entry, denial));
         }));
 
         ErrorCode Check(OffsetFetchRequest.OffsetFetchRequestGroup group)

@@ -32,7 +32,7 @@ internal sealed partial class AccessChecks
     private static ValueTask<ProduceResponse?> Produce(ProduceRequest request, Rights rights, ApiHandler<ProduceRequest, ProduceResponse> handler)
     {
         bool mayTransact = request.TransactionalId is not { } id || rights.May(AclOperation.Write, AclResourceType.TransactionalId, id);
-        List<(ProduceRequest.TopicProduceData Topic, ErrorCode Error)> refused =
+        Denials<ProduceRequest.TopicProduceData> refused =
             TakeOut(request.TopicData, topic => mayTransact ? rights.FindRefusal(AclOperation.Write, topic.Name, topic.TopicId) : OfTransaction);
         return refused.Count == 0 ? handler.HandleAsync(request, rights.Context) : RefuseAsync();
 
@@ -42,13 +42,13 @@ internal sealed partial class AccessChecks
             if (request.Acks == 0)
             {
                 // There is no other way to tell a producer that waits for no answer.
-                rights.Context.CloseConnection(refused.TrueForAll(each => each.Error == ErrorCode.UnknownTopicId)
+                rights.Context.CloseConnection(refused.Errors.All(error => error == ErrorCode.UnknownTopicId)
                     ? "it produced with acks=0 to a topic that is not known here"
                     : "it may not write to a topic, and waits for no answer that could say so");
                 return null;
             }
 
-            refused.ForEach(each => response!.AddError(each.Topic, each.Error));
+            refused.ForEach((entry, denial) => response!.AddError(entry, denial));
             return response;
         }
     }
@@ -67,7 +67,7 @@ internal sealed partial class AccessChecks
         }
 
         rights.GrantReading();
-        List<(FetchRequest.FetchTopic Topic, ErrorCode Error)> refused =
+        Denials<FetchRequest.FetchTopic> refused =
             TakeOut(request.Topics, topic => isFollower ? OfTopic : rights.FindRefusal(AclOperation.Read, topic.Topic, topic.TopicId));
         if (refused.Count == 0)
         {
@@ -86,9 +86,9 @@ internal sealed partial class AccessChecks
         async ValueTask<FetchResponse?> RefuseAsync()
         {
             // A denial must not wait for other partitions. An unknown topic may wait, because the client would retry at once.
-            request.MaxWaitMs = refused.Exists(each => each.Error == OfTopic) ? 0 : request.MaxWaitMs;
+            request.MaxWaitMs = refused.Errors.Contains(OfTopic) ? 0 : request.MaxWaitMs;
             FetchResponse response = request.Topics.Count == 0 ? new() : (await handler.HandleAsync(request, rights.Context))!;
-            refused.ForEach(each => response.AddError(each.Topic, each.Error));
+            refused.ForEach((entry, denial) => response.AddError(entry, denial));
             return response;
         }
     }

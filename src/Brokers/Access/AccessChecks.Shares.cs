@@ -52,11 +52,11 @@ internal sealed partial class AccessChecks
     private static ValueTask<DescribeShareGroupOffsetsResponse?> DescribeShareOffsetsAsync(
         DescribeShareGroupOffsetsRequest request, Rights rights, ApiHandler<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse> handler)
     {
-        Dictionary<string, List<(DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestTopic Entry, ErrorCode Error)>> denied = [];
+        Dictionary<string, Denials<DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestTopic>> denied = [];
         return SplitAsync(request, rights, handler, request.Groups, Check, response => response.Groups.ForEach(group =>
         {
             group.Topics.RemoveAll(topic => !rights.Sees(AclOperation.Describe, AclResourceType.Topic, topic.TopicName));
-            denied.GetValueOrDefault(group.GroupId)?.ForEach(each => group.AddError(each.Entry, each.Error, each.Error.Message()));
+            denied.GetValueOrDefault(group.GroupId)?.ForEach((entry, denial) => group.AddError(entry, denial, denial.Message()));
         }));
 
         ErrorCode Check(DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup group)

@@ -69,7 +69,7 @@ internal sealed partial class AccessChecks
         response.Topics.RemoveAll(topic => topic.Name is { Length: > 0 } name && !rights.Sees(AclOperation.Describe, AclResourceType.Topic, name));
         response.Topics.ForEach(topic => topic.TopicAuthorizedOperations = rights.Limit(topic.TopicAuthorizedOperations, AclResourceType.Topic, topic.Name ?? ""));
         response.ClusterAuthorizedOperations = rights.Limit(response.ClusterAuthorizedOperations, AclResourceType.Cluster, Rights.Cluster);
-        denied.ForEach(each => response.Topics.Add(new() { Name = NameOf(each.Entry), TopicId = each.Entry.TopicId, ErrorCode = OfTopic }));
+        denied.ForEach((entry, denial) => response.Topics.Add(new() { Name = NameOf(entry), TopicId = entry.TopicId, ErrorCode = OfTopic }));
         return response;
 
         bool MayAskFor(MetadataRequest.MetadataRequestTopic topic) => rights.MayToTopic(AclOperation.Describe, topic.Name, topic.TopicId)

@@ -44,15 +44,15 @@ internal sealed partial class AccessChecks
     }
 
     /// <summary>Removes the denied entries from a list and returns them. It takes one pass, because a small request can name a million topics.</summary>
-    internal static List<(T Entry, ErrorCode Error)> TakeOut<T>(List<T> entries, Func<T, ErrorCode> findDenial)
+    internal static Denials<T> TakeOut<T>(List<T> entries, Func<T, ErrorCode> findDenial)
     {
-        List<(T Entry, ErrorCode Error)> denied = [];
+        var denied = new Denials<T>();
         entries.RemoveAll(entry =>
         {
             ErrorCode error = findDenial(entry);
             if (error != ErrorCode.None)
             {
-                denied.Add((entry, error));
+                denied.Add(entry, error);
             }
 
             return error != ErrorCode.None;
@@ -69,14 +69,14 @@ internal sealed partial class AccessChecks
         where TRequest : class, IWireMessage<TRequest>, IRequest
         where TResponse : class, IWireMessage<TResponse>, IResponse, IEntryResponse<TEntry>, new()
     {
-        List<(TEntry Entry, ErrorCode Error)> denied = TakeOut(entries, findDenial);
+        Denials<TEntry> denied = TakeOut(entries, findDenial);
 
         // An emptied list must not reach the handler, for which it may mean all topics.
         TResponse? response = entries.Count == 0 && denied.Count > 0 ? new() : await handler.HandleAsync(request, rights.Context);
         if (response is not null)
         {
             filter?.Invoke(response);
-            denied.ForEach(each => response.AddError(each.Entry, each.Error, each.Error.Message()));
+            denied.ForEach((entry, denial) => response.AddError(entry, denial, denial.Message()));
         }
 
         return response;

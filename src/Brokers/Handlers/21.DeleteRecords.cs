@@ -21,23 +21,17 @@ internal sealed class DeleteRecordsHandler(PartitionLookup partitions)
         TimeSpan timeout = TimeSpan.FromMilliseconds(Math.Max(request.TimeoutMs, 0));
         var response = new DeleteRecordsResponse();
 
-        // All are deleted here before one is waited for: the time is that of the request.
-        var deleting = request.Topics.ConvertAll(topic => (
-            topic.Name,
-            Partitions: topic.Partitions.ConvertAll(partition => DeleteAsync(topic.Name, partition, timeout, context.ConnectionClosed))));
-        foreach ((string name, List<ValueTask<DeleteRecordsResponse.DeleteRecordsPartitionResult>> partitions) in deleting)
+        // All deletions start before the first is awaited, because the timeout is that of the whole request.
+        var deleting = request.Topics.ConvertAll(topic => Task.WhenAll(topic.Partitions.ConvertAll(partition => DeleteAsync(topic.Name, partition, timeout, context.ConnectionClosed))));
+        for (int i = 0; i < deleting.Count; i++)
         {
-            response.Topics.Add(new() { Name = name });
-            foreach (ValueTask<DeleteRecordsResponse.DeleteRecordsPartitionResult> each in partitions)
-            {
-                response.Topics[^1].Partitions.Add(await each);
-            }
+            response.Topics.Add(new() { Name = request.Topics[i].Name, Partitions = [.. await deleting[i]] });
         }
 
         return response;
     }
 
-    private async ValueTask<DeleteRecordsResponse.DeleteRecordsPartitionResult> DeleteAsync(
+    private async Task<DeleteRecordsResponse.DeleteRecordsPartitionResult> DeleteAsync(
         string topic, DeleteRecordsRequest.DeleteRecordsPartition wanted, TimeSpan timeout, CancellationToken cancellation)
     {
         var result = new DeleteRecordsResponse.DeleteRecordsPartitionResult { PartitionIndex = wanted.PartitionIndex, LowWatermark = -1 };

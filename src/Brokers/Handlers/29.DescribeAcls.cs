@@ -24,8 +24,8 @@ internal sealed class DescribeAclsHandler(Func<AccessRulesImage>? rules)
         var filter = new AclFilter(
             request.ResourceTypeFilter, request.ResourceNameFilter, request.PatternTypeFilter, request.PrincipalFilter, request.HostFilter, request.Operation, request.PermissionType);
         DescribeAclsResponse response = new() { ErrorMessage = "" };
-        foreach (IGrouping<(sbyte Type, string Name, sbyte Pattern), AccessControlEntryRecord> resource in
-            rules().ById.Values.Where(filter.Matches).GroupBy(rule => (rule.ResourceType, rule.ResourceName, rule.PatternType)))
+        foreach (IGrouping<Resource, AccessControlEntryRecord> resource in
+            rules().ById.Values.Where(filter.Matches).GroupBy(rule => new Resource(rule.ResourceType, rule.ResourceName, rule.PatternType)))
         {
             response.Resources.Add(new()
             {
@@ -44,4 +44,6 @@ internal sealed class DescribeAclsHandler(Func<AccessRulesImage>? rules)
 
         return new(response);
     }
+
+    private sealed record Resource(sbyte Type, string Name, sbyte Pattern);
 }

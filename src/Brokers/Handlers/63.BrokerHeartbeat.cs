@@ -13,21 +13,21 @@ namespace Compat.Brokers.Handlers;
 internal sealed class BrokerHeartbeatHandler(QuorumController controller)
     : ApiHandler<BrokerHeartbeatRequest, BrokerHeartbeatResponse>(BrokerHeartbeatRequest.UpToV2)
 {
-    private readonly ConcurrentDictionary<long, (int BrokerId, long BrokerEpoch, bool IsAnswered)> _brokers = new();
+    private readonly ConcurrentDictionary<long, LastHeartbeat> _brokers = new();
 
     public override async ValueTask<BrokerHeartbeatResponse?> HandleAsync(BrokerHeartbeatRequest request, RequestContext context)
     {
         Watch(context, request.BrokerId, request.BrokerEpoch);
         BrokerHeartbeatResponse response = await controller.HandleAsync(request, context.ApiVersion, new(ConnectionId: context.Connection.Id), context.ConnectionClosed);
-        _brokers.TryUpdate(context.Connection.Id, (request.BrokerId, request.BrokerEpoch, true), (request.BrokerId, request.BrokerEpoch, false));
+        _brokers.TryUpdate(context.Connection.Id, new(request.BrokerId, request.BrokerEpoch, true), new(request.BrokerId, request.BrokerEpoch, false));
         return response;
     }
 
     private void Watch(RequestContext context, int brokerId, long brokerEpoch)
     {
         long connectionId = context.Connection.Id;
-        bool isNew = _brokers.TryAdd(connectionId, (brokerId, brokerEpoch, false));
-        _brokers[connectionId] = (brokerId, brokerEpoch, false);
+        bool isNew = _brokers.TryAdd(connectionId, new(brokerId, brokerEpoch, false));
+        _brokers[connectionId] = new(brokerId, brokerEpoch, false);
         if (isNew)
         {
             context.ConnectionClosed.UnsafeRegister(_ => Lose(connectionId), null);
@@ -36,10 +36,12 @@ internal sealed class BrokerHeartbeatHandler(QuorumController controller)
 
     private void Lose(long connectionId)
     {
-        // A broker that has had no answer for long connects anew, and then it is this controller that is late: the session decides.
-        if (_brokers.TryRemove(connectionId, out (int BrokerId, long BrokerEpoch, bool IsAnswered) broker) && broker.IsAnswered)
+        // A broker reconnects after a long wait for a response. Then this controller is the slow one, so the session timeout decides.
+        if (_brokers.TryRemove(connectionId, out LastHeartbeat? broker) && broker.IsAnswered)
         {
             _ = controller.ConnectionLostAsync(broker.BrokerId, broker.BrokerEpoch, connectionId).AsTask();
         }
     }
+
+    private sealed record LastHeartbeat(int BrokerId, long BrokerEpoch, bool IsAnswered);
 }

@@ -50,7 +50,8 @@ internal sealed class ShareFetchHandler(
         }
 
         // Every error of the whole request comes before this point: a client takes it to mean that its acknowledgements have failed.
-        Task<List<(ShareTarget Target, ErrorCode Error)>> acknowledged = support.AcknowledgeAsync(session!, Acknowledgements(request), request.IsRenewAck, context.SeesTopic);
+        List<AcknowledgedPartition> acknowledged = [.. Acknowledgements(request)];
+        Task acknowledging = support.AcknowledgeAsync(session!, acknowledged, request.IsRenewAck, context.SeesTopic);
         bool isLast = request.ShareSessionEpoch == ShareSessions.FinalEpoch;
         (List<ShareTarget> targets, List<ShareTarget> added) = isLast ? ([], []) : Update(session!, request);
         bool reads = targets.Count > 0 && request.MaxRecords > 0 && request.MaxBytes > 0;
@@ -67,7 +68,8 @@ internal sealed class ShareFetchHandler(
             }
         }
 
-        ShareFetchResponse response = Answer(partitions, await acknowledged, context);
+        await acknowledging;
+        ShareFetchResponse response = Answer(partitions, acknowledged, context);
         response.AcquisitionLockTimeoutMs = support.Partitions.LimitsOf(request.GroupId!).LockMs;
         if (isLast)
         {
@@ -104,7 +106,7 @@ internal sealed class ShareFetchHandler(
     {
         int maxBytes = Math.Min(request.MaxBytes, fetchMaxBytes);
         var wanted = new Acquisition(session.MemberId, request.MaxRecords, request.BatchSize, request.ShareAcquireMode == RecordLimit);
-        var plan = new ShareFetchPlan(session, targets, wanted, support.IsolationOf(session.GroupId), Math.Min(request.MinBytes, maxBytes), maxBytes)
+        var plan = new ShareFetchPlan(session, targets, wanted, support.IsolationOf(session.GroupId), maxBytes)
         {
             MayRead = context.SeesTopic,
 
@@ -121,10 +123,11 @@ internal sealed class ShareFetchHandler(
         return await new WaitingShareFetch(_reader, plan, deadlines, deferred).WaitAsync(TimeSpan.FromMilliseconds(request.MaxWaitMs), context.ConnectionClosed);
     }
 
-    private ShareFetchResponse Answer(Dictionary<ShareTarget, PartitionData> partitions, List<(ShareTarget Target, ErrorCode Error)> acknowledged, RequestContext context)
+    private ShareFetchResponse Answer(Dictionary<ShareTarget, PartitionData> partitions, List<AcknowledgedPartition> acknowledged, RequestContext context)
     {
-        foreach ((ShareTarget target, ErrorCode error) in acknowledged)
+        foreach (AcknowledgedPartition each in acknowledged)
         {
+            (ShareTarget target, ErrorCode error) = (each.Target, each.Error);
             if (!partitions.TryGetValue(target, out PartitionData? data))
             {
                 partitions.Add(target, data = ShareReader.WithoutRecords(target));
@@ -170,10 +173,10 @@ internal sealed class ShareFetchHandler(
         }
     }
 
-    private static IEnumerable<(ShareTarget Target, List<Acknowledgement> Acknowledgements)> Acknowledgements(ShareFetchRequest request) =>
+    private static IEnumerable<AcknowledgedPartition> Acknowledgements(ShareFetchRequest request) =>
         from topic in request.Topics
         from partition in topic.Partitions
         where partition.AcknowledgementBatches.Count > 0
-        select (new ShareTarget(topic.TopicId, partition.PartitionIndex),
+        select new AcknowledgedPartition(new ShareTarget(topic.TopicId, partition.PartitionIndex),
             partition.AcknowledgementBatches.ConvertAll(batch => new Acknowledgement(batch.FirstOffset, batch.LastOffset, batch.AcknowledgeTypes)));
 }

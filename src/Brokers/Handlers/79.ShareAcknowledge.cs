@@ -29,7 +29,8 @@ internal sealed class ShareAcknowledgeHandler(PartitionLookup lookup, ShareSuppo
             return request.ErrorResponse(context.ApiVersion, error, error.Message());
         }
 
-        List<(ShareTarget Target, ErrorCode Error)> results = await support.AcknowledgeAsync(session!, Acknowledgements(request), request.IsRenewAck, context.SeesTopic);
+        List<AcknowledgedPartition> results = [.. Acknowledgements(request)];
+        await support.AcknowledgeAsync(session!, results, request.IsRenewAck, context.SeesTopic);
         if (request.ShareSessionEpoch == ShareSessions.FinalEpoch)
         {
             support.Sessions.End(session!);
@@ -38,15 +39,16 @@ internal sealed class ShareAcknowledgeHandler(PartitionLookup lookup, ShareSuppo
         return Answer(request, results, context);
     }
 
-    private ShareAcknowledgeResponse Answer(ShareAcknowledgeRequest request, List<(ShareTarget Target, ErrorCode Error)> results, RequestContext context)
+    private ShareAcknowledgeResponse Answer(ShareAcknowledgeRequest request, List<AcknowledgedPartition> results, RequestContext context)
     {
         var response = new ShareAcknowledgeResponse { AcquisitionLockTimeoutMs = support.Partitions.LimitsOf(request.GroupId!).LockMs };
         var leaders = new HashSet<int>();
-        foreach (IGrouping<Uuid, (ShareTarget Target, ErrorCode Error)> topic in results.GroupBy(result => result.Target.TopicId))
+        foreach (IGrouping<Uuid, AcknowledgedPartition> topic in results.GroupBy(result => result.Target.TopicId))
         {
             var answered = new ShareAcknowledgeResponse.ShareAcknowledgeTopicResponse { TopicId = topic.Key };
-            foreach ((ShareTarget target, ErrorCode error) in topic)
+            foreach (AcknowledgedPartition each in topic)
             {
+                (ShareTarget target, ErrorCode error) = (each.Target, each.Error);
                 (int leader, int epoch) = support.LeaderAfter(target, error);
                 leaders.Add(leader);
                 answered.Partitions.Add(new()
@@ -72,9 +74,9 @@ internal sealed class ShareAcknowledgeHandler(PartitionLookup lookup, ShareSuppo
         return response;
     }
 
-    private static IEnumerable<(ShareTarget Target, List<Acknowledgement> Acknowledgements)> Acknowledgements(ShareAcknowledgeRequest request) =>
+    private static IEnumerable<AcknowledgedPartition> Acknowledgements(ShareAcknowledgeRequest request) =>
         from topic in request.Topics
         from partition in topic.Partitions
-        select (new ShareTarget(topic.TopicId, partition.PartitionIndex),
+        select new AcknowledgedPartition(new ShareTarget(topic.TopicId, partition.PartitionIndex),
             partition.AcknowledgementBatches.ConvertAll(batch => new Acknowledgement(batch.FirstOffset, batch.LastOffset, batch.AcknowledgeTypes)));
 }

@@ -188,7 +188,7 @@ public sealed partial class Broker : IAsyncDisposable
         _registry?.Listen(parts);
         if (parts.Console.IsOn)
         {
-            parts.Console.Start(Dispatcher, Listeners, RegistryUrls);
+            parts.Console.Start(Dispatcher, Listeners);
             Server.ServeHttp = parts.Console.ServeAsync;
         }
 

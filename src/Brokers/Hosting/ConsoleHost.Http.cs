@@ -69,8 +69,7 @@ public sealed partial class ConsoleHost
         LogMisdirected(logger, level, connection.RemoteEndPoint, connection.ListenerName);
     }
 
-    internal void Start(IRequestDispatcher dispatcher, IReadOnlyList<ListenerEndpoint> listeners, IReadOnlyList<string> registryUrls) =>
-        (Listeners, RegistryUrls, _dispatcher) = (listeners, registryUrls, dispatcher);
+    internal void Start(IRequestDispatcher dispatcher, IReadOnlyList<ListenerEndpoint> listeners) => (Listeners, _dispatcher) = (listeners, dispatcher);
 
     /// <summary>Serves a connection whose first four bytes, which are already read, begin an HTTP request.</summary>
     internal async Task ServeAsync(IByteChannel channel, ConnectionInfo connection, int firstBytes)

@@ -1,4 +1,5 @@
 using System.Net;
+using Compat.Brokers.Clients;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Hosting.Modules;
@@ -48,11 +49,11 @@ public sealed partial class ConsoleHost
     /// <summary>The read model of the cluster. It applies no ACLs.</summary>
     public BrokerView View => _parts.Views.View;
 
+    /// <summary>The clients of this broker, with their waits and requests.</summary>
+    public ConnectedClients Clients => _parts.Views.Clients;
+
     /// <summary>The client listeners, with their bound ports.</summary>
     public IReadOnlyList<ListenerEndpoint> Listeners { get; private set; } = [];
-
-    /// <summary>The URLs of this broker's schema registry.</summary>
-    public IReadOnlyList<string> RegistryUrls { get; private set; } = [];
 
     /// <summary>The host names that this broker has registered.</summary>
     public IEnumerable<string> AdvertisedHosts => _node.Endpoints.Select(endpoint => endpoint.Host);

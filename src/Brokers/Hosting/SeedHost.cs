@@ -36,9 +36,6 @@ public sealed class SeedHost(Broker broker)
     /// <summary>The channel to the active controller.</summary>
     public IControllerChannel Controller => broker.Parts.Metadata.Channel;
 
-    /// <summary>Creates internal topics with their own settings.</summary>
-    public AutoTopicCreator TopicCreator => broker.Parts.TopicCreator;
-
     /// <summary>The broker's logs.</summary>
     public LogManager Logs => broker.Parts.Logs;
 

@@ -1,5 +1,4 @@
 using Compat.Brokers.Configuration;
-using Compat.Client.Peers;
 using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;
@@ -55,34 +54,29 @@ internal sealed partial class StartProgress(BrokerParts parts, IChannelDialer di
 
     private async Task<string> DescribeControllersAsync(CancellationToken cancellation)
     {
-        (string Name, BrokerEndpoint Endpoint)[] controllers = [.. Controllers()];
-        string?[] problems = await Task.WhenAll(controllers.Select(controller => TryAsync(controller.Endpoint, cancellation)));
-        string[] missing =
-        [
-            .. controllers.Zip(problems).Where(pair => pair.Second is not null)
-                .Select(pair => $"{pair.First.Name}{pair.First.Endpoint.Host}:{pair.First.Endpoint.Port} ({pair.Second})"),
-        ];
+        string[] missing = [.. (await Task.WhenAll(DialControllers(cancellation))).OfType<string>()];
         return missing.Length == 0
             ? "the controllers to elect a leader"
             : $"a majority of the controllers; these cannot be reached: {string.Join(", ", missing)}";
     }
 
-    /// <summary>The other controllers, by the voters that are known, or else by where the quorum is to be found.</summary>
-    private IEnumerable<(string Name, BrokerEndpoint Endpoint)> Controllers()
+    /// <summary>Dials the other controllers: the known voters, or else the bootstrap servers. Each result names the controller and its problem, or is null.</summary>
+    private IEnumerable<Task<string?>> DialControllers(CancellationToken cancellation)
     {
         IReadOnlyList<QuorumVoter> voters = parts.Quorum.Describe().Voters;
         return voters.Count > 0
-            ? voters.Where(voter => voter.NodeId != parts.NodeId && voter.Endpoints.Length > 0).Select(voter => ($"{voter.NodeId} at ", voter.Endpoints[0]))
-            : Config.Quorum.BootstrapServers.Select(server => (string.Empty, new BrokerEndpoint(Config.Quorum.ListenerName, server.Host, server.Port, 0)));
+            ? voters.Where(voter => voter.NodeId != parts.NodeId && voter.Endpoints.Length > 0)
+                .Select(voter => TryAsync($"{voter.NodeId} at ", voter.Endpoints[0].Host, voter.Endpoints[0].Port, cancellation))
+            : Config.Quorum.BootstrapServers.Select(server => TryAsync("", server.Host, server.Port, cancellation));
     }
 
-    private async Task<string?> TryAsync(BrokerEndpoint endpoint, CancellationToken cancellation)
+    private async Task<string?> TryAsync(string prefix, string host, int port, CancellationToken cancellation)
     {
         using var limit = new CancellationTokenSource(DialLimit, parts.Options.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
-        DialResult dialled = await dialer.DialAsync(endpoint.Host, endpoint.Port, either.Token);
+        DialResult dialled = await dialer.DialAsync(host, port, either.Token);
         dialled.Channel?.Dispose();
-        return dialled.Reason;
+        return dialled.Reason is null ? null : $"{prefix}{host}:{port} ({dialled.Reason})";
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Not ready yet, waiting for {What}")]

@@ -24,7 +24,7 @@ internal static class ClientMetrics
         writer.Gauge(Prefix + "ip_connection_accept_throttle_time", "Average time in milliseconds after which connections were closed whose address connects too often.")
             .Samples("listener", listeners, listener => quotas.Measure(listener).Closed.WaitMs);
         writer.Gauge(Prefix + "connections_software", "Open connections by the client's software.");
-        foreach (var group in open.GroupBy(connection => (connection.Info.ListenerName, connection.Info.SoftwareName, connection.Info.SoftwareVersion)))
+        foreach (var group in open.GroupBy(connection => new Software(connection.Info.ListenerName, connection.Info.SoftwareName, connection.Info.SoftwareVersion)))
         {
             writer.Sample(
                 [("listener", group.Key.ListenerName), ("clientSoftwareName", group.Key.SoftwareName), ("clientSoftwareVersion", group.Key.SoftwareVersion)],
@@ -48,7 +48,7 @@ internal static class ClientMetrics
     public static void WriteQuotas(MetricWriter writer, ClientQuotas quotas)
     {
         const string Prefix = "kafka_server_quota_";
-        (QuotaKey Key, QuotaUse Use)[] all = [.. quotas.Measure(MaxQuotaClients)];
+        MeterReading[] all = [.. quotas.Measure(MaxQuotaClients)];
         WriteEach(writer.Gauge(Prefix + "throttle_time", "Average time in milliseconds by which requests of a client were throttled."), all, use => use.WaitMs);
         WriteEach(writer.Gauge(Prefix + "byte_rate", "Bytes a second that a client with a quota writes or reads."), Of(all, QuotaNames.Writing, QuotaNames.Reading), use => use.PerSecond);
         WriteEach(writer.Gauge(Prefix + "request_time", "Time of a thread that requests of a client with a quota take, in percent."), Of(all, QuotaNames.ThreadTime), use => use.PerSecond);
@@ -60,7 +60,7 @@ internal static class ClientMetrics
     public static void WriteTelemetry(MetricWriter writer, ClientTelemetry telemetry)
     {
         const string Prefix = "kafka_server_client_metrics_";
-        (int clients, List<(TelemetrySeries Series, double Value)> pushed) = telemetry.Read();
+        (int clients, List<SeriesValue> pushed) = telemetry.Read();
         TelemetryCounts counts = telemetry.Counts;
         writer.Gauge(Prefix + "instance_count", "Clients that push metrics to this broker.").Sample(clients);
         writer.Counter(Prefix + "plugin_export_total", "Pushes of clients that were accepted.").Sample(counts.Pushes);
@@ -68,7 +68,7 @@ internal static class ClientMetrics
         writer.Counter(Prefix + "throttle_total", "Requests about metrics that came too early.").Sample(counts.Throttled);
         writer.Counter(Prefix + "unknown_subscription_request_total", "Pushes for a subscription that has changed.").Sample(counts.UnknownSubscriptions);
         writer.Counter(Prefix + "dropped_total", "Pushed values that were dropped because of a limit.").Sample(counts.Dropped);
-        foreach (IGrouping<string, (TelemetrySeries Series, double Value)> family in pushed.GroupBy(each => each.Series.Family).OrderBy(family => family.Key, StringComparer.Ordinal))
+        foreach (IGrouping<string, SeriesValue> family in pushed.GroupBy(each => each.Series.Family).OrderBy(family => family.Key, StringComparer.Ordinal))
         {
             const string Help = "Pushed by clients.";
             _ = family.All(each => each.Series.IsCounter) ? writer.Counter(family.Key, Help) : writer.Gauge(family.Key, Help);
@@ -79,10 +79,10 @@ internal static class ClientMetrics
         }
     }
 
-    private static IEnumerable<(QuotaKey Key, QuotaUse Use)> Of(IEnumerable<(QuotaKey Key, QuotaUse Use)> all, params string[] quotas) =>
+    private static IEnumerable<MeterReading> Of(IEnumerable<MeterReading> all, params string[] quotas) =>
         all.Where(each => quotas.Contains(each.Key.Quota));
 
-    private static void WriteEach(MetricWriter writer, IEnumerable<(QuotaKey Key, QuotaUse Use)> some, Func<QuotaUse, double> valueOf)
+    private static void WriteEach(MetricWriter writer, IEnumerable<MeterReading> some, Func<QuotaUse, double> valueOf)
     {
         foreach ((QuotaKey key, QuotaUse use) in some)
         {
@@ -97,4 +97,6 @@ internal static class ClientMetrics
         QuotaNames.ThreadTime => "Request",
         _ => "ControllerMutation",
     };
+
+    private sealed record Software(string ListenerName, string SoftwareName, string SoftwareVersion);
 }

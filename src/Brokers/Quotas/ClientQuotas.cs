@@ -87,13 +87,13 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, TimeProvider time,
         };
     }
 
-    /// <summary>What those with a quota use of it, those who wait the longest first.</summary>
-    public IEnumerable<(QuotaKey Key, QuotaUse Use)> Measure(int most)
+    /// <summary>The usage of each client with a quota, the most throttled first.</summary>
+    public IEnumerable<MeterReading> Measure(int most)
     {
         TimeSpan now = time.GetElapsedTime(0);
-        return _rates.All.Select(pair => (pair.Key, pair.Value.Measure(now)))
-            .Concat(_changes.All.Select(pair => (pair.Key, pair.Value.Measure(now))))
-            .OrderByDescending(each => each.Item2.WaitMs).Limit(most);
+        return _rates.All.Select(pair => new MeterReading(pair.Key, pair.Value.Measure(now)))
+            .Concat(_changes.All.Select(pair => new MeterReading(pair.Key, pair.Value.Measure(now))))
+            .OrderByDescending(each => each.Use.WaitMs).Limit(most);
     }
 
     private static QuotaKey SharedBy(string quota) => new(quota, null, null);

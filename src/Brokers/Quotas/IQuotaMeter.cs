@@ -15,3 +15,6 @@ internal interface IQuotaMeter
 /// <param name="WaitMs">The average wait that followed from it, in milliseconds.</param>
 /// <param name="Tokens">What may still be used at once, where that is kept.</param>
 internal readonly record struct QuotaUse(double PerSecond, double WaitMs, double? Tokens = null);
+
+/// <summary>What the meter of one user or client shows.</summary>
+internal sealed record MeterReading(QuotaKey Key, QuotaUse Use);

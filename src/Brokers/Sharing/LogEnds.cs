@@ -23,7 +23,7 @@ internal sealed class LogEnds(PartitionLookup lookup, BrokerChannels brokers, Ti
     {
         TopicsImage topics = lookup.Image.Topics;
         var ends = new Dictionary<TopicPartition, long>();
-        var elsewhere = new List<(int Leader, TopicPartition Partition)>();
+        var elsewhere = new Dictionary<int, List<TopicPartition>>();
         foreach ((Uuid topicId, int index) in partitions)
         {
             if (lookup.Find(topicId, index, out Partition? here) == ErrorCode.None)
@@ -32,32 +32,32 @@ internal sealed class LogEnds(PartitionLookup lookup, BrokerChannels brokers, Ti
             }
             else if (topics.TryGet(topicId, out TopicImage? topic) && topic.Partition(index) is { Leader: >= 0 } registration)
             {
-                elsewhere.Add((registration.Leader, new TopicPartition(topic.Name, index)));
+                elsewhere.TryAdd(registration.Leader, []);
+                elsewhere[registration.Leader].Add(new TopicPartition(topic.Name, index));
             }
         }
 
-        IEnumerable<Task<List<(TopicPartition Partition, long End)>>> asked = elsewhere.GroupBy(each => each.Leader, each => each.Partition).Select(leader => AskAsync(leader.Key, leader));
-        foreach ((TopicPartition partition, long end) in (await Task.WhenAll(asked).ConfigureAwait(false)).SelectMany(answer => answer))
+        List<Task<List<ListOffsetsResponse.ListOffsetsTopicResponse>>> asked = [];
+        foreach ((int leader, List<TopicPartition> led) in elsewhere)
         {
-            ends[partition] = end;
+            asked.Add(AskAsync(leader, led));
+        }
+
+        foreach (ListOffsetsResponse.ListOffsetsTopicResponse topic in (await Task.WhenAll(asked).ConfigureAwait(false)).SelectMany(answer => answer))
+        {
+            topic.Partitions.FindAll(each => each.ErrorCode == ErrorCode.None).ForEach(each => ends[new TopicPartition(topic.Name, each.PartitionIndex)] = each.Offset);
         }
 
         return ends;
     }
 
-    private async Task<List<(TopicPartition Partition, long End)>> AskAsync(int brokerId, IEnumerable<TopicPartition> partitions)
+    private async Task<List<ListOffsetsResponse.ListOffsetsTopicResponse>> AskAsync(int brokerId, IEnumerable<TopicPartition> partitions)
     {
         using PeerAnswer<ListOffsetsResponse> answer = await brokers.SendAsync(brokerId, PeerRequest.From(ApiKey.ListOffsets, Version, requestTimeout, _ => new ListOffsetsRequest
         {
             ReplicaId = Consumer,
             Topics = OffsetRequests.ListOffsetsTopics(partitions, OffsetRequests.Latest, partition => partition),
         })).ConfigureAwait(false);
-        return !answer.IsAnswered ? [] :
-        [
-            .. from topic in answer.Response.Topics
-               from partition in topic.Partitions
-               where partition.ErrorCode == ErrorCode.None
-               select (new TopicPartition(topic.Name, partition.PartitionIndex), partition.Offset),
-        ];
+        return answer.IsAnswered ? answer.Response.Topics : [];
     }
 }

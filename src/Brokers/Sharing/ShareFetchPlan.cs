@@ -8,10 +8,9 @@ namespace Compat.Brokers.Sharing;
 /// <param name="Targets">The partitions, in order.</param>
 /// <param name="Wanted">The records that are wanted.</param>
 /// <param name="Isolation">Up to where to read.</param>
-/// <param name="MinBytes">How many bytes are worth an answer before the time is over.</param>
 /// <param name="MaxBytes">The most bytes in the answer, but for the first batch.</param>
 internal sealed record ShareFetchPlan(
-    ShareSession Session, IReadOnlyList<ShareTarget> Targets, Acquisition Wanted, FetchIsolation Isolation, int MinBytes, int MaxBytes)
+    ShareSession Session, IReadOnlyList<ShareTarget> Targets, Acquisition Wanted, FetchIsolation Isolation, int MaxBytes)
 {
     /// <summary>Whether the client may read a topic; null if it may read all. It is asked at each read, because rules change during a session.</summary>
     public Func<string, bool>? MayRead { get; init; }

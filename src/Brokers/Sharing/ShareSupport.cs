@@ -63,19 +63,14 @@ internal sealed class ShareSupport(PartitionLookup lookup, SharePartitions parti
     public (int Id, int Epoch) LeaderAfter(ShareTarget target, ErrorCode error) =>
         (error is ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch ? lookup.FindLeader("", target.TopicId, target.Partition) : null) ?? (-1, -1);
 
-    /// <summary>Stores a member's acknowledgements. No partition waits for another.</summary>
-    public async Task<List<(ShareTarget Target, ErrorCode Error)>> AcknowledgeAsync(
-        ShareSession session, IEnumerable<(ShareTarget Target, List<Acknowledgement> Acknowledgements)> partitionsOfMember, bool isRenewal, Func<string, bool>? mayRead)
+    /// <summary>Stores a member's acknowledgements, and sets the error of each partition. No partition waits for another.</summary>
+    public async Task AcknowledgeAsync(ShareSession session, List<AcknowledgedPartition> acknowledged, bool isRenewal, Func<string, bool>? mayRead)
     {
-        List<(ShareTarget Target, Task<ErrorCode> Result)> waiting =
-            [.. partitionsOfMember.Select(each => (each.Target, AcknowledgeAsync(session, each.Target, each.Acknowledgements, isRenewal, mayRead)))];
-        var results = new List<(ShareTarget, ErrorCode)>(waiting.Count);
-        foreach ((ShareTarget target, Task<ErrorCode> result) in waiting)
+        List<Task<ErrorCode>> waiting = acknowledged.ConvertAll(each => AcknowledgeAsync(session, each.Target, each.Acknowledgements, isRenewal, mayRead));
+        for (int i = 0; i < waiting.Count; i++)
         {
-            results.Add((target, await result.ConfigureAwait(false)));
+            acknowledged[i].Error = await waiting[i].ConfigureAwait(false);
         }
-
-        return results;
     }
 
     private Task<ErrorCode> AcknowledgeAsync(ShareSession session, ShareTarget target, List<Acknowledgement> acknowledgements, bool isRenewal, Func<string, bool>? mayRead)
@@ -94,4 +89,14 @@ internal sealed class ShareSupport(PartitionLookup lookup, SharePartitions parti
         // Without it this leader has given nothing to anybody; what a leader before has given is delivered again.
         return partitions.Find(session.GroupId, partition)?.AcknowledgeAsync(session.MemberId, acknowledgements) ?? Task.FromResult(ErrorCode.InvalidRecordState);
     }
+}
+
+/// <summary>The acknowledgements of a request for one partition, and their result.</summary>
+internal sealed class AcknowledgedPartition(ShareTarget target, List<Acknowledgement> acknowledgements)
+{
+    public ShareTarget Target => target;
+
+    public List<Acknowledgement> Acknowledgements => acknowledgements;
+
+    public ErrorCode Error { get; set; }
 }

@@ -121,12 +121,12 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
     }
 
     /// <summary>The numbers of all clients, with how many clients there are.</summary>
-    public (int Clients, List<(TelemetrySeries Series, double Value)> Series) Read()
+    public (int Clients, List<SeriesValue> Series) Read()
     {
         lock (_lock)
         {
             ForgetSilent(time.GetElapsedTime(0));
-            return (_clients.Count, [.. _clients.Values.SelectMany(client => client.Series).Select(series => (series, series.Value))]);
+            return (_clients.Count, [.. _clients.Values.SelectMany(client => client.Series).Select(series => new SeriesValue(series, series.Value))]);
         }
     }
 
@@ -284,6 +284,9 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
         private bool IsWithin(TimeSpan? last, TimeSpan now) => last is { } then && now - then < TimeSpan.FromMilliseconds(_wish.IntervalMs);
     }
 }
+
+/// <summary>A series with the value that it had when it was read.</summary>
+internal sealed record SeriesValue(TelemetrySeries Series, double Value);
 
 /// <summary>What has happened to the telemetry of clients since the start.</summary>
 internal sealed class TelemetryCounts

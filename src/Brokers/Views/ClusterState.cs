@@ -81,7 +81,7 @@ internal sealed class TopicState(TopicImage topic, PartitionRegistry partitions)
 /// <param name="Index">Its number in the topic.</param>
 /// <param name="Registration">What the metadata says of it.</param>
 /// <param name="Replica">The replica on this broker, which knows offsets; null if there is none.</param>
-internal readonly record struct PartitionState(string Topic, int Index, PartitionRegistration Registration, Partition? Replica)
+internal sealed record PartitionState(string Topic, int Index, PartitionRegistration Registration, Partition? Replica)
 {
     public bool HasLeader => Registration.Leader != PartitionRegistration.NoLeader;
 

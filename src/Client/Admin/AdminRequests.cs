@@ -1,4 +1,5 @@
 using Compat.Client.Cluster;
+using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Client.Admin;
@@ -22,7 +23,7 @@ public static class AdminRequests
             ReplicationFactor = replicationFactor,
             Configs = [.. settings?.Select(setting => new CreateTopicsRequest.CreatableTopicConfig { Name = setting.Key, Value = setting.Value }) ?? []],
         };
-        CreateTopicsResponse response = await client.SendAsync(Destination.Controller, new CreateTopicsRequest { Topics = [topic], TimeoutMs = TimeoutMsOf(client) }, cancellation);
+        CreateTopicsResponse response = await client.SendAsync(Destination.Controller, new CreateTopicsRequest { Topics = [topic], TimeoutMs = client.RequestTimeoutMs }, cancellation);
         client.Metadata.Invalidate(name);
         response.Topics.ForEach(result => KafkaException.ThrowIfError(result.ErrorCode, $"Topic {name} cannot be created", result.ErrorMessage));
     }
@@ -32,7 +33,7 @@ public static class AdminRequests
         this KafkaClient client, IReadOnlyCollection<string> names, CancellationToken cancellation = default)
     {
         // Version 6 only adds deletion by id.
-        var request = new DeleteTopicsRequest { TopicNames = [.. names], TimeoutMs = TimeoutMsOf(client) };
+        var request = new DeleteTopicsRequest { TopicNames = [.. names], TimeoutMs = client.RequestTimeoutMs };
         DeleteTopicsResponse response = await client.SendAsync(Destination.Controller, client.Request(request, maxVersion: 5), errorOf: null, cancellation);
         request.TopicNames.ForEach(client.Metadata.Invalidate);
         return response.Responses;
@@ -58,5 +59,41 @@ public static class AdminRequests
         return [.. groups.DistinctBy(group => group.GroupId)];
     }
 
-    private static int TimeoutMsOf(KafkaClient client) => (int)client.Options.RequestTimeout.TotalMilliseconds;
+    /// <summary>Deletes the records of each partition before an offset. The offset -1 means the high watermark.</summary>
+    public static Task<Dictionary<TopicPartition, PartitionResult<DeleteRecordsResponse.DeleteRecordsPartitionResult>>> DeleteRecordsAsync(
+        this KafkaClient client, IEnumerable<TopicPartition> partitions, Func<TopicPartition, long> offsetOf, CancellationToken cancellation = default)
+    {
+        return client.SendToLeadersAsync(partitions, topics => client.Request(Build(topics)), Split, cancellation);
+
+        DeleteRecordsRequest Build(ILookup<string, TopicPartition> topics)
+        {
+            var request = new DeleteRecordsRequest { TimeoutMs = client.RequestTimeoutMs };
+            request.Topics.AddRange(topics.Select(topic => new DeleteRecordsRequest.DeleteRecordsTopic
+            {
+                Name = topic.Key,
+                Partitions = [.. topic.Select(each => new DeleteRecordsRequest.DeleteRecordsPartition { PartitionIndex = each.Partition, Offset = offsetOf(each) })],
+            }));
+            return request;
+        }
+
+        static IEnumerable<PartitionResult<DeleteRecordsResponse.DeleteRecordsPartitionResult>> Split(DeleteRecordsResponse response) =>
+            from topic in response.Topics
+            from partition in topic.Partitions
+            select new PartitionResult<DeleteRecordsResponse.DeleteRecordsPartitionResult>(new(topic.Name, partition.PartitionIndex), partition.ErrorCode, partition);
+    }
+
+    /// <summary>The active producers of partitions, according to their leaders or to one broker.</summary>
+    public static async Task<Dictionary<TopicPartition, PartitionResult<DescribeProducersResponse.PartitionResponse>>> DescribeProducersAsync(
+        this KafkaClient client, List<TopicPartition> partitions, int? broker = null, CancellationToken cancellation = default)
+    {
+        return broker is { } id && partitions.Count > 0
+            ? Split(await client.SendAsync(new Destination.Broker(id), Build(partitions.ToLookup(each => each.Topic)), cancellation)).ToDictionary(result => result.Partition)
+            : await client.SendToLeadersAsync(partitions, topics => client.Request(Build(topics)), Split, cancellation);
+
+        static DescribeProducersRequest Build(ILookup<string, TopicPartition> topics) =>
+            new() { Topics = [.. topics.Select(topic => new DescribeProducersRequest.TopicRequest { Name = topic.Key, PartitionIndexes = [.. topic.Select(each => each.Partition)] })] };
+
+        static IEnumerable<PartitionResult<DescribeProducersResponse.PartitionResponse>> Split(DescribeProducersResponse response) => response.Topics.SelectMany(
+            topic => topic.Partitions.Select(each => new PartitionResult<DescribeProducersResponse.PartitionResponse>(new(topic.Name, each.PartitionIndex), each.ErrorCode, each)));
+    }
 }

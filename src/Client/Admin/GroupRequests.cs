@@ -8,8 +8,6 @@ namespace Compat.Client.Admin;
 public static class GroupRequests
 {
     private const int MaxGroupsPerRequest = 500;
-    private const short FirstBatchedOffsetFetch = 8;
-    private const short LastWithTopicNames = 9;
 
     private delegate Task<List<GroupView>> Ask(Destination to, string type, List<string> ids);
 
@@ -62,12 +60,8 @@ public static class GroupRequests
                 return (await client.SendAsync(to, shares)).Groups.ConvertAll(GroupResponses.ToView);
             }
 
-            // An old broker answers for the first group, and the others are asked again.
-            var batch = new OffsetFetchRequest();
-            ids.ForEach(id => batch.Groups.Add(new() { GroupId = id, Topics = null }));
-            OffsetFetchResponse response = await client.SendAsync(to, client.Request(
-                ApiKey.OffsetFetch, version => version >= FirstBatchedOffsetFetch ? batch : new OffsetFetchRequest { GroupId = ids[0], Topics = null }, minVersion: 2, LastWithTopicNames));
-            return response.Groups.Count > 0 ? response.Groups.ConvertAll(GroupResponses.ToView) : [GroupResponses.ToView(ids[0], response)];
+            // The groups that an old broker leaves out are asked again.
+            return await OffsetRequests.FetchCommitsAsync(client, to, ids, default);
         }
     }
 

@@ -35,7 +35,7 @@ public static class OffsetRequests
             {
                 ReplicaId = -1,
                 IsolationLevel = (sbyte)(readCommitted ? 1 : 0),
-                TimeoutMs = (int)client.Options.RequestTimeout.TotalMilliseconds,
+                TimeoutMs = client.RequestTimeoutMs,
                 Topics = ListOffsetsTopics(topics.SelectMany(topic => topic), timestamp, partition => partition),
             },
             minVersion);
@@ -67,6 +67,11 @@ public static class OffsetRequests
         this KafkaClient client, TopicPartition partition, long timestamp, bool readCommitted = false, CancellationToken cancellation = default) =>
         (await client.ListOffsetsAsync([partition], timestamp, readCommitted, cancellation))[partition].OrThrow().Offset;
 
+    /// <summary><see cref="ListOffsetsAsync"/> that throws the error of any partition. The offset is -1 if no record is as new as the timestamp.</summary>
+    public static async Task<Dictionary<TopicPartition, long>> RequireOffsetsAsync(
+        this KafkaClient client, IEnumerable<TopicPartition> partitions, long timestamp, bool readCommitted = false, CancellationToken cancellation = default) =>
+        (await client.ListOffsetsAsync(partitions, timestamp, readCommitted, cancellation)).Values.ToDictionary(result => result.Partition, result => result.OrThrow().Offset);
+
     /// <summary>All offsets that a group has committed.</summary>
     public static Task<Dictionary<TopicPartition, long>> CommittedOffsetsAsync(this KafkaClient client, string group, CancellationToken cancellation = default) =>
         client.CommittedOffsetsAsync(group, Destination.Group(group), cancellation);
@@ -74,27 +79,15 @@ public static class OffsetRequests
     /// <summary>All offsets that a group has committed, from a broker that the caller chooses.</summary>
     public static async Task<Dictionary<TopicPartition, long>> CommittedOffsetsAsync(this KafkaClient client, string group, Destination coordinator, CancellationToken cancellation)
     {
-        PeerRequest<OffsetFetchResponse> request = client.Request(
-            ApiKey.OffsetFetch,
-            version => version >= FirstBatchedOffsetFetch
-                ? new OffsetFetchRequest { Groups = [new() { GroupId = group, Topics = null }] }
-                : new OffsetFetchRequest { GroupId = group, Topics = null },
-            minVersion: 2,
-            LastWithTopicNames);
-        OffsetFetchResponse response = await client.SendAsync(coordinator, request, errorOf: null, cancellation);
-        KafkaException.ThrowIfError(response.Groups is [var only] ? only.ErrorCode : response.ErrorCode, $"group {group}");
+        GroupView fetched = (await FetchCommitsAsync(client, coordinator, [group], cancellation))[0];
+        KafkaException.ThrowIfError(fetched.Error, $"group {group}");
         var offsets = new Dictionary<TopicPartition, long>();
-        response.Topics.ForEach(topic => topic.Partitions.ForEach(each => Add(topic.Name, each.PartitionIndex, each.CommittedOffset)));
-        response.Groups.FirstOrDefault()?.Topics.ForEach(topic => topic.Partitions.ForEach(each => Add(topic.Name, each.PartitionIndex, each.CommittedOffset)));
-        return offsets;
-
-        void Add(string topic, int partition, long offset)
+        foreach (OffsetView each in fetched.Offsets)
         {
-            if (offset >= 0)
-            {
-                offsets[new TopicPartition(topic, partition)] = offset;
-            }
+            offsets[each.Partition] = each.Offset;
         }
+
+        return offsets;
     }
 
     /// <summary>Commits offsets for a group. Without a member id and generation, the group must be empty.</summary>
@@ -116,5 +109,32 @@ public static class OffsetRequests
 
         OffsetCommitResponse response = await client.SendAsync(Destination.Group(group), client.Request(request, maxVersion: LastWithTopicNames), errorOf: null, cancellation);
         response.Topics.ForEach(topic => topic.Partitions.ForEach(each => KafkaException.ThrowIfError(each.ErrorCode, $"group {group}, {topic.Name}-{each.PartitionIndex}")));
+    }
+
+    /// <summary>The request that sets the start offsets of a share group. Its callers differ in how they retry and report errors.</summary>
+    public static AlterShareGroupOffsetsRequest AlterShareOffsets(string group, IEnumerable<OffsetView> offsets)
+    {
+        var request = new AlterShareGroupOffsetsRequest { GroupId = group };
+        foreach (IGrouping<string, OffsetView> topic in offsets.GroupBy(offset => offset.Partition.Topic))
+        {
+            request.Topics.Add(new() { TopicName = topic.Key });
+            foreach (OffsetView each in topic)
+            {
+                request.Topics[^1].Partitions.Add(new() { PartitionIndex = each.Partition.Partition, StartOffset = each.Offset });
+            }
+        }
+
+        return request;
+    }
+
+    /// <summary>The committed offsets of some groups. An old broker answers only for the first.</summary>
+    internal static async Task<List<GroupView>> FetchCommitsAsync(KafkaClient client, Destination coordinator, List<string> groups, CancellationToken cancellation)
+    {
+        var batch = new OffsetFetchRequest();
+        groups.ForEach(id => batch.Groups.Add(new() { GroupId = id, Topics = null }));
+        PeerRequest<OffsetFetchResponse> request = client.Request(
+            ApiKey.OffsetFetch, version => version >= FirstBatchedOffsetFetch ? batch : new OffsetFetchRequest { GroupId = groups[0], Topics = null }, minVersion: 2, LastWithTopicNames);
+        OffsetFetchResponse response = await client.SendAsync(coordinator, request, errorOf: null, cancellation);
+        return response.Groups.Count > 0 ? response.Groups.ConvertAll(GroupResponses.ToView) : [GroupResponses.ToView(groups[0], response)];
     }
 }

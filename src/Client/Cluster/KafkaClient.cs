@@ -34,6 +34,9 @@ public sealed partial class KafkaClient : IAsyncDisposable
     /// <summary>The options.</summary>
     public ClientOptions Options { get; }
 
+    /// <summary>How long a broker may work on a request, for the requests that state it.</summary>
+    public int RequestTimeoutMs => (int)Options.RequestTimeout.TotalMilliseconds;
+
     /// <summary>What the client knows about the cluster.</summary>
     public MetadataCache Metadata { get; }
 

@@ -15,6 +15,9 @@ public sealed record TopicMetadata(string Name, Uuid Id, ErrorCode Error, bool I
 
     internal bool IsStale { get; set; }
 
+    /// <summary>Its partitions with the topic's name.</summary>
+    public List<TopicPartition> TopicPartitions() => [.. Partitions.Select(partition => new TopicPartition(Name, partition.PartitionIndex))];
+
     /// <summary>Whether the topic has the partition.</summary>
     public bool Has(int partition) => partition >= 0 && partition < Partitions.Count;
 

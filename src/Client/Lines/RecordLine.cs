@@ -1,3 +1,4 @@
+using System.Text;
 using Compat.Client.Producing;
 using Compat.Wire.Records;
 
@@ -29,6 +30,22 @@ public sealed class RecordLine
 
     /// <summary>Whether an export marked it as aborted or as a transaction's marker. Sending it would show consumers what they never saw.</summary>
     public bool IsVoid { get; set; }
+
+    /// <summary>The size of a batch with only this record. A record adds less than that to any batch.</summary>
+    public long BatchSize()
+    {
+        // The attributes and two deltas take a byte each.
+        long size = 3 + Field(Key.Bytes?.Length) + Field(Value.Bytes?.Length) + Varint(Headers?.Length ?? 0);
+        foreach (RecordHeader header in Headers ?? [])
+        {
+            size += Field(Encoding.UTF8.GetByteCount(header.Key)) + Field(header.Value?.Length);
+        }
+
+        return RecordBatch.HeaderSize + Varint(size) + size;
+
+        static long Field(int? length) => length is { } bytes ? Varint(bytes) + bytes : 1;
+        static int Varint(long value) => (int)(long.Log2((2 * value) | 1) / 7) + 1;
+    }
 
     /// <summary>The record for a producer.</summary>
     public ProducerRecord ToRecord(string topic) => new(topic, Key.Bytes, Value.Bytes) { Partition = Partition, Timestamp = Timestamp, Headers = Headers };

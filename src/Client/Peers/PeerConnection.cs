@@ -11,7 +11,7 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
 {
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _disposed = new();
-    private Task<Connected>? _connecting;
+    private Task<Attempt>? _connecting;
     private PeerLink? _link;
     private PeerVersions? _versions;
     private int _failures;
@@ -50,7 +50,7 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
         PeerLink? link = null;
         try
         {
-            Connected connected = await ConnectedAsync().WaitAsync(either.Token);
+            Attempt connected = await ConnectedAsync().WaitAsync(either.Token);
             link = connected.Link;
             if (link is null)
             {
@@ -129,25 +129,25 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
         }
     }
 
-    private Task<Connected> ConnectedAsync()
+    private Task<Attempt> ConnectedAsync()
     {
         lock (_gate)
         {
             if (_disposed.IsCancellationRequested)
             {
-                return Task.FromResult(new Connected(null, null, PeerFailure.Closed, "closed on this side"));
+                return Task.FromResult(new Attempt(null, null, PeerFailure.Closed, "closed on this side"));
             }
 
             if (_link is { IsBroken: false } link)
             {
-                return Task.FromResult(new Connected(link, _versions, PeerFailure.None, null));
+                return Task.FromResult(new Attempt(link, _versions, PeerFailure.None, null));
             }
 
             return _connecting ??= ConnectAsync();
         }
     }
 
-    private async Task<Connected> ConnectAsync()
+    private async Task<Attempt> ConnectAsync()
     {
         await PauseAsync();
         // The attempt takes itself out of its place when it ends, so it must not end before it was put there.
@@ -162,17 +162,17 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
             if (_disposed.IsCancellationRequested)
             {
                 link?.Break("closed on this side");
-                return new Connected(null, null, PeerFailure.Closed, "closed on this side");
+                return new Attempt(null, null, PeerFailure.Closed, "closed on this side");
             }
         }
 
         if (link is null)
         {
-            return new Connected(null, null, failure, WithAddress(endpoint, reason!));
+            return new Attempt(null, null, failure, WithAddress(endpoint, reason!));
         }
 
         _ = ObserveAsync(link);
-        return new Connected(link, versions, PeerFailure.None, null);
+        return new Attempt(link, versions, PeerFailure.None, null);
     }
 
     private async ValueTask PauseAsync()
@@ -266,7 +266,5 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
         }
     }
 
-    private readonly record struct Attempt(PeerLink? Link, PeerVersions? Versions, PeerFailure Failure, string? Reason);
-
-    private readonly record struct Connected(PeerLink? Link, PeerVersions? Versions, PeerFailure Failure, string? Reason);
+    private sealed record Attempt(PeerLink? Link, PeerVersions? Versions, PeerFailure Failure, string? Reason);
 }

@@ -19,7 +19,7 @@ public sealed class RedriveProgress(string topic, Uuid topicId, IReadOnlyDiction
 
     private const byte Version = 0;
 
-    private readonly Dictionary<(int Partition, long Piece), byte[]> _pieces = [];
+    private readonly Dictionary<PieceKey, byte[]> _pieces = [];
     private readonly HashSet<string> _obsolete = [];
 
     /// <summary>The only partition of <see cref="TopicName"/>.</summary>
@@ -54,7 +54,7 @@ public sealed class RedriveProgress(string topic, Uuid topicId, IReadOnlyDiction
 
         if (record.Value is not [_, .. var bits])
         {
-            _pieces.Remove((index, number));
+            _pieces.Remove(new PieceKey(index, number));
             _obsolete.Remove(key);
         }
         else if (isObsolete)
@@ -63,24 +63,24 @@ public sealed class RedriveProgress(string topic, Uuid topicId, IReadOnlyDiction
         }
         else
         {
-            _pieces[(index, number)] = bits;
+            _pieces[new PieceKey(index, number)] = bits;
         }
     }
 
     /// <summary>Whether a dead letter was sent back.</summary>
     public bool Contains(int partition, long offset) =>
-        _pieces.TryGetValue((partition, offset / PieceLength), out byte[]? bits) && (bits[Byte(offset)] & Bit(offset)) != 0;
+        _pieces.TryGetValue(new PieceKey(partition, offset / PieceLength), out byte[]? bits) && (bits[Byte(offset)] & Bit(offset)) != 0;
 
     /// <summary>The records that say that more dead letters were sent back. They count once they are committed and applied.</summary>
     public List<StoredRecord> With(IEnumerable<DeadLetter> letters)
     {
         List<StoredRecord> records = [.. _obsolete.Select(key => RecordOf(key, null))];
-        foreach (IGrouping<(int Partition, long Piece), long> piece in letters.GroupBy(letter => (letter.Partition, letter.Offset / PieceLength), letter => letter.Offset))
+        foreach (IGrouping<PieceKey, DeadLetter> piece in letters.GroupBy(letter => new PieceKey(letter.Partition, letter.Offset / PieceLength)))
         {
             byte[] value = [Version, .. _pieces.GetValueOrDefault(piece.Key) ?? new byte[PieceLength / 8]];
-            foreach (long offset in piece)
+            foreach (DeadLetter letter in piece)
             {
-                value[1 + Byte(offset)] |= Bit(offset);
+                value[1 + Byte(letter.Offset)] |= Bit(letter.Offset);
             }
 
             string key = string.Create(CultureInfo.InvariantCulture, $"{topic}/{topicId}/{piece.Key.Partition}/{piece.Key.Piece}");
@@ -96,4 +96,6 @@ public sealed class RedriveProgress(string topic, Uuid topicId, IReadOnlyDiction
     private static int Byte(long offset) => (int)(offset % PieceLength / 8);
 
     private static byte Bit(long offset) => (byte)(1 << (int)(offset % 8));
+
+    private sealed record PieceKey(int Partition, long Piece);
 }

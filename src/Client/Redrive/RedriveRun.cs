@@ -24,7 +24,7 @@ public sealed class RedriveRun
     private readonly RecordSource _reader;
     private readonly HashSet<string> _lookedUp = [];
     private readonly SortedDictionary<string, int> _left = new(StringComparer.Ordinal);
-    private readonly List<(DeadLetter Letter, StoredRecord? Record)> _waiting = [];
+    private readonly List<Chosen> _waiting = [];
     private readonly HashSet<Identity> _remembered = [];
     private readonly Queue<Identity> _toForget = [];
     private RedriveProgress _progress = null!;
@@ -79,18 +79,19 @@ public sealed class RedriveRun
             await CreateProgressTopicAsync((short)topic.Partitions[0].ReplicaNodes.Count);
         }
 
-        var bounds = new SortedDictionary<int, (long Start, long End)>();
+        Dictionary<int, long> starts = [], ends = [];
         for (int partition = 0; partition < topic.Partitions.Count; partition++)
         {
             // What dies again goes behind the end, and is left for the next run.
             TopicPartition place = new(_options.Topic, partition);
-            bounds[partition] = (await _client.ListOffsetAsync(place, OffsetRequests.Earliest), await _client.ListOffsetAsync(place, OffsetRequests.Latest, readCommitted: true));
+            starts[partition] = await _client.ListOffsetAsync(place, OffsetRequests.Earliest);
+            ends[partition] = await _client.ListOffsetAsync(place, OffsetRequests.Latest, readCommitted: true);
         }
 
-        await LoadProgressAsync(topic.Id, bounds.ToDictionary(each => each.Key, each => each.Value.Start));
-        foreach ((int partition, (long start, long end)) in bounds)
+        await LoadProgressAsync(topic.Id, starts);
+        for (int partition = 0; partition < topic.Partitions.Count; partition++)
         {
-            await RedriveAsync(partition, start, end);
+            await RedriveAsync(partition, starts[partition], ends[partition]);
         }
 
         await SendWaitingAsync();
@@ -178,7 +179,7 @@ public sealed class RedriveRun
             await SendWaitingAsync();
         }
 
-        _waiting.Add((letter, record));
+        _waiting.Add(new Chosen(letter, record));
         _waitingBytes += size;
     }
 
@@ -236,7 +237,7 @@ public sealed class RedriveRun
     }
 
     /// <summary>Sends records in one transaction. If a partition refuses some of them, each half is tried alone, down to the one that is refused.</summary>
-    private async Task SendAsync((DeadLetter Letter, StoredRecord? Record)[] letters)
+    private async Task SendAsync(Chosen[] letters)
     {
         if (letters.Length == 0)
         {
@@ -266,7 +267,7 @@ public sealed class RedriveRun
         await SendAsync(letters[(letters.Length / 2)..]);
     }
 
-    private async Task<string?> TrySendAsync((DeadLetter Letter, StoredRecord? Record)[] letters)
+    private async Task<string?> TrySendAsync(Chosen[] letters)
     {
         List<StoredRecord> progress = _progress.With(letters.Select(each => each.Letter));
         try
@@ -328,5 +329,8 @@ public sealed class RedriveRun
     }
 
     /// <summary>What two dead letters of one record have in common. The place alone is not enough, because a recreated topic uses the same offsets.</summary>
-    private readonly record struct Identity(string Group, TopicPartition Source, long Offset, long Timestamp, int ContentHash);
+    private sealed record Identity(string Group, TopicPartition Source, long Offset, long Timestamp, int ContentHash);
+
+    /// <summary>A dead letter to mark as sent. Its record is null if another dead letter has sent the same one.</summary>
+    private sealed record Chosen(DeadLetter Letter, StoredRecord? Record);
 }

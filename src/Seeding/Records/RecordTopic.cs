@@ -1,9 +1,7 @@
-using System.Text;
 using Compat.Brokers.Configuration;
 using Compat.Client.Lines;
 using Compat.Log.Configuration;
 using Compat.Seeding.Declarations;
-using Compat.Wire.Records;
 
 namespace Compat.Seeding.Records;
 
@@ -29,23 +27,6 @@ internal sealed class RecordTopic
 
     public int MaxBatchBytes { get; }
 
-    /// <summary>The size of a batch with only this record. A record adds less than that to any batch.</summary>
-    public static long SizeOf(RecordLine record)
-    {
-        // The attributes and two deltas take a byte each.
-        long size = 3 + Field(record.Key.Bytes?.Length) + Field(record.Value.Bytes?.Length) + Varint(record.Headers?.Length ?? 0);
-        foreach (RecordHeader header in record.Headers ?? [])
-        {
-            size += Field(Encoding.UTF8.GetByteCount(header.Key)) + Field(header.Value?.Length);
-        }
-
-        return RecordBatch.HeaderSize + Varint(size) + size;
-
-        static long Field(int? length) => length is { } bytes ? Varint(bytes) + bytes : 1;
-
-        static int Varint(long value) => (int)(long.Log2((2 * value) | 1) / 7) + 1;
-    }
-
     /// <summary>Refuses what the broker would refuse from a producer.</summary>
     /// <exception cref="LineException">The record does not fit the topic.</exception>
     public void Check(RecordLine record)
@@ -60,7 +41,7 @@ internal sealed class RecordTopic
         string? problem = _needsKeys && record.Key.Bytes is null ? $"The record needs a key, because the topic {Name} is compacted."
             : (record.Key.Subject ?? record.Key.SchemaId ?? record.Value.Subject ?? record.Value.SchemaId) is not null
                 ? "The record names a schema, but a start serializes nothing. Give its bytes as value_base64 or key_base64, or use compat pull."
-            : SizeOf(record) is var size && size > MaxBatchBytes ? $"The record needs {size} bytes, and the topic {Name} takes {MaxBatchBytes}. Raise its max.message.bytes."
+            : record.BatchSize() is var size && size > MaxBatchBytes ? $"The record needs {size} bytes, and the topic {Name} takes {MaxBatchBytes}. Raise its max.message.bytes."
             : null;
         if (problem is not null)
         {

@@ -3,6 +3,7 @@ using Compat.Log.States;
 using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Seeding.Sources;
+using Compat.Seeding.States;
 using Compat.Wire.Messages;
 
 namespace Compat.Seeding.Saving;
@@ -96,16 +97,7 @@ internal sealed class FormerState(SavedState next, bool replacesUsers)
         {
             if (image.Retained.FindCredential(user.Mechanism, user.User)?.StoredKey.Span.SequenceEqual(user.StoredKey) != true)
             {
-                var credential = new UserScramCredentialRecord
-                {
-                    Name = user.User,
-                    Mechanism = user.Mechanism,
-                    Iterations = user.Iterations,
-                    Salt = user.Salt,
-                    StoredKey = user.StoredKey,
-                    ServerKey = user.ServerKey,
-                };
-                records.Add(new MetadataRecord(credential, 0));
+                records.Add(new MetadataRecord(StateDeclarations.RecordOf(user), 0));
             }
         }
     }

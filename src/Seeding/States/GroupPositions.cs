@@ -1,3 +1,4 @@
+using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Log.States;
 using Compat.Seeding.Sources;
@@ -67,20 +68,8 @@ internal static class GroupPositions
         return request;
     }
 
-    private static AlterShareGroupOffsetsRequest ShareRequest(string group, List<SavedPosition> positions)
-    {
-        var request = new AlterShareGroupOffsetsRequest { GroupId = group };
-        foreach (IGrouping<string, SavedPosition> topic in positions.Where(position => position.Offset >= 0).GroupBy(position => position.Topic))
-        {
-            request.Topics.Add(new() { TopicName = topic.Key });
-            foreach (SavedPosition position in topic)
-            {
-                request.Topics[^1].Partitions.Add(new() { PartitionIndex = position.Partition, StartOffset = position.Offset });
-            }
-        }
-
-        return request;
-    }
+    private static AlterShareGroupOffsetsRequest ShareRequest(string group, List<SavedPosition> positions) => OffsetRequests.AlterShareOffsets(
+        group, positions.Where(position => position.Offset >= 0).Select(position => new OffsetView(new(position.Topic, position.Partition), position.Offset, Lag: null)));
 
     private static ErrorCode ErrorOf(OffsetCommitResponse response) =>
         response.Topics.SelectMany(topic => topic.Partitions).FirstOrDefault(partition => partition.ErrorCode != ErrorCode.None)?.ErrorCode ?? ErrorCode.None;

@@ -71,7 +71,7 @@ internal sealed class StateDeclarations(DeclarationSet set, SeedContext context)
         Value = quota.Value,
     };
 
-    private static UserScramCredentialRecord RecordOf(SavedCredential credential) => new()
+    public static UserScramCredentialRecord RecordOf(SavedCredential credential) => new()
     {
         Name = credential.User,
         Mechanism = credential.Mechanism,

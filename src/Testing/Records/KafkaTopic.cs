@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.IO.Hashing;
 using System.Text;
 using Compat.Client.Cluster;
 using Compat.Client.Producing;
@@ -64,7 +65,8 @@ public sealed partial class KafkaTopic
             await _kafka.CreateTopicAsync(Name, partitions);
         }
 
-        partition = partition == ByKey ? KeyPartitioner.PartitionOf(key, partitions) : partition;
+        // The default partitioner of Confluent.Kafka and librdkafka takes the key's CRC-32, which is 0 for no key.
+        partition = partition == ByKey ? (int)(Crc32.HashToUInt32(key) % (uint)partitions) : partition;
         if (partition < 0 || partition >= partitions)
         {
             throw new InvalidOperationException(Report.NoPartition(_kafka.Client.Image.Topics, Name, partition));

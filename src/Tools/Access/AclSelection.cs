@@ -1,3 +1,4 @@
+using Compat.Platform;
 using Compat.Tools.Framework;
 using Compat.Wire;
 
@@ -60,11 +61,19 @@ internal static class AclSelection
         return rules;
 
         IEnumerable<Acl> Combine(AclResource resource, List<string> operations, string prefix, sbyte permission) =>
-            from principal in Principal.Read(arguments, $"{prefix}-principal")
+            from principal in Principals(arguments, $"{prefix}-principal")
             from host in arguments.All($"{prefix}-host")
             from operation in operations
             select new Acl(resource, principal.ToString(), host.Trim(), Acl.ParseOperation(operation), permission);
     }
+
+    /// <summary>The values of an option, such as User:ann.</summary>
+    public static List<Principal> Principals(ParsedArguments arguments, string option) =>
+    [
+        .. arguments.All(option).Select(text => text.Trim()).Distinct().Select(text => text.Split(':', 2) is [var type, var name]
+            ? new Principal(type, name)
+            : throw new ToolException($"expected a string in format principalType:principalName but got {text}")),
+    ];
 
     private static List<string> OperationsOf(ParsedArguments arguments, AclResourceType type)
     {

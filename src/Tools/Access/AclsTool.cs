@@ -1,4 +1,5 @@
 using Compat.Client.Cluster;
+using Compat.Platform;
 using Compat.Tools.Framework;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -78,32 +79,24 @@ internal static class AclsTool
     private static void Check(ParsedArguments arguments)
     {
         int servers = arguments.Count("bootstrap-server", "bootstrap-controller");
-        Refuse(servers == 2, "Only one of --bootstrap-server or --bootstrap-controller must be specified");
-        Refuse(servers == 0, "One of --bootstrap-server or --bootstrap-controller must be specified");
-        Refuse(arguments.Count("list", "add", "remove") != 1, "Command must include exactly one action: --list, --add, --remove. ");
+        UsageException.ThrowIf(servers == 2, "Only one of --bootstrap-server or --bootstrap-controller must be specified");
+        UsageException.ThrowIf(servers == 0, "One of --bootstrap-server or --bootstrap-controller must be specified");
+        UsageException.ThrowIf(arguments.Count("list", "add", "remove") != 1, "Command must include exactly one action: --list, --add, --remove. ");
         arguments.Exclude("list", "producer", "consumer", "allow-host", "allow-principal", "deny-host", "deny-principal");
         arguments.Exclude("producer", "operation", "deny-principal", "deny-host");
         arguments.Exclude("consumer", "operation", "deny-principal", "deny-host");
-        Refuse(arguments.Has("principal") && !arguments.Has("list"), "The --principal option is only available if --list is set");
-        Refuse(arguments.Has("producer") && !arguments.Has("topic"), "With --producer you must specify a --topic");
-        Refuse(arguments.Has("idempotent") && !arguments.Has("producer"), "The --idempotent option is only available if --producer is set");
-        Refuse(
+        UsageException.ThrowIf(arguments.Has("principal") && !arguments.Has("list"), "The --principal option is only available if --list is set");
+        UsageException.ThrowIf(arguments.Has("producer") && !arguments.Has("topic"), "With --producer you must specify a --topic");
+        UsageException.ThrowIf(arguments.Has("idempotent") && !arguments.Has("producer"), "The --idempotent option is only available if --producer is set");
+        UsageException.ThrowIf(
             arguments.Has("consumer") && (arguments.Count("topic", "group") < 2 || (!arguments.Has("producer") && arguments.Count("cluster", "transactional-id") > 0)),
             "With --consumer you must specify a --topic and a --group and no --cluster or --transactional-id option should be specified.");
-
-        static void Refuse(bool isWrong, string message)
-        {
-            if (isWrong)
-            {
-                throw new UsageException(message);
-            }
-        }
     }
 
     private static async Task ListAsync(ToolRun run)
     {
         List<AclResource> filters = AclSelection.Resources(run.Arguments);
-        List<Principal> principals = Principal.Read(run.Arguments, "principal");
+        List<Principal> principals = AclSelection.Principals(run.Arguments, "principal");
         KafkaClient client = await run.ConnectAsync();
         List<Acl> found = [];
         foreach (AclResource filter in filters.DefaultIfEmpty(new AclResource((AclResourceType)AclResource.Any, null, AclResource.Any)))

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Compat.Client.Cluster;
+using Compat.Platform;
 using Compat.Tools.Framework;
 using Compat.Wire.Messages;
 using Token = Compat.Wire.Messages.DescribeDelegationTokenResponse.DescribedDelegationToken;
@@ -45,10 +46,10 @@ internal static class DelegationTokensTool
     private static async Task CreateAsync(ToolRun run)
     {
         long lifetime = PeriodOf(run, "max-life-time-period");
-        List<Principal> renewers = Principal.Read(run.Arguments, "renewer-principal");
+        List<Principal> renewers = AclSelection.Principals(run.Arguments, "renewer-principal");
         var request = new CreateDelegationTokenRequest { MaxLifetimeMs = lifetime };
         renewers.ForEach(renewer => request.Renewers.Add(new() { PrincipalType = renewer.Type, PrincipalName = renewer.Name }));
-        if (Principal.Read(run.Arguments, "owner-principal") is [var owner, ..])
+        if (AclSelection.Principals(run.Arguments, "owner-principal") is [var owner, ..])
         {
             (request.OwnerPrincipalType, request.OwnerPrincipalName) = (owner.Type, owner.Name);
         }
@@ -77,7 +78,7 @@ internal static class DelegationTokensTool
 
     private static async Task DescribeAsync(ToolRun run)
     {
-        List<Principal> owners = Principal.Read(run.Arguments, "owner-principal");
+        List<Principal> owners = AclSelection.Principals(run.Arguments, "owner-principal");
         KafkaClient client = await run.ConnectAsync();
         run.Out.WriteLine($"Calling describe token operation for {(owners.Count == 0 ? "current user." : $"owners: [{string.Join(", ", owners)}]")}");
 

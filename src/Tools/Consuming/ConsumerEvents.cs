@@ -1,7 +1,4 @@
-using System.Buffers;
 using System.Text;
-using System.Text.Encodings.Web;
-using System.Text.Json;
 using Compat.Tools.Framework;
 using Compat.Wire;
 using Compat.Wire.Records;
@@ -19,13 +16,7 @@ internal static class ConsumerEvents
             members[key] = value;
         }
 
-        var buffer = new ArrayBufferWriter<byte>();
-        using (var json = new Utf8JsonWriter(buffer, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }))
-        {
-            Table.WriteValue(json, members);
-        }
-
-        run.Out.WriteLine(Encoding.UTF8.GetString(buffer.WrittenSpan));
+        run.Out.WriteLine(Table.ToJson(members));
     }
 
     public static void PrintRecord(this ToolRun run, TopicPartition partition, in Record record) => run.PrintEvent("record_data", new()

@@ -4,7 +4,7 @@ using Compat.Client.Producing;
 using Compat.Client.Reading;
 using Compat.Schemas.Values;
 using Compat.Tools.Framework;
-using Compat.Tools.Membership;
+using Compat.Wire;
 using Compat.Wire.Records;
 
 namespace Compat.Tools.Consuming;
@@ -120,9 +120,9 @@ internal static class EndToEndLatencyTool
         }
 
         TopicMetadata topic = await client.WaitForTopicAsync(name, create: false);
-        foreach (var end in (await client.ListOffsetsAsync(Subscription.PartitionsOf(topic), OffsetRequests.Latest)).Values)
+        foreach ((TopicPartition partition, long end) in await client.RequireOffsetsAsync(topic.TopicPartitions(), OffsetRequests.Latest))
         {
-            reader.Assign(end.Partition, end.OrThrow().Offset);
+            reader.Assign(partition, end);
         }
     }
 

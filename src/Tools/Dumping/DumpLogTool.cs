@@ -32,11 +32,8 @@ internal static class DumpLogTool
         ],
     };
 
-    private static int ReportFailure(ToolRun run, ToolException error)
-    {
-        run.Error.WriteLine(ToolException.Uncaught(error));
-        return 1;
-    }
+    private static int ReportFailure(ToolRun run, ToolException error) =>
+        run.Fail(ToolException.Uncaught(error));
 
     private static int Run(ToolRun run)
     {

@@ -114,7 +114,7 @@ internal static class FeaturesTool
         KafkaClient client = await ConnectAsync(run);
         UpdateFeaturesResponse response = await client.SendAsync(Destination.Controller, client.Request(ApiKey.UpdateFeatures, version => new UpdateFeaturesRequest
         {
-            TimeoutMs = client.RequestTimeoutMs(),
+            TimeoutMs = client.RequestTimeoutMs,
             ValidateOnly = isDryRun,
             FeatureUpdates = updates.ConvertAll(each => version == 0
                 ? new Update { Feature = each.Feature, MaxVersionLevel = each.MaxVersionLevel, AllowDowngrade = type != Upgrade }

@@ -13,9 +13,6 @@ internal static class AdminCalls
     /// <summary>Whether the client was created for <c>--bootstrap-controller</c>.</summary>
     public static bool TalksToControllers(this KafkaClient client) => client.Options.Directory is not null;
 
-    /// <summary>How long a broker may work on a request.</summary>
-    public static int RequestTimeoutMs(this KafkaClient client) => (int)client.Options.RequestTimeout.TotalMilliseconds;
-
     /// <summary>The cluster id with the brokers, or with the controllers, sorted by id.</summary>
     public static async Task<DescribeClusterResponse> DescribeNodesAsync(this ToolRun run, KafkaClient client, bool includeFenced = false)
     {
@@ -44,15 +41,9 @@ internal static class AdminCalls
     public static string Summary(this ToolException error) => error.Error == ErrorCode.None ? error.Message : error.WithClass;
 
     /// <summary>A <see cref="Command.OnFailure"/> that writes the summary to stderr.</summary>
-    public static int Report(ToolRun run, ToolException error)
-    {
-        run.Error.WriteLine(error.Summary());
-        return 1;
-    }
+    public static int Report(ToolRun run, ToolException error) =>
+        run.Fail(error.Summary());
 
     /// <summary>Escapes a line for a terminal, including tabs and line feeds, so that a name in it cannot imitate further lines.</summary>
     public static string OneLine(this ToolRun run, string text) => run.Out.IsTerminal ? OutputWriter.Escape(text) : text;
-
-    /// <summary>Sorts texts by their characters.</summary>
-    public static List<string> Sorted(this IEnumerable<string> texts) => [.. texts.Order(StringComparer.Ordinal)];
 }

@@ -60,7 +60,7 @@ public sealed class Command
     /// <summary>Replaces the first line of an error of the parser itself, such as an unknown option. See <see cref="ToolException.Uncaught"/>.</summary>
     public Func<ToolException, string>? DescribeParseError { get; init; }
 
-    /// <summary>Reports a failure of the run and returns the exit code. The default is <see cref="ToolRun.Fail"/>. A <see cref="UsageException"/> does not come here.</summary>
+    /// <summary>Reports a failure of the run and returns the exit code. The default is <see cref="ToolRun.Fail(ToolException)"/>. A <see cref="UsageException"/> does not come here.</summary>
     public Func<ToolRun, ToolException, int>? OnFailure { get; init; }
 
     internal Dialect Dialect { get; }

@@ -25,6 +25,10 @@ public static class Connection
     /// <summary><c>--command-property</c>.</summary>
     public static Option CommandProperty() => Option.Value("command-property", "NAME=VALUE", "client setting; overrides --command-config").Repeated();
 
+    /// <summary>The options of compat's own commands, such as <c>compat read</c>, which need no address.</summary>
+    public static Option[] OwnCommandOptions() =>
+        [Option.Value("bootstrap-server", "HOST:PORT", "brokers to connect to, separated by commas; default: localhost:9092").Short('b'), CommandConfig(), CommandProperty()];
+
     /// <summary>The removed <c>--zookeeper</c>.</summary>
     public static Option ZooKeeper() => Option.Removed("zookeeper", "use --bootstrap-server with a broker's address, such as localhost:9092");
 

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Compat.Tools.Framework;
 
 /// <summary>The options of one call, by their names without dashes. A name that the tool has not declared is a programming error.</summary>
@@ -52,10 +50,6 @@ public sealed class ParsedArguments
 
     /// <summary>The value as a 64-bit number.</summary>
     public long? Long(string name) => Number(name, long.MinValue, long.MaxValue);
-
-    /// <summary>The value as a floating-point number.</summary>
-    public double? Double(string name) =>
-        Text(name) is not { } text ? null : double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) ? number : throw NotANumber(name, text);
 
     /// <summary>The values of the form NAME=VALUE. A value without an equals sign is a name with an empty value.</summary>
     public Dictionary<string, string> Properties(string name)

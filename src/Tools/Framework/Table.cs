@@ -1,6 +1,8 @@
+using System.Buffers;
 using System.Collections;
 using System.Globalization;
 using System.Text;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using Compat.Schemas.Values;
 
@@ -102,7 +104,22 @@ public sealed class Table(TableLayout layout, params IReadOnlyList<Column> colum
     /// <summary>Adds a row.</summary>
     public void Add(params object?[] cells) => _rows.Add(cells.Length == columns.Count ? cells : throw new ArgumentException($"The table has {columns.Count} columns.", nameof(cells)));
 
-    internal static void WriteValue(Utf8JsonWriter json, object? value)
+    /// <summary>The values of cells as a JSON object on one line.</summary>
+    internal static string ToJson(Dictionary<string, object?> members) => JsonOf(json => WriteValue(json, members));
+
+    /// <summary>JSON on one line, in which text beyond ASCII stays readable.</summary>
+    internal static string JsonOf(Action<Utf8JsonWriter> write)
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        using (var json = new Utf8JsonWriter(buffer, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }))
+        {
+            write(json);
+        }
+
+        return Encoding.UTF8.GetString(buffer.WrittenSpan);
+    }
+
+    private static void WriteValue(Utf8JsonWriter json, object? value)
     {
         switch (value)
         {

@@ -75,4 +75,14 @@ public class ToolException(string message, string javaClass = ToolException.Ille
 /// <summary>Wrong use of a tool. The message goes to stderr in the form of the tool's dialect, and the exit code is 1.</summary>
 /// <param name="message">Kafka's message.</param>
 /// <param name="javaClass">The class of the parser's exception.</param>
-public sealed class UsageException(string message, string javaClass = ToolException.IllegalArgument) : ToolException(message, javaClass);
+public sealed class UsageException(string message, string javaClass = ToolException.IllegalArgument) : ToolException(message, javaClass)
+{
+    /// <summary>Refuses the call if a condition holds.</summary>
+    public static void ThrowIf(bool isWrong, string message)
+    {
+        if (isWrong)
+        {
+            throw new UsageException(message);
+        }
+    }
+}

@@ -1,8 +1,5 @@
-using System.Buffers;
 using System.Globalization;
 using System.Text;
-using System.Text.Encodings.Web;
-using System.Text.Json;
 using Compat.Client.Cluster;
 
 namespace Compat.Tools.Framework;
@@ -119,9 +116,12 @@ public sealed class ToolRun
     public void LogError(string text, ToolException? error = null) => Log("ERROR", error is null ? text : $"{text}\n{error.WithClass}");
 
     /// <summary>The usual report of a failure: the message and then the exception on stderr. Returns 1.</summary>
-    public int Fail(ToolException error)
+    public int Fail(ToolException error) => Fail($"{error.Message}\n{error.WithClass}");
+
+    /// <summary>Writes a tool's own report of a failure to stderr. Returns 1.</summary>
+    public int Fail(string report)
     {
-        Error.WriteLine($"{error.Message}\n{error.WithClass}");
+        Error.WriteLine(report);
         return 1;
     }
 
@@ -138,14 +138,8 @@ public sealed class ToolRun
 
     private void WriteJson(ReadOnlySpan<byte> prefix, Dictionary<string, object?> members)
     {
-        var buffer = new ArrayBufferWriter<byte>();
-        using (var json = new Utf8JsonWriter(buffer, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }))
-        {
-            Table.WriteValue(json, members);
-        }
-
         StandardOutput.WriteRaw(prefix);
-        StandardOutput.WriteData(buffer.WrittenSpan);
+        StandardOutput.Write(Table.ToJson(members));
     }
 
     private void Log(string level, string text) =>

@@ -56,8 +56,8 @@ internal static class ConsumerGroupsTool
         ParsedArguments arguments = run.Arguments;
         GroupOptions.OnlyWith(arguments, "type", "list");
         GroupOptions.CheckViews(arguments, needsServer: !arguments.Has("validate-regex"));
-        GroupOptions.Refuse(arguments.Count("delete", "topic") == 2, "The consumer does not support topic-specific offset deletion from a consumer group.");
-        GroupOptions.Refuse(arguments.Has("delete-offsets") && arguments.Count("group", "topic") < 2, "Option [delete-offsets] takes the following options: [topic], [group]");
+        UsageException.ThrowIf(arguments.Count("delete", "topic") == 2, "The consumer does not support topic-specific offset deletion from a consumer group.");
+        UsageException.ThrowIf(arguments.Has("delete-offsets") && arguments.Count("group", "topic") < 2, "Option [delete-offsets] takes the following options: [topic], [group]");
         GroupOptions.CheckMode(arguments, isRequired: false);
         if (arguments.Has("reset-offsets") && arguments.Count("execute", "dry-run") == 0)
         {
@@ -105,9 +105,9 @@ internal static class ConsumerGroupsTool
     }
 
     /// <summary>The assigned partitions, first those of the member with the most, and then the others that have offsets.</summary>
-    private static IEnumerable<TopicPartition> PartitionsOf(GroupView group) => group.Members.Select(member => Sorted(member.Assignment)).Where(assigned => assigned.Count > 0)
+    private static IEnumerable<TopicPartition> PartitionsOf(GroupView group) => group.Members.Select(member => member.Assignment.Sorted()).Where(assigned => assigned.Count > 0)
         .OrderByDescending(assigned => assigned.Count).ThenBy(assigned => assigned[0].Topic, StringComparer.Ordinal).ThenBy(assigned => assigned[0].Partition)
-        .SelectMany(assigned => assigned).Union(Sorted(group.Offsets.Select(offset => offset.Partition)));
+        .SelectMany(assigned => assigned).Union(group.Offsets.Select(offset => offset.Partition).Sorted());
 
     private static Table OffsetsOf(GroupView group, Dictionary<TopicPartition, long> ends, bool isVerbose)
     {

@@ -17,21 +17,11 @@ internal static class GroupColumns
     /// <summary>Columns or cells that only some calls have.</summary>
     public static T[] If<T>(bool condition, params T[] items) => condition ? items : [];
 
-    public static List<TopicPartition> Sorted(IEnumerable<TopicPartition> partitions)
-    {
-        List<TopicPartition> sorted = [.. partitions.Distinct()];
-        sorted.SortInPlace(Compare);
-        return sorted;
-    }
-
-    public static int Compare(TopicPartition one, TopicPartition other) =>
-        one.Topic == other.Topic ? one.Partition.CompareTo(other.Partition) : string.CompareOrdinal(one.Topic, other.Topic);
-
     /// <summary>"orders:0,1;payments:0" in text, and the partitions by topic in JSON.</summary>
     public static Cell Assignment(IEnumerable<TopicPartition> partitions, string none = "-")
     {
         Dictionary<string, List<int>> topics = [];
-        foreach (TopicPartition each in Sorted(partitions))
+        foreach (TopicPartition each in partitions.Sorted())
         {
             topics.TryAdd(each.Topic, []);
             topics[each.Topic].Add(each.Partition);

@@ -57,8 +57,8 @@ internal static class GroupOptions
         if (arguments.Has("describe"))
         {
             RequireOne(arguments, "describe", "all-groups", "group");
-            Refuse(arguments.Count("members", "offsets", "state") > 1, "Option [describe] takes at most one of these options: [members], [offsets], [state]");
-            Refuse(arguments.All("state").Count > 0, "Option [describe] does not take a value for [state]");
+            UsageException.ThrowIf(arguments.Count("members", "offsets", "state") > 1, "Option [describe] takes at most one of these options: [members], [offsets], [state]");
+            UsageException.ThrowIf(arguments.All("state").Count > 0, "Option [describe] does not take a value for [state]");
         }
 
         RequireOne(arguments, "delete", "all-groups", "group");
@@ -68,8 +68,8 @@ internal static class GroupOptions
     public static void CheckMode(ParsedArguments arguments, bool isRequired)
     {
         int modes = arguments.Count("execute", "dry-run");
-        Refuse(arguments.Has("reset-offsets") && modes > 1, "Option [reset-offsets] only accepts one of [execute] and [dry-run]");
-        Refuse(arguments.Has("reset-offsets") && modes == 0 && isRequired, "Option [reset-offsets] takes the option: [execute] or [dry-run]");
+        UsageException.ThrowIf(arguments.Has("reset-offsets") && modes > 1, "Option [reset-offsets] only accepts one of [execute] and [dry-run]");
+        UsageException.ThrowIf(arguments.Has("reset-offsets") && modes == 0 && isRequired, "Option [reset-offsets] takes the option: [execute] or [dry-run]");
     }
 
     /// <summary>The last checks: options that exclude each other, and the number of actions.</summary>
@@ -82,7 +82,7 @@ internal static class GroupOptions
 
         arguments.Exclude("group", "all-groups", "list");
         arguments.Exclude(kind.TopicOption, "list", "describe");
-        Refuse(arguments.Count(actions) != 1, $"Command must include exactly one action: {actionList}");
+        UsageException.ThrowIf(arguments.Count(actions) != 1, $"Command must include exactly one action: {actionList}");
     }
 
     /// <summary>Demands the topics and the scenario of a reset, in the words of the tools for consumer and streams groups.</summary>
@@ -90,10 +90,10 @@ internal static class GroupOptions
     {
         if (arguments.Has("reset-offsets"))
         {
-            Refuse(
+            UsageException.ThrowIf(
                 arguments.Count(kind.AllTopicsOption, kind.TopicOption, "from-file") == 0,
                 $"One of the reset scopes should be defined: --{kind.AllTopicsOption}, --{kind.TopicOption}.");
-            Refuse(
+            UsageException.ThrowIf(
                 arguments.Count(ResetScenario.Names) == 0,
                 $"Option '[reset-offsets]' requires one of the following scenarios: [{Bracketed(ResetScenario.Names)}]");
         }
@@ -101,22 +101,14 @@ internal static class GroupOptions
 
     /// <summary>Demands one of some options if an action is given.</summary>
     public static void RequireOne(ParsedArguments arguments, string action, params string[] options) =>
-        Refuse(arguments.Has(action) && arguments.Count(options) == 0, $"Option [{action}] takes one of these options: {Bracketed(options)}");
-
-    public static void Refuse(bool isWrong, string message)
-    {
-        if (isWrong)
-        {
-            throw new UsageException(message);
-        }
-    }
+        UsageException.ThrowIf(arguments.Has(action) && arguments.Count(options) == 0, $"Option [{action}] takes one of these options: {Bracketed(options)}");
 
     /// <summary>The values of a filter such as <c>--state stable,empty</c>; empty if it has none.</summary>
     public static string[] Filter(ParsedArguments arguments, string option, string[] valid, string singular, string plural)
     {
         string text = arguments.Text(option) ?? "";
         string[] values = text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-        Refuse(values.Except(valid, StringComparer.OrdinalIgnoreCase).Any(), $"Invalid {singular} list '{text}'. Valid {plural} are: {string.Join(", ", valid)}");
+        UsageException.ThrowIf(values.Except(valid, StringComparer.OrdinalIgnoreCase).Any(), $"Invalid {singular} list '{text}'. Valid {plural} are: {string.Join(", ", valid)}");
         return values;
     }
 

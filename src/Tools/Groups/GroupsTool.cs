@@ -29,9 +29,9 @@ internal static class GroupsTool
     private static async Task<int> RunAsync(ToolRun run)
     {
         ParsedArguments arguments = run.Arguments;
-        GroupOptions.Refuse(!arguments.Has("list"), "Command must include exactly one action: --list.");
+        UsageException.ThrowIf(!arguments.Has("list"), "Command must include exactly one action: --list.");
         string? type = arguments.Has("share") ? GroupView.Share : arguments.Has("streams") ? GroupView.Streams : arguments.Text("group-type")?.ToLowerInvariant();
-        GroupOptions.Refuse(type is not null && !Types.Contains(type), "--group-type must be a valid group type.");
+        UsageException.ThrowIf(type is not null && !Types.Contains(type), "--group-type must be a valid group type.");
         string? protocol = arguments.Text("protocol");
         List<GroupView> groups;
         try

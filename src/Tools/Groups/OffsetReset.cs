@@ -64,13 +64,13 @@ internal static class OffsetReset
     {
         if (scenario.IsFromFile)
         {
-            List<TopicPartition> partitions = GroupColumns.Sorted(scenario.PlanOf(group.Id).Keys);
+            List<TopicPartition> partitions = scenario.PlanOf(group.Id).Keys.Sorted();
             return partitions.Count > 0 ? new TopicSelection(partitions, []) : Refuse($"No reset plan for group {group.Id} found");
         }
 
         if (session.Arguments.Has(session.Kind.AllTopicsOption))
         {
-            return new TopicSelection(GroupColumns.Sorted(StreamsTopics.InputOffsetsOf(group).Select(offset => offset.Partition)), []);
+            return new TopicSelection(StreamsTopics.InputOffsetsOf(group).Select(offset => offset.Partition).Sorted(), []);
         }
 
         TopicSelection selection = await TopicSelection.ReadAsync(session.Client, session.Arguments.All(session.Kind.TopicOption));
@@ -116,14 +116,7 @@ internal static class OffsetReset
             }
         }
 
-        var request = new AlterShareGroupOffsetsRequest { GroupId = group.Id };
-        foreach (IGrouping<string, OffsetView> topic in group.Offsets.GroupBy(offset => offset.Partition.Topic))
-        {
-            request.Topics.Add(new() { TopicName = topic.Key });
-            topic.ToList().ForEach(offset => request.Topics[^1].Partitions.Add(new() { PartitionIndex = offset.Partition.Partition, StartOffset = offset.Offset }));
-        }
-
-        AlterShareGroupOffsetsResponse response = await client.SendAsync(Destination.Group(group.Id), request);
+        AlterShareGroupOffsetsResponse response = await client.SendAsync(Destination.Group(group.Id), OffsetRequests.AlterShareOffsets(group.Id, group.Offsets));
         Check(response.ErrorCode, response.ErrorMessage);
         response.Responses.ForEach(topic => topic.Partitions.ForEach(partition => Check(partition.ErrorCode, partition.ErrorMessage)));
 

@@ -85,10 +85,10 @@ internal sealed class ResetScenario
     public async Task<List<NewOffset>> ResolveAsync(KafkaClient client, string group, List<TopicPartition> partitions, Dictionary<TopicPartition, long> current)
     {
         Dictionary<TopicPartition, long> plan = PlanOf(group);
-        Dictionary<TopicPartition, long> starts = await ListAsync(client, partitions, OffsetRequests.Earliest);
-        Dictionary<TopicPartition, long> ends = await ListAsync(client, partitions, OffsetRequests.Latest);
-        Dictionary<TopicPartition, long> times = _name is "to-datetime" or "by-duration" ? await ListAsync(client, partitions, _number) : [];
-        return GroupColumns.Sorted(partitions).ConvertAll(partition => _name switch
+        Dictionary<TopicPartition, long> starts = await client.RequireOffsetsAsync(partitions, OffsetRequests.Earliest);
+        Dictionary<TopicPartition, long> ends = await client.RequireOffsetsAsync(partitions, OffsetRequests.Latest);
+        Dictionary<TopicPartition, long> times = _name is "to-datetime" or "by-duration" ? await client.RequireOffsetsAsync(partitions, _number) : [];
+        return partitions.Sorted().ConvertAll(partition => _name switch
         {
             "to-earliest" => new NewOffset(partition, starts[partition]),
             "to-latest" => new NewOffset(partition, ends[partition]),
@@ -107,8 +107,4 @@ internal sealed class ResetScenario
             ReachesStart = offset <= starts[partition],
         };
     }
-
-    /// <summary>The offset for a timestamp in every partition. The error of any partition is thrown.</summary>
-    public static async Task<Dictionary<TopicPartition, long>> ListAsync(KafkaClient client, List<TopicPartition> partitions, long timestamp) =>
-        (await client.ListOffsetsAsync(partitions, timestamp)).Values.ToDictionary(result => result.Partition, result => result.OrThrow().Offset);
 }

@@ -37,10 +37,10 @@ internal static class ShareGroupsTool
     private static void Check(ParsedArguments arguments)
     {
         GroupOptions.CheckViews(arguments);
-        GroupOptions.Refuse(arguments.Count("delete", "topic") == 2, "Option [delete] does not take the option: [topic]");
-        GroupOptions.Refuse(arguments.Has("delete-offsets") && arguments.Count("group", "topic") < 2, "Option [delete-offsets] takes the following options: [group], [topic]");
+        UsageException.ThrowIf(arguments.Count("delete", "topic") == 2, "Option [delete] does not take the option: [topic]");
+        UsageException.ThrowIf(arguments.Has("delete-offsets") && arguments.Count("group", "topic") < 2, "Option [delete-offsets] takes the following options: [group], [topic]");
         GroupOptions.CheckMode(arguments, isRequired: true);
-        GroupOptions.Refuse(arguments.Has("reset-offsets") && !arguments.Has("group"), "Option [reset-offsets] takes the option: [group]");
+        UsageException.ThrowIf(arguments.Has("reset-offsets") && !arguments.Has("group"), "Option [reset-offsets] takes the option: [group]");
         GroupOptions.RequireOne(arguments, "reset-offsets", "all-topics", "from-file", "topic");
         GroupOptions.RequireOne(arguments, "reset-offsets", Array.FindAll(ResetScenario.Names, arguments.Declares));
         GroupOptions.CheckActions(arguments, GroupKind.Share, GroupOptions.Actions, "--list, --describe, --delete, --reset-offsets, --delete-offsets.");

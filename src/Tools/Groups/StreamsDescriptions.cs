@@ -84,7 +84,7 @@ internal static class StreamsDescriptions
 
     private static async Task<Table> OffsetsOfAsync(GroupSession session, GroupView group, bool isVerbose)
     {
-        List<TopicPartition> partitions = Sorted(group.Members.SelectMany(member => member.Assignment));
+        List<TopicPartition> partitions = group.Members.SelectMany(member => member.Assignment).Sorted();
         Dictionary<TopicPartition, OffsetView> offsets = (await session.WithOffsetsAsync([group]))[0].Offsets.ToDictionary(offset => offset.Partition);
         Dictionary<TopicPartition, long> starts = await session.Client.FindOffsetsAsync(partitions, OffsetRequests.Earliest);
         Dictionary<TopicPartition, long> ends = await session.Client.FindOffsetsAsync(partitions, OffsetRequests.Latest);

@@ -49,14 +49,14 @@ internal static class StreamsGroupsTool
         GroupOptions.CheckViews(arguments);
         arguments.Exclude("topology", "members", "offsets", "state");
         arguments.Exclude("input-topic", "delete");
-        GroupOptions.Refuse(
+        UsageException.ThrowIf(
             arguments.Has("delete-offsets") && (!arguments.Has("group") || arguments.Count("input-topic", "all-input-topics") == 0),
             "Option [delete-offsets] takes the [group] and one of these options: [all-input-topics], [input-topic]");
         GroupOptions.CheckMode(arguments, isRequired: true);
         GroupOptions.RequireOne(arguments, "reset-offsets", "all-groups", "group");
         GroupOptions.RequireOne(arguments, AllInternal, "delete", "reset-offsets");
-        GroupOptions.Refuse(arguments.Count(AllInternal, "reset-offsets") == 2 && !arguments.Has("execute"), $"Option [{AllInternal}] takes [execute] when [reset-offsets] is used.");
-        GroupOptions.Refuse(arguments.Has(OneInternal) && arguments.Count("reset-offsets", "execute") < 2, $"Option [{OneInternal}] takes [reset-offsets] when [execute] is used.");
+        UsageException.ThrowIf(arguments.Count(AllInternal, "reset-offsets") == 2 && !arguments.Has("execute"), $"Option [{AllInternal}] takes [execute] when [reset-offsets] is used.");
+        UsageException.ThrowIf(arguments.Has(OneInternal) && arguments.Count("reset-offsets", "execute") < 2, $"Option [{OneInternal}] takes [reset-offsets] when [execute] is used.");
         GroupOptions.CheckActions(arguments, GroupKind.Streams, GroupOptions.Actions, "--list, --describe, --delete, --reset-offsets, or --delete-offsets.");
         GroupOptions.CheckScope(arguments, GroupKind.Streams);
     }
@@ -112,7 +112,7 @@ internal static class StreamsGroupsTool
     {
         string id = session.Arguments.Text("group")!;
         TopicSelection selection = session.Arguments.Has("all-input-topics")
-            ? new(GroupColumns.Sorted((await session.WithOffsetsAsync(await session.DescribeAsync(allowMissing: true))).SelectMany(StreamsTopics.InputOffsetsOf).Select(offset => offset.Partition)), [])
+            ? new((await session.WithOffsetsAsync(await session.DescribeAsync(allowMissing: true))).SelectMany(StreamsTopics.InputOffsetsOf).Select(offset => offset.Partition).Sorted(), [])
             : await TopicSelection.ReadAsync(session.Client, session.Arguments.All("input-topic"));
         await OffsetDeletion.DeleteCommitsAsync(session, id, selection);
     }

@@ -34,11 +34,7 @@ internal sealed class StreamsResetTool(ToolRun run, KafkaClient client, string a
             Option.Removed("bootstrap-servers", "use --bootstrap-server"),
             Connection.ZooKeeper(),
         ],
-        OnFailure = (run, error) =>
-        {
-            run.Error.WriteLine($"ERROR: {error.WithClass}");
-            return 1;
-        },
+        OnFailure = (run, error) => run.Fail($"ERROR: {error.WithClass}"),
     };
 
     private static async Task<int> RunAsync(ToolRun run)
@@ -79,7 +75,7 @@ internal sealed class StreamsResetTool(ToolRun run, KafkaClient client, string a
         {
             List<string> missing = [.. names.Except(topics.Keys)];
             PrintIf(missing.Count > 0, $"Following {role} topics are not found, skipping them\nTopic: {string.Join("\nTopic: ", missing)}");
-            return [.. names.Except(missing).SelectMany(name => TopicSelection.PartitionsOf(topics[name]))];
+            return [.. names.Except(missing).SelectMany(name => topics[name].TopicPartitions())];
         }
     }
 
@@ -116,7 +112,7 @@ internal sealed class StreamsResetTool(ToolRun run, KafkaClient client, string a
     private async Task MoveOffsetsAsync(ResetScenario scenario, List<TopicPartition> inputs, List<TopicPartition> intermediates)
     {
         // A partition without a committed offset is shifted from its end.
-        Dictionary<TopicPartition, long> current = await ResetScenario.ListAsync(client, inputs, OffsetRequests.Latest);
+        Dictionary<TopicPartition, long> current = await client.RequireOffsetsAsync(inputs, OffsetRequests.Latest);
         (await client.CommittedOffsetsAsync(application)).ToList().ForEach(committed => current[committed.Key] = committed.Value);
         List<NewOffset> offsets = await scenario.ResolveAsync(client, application, inputs, current);
         PrintIf(inputs.Count > 0, $"Following input topics offsets will be reset to (for consumer group {application})");
@@ -134,7 +130,7 @@ internal sealed class StreamsResetTool(ToolRun run, KafkaClient client, string a
         intermediates.ForEach(each => run.Out.WriteLine($"Topic: {each.Topic}"));
         if (!_isDryRun)
         {
-            Dictionary<TopicPartition, long> commits = await ResetScenario.ListAsync(client, intermediates, OffsetRequests.Latest);
+            Dictionary<TopicPartition, long> commits = await client.RequireOffsetsAsync(intermediates, OffsetRequests.Latest);
             offsets.ForEach(each => commits[each.Partition] = each.Offset);
             await client.CommitOffsetsAsync(application, commits);
         }

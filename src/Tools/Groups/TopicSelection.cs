@@ -14,11 +14,9 @@ internal sealed record TopicSelection(List<TopicPartition> Partitions, List<Topi
         List<TopicPartition> partitions = [.. arguments.Where(HasNumbers).SelectMany(Parse)];
         List<string> names = [.. arguments.Where(argument => !HasNumbers(argument)).Distinct()];
         List<TopicMetadata> topics = names.Count == 0 ? [] : await client.DescribeTopicsAsync(names);
-        partitions.AddRange(topics.SelectMany(PartitionsOf));
-        return new TopicSelection(GroupColumns.Sorted(partitions), topics.FindAll(topic => topic.Error != ErrorCode.None));
+        partitions.AddRange(topics.SelectMany(topic => topic.TopicPartitions()));
+        return new TopicSelection(partitions.Sorted(), topics.FindAll(topic => topic.Error != ErrorCode.None));
     }
-
-    public static List<TopicPartition> PartitionsOf(TopicMetadata topic) => [.. topic.Partitions.Select(partition => new TopicPartition(topic.Name, partition.PartitionIndex))];
 
     /// <summary>Throws unless every partition exists and has a leader.</summary>
     public async Task CheckAsync(KafkaClient client)

@@ -2,7 +2,6 @@ using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Platform;
 using Compat.Tools.Framework;
-using Compat.Tools.Groups;
 using Compat.Wire;
 
 namespace Compat.Tools.Looking;
@@ -19,17 +18,11 @@ internal static class LookTool
         RunsWithoutArguments = true,
         Options =
         [
-            Option.Value("bootstrap-server", "HOST:PORT", "brokers to connect to, separated by commas; default: localhost:9092").Short('b'),
-            Connection.CommandConfig(),
-            Connection.CommandProperty(),
+            .. Connection.OwnCommandOptions(),
             Option.Flag("internal", "also show internal topics such as __consumer_offsets"),
             Option.Output(),
         ],
-        OnFailure = (run, error) =>
-        {
-            run.Error.WriteLine($"compat look: {error.Message}");
-            return 1;
-        },
+        OnFailure = (run, error) => run.Fail($"compat look: {error.Message}"),
     };
 
     private static async Task<int> RunAsync(ToolRun run)
@@ -50,7 +43,7 @@ internal static class LookTool
         groups.RemoveAll(group => name is not null && group.Id != name && !LookView.TopicsOf(group).Contains(name));
         problems.AddRange(groups.Where(group => group.Error != ErrorCode.None).Select(group => $"group {group.Id} is incomplete: {group.Error.Message()}"));
 
-        List<TopicPartition> shown = [.. topics.SelectMany(TopicSelection.PartitionsOf)];
+        List<TopicPartition> shown = [.. topics.SelectMany(topic => topic.TopicPartitions())];
         var view = new LookView(
             run,
             groups,

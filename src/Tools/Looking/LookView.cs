@@ -14,7 +14,7 @@ internal sealed class LookView(ToolRun run, List<GroupView> groups, Dictionary<T
 
     /// <summary>The partitions that a group has offsets for or is assigned.</summary>
     public static List<TopicPartition> PartitionsOf(GroupView group) =>
-        GroupColumns.Sorted(group.Offsets.Select(offset => offset.Partition).Concat(group.Members.SelectMany(member => member.Assignment)));
+        group.Offsets.Select(offset => offset.Partition).Concat(group.Members.SelectMany(member => member.Assignment)).Sorted();
 
     public static List<string> TopicsOf(GroupView group) => [.. PartitionsOf(group).Select(partition => partition.Topic).Distinct()];
 
@@ -35,7 +35,7 @@ internal sealed class LookView(ToolRun run, List<GroupView> groups, Dictionary<T
         Table table = Create("topic", "TOPIC", "PARTITIONS", "REPLICAS", "RECORDS", "STATUS");
         foreach (TopicMetadata topic in topics)
         {
-            List<TopicPartition> partitions = TopicSelection.PartitionsOf(topic);
+            List<TopicPartition> partitions = topic.TopicPartitions();
             long? records = partitions.Exists(each => RecordsOf(each) is null) ? null : partitions.Sum(RecordsOf);
             table.Add(Named(topic.Name), partitions.Count, partitions.Count == 0 ? 0 : topic.Partitions[0].ReplicaNodes.Count, records, StatusOf(topic.Partitions));
         }

@@ -176,7 +176,7 @@ internal sealed class ClassicMember(KafkaClient client, ConsumerOptions options,
         !subscription.Names.SequenceEqual(_joinedTopics) || (_led is { } led && !led.Partitions.SetEquals(await PartitionsAsync(led.Topics, cancellation)));
 
     private async Task<List<TopicPartition>> PartitionsAsync(string[] topics, CancellationToken cancellation) =>
-        [.. (await Client.DescribeTopicsAsync(topics, cancellation)).OrderBy(topic => topic.Name, StringComparer.Ordinal).SelectMany(Subscription.PartitionsOf)];
+        [.. (await Client.DescribeTopicsAsync(topics, cancellation)).OrderBy(topic => topic.Name, StringComparer.Ordinal).SelectMany(topic => topic.TopicPartitions())];
 
     private async Task<TResponse> SendHeldAsync<TResponse>(IRequest<TResponse> request, CancellationToken cancellation)
         where TResponse : class, IWireMessage<TResponse>, IResponse

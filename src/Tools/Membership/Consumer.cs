@@ -110,13 +110,6 @@ internal sealed class Consumer(KafkaClient client, ConsumerOptions options, Memb
         await _reader.DisposeAsync();
     }
 
-    private static List<TopicPartition> Sorted(IEnumerable<TopicPartition> partitions)
-    {
-        List<TopicPartition> sorted = [.. partitions];
-        sorted.SortInPlace((a, b) => a.Topic == b.Topic ? a.Partition.CompareTo(b.Partition) : string.CompareOrdinal(a.Topic, b.Topic));
-        return sorted;
-    }
-
     private async Task AutoCommitAsync(CancellationToken cancellation)
     {
         try
@@ -138,7 +131,7 @@ internal sealed class Consumer(KafkaClient client, ConsumerOptions options, Memb
     /// <summary>Can be repeated after a failure.</summary>
     private async Task ApplyAsync(Assignment assignment, CancellationToken cancellation)
     {
-        if (Sorted(_owned.Where(partition => !assignment.Partitions.Contains(partition))) is { Count: > 0 } revoked)
+        if (_owned.Where(partition => !assignment.Partitions.Contains(partition)).Sorted() is { Count: > 0 } revoked)
         {
             if (!assignment.IsLost)
             {
@@ -160,7 +153,7 @@ internal sealed class Consumer(KafkaClient client, ConsumerOptions options, Memb
             return;
         }
 
-        List<TopicPartition> added = Sorted(assignment.Partitions.Where(partition => !_owned.Contains(partition)));
+        List<TopicPartition> added = assignment.Partitions.Where(partition => !_owned.Contains(partition)).Sorted();
         Dictionary<TopicPartition, long> starts = await StartsAsync(added, cancellation);
         _owned = [.. assignment.Partitions];
         OnAssigned?.Invoke(added);

@@ -14,7 +14,7 @@ internal sealed class SoleMember(KafkaClient client, ConsumerOptions options, Su
         await subscription.RefreshAsync(Client, Options, force: false, cancellation);
         HashSet<TopicPartition> partitions = partition is { } only
             ? [.. subscription.Topics.Select(each => new TopicPartition(each.Name, only))]
-            : [.. subscription.Topics.SelectMany(Subscription.PartitionsOf)];
+            : [.. subscription.Topics.SelectMany(topic => topic.TopicPartitions())];
         if (!partitions.SetEquals(_owned))
         {
             if (partition is { } wanted && subscription.Topics is [var topic] && !topic.Has(wanted))

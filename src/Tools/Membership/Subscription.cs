@@ -28,9 +28,6 @@ internal sealed class Subscription
     /// <summary>Whether the named topic does not exist yet.</summary>
     public bool IsWaiting => _name is not null && Topics.Count == 0;
 
-    public static IEnumerable<TopicPartition> PartitionsOf(TopicMetadata topic) =>
-        Enumerable.Range(0, topic.Partitions.Count).Select(partition => new TopicPartition(topic.Name, partition));
-
     /// <summary>Refreshes <see cref="Topics"/> if that is due or forced, and returns whether it did.</summary>
     public async Task<bool> RefreshAsync(KafkaClient client, ConsumerOptions options, bool force, CancellationToken cancellation)
     {

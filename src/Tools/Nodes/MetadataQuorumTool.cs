@@ -55,7 +55,7 @@ internal static class MetadataQuorumTool
         {
             run.Call = "addRaftVoter";
             KafkaClient client = await run.ConnectAsync();
-            request.TimeoutMs = client.RequestTimeoutMs();
+            request.TimeoutMs = client.RequestTimeoutMs;
             AddRaftVoterResponse response = await client.SendAsync(Destination.Controller, client.Request(request), each => MovedLeader(each.ErrorCode));
             ToolException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
         }

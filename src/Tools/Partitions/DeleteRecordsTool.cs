@@ -1,9 +1,8 @@
 using System.Text.Json;
+using Compat.Client.Admin;
 using Compat.Client.Cluster;
-using Compat.Client.Peers;
 using Compat.Tools.Framework;
 using Compat.Wire;
-using Compat.Wire.Messages;
 using Result = Compat.Client.Cluster.PartitionResult<Compat.Wire.Messages.DeleteRecordsResponse.DeleteRecordsPartitionResult>;
 
 namespace Compat.Tools.Partitions;
@@ -35,7 +34,7 @@ internal static class DeleteRecordsTool
         ToolException? failure = null;
         try
         {
-            results = await client.SendToLeadersAsync(offsets.Keys, Build, Split);
+            results = await client.DeleteRecordsAsync(offsets.Keys, partition => offsets[partition]);
         }
         catch (KafkaException e)
         {
@@ -59,21 +58,5 @@ internal static class DeleteRecordsTool
         }
 
         return exitCode;
-
-        PeerRequest<DeleteRecordsResponse> Build(ILookup<string, TopicPartition> topics)
-        {
-            var request = new DeleteRecordsRequest { TimeoutMs = client.RequestTimeoutMs() };
-            request.Topics.AddRange(topics.Select(topic => new DeleteRecordsRequest.DeleteRecordsTopic
-            {
-                Name = topic.Key,
-                Partitions = [.. topic.Select(each => new DeleteRecordsRequest.DeleteRecordsPartition { PartitionIndex = each.Partition, Offset = offsets[each] })],
-            }));
-            return client.Request(request);
-        }
-
-        static IEnumerable<Result> Split(DeleteRecordsResponse response) =>
-            from topic in response.Topics
-            from partition in topic.Partitions
-            select new Result(new(topic.Name, partition.PartitionIndex), partition.ErrorCode, partition);
     }
 }

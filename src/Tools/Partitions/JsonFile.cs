@@ -1,6 +1,3 @@
-using System.Buffers;
-using System.Text;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using Compat.Tools.Framework;
 using Compat.Wire;
@@ -55,26 +52,6 @@ internal static class JsonFile
         {
             throw new ToolException(message.Replace("{0}", string.Join(',', repeated), StringComparison.Ordinal));
         }
-    }
-
-    /// <summary>Sorts partitions by topic and index.</summary>
-    public static List<TopicPartition> Sorted(this IEnumerable<TopicPartition> partitions)
-    {
-        List<TopicPartition> sorted = [.. partitions];
-        sorted.SortInPlace((one, other) => one.Topic == other.Topic ? one.Partition.CompareTo(other.Partition) : string.CompareOrdinal(one.Topic, other.Topic));
-        return sorted;
-    }
-
-    /// <summary>An object on one line.</summary>
-    public static string ToText(Dictionary<string, object?> members)
-    {
-        var buffer = new ArrayBufferWriter<byte>();
-        using (var json = new Utf8JsonWriter(buffer, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }))
-        {
-            Table.WriteValue(json, members);
-        }
-
-        return Encoding.UTF8.GetString(buffer.WrittenSpan);
     }
 
     private static ToolException Unexpected(string expected, JsonElement element) => new($"Expected {expected}, received {element.GetRawText()}");

@@ -45,7 +45,7 @@ internal static class LeaderElectionTool
         }
 
         KafkaClient client = await run.ConnectAsync(properties);
-        request.TimeoutMs = client.RequestTimeoutMs();
+        request.TimeoutMs = client.RequestTimeoutMs;
         ElectLeadersResponse response = await client.SendAsync(Destination.Controller, request);
         ToolException.ThrowIfError(response.ErrorCode);
         return Print(run, type, response);

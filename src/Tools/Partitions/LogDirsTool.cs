@@ -60,7 +60,7 @@ internal static class LogDirsTool
         }
         else
         {
-            run.Out.WriteLine(JsonFile.ToText(new() { ["brokers"] = described, ["version"] = 1 }));
+            run.Out.WriteLine(Table.ToJson(new() { ["brokers"] = described, ["version"] = 1 }));
         }
 
         return 0;

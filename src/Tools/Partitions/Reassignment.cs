@@ -167,7 +167,7 @@ internal sealed class Reassignment(ToolRun run, KafkaClient client)
 
     private static string NamesOf(List<Assignment> plan) => string.Join(',', plan.Select(each => each.Partition.ToString()));
 
-    private static string TextOf(List<Assignment> plan) => JsonFile.ToText(Assignment.ToJson(plan));
+    private static string TextOf(List<Assignment> plan) => Table.ToJson(Assignment.ToJson(plan));
 
     private async Task<(string Name, string Text)> StateOfAsync(ReplicaMove move)
     {

@@ -16,7 +16,7 @@ internal sealed class ReassignmentRequests(ToolRun run, KafkaClient client)
     public async Task<Dictionary<TopicPartition, Ongoing>> ListAsync()
     {
         run.Call = "listPartitionReassignments";
-        ListPartitionReassignmentsResponse response = await client.SendAsync(Destination.Controller, new ListPartitionReassignmentsRequest { TimeoutMs = client.RequestTimeoutMs() });
+        ListPartitionReassignmentsResponse response = await client.SendAsync(Destination.Controller, new ListPartitionReassignmentsRequest { TimeoutMs = client.RequestTimeoutMs });
         ToolException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
         Dictionary<TopicPartition, Ongoing> ongoing = [];
         response.Topics.ForEach(topic => topic.Partitions.ForEach(each => ongoing[new(topic.Name, each.PartitionIndex)] = each));
@@ -61,7 +61,7 @@ internal sealed class ReassignmentRequests(ToolRun run, KafkaClient client)
     /// <summary>Starts or cancels reassignments, and returns a line for each partition that failed.</summary>
     public async Task<List<string>> AlterAsync(List<Assignment> plan, bool cancel, bool mayChangeFactor = true)
     {
-        var request = new AlterPartitionReassignmentsRequest { TimeoutMs = client.RequestTimeoutMs(), AllowReplicationFactorChange = mayChangeFactor };
+        var request = new AlterPartitionReassignmentsRequest { TimeoutMs = client.RequestTimeoutMs, AllowReplicationFactorChange = mayChangeFactor };
         foreach (IGrouping<string, Assignment> topic in plan.GroupBy(each => each.Partition.Topic))
         {
             request.Topics.Add(new() { Name = topic.Key });

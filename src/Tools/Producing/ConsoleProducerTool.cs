@@ -75,11 +75,8 @@ internal sealed class ConsoleProducerTool(ToolRun run, RecordSender sender, Line
         $"Warning: --{name} is deprecated and will be removed in a future version. Use --{replacement} instead.",
         $"Options --{replacement} and --{name} cannot be specified together.");
 
-    private static int ReportFailure(ToolRun run, ToolException error)
-    {
-        run.Error.WriteLine(error.JavaClass.StartsWith("joptsimple", StringComparison.Ordinal) ? error.Message : error.WithClass);
-        return 1;
-    }
+    private static int ReportFailure(ToolRun run, ToolException error) =>
+        run.Fail(error.JavaClass.StartsWith("joptsimple", StringComparison.Ordinal) ? error.Message : error.WithClass);
 
     private static async Task<int> RunAsync(ToolRun run)
     {

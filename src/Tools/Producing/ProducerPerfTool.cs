@@ -41,11 +41,8 @@ internal static class ProducerPerfTool
     /// <summary><c>--producer.config</c>.</summary>
     public static Option OldConfig() => Renamed(Option.Value("producer.config", "FILE", "old name of --command-config"), "command-config");
 
-    public static int ReportUncaught(ToolRun run, ToolException error)
-    {
-        run.Error.WriteLine(ToolException.Uncaught(error));
-        return 1;
-    }
+    public static int ReportUncaught(ToolRun run, ToolException error) =>
+        run.Fail(ToolException.Uncaught(error));
 
     private static Option Renamed(Option old, string replacement) => old.DeprecatedFor(
         replacement,

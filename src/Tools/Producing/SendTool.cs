@@ -40,18 +40,13 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
             RegistrySetup.RegistryOption("values are JSON, and are encoded with the topic's latest schema; so are keys, if the topic has a key schema"),
             Option.Value("schema", "FILE", "register this schema for the values, and encode them with it; implies --registry").Excludes("tombstone"),
             Option.Value("schema-type", "TYPE", "avro, json or protobuf; by default the file's ending .avsc, .json or .proto decides").Suggests("avro", "json", "protobuf"),
-            Option.Value("bootstrap-server", "HOST:PORT", "brokers to connect to, separated by commas; default: localhost:9092").Short('b'),
-            Connection.CommandConfig(),
-            Connection.CommandProperty(),
+            .. Connection.OwnCommandOptions(),
             Option.Output(),
         ],
     };
 
-    private static int ReportFailure(ToolRun run, ToolException error)
-    {
-        run.Error.WriteLine($"compat send: {error.Message}");
-        return 1;
-    }
+    private static int ReportFailure(ToolRun run, ToolException error) =>
+        run.Fail($"compat send: {error.Message}");
 
     private static async Task<int> RunAsync(ToolRun run)
     {

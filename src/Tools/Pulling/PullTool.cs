@@ -21,7 +21,7 @@ internal static class PullTool
         HelpExitCode = 0,
         Version = null,
         FinishesAfterInterrupt = true,
-        OnFailure = ReportFailure,
+        OnFailure = (run, error) => run.Fail($"compat pull: {OutputWriter.Escape(error.Message)}"),
         Options =
         [
             Option.Value("to", "FILE", $"the file to write, ending with {StateWriter.Endings}"),
@@ -40,17 +40,9 @@ internal static class PullTool
             Option.Value("max-bytes", "SIZE", "the most to read and to write").Default("1GB"),
             Option.Value("rate", "SIZE", "the most to read in a second").Default("20MB"),
             Option.Flag("dry-run", "print topics, offsets and requests, and read no record"),
-            Option.Value("bootstrap-server", "HOST:PORT", "brokers to connect to, separated by commas; default: localhost:9092").Short('b'),
-            Connection.CommandConfig(),
-            Connection.CommandProperty(),
+            .. Connection.OwnCommandOptions(),
         ],
     };
-
-    private static int ReportFailure(ToolRun run, ToolException error)
-    {
-        run.Error.WriteLine($"compat pull: {OutputWriter.Escape(error.Message)}");
-        return 1;
-    }
 
     private static async Task<int> RunAsync(ToolRun run)
     {

@@ -21,7 +21,7 @@ internal static class ReadTool
         Words = "TOPIC",
         HelpExitCode = 0,
         Version = null,
-        OnFailure = ReportFailure,
+        OnFailure = (run, error) => run.Fail($"compat read: {error.Message}"),
         Options =
         [
             Option.Value("last", "N", "only the newest N records").Short('n'),
@@ -38,17 +38,9 @@ internal static class ReadTool
             Option.Value("output", "FORMAT", "text (default), or json for one object per line").Suggests("text", "json"),
             RegistrySetup.RegistryOption("print keys and values that have a schema as JSON"),
             Option.Value("isolation-level", "LEVEL", "read_committed hides open and aborted transactions; default: read_uncommitted").Suggests("read_committed", "read_uncommitted"),
-            Option.Value("bootstrap-server", "HOST:PORT", "brokers to connect to, separated by commas; default: localhost:9092").Short('b'),
-            Connection.CommandConfig(),
-            Connection.CommandProperty(),
+            .. Connection.OwnCommandOptions(),
         ],
     };
-
-    private static int ReportFailure(ToolRun run, ToolException error)
-    {
-        run.Error.WriteLine($"compat read: {error.Message}");
-        return 1;
-    }
 
     private static async Task<int> RunAsync(ToolRun run)
     {
@@ -126,7 +118,7 @@ internal static class ReadTool
     private static async Task<List<TopicPartition>> PartitionsAsync(KafkaClient client, string name, int? partition)
     {
         TopicMetadata topic = await client.FindTopicAsync(name) ?? throw new ToolException($"topic {name} does not exist") { Advice = "compat look lists the topics." };
-        return partition is not { } only ? [.. Subscription.PartitionsOf(topic)]
+        return partition is not { } only ? topic.TopicPartitions()
             : topic.Has(only) ? [new TopicPartition(name, only)]
             : throw new ToolException($"topic {name} has no partition {only}; its last one is {topic.Partitions.Count - 1}");
     }

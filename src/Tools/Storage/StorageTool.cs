@@ -51,11 +51,8 @@ internal static class StorageTool
 
     private static Option Feature() => Option.Value("feature", "NAME=LEVEL", "a feature and its level").Short('f').Repeated();
 
-    private static int ReportFailure(ToolRun run, ToolException error)
-    {
-        run.Error.WriteLine(error.JavaClass == ToolException.Config ? error.Message : ToolException.Uncaught(error));
-        return 1;
-    }
+    private static int ReportFailure(ToolRun run, ToolException error) =>
+        run.Fail(error.JavaClass == ToolException.Config ? error.Message : ToolException.Uncaught(error));
 
     private static Task<int> Format(ToolRun run)
     {

@@ -29,11 +29,7 @@ internal static class GetOffsetsTool
             Connection.BrokerList(),
         ],
         DescribeParseError = error => $"Error occurred: {error.Message}",
-        OnFailure = (run, error) =>
-        {
-            run.Error.WriteLine($"Error occurred: {(error.Error == ErrorCode.None ? error.Message : error.WithClass)}");
-            return 1;
-        },
+        OnFailure = (run, error) => run.Fail($"Error occurred: {(error.Error == ErrorCode.None ? error.Message : error.WithClass)}"),
     };
 
     private static async Task<int> RunAsync(ToolRun run)
@@ -53,7 +49,7 @@ internal static class GetOffsetsTool
         List<TopicPartition> partitions = [];
         foreach (TopicMetadata topic in (await client.DescribeTopicsAsync(null)).Where(topic => !topic.IsInternal || !arguments.Has("exclude-internal-topics")))
         {
-            partitions.AddRange(topic.Partitions.Select(each => new TopicPartition(topic.Name, each.PartitionIndex)).Where(partition => Array.Exists(rules, rule => rule(partition))));
+            partitions.AddRange(topic.TopicPartitions().FindAll(partition => Array.Exists(rules, rule => rule(partition))));
         }
 
         if (partitions.Count == 0)

@@ -160,7 +160,7 @@ internal static class TopicsTool
             Assignments = [.. assignment.Select((brokers, index) => new CreateTopicsRequest.CreatableReplicaAssignment { PartitionIndex = index, BrokerIds = brokers })],
             Configs = [.. settings.Select(setting => new CreateTopicsRequest.CreatableTopicConfig { Name = setting.Key, Value = setting.Value })],
         };
-        CreateTopicsResponse response = await client.SendAsync(Destination.Controller, new CreateTopicsRequest { Topics = [topic], TimeoutMs = TimeoutMsOf(client) });
+        CreateTopicsResponse response = await client.SendAsync(Destination.Controller, new CreateTopicsRequest { Topics = [topic], TimeoutMs = client.RequestTimeoutMs });
         foreach (CreateTopicsResponse.CreatableTopicResult result in response.Topics.Where(each => each.ErrorCode != ErrorCode.TopicAlreadyExists || !arguments.Has("if-not-exists")))
         {
             ToolException.ThrowIfError(result.ErrorCode, result.ErrorMessage);
@@ -184,7 +184,7 @@ internal static class TopicsTool
     {
         int count = run.Arguments.Int("partitions")!.Value;
         List<List<int>> assignment = ParseAssignment(run.Arguments.Text("replica-assignment"));
-        var request = new CreatePartitionsRequest { TimeoutMs = TimeoutMsOf(client) };
+        var request = new CreatePartitionsRequest { TimeoutMs = client.RequestTimeoutMs };
         foreach (TopicMetadata topic in await SelectAsync(run, client))
         {
             request.Topics.Add(new()
@@ -269,6 +269,4 @@ internal static class TopicsTool
 
         return partitions;
     }
-
-    private static int TimeoutMsOf(KafkaClient client) => (int)client.Options.RequestTimeout.TotalMilliseconds;
 }

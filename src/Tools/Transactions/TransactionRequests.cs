@@ -1,9 +1,8 @@
+using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Tools.Framework;
-using Compat.Tools.Groups;
 using Compat.Wire;
 using Compat.Wire.Messages;
-using PartitionResponse = Compat.Wire.Messages.DescribeProducersResponse.PartitionResponse;
 
 namespace Compat.Tools.Transactions;
 
@@ -47,16 +46,14 @@ internal sealed class TransactionRequests(KafkaClient client)
     {
         List<TopicMetadata> topics = await client.DescribeTopicsAsync(name is null ? null : [name]);
         topics.ForEach(topic => ToolException.ThrowIfError(topic.Error));
-        return GroupColumns.Sorted(topics.SelectMany(topic => TopicSelection.PartitionsOf(topic).FindAll(each => broker is null || topic.Partitions[each.Partition].ReplicaNodes.Contains(broker.Value))));
+        return topics.SelectMany(topic => topic.TopicPartitions().FindAll(each => broker is null || topic.Partitions[each.Partition].ReplicaNodes.Contains(broker.Value))).Sorted();
     });
 
     /// <summary>Asks the leaders, or one broker. <paramref name="action"/> names the operation in a failure.</summary>
     public Task<List<PartitionProducer>> DescribeProducersAsync(List<TopicPartition> partitions, int? broker, string action) => AttemptAsync(action, "describeProducers(api=METADATA)", async () =>
     {
-        IEnumerable<PartitionResult<PartitionResponse>> results = broker is { } id && partitions.Count > 0
-            ? Split(await client.SendAsync(new Destination.Broker(id), Build(partitions.ToLookup(each => each.Topic))))
-            : (await client.SendToLeadersAsync(partitions, topics => client.Request(Build(topics)), Split)).Values;
-        return results.SelectMany(result => result.OrThrow().ActiveProducers.Select(state => new PartitionProducer(result.Partition, state)))
+        var results = await client.DescribeProducersAsync(partitions, broker);
+        return results.Values.SelectMany(result => result.OrThrow().ActiveProducers.Select(state => new PartitionProducer(result.Partition, state)))
             .OrderBy(each => each.Partition.Topic, StringComparer.Ordinal).ThenBy(each => each.Partition.Partition).ThenBy(each => each.State.ProducerId).ToList();
     });
 
@@ -82,16 +79,10 @@ internal sealed class TransactionRequests(KafkaClient client)
     /// <summary>A new producer with the same transactional id makes the coordinator abort the open transaction.</summary>
     public Task FenceAsync(string id) => AttemptAsync($"force terminate transactionalId `{id}`", "fenceProducer(api=FIND_COORDINATOR)", async () =>
     {
-        InitProducerIdResponse response = await SendAsync(id, new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = (int)client.Options.RequestTimeout.TotalMilliseconds });
+        InitProducerIdResponse response = await SendAsync(id, new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = client.RequestTimeoutMs });
         ToolException.ThrowIfError(response.ErrorCode);
         return response;
     });
-
-    private static DescribeProducersRequest Build(ILookup<string, TopicPartition> topics) =>
-        new() { Topics = [.. topics.Select(topic => new DescribeProducersRequest.TopicRequest { Name = topic.Key, PartitionIndexes = [.. topic.Select(each => each.Partition)] })] };
-
-    private static IEnumerable<PartitionResult<PartitionResponse>> Split(DescribeProducersResponse response) =>
-        response.Topics.SelectMany(topic => topic.Partitions.Select(each => new PartitionResult<PartitionResponse>(new(topic.Name, each.PartitionIndex), each.ErrorCode, each)));
 
     private static async Task<T> AttemptAsync<T>(string action, string call, Func<Task<T>> attempt)
     {

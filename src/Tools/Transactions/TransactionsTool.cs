@@ -1,6 +1,5 @@
 using Compat.Client.Cluster;
 using Compat.Tools.Framework;
-using Compat.Tools.Groups;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using ProducerState = Compat.Wire.Messages.DescribeProducersResponse.ProducerState;
@@ -50,11 +49,7 @@ internal static class TransactionsTool
                 Options = [Option.Value("transactionalId", "ID", "the transactional id").Required()],
             },
         ],
-        OnFailure = (run, error) =>
-        {
-            run.Error.WriteLine(error.Message);
-            return 1;
-        },
+        OnFailure = (run, error) => run.Fail(error.Message),
     };
 
     private static Option Broker() => Option.Value("broker-id", "ID", "ask this broker instead of the leader").Integer();
@@ -93,7 +88,7 @@ internal static class TransactionsTool
             state.TransactionTimeoutMs,
             start,
             run.Time.GetUtcNow().ToUnixTimeMilliseconds() - start,
-            GroupColumns.Sorted(state.Topics.SelectMany(topic => topic.Partitions.ConvertAll(index => new TopicPartition(topic.Topic, index)))));
+            state.Topics.SelectMany(topic => topic.Partitions.ConvertAll(index => new TopicPartition(topic.Topic, index))).Sorted());
         run.Print(table);
         return 0;
     }

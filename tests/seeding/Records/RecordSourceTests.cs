@@ -104,7 +104,7 @@ public sealed class RecordSourceTests : IDisposable
         var record = new RecordLine { Key = { Bytes = new byte[key] }, Value = { Bytes = new byte[value] }, Headers = [.. Enumerable.Repeat(new RecordHeader("é", null), headers)] };
         using var batch = new RecordBatchBuilder();
         batch.Append(1, record.Key.Bytes, record.Value.Bytes, record.Headers);
-        return batch.UncompressedSize == RecordTopic.SizeOf(record);
+        return batch.UncompressedSize == record.BatchSize();
     });
 
     private static byte[] Pack(CompressionType type, byte[] content)

@@ -47,7 +47,7 @@ internal sealed class SettingOrigins(IReadOnlyDictionary<string, string> origins
         return others.Count == 0 ? message : $"{message.TrimEnd('.')} ({string.Join(", ", others)})";
     }
 
-    private IEnumerable<(int End, string Name)> NamedIn(string message)
+    private IEnumerable<Mention> NamedIn(string message)
     {
         foreach (string name in origins.Keys)
         {
@@ -55,8 +55,10 @@ internal sealed class SettingOrigins(IReadOnlyDictionary<string, string> origins
             Match match = Regex.Match(message, $@"(?<![\w.-]){Regex.Escape(name)}(?![\w-]|\.\w)", RegexOptions.CultureInvariant);
             if (match.Success)
             {
-                yield return (match.Index + match.Length, name);
+                yield return new Mention(match.Index + match.Length, name);
             }
         }
     }
+
+    private sealed record Mention(int End, string Name);
 }

@@ -89,10 +89,13 @@ internal sealed class MetadataModule : IBrokerIdentity
         get
         {
             FeaturesImage features = Image.Features;
-            IEnumerable<(string, short)> others = features.Finalized.Select(feature => (feature.Key, feature.Value));
-            return others
-                .Append((MetadataVersion.FeatureName, features.LevelOf(MetadataVersion.FeatureName)))
-                .Append((FeatureCatalog.KRaftVersion, Quorum.KRaftVersion));
+            foreach ((string name, short level) in features.Finalized)
+            {
+                yield return (name, level);
+            }
+
+            yield return (MetadataVersion.FeatureName, features.LevelOf(MetadataVersion.FeatureName));
+            yield return (FeatureCatalog.KRaftVersion, Quorum.KRaftVersion);
         }
     }
 

@@ -17,6 +17,9 @@ internal sealed class Caller(ConsoleHost host, Principal principal, IPAddress ad
     /// <summary>Whether console.access allows changes. Without it, only GET routes run.</summary>
     public bool CanChange => host.Config.Console.AllowsChanges;
 
+    /// <summary>Whether the caller can create any topic through this console.</summary>
+    public bool CanCreateTopics => CanChange && (MayCluster(AclOperation.Create) || MayAny(AclOperation.Create, AclResourceType.Topic));
+
     public bool May(AclOperation operation, AclResourceType type, string name) => host.Allows(principal, address, operation, type, name);
 
     public bool MayTopic(AclOperation operation, string topic) => May(operation, AclResourceType.Topic, topic);

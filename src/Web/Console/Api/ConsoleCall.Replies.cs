@@ -25,12 +25,16 @@ internal sealed partial class ConsoleCall
     /// <param name="command">The words of a <c>kafka-*</c> or <c>compat</c> line that does the same, or null. They are quoted for a POSIX shell.</param>
     /// <param name="details">Writes further members.</param>
     /// <param name="status">The status if the change was made. A dry run has 200.</param>
-    public Task ReplyPlanAsync(string plan, IEnumerable<string>? command = null, Action<Utf8JsonWriter>? details = null, int status = 200) => ReplyAsync(
+    public Task ReplyPlanAsync(string plan, IEnumerable<string>? command = null, Action<Utf8JsonWriter>? details = null, int status = 200) =>
+        ReplyShellPlanAsync(plan, command is null ? null : ShellWords.Join(command), details, status);
+
+    /// <summary>A plan whose command is a whole line of a shell, which may have a pipe or two commands.</summary>
+    public Task ReplyShellPlanAsync(string plan, string? line, Action<Utf8JsonWriter>? details = null, int status = 200) => ReplyAsync(
         json =>
         {
             json.WriteBoolean("dryRun", DryRun);
             json.WriteString("plan", plan);
-            json.WriteString("command", command is null ? null : ShellWords.Join(command));
+            json.WriteString("command", line);
             details?.Invoke(json);
         },
         DryRun ? 200 : status);

@@ -24,6 +24,9 @@ internal sealed partial class ConsoleCall(HttpContext http, RequestTarget target
 
     public Caller Caller => caller;
 
+    /// <summary>The current time in milliseconds since 1970.</summary>
+    public long NowMs => Host.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
     /// <summary>A client of the cluster that has the caller's principal and address, so every broker applies the caller's ACLs and quotas. Do not dispose it.</summary>
     public KafkaClient Client => Host.ClientOf(caller.Principal, caller.Address);
 
@@ -81,9 +84,11 @@ internal sealed partial class ConsoleCall(HttpContext http, RequestTarget target
     public bool Accepts(string mediaType) => http.Request.Headers.Accept.ToString().Contains(mediaType, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The topic of the segment <c>{topic}</c>. Throws status 403 without the right, and then status 404.</summary>
-    public TopicImage Topic(AclOperation operation)
+    public TopicImage Topic(AclOperation operation) => Topic(operation, Path("topic"));
+
+    /// <summary>The same for a topic that the body names.</summary>
+    public TopicImage Topic(AclOperation operation, string name)
     {
-        string name = Path("topic");
         caller.DemandTopic(operation, name);
         return Image.Topics.TryGet(name, out TopicImage? topic) ? topic
             : throw ConsoleException.Of(ErrorCode.UnknownTopicOrPartition, $"There is no topic {ConsoleException.Quote(name)}.");

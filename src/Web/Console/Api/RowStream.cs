@@ -26,9 +26,6 @@ internal sealed class RowStream
     /// <summary>Whether the rows are server-sent events. Their client resumes with the header Last-Event-ID.</summary>
     public bool IsEvents { get; }
 
-    /// <summary>Whether enough is buffered for a flush.</summary>
-    public bool IsFull => _buffer.WrittenCount >= 64 << 10;
-
     /// <summary>Buffers an object. The id and the name appear only in events, and must not contain line breaks.</summary>
     public void Write(Action<Utf8JsonWriter> members, string? id = null, string? name = null)
     {

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Compat.Client.Peers;
 using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
@@ -30,10 +29,8 @@ internal static class BrokerRoutes
             json.WriteNumber("self", call.Host.NodeId);
             json.WriteNumberOrNull("controller", seesAll && call.Host.ControllerId is >= 0 and var id ? id : null);
             json.WriteBoolean("maySeeSettings", call.Caller.MayCluster(AclOperation.DescribeConfigs));
-            json.WriteStartArray("brokers");
-            foreach (BrokerRegistration broker in image.Cluster.Brokers.Values)
+            json.WriteObjects("brokers", image.Cluster.Brokers.Values, broker =>
             {
-                json.WriteStartObject();
                 json.WriteNumber("id", broker.Id);
                 json.WriteString("rack", broker.Rack);
                 json.WriteString("state", broker.Fenced ? "down" : broker.InControlledShutdown ? "stopping" : "running");
@@ -45,11 +42,7 @@ internal static class BrokerRoutes
                     json.WritePropertyName("disks");
                     json.WriteRawValue(reply.IsSuccess ? reply.Json.Member("disks").GetRawText() : "[]");
                 }
-
-                json.WriteEndObject();
-            }
-
-            json.WriteEndArray();
+            });
         });
     }
 
@@ -62,23 +55,13 @@ internal static class BrokerRoutes
             : throw ConsoleException.NotFound($"There is no broker {id}.");
     }
 
-    private static void WriteListeners(Utf8JsonWriter json, BrokerRegistration broker, string? only)
-    {
-        json.WriteStartArray("listeners");
-        foreach (BrokerEndpoint endpoint in broker.Endpoints)
+    private static void WriteListeners(Utf8JsonWriter json, BrokerRegistration broker, string? only) =>
+        json.WriteObjects("listeners", broker.Endpoints.Where(endpoint => only is null || endpoint.ListenerName == only), endpoint =>
         {
-            if (only is null || endpoint.ListenerName == only)
-            {
-                json.WriteStartObject();
-                json.WriteString("name", endpoint.ListenerName);
-                json.WriteString("protocol", SecurityProtocols.NameOf((SecurityProtocol)endpoint.SecurityProtocol));
-                json.WriteString("address", $"{(endpoint.Host.Contains(':') ? $"[{endpoint.Host}]" : endpoint.Host)}:{endpoint.Port}");
-                json.WriteEndObject();
-            }
-        }
-
-        json.WriteEndArray();
-    }
+            json.WriteString("name", endpoint.ListenerName);
+            json.WriteString("protocol", SecurityProtocols.NameOf((SecurityProtocol)endpoint.SecurityProtocol));
+            json.WriteString("address", $"{(endpoint.Host.Contains(':') ? $"[{endpoint.Host}]" : endpoint.Host)}:{endpoint.Port}");
+        });
 
     private static void WriteReplicas(Utf8JsonWriter json, TopicsImage topics, int broker)
     {

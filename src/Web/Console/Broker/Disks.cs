@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Compat.Log;
 using Compat.Log.Storage;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Problems;
@@ -22,13 +21,11 @@ internal static class Disks
     public static Task AnswerAsync(ConsoleCall call) => call.ReplyAsync(json =>
     {
         call.Caller.DemandCluster(AclOperation.Describe);
-        json.WriteStartArray("disks");
-        foreach (LogDirectory directory in call.Host.Logs.Directories)
+        json.WriteObjects("disks", call.Host.Logs.Directories, directory =>
         {
             StorageVolume volume = directory.IsOnline ? directory.Volume() : new StorageVolume(-1, -1);
             string? refusal = call.Host.Logs.RecentRefusal(directory, TimeSpan.FromSeconds(RefusalSeconds));
             bool isKnown = volume is { TotalBytes: > 0, UsableBytes: >= 0 };
-            json.WriteStartObject();
             json.WriteString("path", directory.FullPath);
             json.WriteNumberOrNull("size", isKnown ? volume.TotalBytes : null);
             json.WriteNumberOrNull("free", isKnown ? volume.UsableBytes : null);
@@ -37,10 +34,7 @@ internal static class Disks
                 : isKnown && volume.UsableBytes < Math.Min(LowBytes, volume.TotalBytes / 20) ? "nearly full"
                 : directory.IsCordoned ? "cordoned" : "online");
             json.WriteString("reason", directory.Failure?.Message ?? refusal);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
+        });
     });
 
     public static async Task<List<Problem>> FindProblemsAsync(ConsoleCall call)

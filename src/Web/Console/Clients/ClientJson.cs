@@ -7,21 +7,6 @@ namespace Compat.Web.Console.Clients;
 /// <summary>The JSON of clients. Brokers send each other the same JSON that users get. A member without a value is left out, and so is a time that means never.</summary>
 internal static class ClientJson
 {
-    /// <summary>Writes a list of objects. The delegate writes the members of one.</summary>
-    public static void WriteArray<T>(Utf8JsonWriter json, string name, List<T> items, Action<Utf8JsonWriter, T> members, int limit = int.MaxValue)
-        where T : class
-    {
-        json.WriteStartArray(name);
-        for (int i = 0; i < items.Count && i < limit; i++)
-        {
-            json.WriteStartObject();
-            members(json, items[i]);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    }
-
     public static void Write(Utf8JsonWriter json, ClientSummary client)
     {
         Write(json, "id", client.Identity);
@@ -33,9 +18,7 @@ internal static class ClientJson
         json.WriteNumber("failures", client.Failures);
         json.WriteNumber("written", client.Written);
         json.WriteNumber("read", client.Read);
-        json.WriteStartArray("groups");
-        client.Groups.ForEach(json.WriteStringValue);
-        json.WriteEndArray();
+        json.WriteTexts("groups", client.Groups);
         Write(json, client.Wait);
         if (client.Trouble is { } trouble)
         {
@@ -43,7 +26,7 @@ internal static class ClientJson
             json.WriteString("reason", trouble.Reason);
             json.WriteString("summary", trouble.Summary);
             json.WriteString("message", trouble.Message);
-            Optional(json, "setting", trouble.Setting);
+            json.WriteOptional("setting", trouble.Setting);
             json.WriteBoolean("waiting", trouble.IsWait);
             json.WriteEndObject();
         }
@@ -56,19 +39,19 @@ internal static class ClientJson
         json.WriteNumber("broker", connection.Broker);
         json.WriteString("listener", connection.Listener);
         json.WriteNumber("openedAt", connection.OpenedAt);
-        Optional(json, "closedAt", connection.ClosedAt);
-        Optional(json, "lastRequestAt", connection.LastRequestAt);
-        Optional(json, "lastFetchAt", connection.LastFetchAt);
-        Optional(json, "lastHeartbeatAt", connection.LastHeartbeatAt);
+        WriteNonZero(json, "closedAt", connection.ClosedAt);
+        WriteNonZero(json, "lastRequestAt", connection.LastRequestAt);
+        WriteNonZero(json, "lastFetchAt", connection.LastFetchAt);
+        WriteNonZero(json, "lastHeartbeatAt", connection.LastHeartbeatAt);
         json.WriteNumber("requestCount", connection.Requests);
         json.WriteNumber("failures", connection.Failures);
-        Optional(json, "group", connection.Group);
-        Optional(json, "memberId", connection.MemberId);
-        Optional(json, "transactionalId", connection.TransactionalId);
+        json.WriteOptional("group", connection.Group);
+        json.WriteOptional("memberId", connection.MemberId);
+        json.WriteOptional("transactionalId", connection.TransactionalId);
         json.WriteBoolean("readsCommitted", connection.ReadsCommitted);
         json.WriteNumber("progress", (int)connection.Progress);
-        Optional(json, "advertised", connection.Advertised);
-        WriteArray(json, "topics", connection.Topics, Write);
+        json.WriteOptional("advertised", connection.Advertised);
+        json.WriteObjects("topics", connection.Topics, topic => Write(json, topic));
         Write(json, connection.Wait);
     }
 
@@ -108,15 +91,15 @@ internal static class ClientJson
         json.WriteString("name", topic.Name);
         json.WriteNumber("written", topic.Written);
         json.WriteNumber("read", topic.Read);
-        Optional(json, "lastWriteAt", topic.LastWriteAt);
-        Optional(json, "lastReadAt", topic.LastReadAt);
-        Optional(json, "lastFetchAt", topic.LastFetchAt);
-        WriteArray(json, "positions", topic.Positions, static (writer, position) =>
+        WriteNonZero(json, "lastWriteAt", topic.LastWriteAt);
+        WriteNonZero(json, "lastReadAt", topic.LastReadAt);
+        WriteNonZero(json, "lastFetchAt", topic.LastFetchAt);
+        json.WriteObjects("positions", topic.Positions, position =>
         {
-            writer.WriteNumber("partition", position.Partition);
-            writer.WriteNumber("offset", position.Offset);
-            writer.WriteNumber("fetchedAt", position.FetchedAt);
-            writer.WriteNumber("firstOffset", position.FirstOffset);
+            json.WriteNumber("partition", position.Partition);
+            json.WriteNumber("offset", position.Offset);
+            json.WriteNumber("fetchedAt", position.FetchedAt);
+            json.WriteNumber("firstOffset", position.FirstOffset);
         });
     }
 
@@ -126,21 +109,19 @@ internal static class ClientJson
         json.WriteNumber("broker", request.Broker);
         json.WriteString("api", request.Api);
         json.WriteNumber("version", request.Version);
-        Optional(json, "topic", request.Topic);
-        json.WriteStartArray("partitions");
-        request.Partitions.ForEach(json.WriteNumberValue);
-        json.WriteEndArray();
-        Optional(json, "group", request.Group);
+        json.WriteOptional("topic", request.Topic);
+        json.WriteNumbers("partitions", request.Partitions);
+        json.WriteOptional("group", request.Group);
         json.WriteNumber("count", request.Count);
         json.WriteNumber("firstAt", request.FirstAt);
         json.WriteNumber("lastAt", request.LastAt);
         json.WriteNumber("durationMs", Math.Round(request.DurationMs, 1));
         json.WriteBoolean("failed", request.IsFailed);
-        Optional(json, "error", request.Error);
-        Optional(json, "reason", request.Reason);
-        Optional(json, "message", request.Message);
-        Optional(json, "setting", request.Setting);
-        Optional(json, "fault", request.Fault);
+        json.WriteOptional("error", request.Error);
+        json.WriteOptional("reason", request.Reason);
+        json.WriteOptional("message", request.Message);
+        json.WriteOptional("setting", request.Setting);
+        WriteNonZero(json, "fault", request.Fault);
     }
 
     public static RequestReport ReadRequest(JsonElement json)
@@ -194,17 +175,13 @@ internal static class ClientJson
         json.WriteStartObject("wait");
         json.WriteString("reason", wait.Reason);
         json.WriteString("message", wait.Message);
-        Optional(json, "setting", wait.Setting);
-        Optional(json, "api", wait.Api);
-        Optional(json, "topic", wait.Topic);
-        Optional(json, "group", wait.Group);
+        json.WriteOptional("setting", wait.Setting);
+        json.WriteOptional("api", wait.Api);
+        json.WriteOptional("topic", wait.Topic);
+        json.WriteOptional("group", wait.Group);
         json.WriteNumber("waitedMs", wait.WaitedMs);
-        if (wait.LeftMs >= 0)
-        {
-            json.WriteNumber("leftMs", wait.LeftMs);
-        }
-
-        Optional(json, "fault", wait.Fault);
+        json.WriteOptional("leftMs", wait.LeftMs >= 0 ? wait.LeftMs : null);
+        WriteNonZero(json, "fault", wait.Fault);
         json.WriteBoolean("routine", wait.IsRoutine);
         json.WriteEndObject();
     }
@@ -243,19 +220,5 @@ internal static class ClientJson
 
     private static long Number(JsonElement json, string name, long fallback = 0) => json.TryGetProperty(name, out JsonElement value) ? value.GetInt64() : fallback;
 
-    private static void Optional(Utf8JsonWriter json, string name, string? value)
-    {
-        if (value is not null)
-        {
-            json.WriteString(name, value);
-        }
-    }
-
-    private static void Optional(Utf8JsonWriter json, string name, long value)
-    {
-        if (value != 0)
-        {
-            json.WriteNumber(name, value);
-        }
-    }
+    private static void WriteNonZero(Utf8JsonWriter json, string name, long value) => json.WriteOptional(name, value == 0 ? null : value);
 }

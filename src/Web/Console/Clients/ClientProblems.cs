@@ -16,9 +16,6 @@ internal static class ClientProblems
         return Find(await ClusterClients.ReadAsync(call, new ClientQuery()), await faults);
     }
 
-    /// <summary>The same for a caller that has read all clients already.</summary>
-    public static async Task<List<Problem>> FindAsync(ConsoleCall call, ClusterClients clients) => Find(clients, await ClusterFaults.ReadIfAllowedAsync(call));
-
     private static List<Problem> Find(ClusterClients clients, ClusterFaults faults)
     {
         List<Problem> problems = [];

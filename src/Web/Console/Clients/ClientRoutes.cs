@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Compat.Brokers.Clients;
+using Compat.Platform;
 using Compat.Web.Console.Api;
 
 namespace Compat.Web.Console.Clients;
@@ -30,7 +31,7 @@ internal static class ClientRoutes
             && (text is null || Has(client.Identity, text) || client.Groups.Exists(name => Has(name, text)) || client.Topics.Exists(topic => Has(topic.Name, text))));
         await call.ReplyAsync(json =>
         {
-            ClientJson.WriteArray(json, "clients", clients, static (writer, client) => Write(writer, client, MaxListedTopics), limit);
+            json.WriteObjects("clients", clients.Limit(limit), client => Write(json, client, MaxListedTopics));
             json.WriteNumber("total", clients.Count);
             all.WriteUnanswered(json);
         });
@@ -53,8 +54,8 @@ internal static class ClientRoutes
         await call.ReplyAsync(json =>
         {
             Write(json, client, MaxDetails);
-            ClientJson.WriteArray(json, "connections", client.Connections, ClientJson.Write, MaxDetails);
-            ClientJson.WriteArray(json, "requests", requests, ClientJson.Write, MaxDetails);
+            json.WriteObjects("connections", client.Connections.Limit(MaxDetails), connection => ClientJson.Write(json, connection));
+            json.WriteObjects("requests", requests.Limit(MaxDetails), request => ClientJson.Write(json, request));
             all.WriteUnanswered(json);
         });
 
@@ -74,16 +75,16 @@ internal static class ClientRoutes
         ClusterClients.Sort(requests, failuresFirst: false);
         await call.ReplyAsync(json =>
         {
-            ClientJson.WriteArray(json, "requests", requests, ClientJson.Write, limit);
+            json.WriteObjects("requests", requests.Limit(limit), request => ClientJson.Write(json, request));
             json.WriteNumber("total", requests.Count);
             all.WriteUnanswered(json);
         });
     }
 
-    private static void Write(Utf8JsonWriter json, ClientSummary client, int topics)
+    public static void Write(Utf8JsonWriter json, ClientSummary client, int topics)
     {
         ClientJson.Write(json, client);
-        ClientJson.WriteArray(json, "topics", client.Topics, ClientJson.Write, topics);
+        json.WriteObjects("topics", client.Topics.Limit(topics), topic => ClientJson.Write(json, topic));
     }
 
     /// <summary>Adds up the plain successes of a client's connections to one broker, which are counted apart.</summary>

@@ -15,7 +15,7 @@ internal sealed class ClusterClients
 
     private List<ClientSummary>? _clients;
 
-    private ClusterClients(ConsoleCall call) => (Call, Now) = (call, call.Host.Time.GetUtcNow().ToUnixTimeMilliseconds());
+    private ClusterClients(ConsoleCall call) => (Call, Now) = (call, call.NowMs);
 
     /// <summary>The time of the read, in milliseconds since 1970.</summary>
     public long Now { get; }
@@ -67,8 +67,8 @@ internal sealed class ClusterClients
         part.AddLocal(await call.Host.Clients.ReadConnectionsAsync(query), query, call.Flag("plain"));
         await call.ReplyAsync(json =>
         {
-            ClientJson.WriteArray(json, "connections", part.Connections, ClientJson.Write);
-            ClientJson.WriteArray(json, "requests", part.Requests, ClientJson.Write);
+            json.WriteObjects("connections", part.Connections, connection => ClientJson.Write(json, connection));
+            json.WriteObjects("requests", part.Requests, request => ClientJson.Write(json, request));
         });
     }
 
@@ -76,10 +76,10 @@ internal sealed class ClusterClients
     public static void Sort(List<RequestReport> requests, bool failuresFirst) => System.Runtime.InteropServices.CollectionsMarshal.AsSpan(requests).Sort((one, other) =>
         failuresFirst && one.IsFailed != other.IsFailed ? other.IsFailed.CompareTo(one.IsFailed) : other.LastAt.CompareTo(one.LastAt));
 
-    public void WriteUnanswered(Utf8JsonWriter json) => ClientJson.WriteArray(json, "unanswered", Unanswered, static (writer, reply) =>
+    public void WriteUnanswered(Utf8JsonWriter json) => json.WriteObjects("unanswered", Unanswered, reply =>
     {
-        writer.WriteNumber("broker", reply.BrokerId);
-        writer.WriteString("reason", reply.ToException().Message);
+        json.WriteNumber("broker", reply.BrokerId);
+        json.WriteString("reason", reply.ToException().Message);
     });
 
     private void AddLocal(List<ConnectionReport> connections, ClientQuery query, bool withPlain)

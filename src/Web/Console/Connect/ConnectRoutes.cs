@@ -9,7 +9,6 @@ using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Security.Kerberos;
 using Compat.Web.Console.Api;
-using Compat.Web.Console.Groups;
 using Compat.Wire;
 
 namespace Compat.Web.Console.Connect;

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Compat.Client.Redrive;
-using Compat.Web.Console.Groups;
 using Compat.Wire;
 
 namespace Compat.Web.Console.DeadLetters;

@@ -2,7 +2,6 @@ using Compat.Brokers.Clients;
 using Compat.Client.Redrive;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
-using Compat.Web.Console.Groups;
 using Compat.Web.Console.Problems;
 using Compat.Wire;
 

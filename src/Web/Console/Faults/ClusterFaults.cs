@@ -38,9 +38,7 @@ internal sealed class FaultEntry(JsonElement first)
         json.WriteBoolean("active", IsActive);
         if (Brokers.Count > 0)
         {
-            json.WriteStartArray("brokers");
-            Brokers.ForEach(json.WriteNumberValue);
-            json.WriteEndArray();
+            json.WriteNumbers("brokers", Brokers);
         }
 
         json.WriteEndObject();
@@ -107,20 +105,12 @@ internal sealed class ClusterFaults
     public static void WritePart(Utf8JsonWriter json, FaultList faults, Caller caller)
     {
         json.WriteNumber("lastId", faults.LastId);
-        json.WriteStartArray("faults");
-        foreach (Fault fault in faults.All)
+        json.WriteObjects("faults", faults.All.Where(fault => IsVisible(fault, caller)), fault =>
         {
-            if (IsVisible(fault, caller))
-            {
-                json.WriteStartObject();
-                FaultDocument.WriteMembers(json, fault);
-                json.WriteString("description", FaultText.Describe(fault));
-                json.WriteBoolean("active", !fault.IsOver && !fault.Released.IsCompleted);
-                json.WriteEndObject();
-            }
-        }
-
-        json.WriteEndArray();
+            FaultDocument.WriteMembers(json, fault);
+            json.WriteString("description", FaultText.Describe(fault));
+            json.WriteBoolean("active", !fault.IsOver && !fault.Released.IsCompleted);
+        });
     }
 
     public static bool IsVisible(Fault fault, Caller caller) => fault.Topic is null || caller.MayTopic(AclOperation.Describe, fault.Topic);

@@ -3,7 +3,6 @@ using Compat.Brokers.Clients;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Platform;
-using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -102,7 +101,7 @@ internal static class GroupChanges
             return;
         }
 
-        long nowMs = call.Host.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        long nowMs = call.NowMs;
         long lastMs = nowMs;
         report.Members.ForEach(member => lastMs = Math.Max(lastMs, member.SessionEndsMs));
         throw ConsoleException.Of(
@@ -145,9 +144,7 @@ internal static class GroupChanges
                 continue;
             }
 
-            call.Caller.DemandTopic(AclOperation.Read, name);
-            int count = call.Image.Topics.TryGet(name, out TopicImage? topic) ? topic.Partitions.Length
-                : throw ConsoleException.Of(ErrorCode.UnknownTopicOrPartition, $"There is no topic {ConsoleException.Quote(name)}.");
+            int count = call.Topic(AclOperation.Read, name).Partitions.Length;
             int before = rows.Count;
             for (int index = 0; index < count; index++)
             {
@@ -183,13 +180,7 @@ internal static class GroupChanges
         using var deadline = new CancellationTokenSource(TimeSpan.FromMilliseconds(LeaderTimeoutMs), call.Host.Time);
         try
         {
-            Dictionary<TopicPartition, long> offsets = [];
-            foreach (var result in (await call.Client.ListOffsetsAsync(partitions, timestamp, cancellation: deadline.Token)).Values)
-            {
-                offsets[result.Partition] = result.OrThrow().Offset;
-            }
-
-            return offsets;
+            return await call.Client.RequireOffsetsAsync(partitions, timestamp, cancellation: deadline.Token);
         }
         catch (OperationCanceledException)
         {
@@ -207,16 +198,7 @@ internal static class GroupChanges
                 return;
             }
 
-            var request = new AlterShareGroupOffsetsRequest { GroupId = report.Id };
-            foreach (IGrouping<string, Moved> topic in rows.GroupBy(row => row.Id.Topic))
-            {
-                request.Topics.Add(new()
-                {
-                    TopicName = topic.Key,
-                    Partitions = [.. topic.Select(row => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition { PartitionIndex = row.Id.Partition, StartOffset = row.New })],
-                });
-            }
-
+            AlterShareGroupOffsetsRequest request = OffsetRequests.AlterShareOffsets(report.Id, rows.ConvertAll(row => new OffsetView(row.Id, row.New, Lag: null)));
             AlterShareGroupOffsetsResponse response = await call.Client.SendAsync(Destination.Group(report.Id), request, call.Aborted);
             KafkaException.ThrowIfError(response.ErrorCode, "The offsets cannot be moved", response.ErrorMessage);
             response.Responses.ForEach(topic => topic.Partitions.ForEach(each => KafkaException.ThrowIfError(each.ErrorCode, $"{topic.TopicName}-{each.PartitionIndex}", each.ErrorMessage)));

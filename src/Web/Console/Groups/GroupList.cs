@@ -88,9 +88,7 @@ internal static class GroupList
             json.WriteNumber("offset", first);
             json.WriteNumber("total", rows.Count);
             json.WriteString("after", next < rows.Count ? $"{next}" : null);
-            json.WriteStartArray("unanswered");
-            index.Unanswered.ForEach(broker => json.WriteStringValue($"The groups of broker {broker.Id} are missing: {broker.Reason}."));
-            json.WriteEndArray();
+            json.WriteTexts("unanswered", index.Unanswered.Select(broker => $"The groups of broker {broker.Id} are missing: {broker.Reason}."));
         });
     }
 
@@ -106,10 +104,8 @@ internal static class GroupList
         json.WriteBoolean("growing", row.IsGrowing);
         json.WriteKnown("changed", row.Entry.ChangedMs > 0 ? row.Entry.ChangedMs : null);
         json.WriteNumber("topicCount", row.Topics.Count);
-        json.WriteStartArray("topics");
-        foreach (TopicReader reader in row.Topics.Limit(MaxTopicsPerRow))
+        json.WriteObjects("topics", row.Topics.Limit(MaxTopicsPerRow), reader =>
         {
-            json.WriteStartObject();
             json.WriteString("name", Words.Clip(reader.Topic));
             json.WriteKnown("lag", reader.Lag);
             if (withOffsets)
@@ -120,11 +116,7 @@ internal static class GroupList
                     json.WriteNumber("offset", offset.Offset);
                 });
             }
-
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
+        });
         json.WriteEndObject();
     }
 }

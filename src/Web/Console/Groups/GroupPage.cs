@@ -22,7 +22,7 @@ internal static class GroupPage
         MemberActivities activities = await MemberActivities.ReadAsync(call, [report]);
         bool isComplete = true;
         bool MaySee(string topic) => call.Caller.MayTopic(AclOperation.Describe, topic) || (isComplete = false);
-        var group = new GroupDetail(report, call.Image.Topics, MaySee, member => activities.Of(report, member), call.Host.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        var group = new GroupDetail(report, call.Image.Topics, MaySee, member => activities.Of(report, member), call.NowMs);
         List<GroupPartition> all = group.Partitions;
         HashSet<TopicPartition> ids = [];
         all.ForEach(partition => ids.Add(partition.Id));
@@ -75,16 +75,7 @@ internal static class GroupPage
         });
     }
 
-    private static void WriteNames(Utf8JsonWriter json, string name, IEnumerable<string> topics)
-    {
-        json.WriteStartArray(name);
-        foreach (string topic in topics.Limit(MaxTopics))
-        {
-            json.WriteStringValue(Words.Clip(topic));
-        }
-
-        json.WriteEndArray();
-    }
+    private static void WriteNames(Utf8JsonWriter json, string name, IEnumerable<string> topics) => json.WriteTexts(name, topics.Limit(MaxTopics).Select(Words.Clip));
 
     private static void Write(Utf8JsonWriter json, Member member)
     {
@@ -115,13 +106,7 @@ internal static class GroupPage
         json.WriteKnown("end", ends.EndOf(partition.Id));
         json.WriteKnown("lag", GroupDetail.LagOf(partition.Stored, ends));
         json.WriteNumber("holderCount", partition.Holders.Count);
-        json.WriteStartArray("holders");
-        foreach (Member holder in partition.Holders.Where(holder => !holder.IsLost).Concat(partition.Holders.Where(holder => holder.IsLost)).Limit(MaxHolders))
-        {
-            json.WriteStringValue(KeyOf(holder));
-        }
-
-        json.WriteEndArray();
+        json.WriteTexts("holders", partition.Holders.Where(holder => !holder.IsLost).Concat(partition.Holders.Where(holder => holder.IsLost)).Limit(MaxHolders).Select(KeyOf));
 
         // Any live member of a share group reads the partition, and the group also assigns it to members that join.
         Member? shown = partition.Holder;

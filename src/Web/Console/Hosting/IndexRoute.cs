@@ -19,21 +19,12 @@ internal static class IndexRoute
         json.WriteBoolean("registry", call.Host.Config.Registry.Listeners.Count > 0 || call.Host.HasSchemas);
         json.WriteBoolean("faults", call.Host.Config.Metrics.TakesFaults && caller.MayCluster(AclOperation.Describe));
         json.WriteStartObject("may");
-        json.WriteBoolean("createTopics", caller.CanChange && (caller.MayCluster(AclOperation.Create) || caller.MayAny(AclOperation.Create, AclResourceType.Topic)));
+        json.WriteBoolean("createTopics", caller.CanCreateTopics);
         json.WriteBoolean("readRecords", caller.MayAny(AclOperation.Read, AclResourceType.Topic));
         json.WriteBoolean("writeRecords", caller.CanChange && caller.MayAny(AclOperation.Write, AclResourceType.Topic));
         json.WriteBoolean("describeCluster", caller.MayCluster(AclOperation.Describe));
         json.WriteBoolean("alterCluster", caller.CanChange && caller.MayCluster(AclOperation.Alter));
         json.WriteEndObject();
-        json.WriteStartArray("routes");
-        foreach (ConsoleRoute route in routes.All)
-        {
-            if (!route.IsForBrokers)
-            {
-                json.WriteStringValue($"{route.Method} {ConsoleCall.Root}{route.Pattern}");
-            }
-        }
-
-        json.WriteEndArray();
+        json.WriteTexts("routes", routes.All.Where(route => !route.IsForBrokers).Select(route => $"{route.Method} {ConsoleCall.Root}{route.Pattern}"));
     }));
 }

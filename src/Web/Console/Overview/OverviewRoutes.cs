@@ -82,11 +82,7 @@ internal static class OverviewRoutes
         List<ClientSummary> clients = (await ClusterClients.ReadAsync(call, new ClientQuery())).Clients.FindAll(client => client.Identity.ClientId != ConsoleHost.ClientId);
         await call.ReplyAsync(json =>
         {
-            json.WriteObjects("clients", clients.OrderBy(client => -ConnectedAt(client)).Limit(limit), client =>
-            {
-                ClientJson.Write(json, client);
-                ClientJson.WriteArray(json, "topics", client.Topics, ClientJson.Write, ClientRoutes.MaxListedTopics);
-            });
+            json.WriteObjects("clients", clients.OrderBy(client => -ConnectedAt(client)).Limit(limit), client => ClientRoutes.Write(json, client, ClientRoutes.MaxListedTopics));
             json.WriteNumber("total", clients.Count);
         });
 
@@ -101,7 +97,7 @@ internal static class OverviewRoutes
     private static async Task ChartAsync(ConsoleCall call)
     {
         List<TopicImage> topics = FindTopics(call);
-        long from = ((call.Host.Time.GetUtcNow().ToUnixTimeMilliseconds() / PartitionMeter.StepMs) - PartitionMeter.ChartSteps) * PartitionMeter.StepMs;
+        long from = ((call.NowMs / PartitionMeter.StepMs) - PartitionMeter.ChartSteps) * PartitionMeter.StepMs;
         bool isComplete = true;
         if (topics.Count > MaxCharted)
         {

@@ -16,8 +16,7 @@ internal sealed class PollDeadline(ConsoleCall call) : IDisposable
 
     /// <summary>Whether a request for a partition can be answered. The client would otherwise retry until the deadline.</summary>
     public static bool HasLeader(MetadataImage image, TopicPartition partition) =>
-        image.Topics.TryGet(partition.Topic, out TopicImage? topic) && partition.Partition < topic.Partitions.Length
-        && topic.Partitions[partition.Partition].Leader != PartitionRegistration.NoLeader;
+        image.Topics.Partition(partition) is { Leader: not PartitionRegistration.NoLeader };
 
     /// <summary>The reason of a failed or late request, as the end of a sentence; null for any other exception.</summary>
     public string? Explain(Exception failure) =>

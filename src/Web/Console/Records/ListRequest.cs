@@ -83,7 +83,7 @@ internal sealed class ListRequest
     public bool IsSearch => (!_filter.IsEmpty || Query.IsLatest) && Until is null && !Follows;
 
     public static TimeText TimesOf(ConsoleCall call) => new(
-        call.Host.Time.GetUtcNow().ToUnixTimeMilliseconds(),
+        call.NowMs,
         call.Query("zone") is not { } zone ? null : TimeText.FindZone(zone)
             ?? throw new ConsoleException(400, "UNKNOWN_TIME_ZONE", $"This broker does not know the time zone {ConsoleException.Quote(zone)}. Use a name such as Europe/Berlin, or an offset such as +02:00."));
 

@@ -51,17 +51,12 @@ internal static class RecordList
             json.WriteNumber("read", reader.Read);
             json.WriteNumber("of", reader.Read + reader.Ranges.Sum(range => range.Left));
             json.WriteBoolean("complete", reader.Ranges.All(range => range.Left == 0 && range.Problem is null));
-            json.WriteStartArray("partitions");
-            foreach (ScanRange range in reader.Ranges.Where(range => range.IsResolved && range.Position != range.Start))
+            json.WriteObjects("partitions", reader.Ranges.Where(range => range.IsResolved && range.Position != range.Start), range =>
             {
-                json.WriteStartObject();
                 json.WriteNumber("partition", range.Partition);
                 json.WriteNumber("from", Math.Min(range.Start, range.Position));
                 json.WriteNumber("to", Math.Max(range.Start, range.Position));
-                json.WriteEndObject();
-            }
-
-            json.WriteEndArray();
+            });
             TopicScan.WriteMissing(json, reader.Ranges);
         });
     }

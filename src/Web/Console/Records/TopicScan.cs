@@ -26,22 +26,11 @@ internal sealed class TopicScan(ConsoleCall call, ListRequest request, Uuid topi
     /// <summary>Writes the member <c>missing</c>: the partitions that share each problem.</summary>
     public static void WriteMissing(Utf8JsonWriter json, IEnumerable<ScanRange> ranges)
     {
-        json.WriteStartArray("missing");
-        foreach (IGrouping<string, ScanRange> alike in ranges.Where(range => range.Problem is not null).GroupBy(range => range.Problem!))
+        json.WriteObjects("missing", ranges.Where(range => range.Problem is not null).GroupBy(range => range.Problem!), alike =>
         {
-            json.WriteStartObject();
-            json.WriteStartArray("partitions");
-            foreach (ScanRange range in alike)
-            {
-                json.WriteNumberValue(range.Partition);
-            }
-
-            json.WriteEndArray();
+            json.WriteNumbers("partitions", alike.Select(range => range.Partition));
             json.WriteString("message", alike.Key);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
+        });
     }
 
     /// <summary>Reads one round. It may find no rows although offsets are left.</summary>

@@ -38,16 +38,11 @@ internal static class SchemaRoutes
         int first = (int)Math.Min(call.Number("offset") ?? 0, subjects.Count);
         await call.ReplyAsync(json =>
         {
-            json.WriteStartArray("subjects");
-            foreach (string subject in subjects.Drop(first).Limit(limit))
+            json.WriteObjects("subjects", subjects.Drop(first).Limit(limit), subject =>
             {
-                json.WriteStartObject();
                 json.WriteString("subject", subject);
                 json.WriteString("topic", TopicOf(call, subject));
-                json.WriteEndObject();
-            }
-
-            json.WriteEndArray();
+            });
             json.WriteNumber("offset", first);
             json.WriteNumber("total", subjects.Count);
         });

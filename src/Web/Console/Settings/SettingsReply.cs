@@ -12,11 +12,9 @@ internal static class SettingsReply
 
     public static void Write(Utf8JsonWriter json, List<DescribedSetting> settings)
     {
-        json.WriteStartArray("settings");
-        foreach (DescribedSetting setting in settings)
+        json.WriteObjects("settings", settings, setting =>
         {
             DescribeConfigsResourceResult entry = setting.Entry;
-            json.WriteStartObject();
             json.WriteString("name", entry.Name);
             json.WriteString("value", entry.Value);
             json.WriteString("readable", SettingText.Readable(entry.Name, entry.Value));
@@ -31,9 +29,6 @@ internal static class SettingsReply
 
             json.WriteString("description", setting.Definition?.Documentation ?? "The broker does not know this setting. Its value is hidden, because it may be a secret.");
             json.WriteString("withoutEffect", setting.Definition?.Effect is { IsImplemented: false } effect ? effect.Reason : null);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
+        });
     }
 }

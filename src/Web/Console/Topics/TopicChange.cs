@@ -57,7 +57,7 @@ internal static class TopicChange
             await SendAsync(call, topic.Name, settings, partitions, validateOnly: false);
         }
 
-        await ReplyAsync(call, string.Join(' ', sentences), string.Join(" && ", commands));
+        await call.ReplyShellPlanAsync(string.Join(' ', sentences), string.Join(" && ", commands));
     }
 
     /// <summary>The member <c>settings</c>. A value is a string, a number, a boolean, or null for the broker's value.</summary>
@@ -92,15 +92,6 @@ internal static class TopicChange
             throw ConsoleException.Of(error, message);
         }
     }
-
-    /// <summary>A plan whose command is a whole line of a shell, with a pipe or two commands.</summary>
-    public static Task ReplyAsync(ConsoleCall call, string plan, string? line, Action<Utf8JsonWriter>? details = null) => call.ReplyAsync(json =>
-    {
-        json.WriteBoolean("dryRun", call.DryRun);
-        json.WriteString("plan", plan);
-        json.WriteString("command", line);
-        details?.Invoke(json);
-    });
 
     private static async Task SendAsync(ConsoleCall call, string topic, Dictionary<string, string?> settings, int? partitions, bool validateOnly)
     {

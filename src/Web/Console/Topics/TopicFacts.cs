@@ -28,16 +28,11 @@ internal static class TopicFacts
 
         List<TopicReader> readers = groups.ReadersOf(call, topic.Name);
         json.WriteNumber("readerCount", readers.Count);
-        json.WriteStartArray("readers");
-        foreach (TopicReader reader in readers.OrderByDescending(reader => reader.Lag ?? 0).Limit(MaxReaders))
+        json.WriteObjects("readers", readers.OrderByDescending(reader => reader.Lag ?? 0).Limit(MaxReaders), reader =>
         {
-            json.WriteStartObject();
             json.WriteString("group", reader.Group);
             json.WriteNumberOrNull("lag", reader.Lag);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
+        });
     }
 
     /// <summary>Without any leader's report, the figures are null.</summary>

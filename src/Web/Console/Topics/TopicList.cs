@@ -46,21 +46,13 @@ internal static class TopicList
         ClusterFigures shown = figures ?? await ClusterFigures.ReadAsync(call, page.ConvertAll(row => row.Topic!));
         await call.ReplyAsync(json =>
         {
-            json.WriteStartArray("topics");
-            foreach (Row row in page)
-            {
-                json.WriteStartObject();
-                TopicFacts.Write(json, call, row.Topic!, shown[row.Name], groups);
-                json.WriteEndObject();
-            }
-
-            json.WriteEndArray();
+            json.WriteObjects("topics", page, row => TopicFacts.Write(json, call, row.Topic!, shown[row.Name], groups));
             json.WriteNumber("offset", first);
             json.WriteNumber("total", rows.Count);
             json.WriteNumber("unfiltered", visible);
             json.WriteNumber("hiddenInternal", hidden);
             json.WriteString("after", first + page.Count < rows.Count ? page[^1].ToString() : null);
-            json.WriteBoolean("mayCreate", call.Caller.CanChange && (call.Caller.MayCluster(AclOperation.Create) || call.Caller.MayAny(AclOperation.Create, AclResourceType.Topic)));
+            json.WriteBoolean("mayCreate", call.Caller.CanCreateTopics);
             json.WriteTexts("missing", shown.Missing);
         });
 

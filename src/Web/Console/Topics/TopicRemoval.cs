@@ -7,7 +7,6 @@ using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Groups;
 using Compat.Wire;
-using Compat.Wire.Messages;
 
 namespace Compat.Web.Console.Topics;
 
@@ -72,7 +71,7 @@ internal static class TopicRemoval
             await DeleteRecordsAsync(call, topic.Name, partitions);
         }
 
-        await TopicChange.ReplyAsync(call, plan, EmptyCommand(call, partitions), json => json.WriteNumber("records", figures.Records));
+        await call.ReplyShellPlanAsync(plan, EmptyCommand(call, partitions), json => json.WriteNumber("records", figures.Records));
     }
 
     private static void CheckPolicy(ConsoleCall call, TopicImage topic)
@@ -93,16 +92,7 @@ internal static class TopicRemoval
     {
         KafkaClient client = call.Client;
         client.Metadata.Invalidate(topic);
-        var results = await client.SendToLeadersAsync(
-            partitions,
-            led => client.Request(new DeleteRecordsRequest
-            {
-                Topics = [new() { Name = topic, Partitions = [.. led[topic].Select(each => new DeleteRecordsRequest.DeleteRecordsPartition { PartitionIndex = each.Partition, Offset = ToHighWatermark })] }],
-                TimeoutMs = TopicChange.TimeoutMs,
-            }),
-            response => response.Topics.SelectMany(each => each.Partitions)
-                .Select(each => new PartitionResult<DeleteRecordsResponse.DeleteRecordsPartitionResult>(new(topic, each.PartitionIndex), each.ErrorCode, each)),
-            call.Aborted);
+        var results = await client.DeleteRecordsAsync(partitions, _ => ToHighWatermark, call.Aborted);
         if (results.Values.Where(result => result.Error != ErrorCode.None).ToList() is [var first, ..] failed)
         {
             throw ConsoleException.Of(first.Error, $"{failed.Count} of {Wording.Count(partitions.Count, "partition")} may still have records. {first.Partition}: {first.Error.Message()}");

@@ -45,7 +45,7 @@ internal static class TopicRoutes
             json.WriteBoolean("compacted", seesSettings && call.Host.LogConfigOf(topic.Name).CleanupCompact);
             json.WriteStartObject("may");
             json.WriteBoolean("seeSettings", seesSettings);
-            json.WriteBoolean("clone", caller.CanChange && seesSettings && (caller.MayCluster(AclOperation.Create) || caller.MayAny(AclOperation.Create, AclResourceType.Topic)));
+            json.WriteBoolean("clone", seesSettings && caller.CanCreateTopics);
             json.WriteBoolean("addPartitions", caller.CanChange && caller.MayTopic(AclOperation.Alter, topic.Name));
             json.WriteBoolean("empty", caller.CanChange && !topic.IsInternal && caller.MayTopic(AclOperation.Delete, topic.Name));
             json.WriteBoolean("delete", caller.CanChange && (caller.MayTopic(AclOperation.Delete, topic.Name) || caller.MayCluster(AclOperation.Delete)));
@@ -72,8 +72,8 @@ internal static class TopicRoutes
                 json.WriteNumber("partition", index);
                 json.WriteNumberOrNull("leader", partition.Leader >= 0 ? partition.Leader : null);
                 json.WriteNumber("leaderEpoch", partition.LeaderEpoch);
-                json.WriteNumbers("replicas", partition.Replicas.AsSpan());
-                json.WriteNumbers("isr", partition.Isr.AsSpan());
+                json.WriteNumbers("replicas", partition.Replicas);
+                json.WriteNumbers("isr", partition.Isr);
                 json.WriteBoolean("reassigning", partition.IsReassigning);
                 int next = 0;
                 foreach (string name in (ReadOnlySpan<string>)["start", "stable", "highWatermark", "end"])
@@ -95,7 +95,7 @@ internal static class TopicRoutes
     private static async Task ChartAsync(ConsoleCall call)
     {
         TopicImage topic = call.Topic(AclOperation.Describe);
-        long step = call.Host.Time.GetUtcNow().ToUnixTimeMilliseconds() / PartitionMeter.StepMs;
+        long step = call.NowMs / PartitionMeter.StepMs;
         ClusterFigures figures = await ClusterFigures.ReadAsync(call, [topic], FigureKind.Chart);
         await call.ReplyAsync(json =>
         {

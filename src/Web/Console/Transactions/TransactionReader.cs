@@ -6,7 +6,6 @@ using Compat.Web.Console.Api;
 using Compat.Web.Console.Problems;
 using Compat.Wire;
 using Compat.Wire.Messages;
-using static Compat.Wire.Messages.DescribeProducersResponse;
 using static Compat.Wire.Messages.DescribeTransactionsResponse;
 
 namespace Compat.Web.Console.Transactions;
@@ -22,8 +21,6 @@ internal sealed class TransactionReader(ConsoleCall call)
 
     /// <summary>Sentences about what could not be read.</summary>
     public List<string> Missing { get; } = [];
-
-    private long NowMs => call.Host.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>The oldest of the transactions that began more than <paramref name="olderThanMs"/> ago; -1 means all.</summary>
     public async Task<List<OpenTransaction>> ListAsync(int limit, long olderThanMs = -1)
@@ -45,7 +42,7 @@ internal sealed class TransactionReader(ConsoleCall call)
             states.AddRange(await part);
         }
 
-        long nowMs = NowMs;
+        long nowMs = call.NowMs;
         List<OpenTransaction> oldest = [.. states.OrderBy(state => state.TransactionStartTimeMs).Limit(limit).Select(state => new OpenTransaction(state, nowMs))];
         await AddDetailsAsync(oldest);
         return oldest;
@@ -68,7 +65,7 @@ internal sealed class TransactionReader(ConsoleCall call)
             throw ConsoleException.Of(ErrorCode.InvalidTxnState, $"{ConsoleException.Quote(id)} has no open transaction. Its state is {state.TransactionState}.");
         }
 
-        var transaction = new OpenTransaction(state, NowMs);
+        var transaction = new OpenTransaction(state, call.NowMs);
         await AddDetailsAsync([transaction]);
         return transaction;
     }
@@ -124,7 +121,7 @@ internal sealed class TransactionReader(ConsoleCall call)
         using var deadline = new PollDeadline(call);
         try
         {
-            var producers = await call.Client.SendToLeadersAsync(readable, topics => call.Client.Request(Build(topics)), Split, deadline.Token);
+            var producers = await call.Client.DescribeProducersAsync(readable, cancellation: deadline.Token);
             var ends = await call.Client.ListOffsetsAsync(readable, OffsetRequests.Latest, cancellation: deadline.Token);
             foreach (OpenTransaction transaction in transactions)
             {
@@ -143,10 +140,4 @@ internal sealed class TransactionReader(ConsoleCall call)
             Missing.Add($"The hidden records cannot be counted: {reason}");
         }
     }
-
-    private static DescribeProducersRequest Build(ILookup<string, TopicPartition> topics) =>
-        new() { Topics = [.. topics.Select(topic => new DescribeProducersRequest.TopicRequest { Name = topic.Key, PartitionIndexes = [.. topic.Select(each => each.Partition)] })] };
-
-    private static IEnumerable<PartitionResult<PartitionResponse>> Split(DescribeProducersResponse response) =>
-        response.Topics.SelectMany(topic => topic.Partitions.Select(each => new PartitionResult<PartitionResponse>(new(topic.Name, each.PartitionIndex), each.ErrorCode, each)));
 }

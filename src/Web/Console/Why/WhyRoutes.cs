@@ -50,7 +50,7 @@ internal static class WhyRoutes
         List<string> ids = asked is not null ? [asked] : (await GroupIndex.ReadAsync(call)).ReadersOf(call, topic.Name) is var readers
             ? [.. readers.Where(reader => reader.Members > 0).Concat(readers.Where(reader => reader.Members == 0)).Select(reader => reader.Group)] : [];
         List<GroupFacts> groups = ids.Count == 0 ? [] : await ReadGroupsAsync(call, [.. ids.Limit(MaxGroups)], partition, offset);
-        long nowMs = call.Host.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        long nowMs = call.NowMs;
         await call.ReplyAsync(json =>
         {
             json.WriteString("topic", topic.Name);
@@ -90,7 +90,7 @@ internal static class WhyRoutes
         BrokerView view = call.Host.View;
         GroupReports reports = await view.ReadGroupsAsync(ids);
         MemberActivities activities = await MemberActivities.ReadAsync(call, reports.Groups);
-        long nowMs = call.Host.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        long nowMs = call.NowMs;
         List<GroupFacts> groups = [];
         foreach (string id in ids)
         {

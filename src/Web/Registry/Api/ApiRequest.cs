@@ -10,23 +10,13 @@ namespace Compat.Web.Registry.Api;
 /// <summary>The path, query and body of a request.</summary>
 internal sealed class ApiRequest
 {
-    private readonly string[] _query;
+    private readonly RequestTarget _target;
 
-    /// <summary>Splits the raw request target. ASP.NET Core's decoded path cannot tell <c>a%2Fb</c> from <c>a%252Fb</c>, and drops the context <c>.</c>.</summary>
+    /// <summary>Takes the raw request target, because ASP.NET Core's decoded path drops the context <c>.</c>.</summary>
     public ApiRequest(string target)
     {
-        int question = target.IndexOf('?');
-        _query = question < 0 ? [] : target[(question + 1)..].Split('&');
-        string path = question < 0 ? target : target[..question];
-
-        // A proxy sends the scheme and the host too.
-        Path = path.Split('/', StringSplitOptions.RemoveEmptyEntries);
-        Path = path.StartsWith('/') || Path.Length < 2 ? Path : Path[2..];
-        for (int i = 0; i < Path.Length; i++)
-        {
-            Path[i] = Uri.UnescapeDataString(Path[i]);
-        }
-
+        _target = new RequestTarget(target);
+        Path = _target.Segments;
         if (Path is ["contexts", var context, .. var rest])
         {
             Context = PrefixOf(context);
@@ -72,20 +62,9 @@ internal sealed class ApiRequest
 
     public int Id() => TryParse(Path[2], out int id) ? id : throw NotFound("A schema's id is a whole number of 32 bits.");
 
-    public string? Text(string name)
-    {
-        foreach (string pair in _query)
-        {
-            if (ValueOf(pair, name) is { } value)
-            {
-                return value;
-            }
-        }
+    public string? Text(string name) => Texts(name).FirstOrDefault();
 
-        return null;
-    }
-
-    public List<string> Texts(string name) => [.. _query.Select(pair => ValueOf(pair, name)!).Where(value => value is not null)];
+    public List<string> Texts(string name) => _target.Values(name);
 
     /// <summary>.NET and Python send <c>True</c>. Every other value means false.</summary>
     public bool Flag(string name) => "true".Equals(Text(name), StringComparison.OrdinalIgnoreCase);
@@ -109,11 +88,6 @@ internal sealed class ApiRequest
     public SchemaRequest Schema() => new(Body()) { Normalize = Flag("normalize") };
 
     private static bool TryParse(string text, out int number) => int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out number);
-
-    private static string? ValueOf(string pair, string name) =>
-        pair == name ? ""
-        : pair.Length > name.Length && pair[name.Length] == '=' && pair.StartsWith(name, StringComparison.Ordinal) ? Uri.UnescapeDataString(pair[(name.Length + 1)..].Replace('+', ' '))
-        : null;
 
     /// <summary>Takes <c>east</c>, <c>.east</c> and <c>:.east:</c>.</summary>
     private static string PrefixOf(string context)

@@ -83,7 +83,7 @@ public class RecordBytesTests
         await kafka.WriteAsync([new ProducerRecord("t", null, new byte[] { 0, 0, 0, 0, 9, 1 }), new ProducerRecord("t", null, new byte[] { 0, 0, 0, 0, 1, 0xFF })]);
         Assert.Contains("no schemas", (await kafka.Http.JsonAsync("topics/t/records/0/0")).GetProperty("value").Text("problem"));
         using var body = new StringContent(JsonSerializer.Serialize(new { schemaType = type, schema }), Encoding.UTF8, "application/json");
-        (await kafka.Http.PostAsync($"{kafka.Brokers[0].Parts.Console.RegistryUrls[0]}/subjects/orders/versions", body)).EnsureSuccessStatusCode();
+        (await kafka.Http.PostAsync($"{kafka.Brokers[0].RegistryUrls[0]}/subjects/orders/versions", body)).EnsureSuccessStatusCode();
 
         await kafka.Http.JsonAsync("POST", "topics/t/records", $$"""{"value":{{value}},"valueSubject":"orders"}""");
         await kafka.Http.JsonAsync("POST", "topics/t/records/0/2/resend", JsonSerializer.Serialize(new { value = value.Replace("993", "992"), valueSchemaId = 1 }));

@@ -1,4 +1,3 @@
-using System.Numerics;
 using System.Text;
 using Compat.Brokers.Clients;
 using Compat.Client.Lines;
@@ -27,7 +26,7 @@ internal sealed class SendPlan
     {
         call.Caller.DemandTopic(AclOperation.Write, topic);
         MetadataImage image = call.Image;
-        (Topic, CreatesTopic, _nowMs) = (topic, !image.Topics.TryGet(topic, out TopicImage? existing), call.Host.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        (Topic, CreatesTopic, _nowMs) = (topic, !image.Topics.TryGet(topic, out TopicImage? existing), call.NowMs);
         _config = call.Host.LogConfigOf(topic);
         Partitions = existing?.Partitions.Length ?? call.Host.Config.Topics.DefaultPartitions;
         if ((TopicName.IsInternal(topic) ? $"Only the broker writes to {topic}." : CreatesTopic ? TopicName.ReasonInvalid(topic) : null) is { } problem)
@@ -78,7 +77,7 @@ internal sealed class SendPlan
             throw Refusal(record, ErrorCode.InvalidRecord, $"The topic {Topic} is compacted, so each record needs a key.", "cleanup.policy");
         }
 
-        long size = SizeOf(record);
+        long size = record.BatchSize();
         if (size > _config.MaxMessageBytes)
         {
             throw Refusal(record, ErrorCode.MessageTooLarge, $"The record needs {size} bytes, and the topic's max.message.bytes allows {_config.MaxMessageBytes}.", "max.message.bytes");
@@ -126,20 +125,4 @@ internal sealed class SendPlan
 
     private static ConsoleException Refusal(RecordLine record, ErrorCode error, string reason, string? setting = null) =>
         ConsoleException.Of(error, $"Line {record.Line}: {reason} Nothing was sent.", setting);
-
-    /// <summary>The size of a batch with only this record.</summary>
-    private static long SizeOf(RecordLine record)
-    {
-        long size = 3 + Field(record.Key.Bytes?.Length) + Field(record.Value.Bytes?.Length) + Varint(record.Headers?.Length ?? 0);
-        foreach (RecordHeader header in record.Headers ?? [])
-        {
-            size += Field(Encoding.UTF8.GetByteCount(header.Key)) + Field(header.Value?.Length);
-        }
-
-        return RecordBatch.HeaderSize + Field(size);
-
-        static long Field(long? length) => Varint(length ?? 0) + (length ?? 0);
-
-        static int Varint(long number) => 1 + (BitOperations.Log2((ulong)number << 1) / 7);
-    }
 }

@@ -1,6 +1,6 @@
-namespace Compat.Web.Console.Api;
+namespace Compat.Web;
 
-/// <summary>The decoded path and query of a request. ASP.NET Core's own path cannot tell <c>a%2Fb</c> from <c>a%252Fb</c>, and a group may have either name.</summary>
+/// <summary>The decoded path and query of a request. ASP.NET Core's own path cannot tell <c>a%2Fb</c> from <c>a%252Fb</c>, and a group or a subject may have either name.</summary>
 internal sealed class RequestTarget
 {
     private readonly string[] _query;
@@ -34,7 +34,7 @@ internal sealed class RequestTarget
 
     public bool EndsWithSlash { get; }
 
-    /// <summary>The segments after <c>api/v1</c>; null for a request outside the API.</summary>
+    /// <summary>The segments after <c>api/v1</c>; null for a request outside the console's API.</summary>
     public string[]? ApiPath { get; }
 
     /// <summary><see cref="ApiPath"/> as the client encoded it.</summary>
