@@ -54,8 +54,8 @@ internal sealed class EphemeralDirectory : IDisposable
     }
 
     /// <summary>The ephemeral directories of all processes and users.</summary>
-    public static IEnumerable<string> FindAll(IStorage storage, string parent) => storage.List(parent)
-        .Where(entry => entry.IsDirectory && entry.Name.StartsWith(HostMachine.TemporaryPrefix, StringComparison.Ordinal))
+    public static IEnumerable<string> FindAll(IStorage storage, string parent) => storage.List(parent, HostMachine.TemporaryPrefix)
+        .Where(entry => entry.IsDirectory)
         .Select(entry => System.IO.Path.Combine(parent, entry.Name));
 
     /// <summary>Removes it with everything in it.</summary>

@@ -90,7 +90,10 @@ public sealed partial class FileSystemStorage : IStorage
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<StorageEntry> List(string directory)
+    public IReadOnlyList<StorageEntry> List(string directory) => List(directory, "");
+
+    /// <inheritdoc/>
+    public IReadOnlyList<StorageEntry> List(string directory, string prefix)
     {
         try
         {
@@ -98,7 +101,10 @@ public sealed partial class FileSystemStorage : IStorage
                 directory,
                 static (ref FileSystemEntry entry) =>
                     new StorageEntry(entry.FileName.ToString(), entry.IsDirectory, entry.IsDirectory ? 0 : entry.Length),
-                AllEntries)];
+                AllEntries)
+            {
+                ShouldIncludePredicate = (ref FileSystemEntry entry) => entry.FileName.StartsWith(prefix, StringComparison.Ordinal),
+            }];
         }
         catch (DirectoryNotFoundException)
         {

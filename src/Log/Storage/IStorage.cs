@@ -26,6 +26,9 @@ public interface IStorage
     /// <summary>The entries of a directory in no particular order; none when it does not exist.</summary>
     IReadOnlyList<StorageEntry> List(string directory);
 
+    /// <summary>The entries whose names start with a prefix. A real file system does not look up the lengths of the others.</summary>
+    IReadOnlyList<StorageEntry> List(string directory, string prefix) => [.. List(directory).Where(entry => entry.Name.StartsWith(prefix, StringComparison.Ordinal))];
+
     /// <summary>Moves a file or directory within one file system, atomically; a file at the target is replaced.</summary>
     void Rename(string from, string to);
 
