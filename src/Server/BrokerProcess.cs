@@ -95,7 +95,7 @@ internal static class BrokerProcess
         using var host = new ProcessHost();
         var service = new BrokerService(brokers, host.Lifetime, host.Signals, log.CreateLogger<BrokerService>(), log, image, secure, container) { Seed = seed, LayoutWarning = layoutWarning };
         host.Add(service);
-        host.Lifetime.ApplicationStarted.Register(ProcessMemory.ReleaseConstants);
+        host.Lifetime.ApplicationStarted.Register(ProcessMemory.ReleaseStartPages);
         try
         {
             await host.RunAsync();

@@ -21,10 +21,10 @@ internal static partial class ProcessMemory
         }
     }
 
-    /// <summary>Unmaps the read-only data that the start has read. Only the native binary for Linux has the function (NativeStart.c).</summary>
-    public static unsafe void ReleaseConstants()
+    /// <summary>Unmaps the code and constants that the start has read. Only the native binary for Linux has the function (Advice.c).</summary>
+    public static unsafe void ReleaseStartPages()
     {
-        if (OperatingSystem.IsLinux() && NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "compat_release_constants", out nint release))
+        if (OperatingSystem.IsLinux() && NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "compat_release_start_pages", out nint release))
         {
             ((delegate* unmanaged<void>)release)();
         }
