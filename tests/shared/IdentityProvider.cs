@@ -152,6 +152,9 @@ internal sealed class IdentityProvider : IAsyncDisposable
 /// <summary>A key pair of an identity provider.</summary>
 internal sealed class TestSigningKey
 {
+    // Generating an RSA key pair takes a fifth of a second, so the tests of a process share them.
+    private static readonly ConcurrentDictionary<(string Name, int Bits), RSA> RsaPairs = new();
+
     private readonly string _algorithm;
     private readonly Dictionary<string, string> _publicKey;
     private readonly Func<byte[], byte[]> _sign;
@@ -164,13 +167,23 @@ internal sealed class TestSigningKey
 
     public string Id { get; }
 
-    public static TestSigningKey Rsa(string id, string algorithm = "RS256", int bits = 2048)
+    /// <summary>Keys with the same id have the same key pair, unless <paramref name="pair"/> names another one.</summary>
+    public static TestSigningKey Rsa(string id, string algorithm = "RS256", int bits = 2048, string? pair = null)
     {
-        var rsa = RSA.Create(bits);
-        RSAParameters parameters = rsa.ExportParameters(false);
-        return new(
-            id, algorithm, new() { ["kty"] = "RSA", ["n"] = Base64Url.EncodeToString(parameters.Modulus), ["e"] = Base64Url.EncodeToString(parameters.Exponent) },
-            text => rsa.SignData(text, HashOf(algorithm), algorithm[0] == 'P' ? RSASignaturePadding.Pss : RSASignaturePadding.Pkcs1));
+        RSA rsa = RsaPairs.GetOrAdd((pair ?? id, bits), key => RSA.Create(key.Bits));
+        lock (rsa)
+        {
+            RSAParameters parameters = rsa.ExportParameters(false);
+            return new(id, algorithm, new() { ["kty"] = "RSA", ["n"] = Base64Url.EncodeToString(parameters.Modulus), ["e"] = Base64Url.EncodeToString(parameters.Exponent) }, Sign);
+        }
+
+        byte[] Sign(byte[] text)
+        {
+            lock (rsa)
+            {
+                return rsa.SignData(text, HashOf(algorithm), algorithm[0] == 'P' ? RSASignaturePadding.Pss : RSASignaturePadding.Pkcs1);
+            }
+        }
     }
 
     public static TestSigningKey Elliptic(string id, string algorithm)

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Runtime.InteropServices;
 using Compat.Brokers.Transport;
 using Compat.Platform;
 using Compat.Wire;
@@ -39,7 +40,8 @@ public class AnswerQueueTests
                 Assert.True(await queue.SendAsync(channel));
             }
 
-            Assert.Equal(expected, channel.Sent);
+            // xunit compares spans at once, and lists byte by byte.
+            Assert.Equal(CollectionsMarshal.AsSpan(expected), CollectionsMarshal.AsSpan(channel.Sent));
         }
     }
 

@@ -21,7 +21,11 @@ public sealed class StateFileTests
         var random = new Random(1);
         byte[][] batches = [.. Enumerable.Range(0, 200).Select(index => Batch(3 * index, size: index == 77 ? 900_000 : random.Next(9000)))];
 
-        Assert.Equal(batches, Load(Write(StateOf(new string('t', 249), 0, 598, batches[..90], batches[90..]), compression)));
+        List<byte[]> loaded = Load(Write(StateOf(new string('t', 249), 0, 598, batches[..90], batches[90..]), compression));
+
+        // xunit compares nested arrays byte by byte, which takes seconds.
+        Assert.Equal(batches.Length, loaded.Count);
+        Assert.All(batches, (batch, index) => Assert.Equal(batch, loaded[index]));
     }
 
     [Theory]

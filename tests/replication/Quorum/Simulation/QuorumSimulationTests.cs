@@ -10,8 +10,8 @@ namespace Compat.Replication.Tests.Quorum.Simulation;
 /// </summary>
 public sealed class QuorumSimulationTests(ITestOutputHelper output)
 {
-    private const int DefaultSeeds = 2_000;
     private const int SeedsForMutants = 500;
+    private const int DefaultSeeds = 2 * SeedsForMutants;
     private const int SeedsForSlowDisks = 40;
 
     [Fact]

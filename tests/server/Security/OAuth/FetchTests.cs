@@ -38,7 +38,7 @@ public sealed class FetchTests : IDisposable
         Assert.Empty(await FindAsync(keys, first));
         for (int i = 0; i < 20; i++)
         {
-            Assert.Empty(await FindAsync(keys, TestSigningKey.Rsa($"made up {i}").Sign(IdentityProvider.Claims("eve", time.GetUtcNow(), provider.Life))));
+            Assert.Empty(await FindAsync(keys, TestSigningKey.Rsa($"made up {i}", pair: "made up").Sign(IdentityProvider.Claims("eve", time.GetUtcNow(), provider.Life))));
         }
 
         Assert.Equal(2, provider.CountOf("/keys"));

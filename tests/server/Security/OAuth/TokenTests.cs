@@ -26,11 +26,11 @@ public class TokenTests
     [InlineData("ES512")]
     public async Task A_token_is_taken_by_the_key_of_its_issuer_alone(string algorithm)
     {
-        TestSigningKey Make(string id) => algorithm[0] == 'E' ? TestSigningKey.Elliptic(id, algorithm) : TestSigningKey.Rsa(id, algorithm);
+        TestSigningKey Make(string id, string? pair = null) => algorithm[0] == 'E' ? TestSigningKey.Elliptic(id, algorithm) : TestSigningKey.Rsa(id, algorithm, pair: pair);
         TestSigningKey key = Make("a");
         string token = key.Sign(Claims());
         Assert.Equal(new TokenVerdict("alice", Now.AddHours(1)), await CheckAsync(token, key.PublicSet(Key)));
-        Assert.Null((await CheckAsync(token, Make("a").PublicSet())).User);
+        Assert.Null((await CheckAsync(token, Make("a", pair: "b").PublicSet())).User);
         Assert.Null((await CheckAsync(token, Make("b").PublicSet())).User);
         Assert.Null((await CheckAsync(token[..^8] + "AAAAAAAA", key.PublicSet())).User);
         Assert.Equal("alice", (await CheckAsync(key.Sign(Claims(), new { alg = algorithm }), Make("x").PublicSet(key))).User);
