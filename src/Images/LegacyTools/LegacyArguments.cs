@@ -44,6 +44,24 @@ internal sealed class LegacyArguments
     /// <summary>The servers that the call names; null if it names none.</summary>
     public string? ZooKeeper { get; }
 
+    /// <summary>
+    /// The calls that do the same as <see cref="Current"/>. Brokers with ZooKeeper could change a user's passwords for both SCRAM mechanisms in one request,
+    /// and a KRaft controller refuses that.
+    /// </summary>
+    public string[][] Split()
+    {
+        const string Scram = "SCRAM-SHA-";
+        if (ValuesOf("add-config") is not [var config] || !config.StartsWith(Scram, StringComparison.Ordinal) || ValuesOf("delete-config").Count > 0
+            || config[Scram.Length..].Split($"],{Scram}") is not [[var one, ..] first, [var other, ..] second] || one == other)
+        {
+            return [Current];
+        }
+
+        return [With($"{Scram}{first}]"), With(Scram + second)];
+
+        string[] With(string part) => Array.ConvertAll(Current, word => word == config || word == $"--add-config={config}" ? word[..^config.Length] + part : word);
+    }
+
     /// <summary>The values of a current option.</summary>
     public List<string> ValuesOf(string name)
     {

@@ -23,7 +23,7 @@ public sealed class LegacyTool(IChannelDialer dialer, TimeProvider time, TextWri
 
     /// <summary>Whether a call is in the default image and has such an option.</summary>
     public static bool Applies(string[] arguments, Func<string, string?> variable) =>
-        variable("COMPAT_IMAGE") is { Length: > 0 } && !new LegacyArguments(arguments).Current.SequenceEqual(arguments);
+        variable("COMPAT_IMAGE") is { Length: > 0 } && !new LegacyArguments(arguments).Split()[0].SequenceEqual(arguments);
 
     /// <summary>Runs the call and returns its exit code.</summary>
     /// <param name="tool">The tool's name without <c>kafka-</c>.</param>
@@ -33,21 +33,19 @@ public sealed class LegacyTool(IChannelDialer dialer, TimeProvider time, TextWri
     public async Task<int> RunAsync(string tool, string[] arguments, Func<string[], Task<int>> run, CancellationToken interrupted)
     {
         var legacy = new LegacyArguments(arguments);
-        if (legacy.ZooKeeper is not { } connect || legacy.ValuesOf("bootstrap-server").Count > 0)
-        {
-            return await run(legacy.Current);
-        }
-
-        string? broker;
+        string? broker = null;
         try
         {
-            ScramChange? user = tool == "configs" ? ScramChange.Parse(legacy) : null;
-            ConnectString address = ConnectString.Parse(connect) ?? throw new FormatException("--zookeeper needs host:port,host:port/chroot");
-            await using var client = new ZooKeeperClient(address, SessionTimeoutMs, dialer, time);
-            if ((broker = await FindBrokerAsync(new Registry(client), user, interrupted)) is null)
+            if (legacy.ZooKeeper is { } connect && legacy.ValuesOf("bootstrap-server").Count == 0)
             {
-                await output.WriteLineAsync($"Completed updating config for entity: user-principal '{LogText.Escape(user!.Name)}'.");
-                return 0;
+                ScramChange? user = tool == "configs" ? ScramChange.Parse(legacy) : null;
+                ConnectString address = ConnectString.Parse(connect) ?? throw new FormatException("--zookeeper needs host:port,host:port/chroot");
+                await using var client = new ZooKeeperClient(address, SessionTimeoutMs, dialer, time);
+                if ((broker = await FindBrokerAsync(new Registry(client), user, interrupted)) is null)
+                {
+                    await output.WriteLineAsync($"Completed updating config for entity: user-principal '{LogText.Escape(user!.Name)}'.");
+                    return 0;
+                }
             }
         }
         catch (Exception e) when (e is FormatException or InvalidDataException or OperationCanceledException)
@@ -56,7 +54,15 @@ public sealed class LegacyTool(IChannelDialer dialer, TimeProvider time, TextWri
             return 1;
         }
 
-        return await run([.. legacy.Current, "--bootstrap-server", broker]);
+        foreach (string[] call in legacy.Split())
+        {
+            if (await run(broker is null ? call : [.. call, "--bootstrap-server", broker]) is not 0 and var failure)
+            {
+                return failure;
+            }
+        }
+
+        return 0;
     }
 
     /// <summary>The address of a broker; null if the user is stored in ZooKeeper instead.</summary>

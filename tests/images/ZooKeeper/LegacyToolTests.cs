@@ -26,6 +26,19 @@ public sealed class LegacyToolTests(ZooKeeperServer server) : IClassFixture<ZooK
         Assert.False(LegacyTool.Applies(expected.Split(' '), _ => "1"));
     }
 
+    [Theory]
+    [InlineData("--add-config ")]
+    [InlineData("--add-config=")]
+    public async Task Passwords_for_both_SCRAM_mechanisms_are_set_in_two_calls(string option)
+    {
+        const string First = "SCRAM-SHA-256=[iterations=8192,password=a]";
+        const string Second = "SCRAM-SHA-512=[password=b]";
+
+        Assert.Equal($"0 ran {option}{First} --user annran {option}{Second} --user ann", await CallAsync("configs", $"{option}{First},{Second} --user ann"));
+        Assert.True(LegacyTool.Applies($"{option}{First},{Second}".Split(' '), _ => "1"));
+        Assert.All([First, $"{First},{First}", "a=[b],SCRAM-SHA-512=c"], config => Assert.False(LegacyTool.Applies($"{option}{config}".Split(' '), _ => "1")));
+    }
+
     [Fact]
     public async Task A_call_waits_for_a_broker_and_gets_its_address()
     {
