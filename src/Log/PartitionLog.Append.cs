@@ -256,7 +256,7 @@ public sealed partial class PartitionLog
     {
         FirstOffset = batch.FirstOffset,
         LastOffset = batch.LastOffset,
-        LogAppendTimeMs = Config.MessageTimestampType == MessageTimestampType.LogAppendTime ? batch.Timestamp : -1,
+        LogAppendTimeMs = Config.MessageTimestampType == TimestampType.LogAppendTime ? batch.Timestamp : -1,
         LogStartOffset = _logStartOffset,
         IsDuplicate = true,
     };

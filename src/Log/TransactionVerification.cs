@@ -1,21 +1,14 @@
 namespace Compat.Log;
 
 /// <summary>A question to the transaction coordinator: whether a partition is part of a producer's transaction.</summary>
-public sealed class TransactionVerification
+public sealed class TransactionVerification(long producerId, short producerEpoch, bool raisesEpoch)
 {
-    internal TransactionVerification(long producerId, short producerEpoch, bool raisesEpoch)
-    {
-        ProducerId = producerId;
-        ProducerEpoch = producerEpoch;
-        RaisesEpoch = raisesEpoch;
-    }
+    internal long ProducerId => producerId;
 
-    internal long ProducerId { get; }
-
-    internal short ProducerEpoch { get; }
+    internal short ProducerEpoch => producerEpoch;
 
     /// <summary>Whether every transaction of the producer has an epoch of its own.</summary>
-    internal bool RaisesEpoch { get; }
+    internal bool RaisesEpoch => raisesEpoch;
 
     internal bool IsVerified { get; set; }
 

@@ -22,13 +22,13 @@ public class AppendValidationTests
     }
 
     [Theory]
-    [InlineData(BrokerCompressionType.Uncompressed, CompressionType.None)]
-    [InlineData(BrokerCompressionType.Gzip, CompressionType.Gzip)]
-    [InlineData(BrokerCompressionType.Snappy, CompressionType.Snappy)]
-    [InlineData(BrokerCompressionType.Lz4, CompressionType.Lz4)]
-    [InlineData(BrokerCompressionType.Zstd, CompressionType.Zstd)]
-    [InlineData(BrokerCompressionType.Producer, CompressionType.Gzip)]
-    public void Batches_are_stored_with_the_codec_of_the_topic(BrokerCompressionType setting, CompressionType stored)
+    [InlineData(CompressionType.None, CompressionType.None)]
+    [InlineData(CompressionType.Gzip, CompressionType.Gzip)]
+    [InlineData(CompressionType.Snappy, CompressionType.Snappy)]
+    [InlineData(CompressionType.Lz4, CompressionType.Lz4)]
+    [InlineData(CompressionType.Zstd, CompressionType.Zstd)]
+    [InlineData(null, CompressionType.Gzip)]
+    public void Batches_are_stored_with_the_codec_of_the_topic(CompressionType? setting, CompressionType stored)
     {
         LogFixture fixture = new(config: LogConfig.Default with { CompressionType = setting });
 
@@ -66,7 +66,7 @@ public class AppendValidationTests
     [Fact]
     public void A_topic_that_dates_its_records_itself_says_when()
     {
-        LogFixture fixture = new(config: LogConfig.Default with { MessageTimestampType = MessageTimestampType.LogAppendTime });
+        LogFixture fixture = new(config: LogConfig.Default with { MessageTimestampType = TimestampType.LogAppendTime });
 
         AppendResult result = fixture.Append(Batches.Of(1, "a"));
 
@@ -89,7 +89,7 @@ public class AppendValidationTests
     [Fact]
     public void Coordinators_keep_their_codec_and_may_write_control_records_where_clients_may_not()
     {
-        LogFixture fixture = new(config: LogConfig.Default with { CompressionType = BrokerCompressionType.Zstd });
+        LogFixture fixture = new(config: LogConfig.Default with { CompressionType = CompressionType.Zstd });
         byte[] marker = Batches.Marker(commit: true, producerId: 5, epoch: 0);
 
         Assert.Equal(ErrorCode.InvalidRecord, fixture.Append([.. marker]).ErrorCode);

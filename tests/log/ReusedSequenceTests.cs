@@ -1,5 +1,6 @@
 using Compat.Log.Configuration;
 using Compat.Wire;
+using Compat.Wire.Records;
 
 namespace Compat.Log.Tests;
 
@@ -54,7 +55,7 @@ public class ReusedSequenceTests
     [Fact]
     public void A_timestamp_that_the_broker_sets_does_not_prove_other_records()
     {
-        _fixture = new(config: LogConfig.Default with { MessageTimestampType = MessageTimestampType.LogAppendTime });
+        _fixture = new(config: LogConfig.Default with { MessageTimestampType = TimestampType.LogAppendTime });
         Write(sequence: 0);
         End(commit: false);
         _fixture.Time.Advance(TimeSpan.FromSeconds(1));

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Compat.Log.Configuration;
 using Compat.Wire;
 using Compat.Wire.Records;
 using CsCheck;
@@ -141,7 +140,7 @@ public class ValidationTests
     [Fact]
     public void With_log_append_time_records_get_the_brokers_time()
     {
-        _fixture.Log.Config = _fixture.Config with { MessageTimestampType = MessageTimestampType.LogAppendTime };
+        _fixture.Log.Config = _fixture.Config with { MessageTimestampType = TimestampType.LogAppendTime };
 
         AppendResult result = _fixture.Append(Batches.Of(5, "a"));
 
@@ -164,11 +163,11 @@ public class ValidationTests
     }
 
     [Theory]
-    [InlineData(BrokerCompressionType.Gzip, CompressionType.Gzip)]
-    [InlineData(BrokerCompressionType.Zstd, CompressionType.Zstd)]
-    [InlineData(BrokerCompressionType.Uncompressed, CompressionType.None)]
-    [InlineData(BrokerCompressionType.Producer, CompressionType.Lz4)]
-    public void A_batch_is_stored_with_the_topics_codec(BrokerCompressionType setting, CompressionType stored)
+    [InlineData(CompressionType.Gzip, CompressionType.Gzip)]
+    [InlineData(CompressionType.Zstd, CompressionType.Zstd)]
+    [InlineData(CompressionType.None, CompressionType.None)]
+    [InlineData(null, CompressionType.Lz4)]
+    public void A_batch_is_stored_with_the_topics_codec(CompressionType? setting, CompressionType stored)
     {
         _fixture.Log.Config = _fixture.Config with { CompressionType = setting, CompressionGzipLevel = 1 };
         using RecordBatchBuilder builder = new()

@@ -18,8 +18,5 @@ public readonly record struct GroupSummary(string GroupId, string GroupType, str
 /// <summary>One committed offset.</summary>
 /// <param name="GroupId">The group.</param>
 /// <param name="TopicPartition">The partition.</param>
-/// <param name="TopicId">The topic's id when the offset was committed; zero when it is not known.</param>
 /// <param name="Offset">The offset.</param>
-/// <param name="CommitTimestampMs">When it was committed, milliseconds since 1970.</param>
-public readonly record struct CommittedOffsetSummary(
-    string GroupId, TopicPartition TopicPartition, Uuid TopicId, long Offset, long CommitTimestampMs);
+public readonly record struct CommittedOffsetSummary(string GroupId, TopicPartition TopicPartition, long Offset);

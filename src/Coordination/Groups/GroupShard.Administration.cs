@@ -81,7 +81,7 @@ internal sealed partial class GroupShard
         if (error == ErrorCode.None)
         {
             _offsets.DeleteAll(groupId, turn);
-            DeleteGroup(group!, turn);
+            group!.Delete(turn);
         }
 
         return new DeleteGroupsResponse.DeletableGroupResult { GroupId = groupId, ErrorCode = error };
@@ -93,19 +93,12 @@ internal sealed partial class GroupShard
         {
             if (group.RetentionStartMs is { } startMs && _offsets.Expire(group, startMs, turn) && group.IsEmpty)
             {
-                DeleteGroup(group, turn);
+                group.Delete(turn);
             }
         }
     }
 
-    private void DeleteGroup(Group group, Turn turn)
-    {
-        group.Delete(turn);
-        environment.Metrics.CountGroupDeletion();
-    }
-
     private GroupCoordinatorSnapshot Snapshot() => new(
         [.. _groups.Values.Select(group => new GroupSummary(group.GroupId, group.TypeName, group.StateName, group.ProtocolTypeName, group.MemberCount))],
-        [.. _offsets.All.Select(entry => new CommittedOffsetSummary(
-            entry.Key.Group, new TopicPartition(entry.Key.Topic, entry.Key.Partition), entry.Offset.TopicId, entry.Offset.Offset, entry.Offset.CommitTimestampMs))]);
+        [.. _offsets.All.Select(entry => new CommittedOffsetSummary(entry.Key.Group, new TopicPartition(entry.Key.Topic, entry.Key.Partition), entry.Offset.Offset))]);
 }

@@ -26,9 +26,6 @@ internal abstract class Reply<T> : Reply
     /// <summary>The answer.</summary>
     public Task<T> Task => _source.Task;
 
-    /// <summary>True when a turn has decided the answer.</summary>
-    public bool IsDecided => _response is not null;
-
     /// <summary>The decided answer, whether or not it has been released.</summary>
     public T? Response => _response;
 

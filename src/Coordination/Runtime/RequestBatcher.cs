@@ -8,32 +8,34 @@ namespace Compat.Coordination.Runtime;
 /// <typeparam name="TResult">What it gets.</typeparam>
 /// <param name="partitionsOf">How many partitions an item names: a request has items with no more than <see cref="MaxPartitions"/>, or a single one.</param>
 /// <param name="send">Sends items to a broker; gives a result for each, in their order. What it throws, the callers of these items get.</param>
-internal sealed class RequestBatcher<TItem, TResult>(Func<TItem, int> partitionsOf, Func<int, IReadOnlyList<TItem>, Task<IReadOnlyList<TResult>>> send)
+/// <param name="keyOf">What a request may name only once, because the response is matched by it. A repetition waits for the next request.</param>
+internal sealed class RequestBatcher<TItem, TResult>(
+    Func<TItem, int> partitionsOf, Func<int, IReadOnlyList<TItem>, Task<IReadOnlyList<TResult>>> send, Func<TItem, object>? keyOf = null)
 {
     /// <summary>With the longest names of topics this is an eighth of the largest request that brokers take.</summary>
     public const int MaxPartitions = 50_000;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<int, List<(TItem Item, TaskCompletionSource<TResult> Result)>> _waiting = [];
+    private readonly Dictionary<int, List<Pending>> _waiting = [];
 
     /// <summary>Has an item sent to a broker.</summary>
     public Task<TResult> SendAsync(int brokerId, TItem item)
     {
-        var result = new TaskCompletionSource<TResult>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var result = new Pending(item);
         lock (_gate)
         {
-            if (_waiting.TryGetValue(brokerId, out List<(TItem Item, TaskCompletionSource<TResult> Result)>? next))
+            if (_waiting.TryGetValue(brokerId, out List<Pending>? next))
             {
-                next.Add((item, result));
+                next.Add(result);
                 return result.Task;
             }
             _waiting.Add(brokerId, []);
         }
-        _ = RunAsync(brokerId, [(item, result)]);
+        _ = RunAsync(brokerId, [result]);
         return result.Task;
     }
 
-    private async Task RunAsync(int brokerId, List<(TItem Item, TaskCompletionSource<TResult> Result)> batch)
+    private async Task RunAsync(int brokerId, List<Pending> batch)
     {
         while (batch.Count > 0)
         {
@@ -42,13 +44,13 @@ internal sealed class RequestBatcher<TItem, TResult>(Func<TItem, int> partitions
                 IReadOnlyList<TResult> results = await send(brokerId, [.. batch.Select(each => each.Item)]).ConfigureAwait(false);
                 for (int i = 0; i < batch.Count; i++)
                 {
-                    batch[i].Result.SetResult(results[i]);
+                    batch[i].SetResult(results[i]);
                 }
             }
             catch (Exception failure)
             {
-                // Those who come next must not wait behind it for ever.
-                batch.ForEach(each => each.Result.TrySetException(failure));
+                // Later callers must not wait behind it forever.
+                batch.ForEach(each => each.TrySetException(failure));
             }
             lock (_gate)
             {
@@ -61,20 +63,28 @@ internal sealed class RequestBatcher<TItem, TResult>(Func<TItem, int> partitions
         }
     }
 
-    private List<(TItem Item, TaskCompletionSource<TResult> Result)> TakeNext(List<(TItem Item, TaskCompletionSource<TResult> Result)> waiting)
+    private List<Pending> TakeNext(List<Pending> waiting)
     {
-        int count = 0;
-        for (long partitions = 0; count < waiting.Count; count++)
+        List<Pending> next = [];
+        HashSet<object> keys = [];
+        long partitions = 0;
+        foreach (Pending each in waiting)
         {
-            partitions += partitionsOf(waiting[count].Item);
-            if (count > 0 && partitions > MaxPartitions)
+            if ((keyOf is null || keys.Add(keyOf(each.Item))) && ((partitions += partitionsOf(each.Item)) <= MaxPartitions || next.Count == 0))
             {
-                break;
+                next.Add(each);
+                each.IsTaken = true;
             }
         }
 
-        List<(TItem Item, TaskCompletionSource<TResult> Result)> next = waiting.GetRange(0, count);
-        waiting.RemoveRange(0, count);
+        waiting.RemoveAll(each => each.IsTaken);
         return next;
+    }
+
+    private sealed class Pending(TItem item) : TaskCompletionSource<TResult>(TaskCreationOptions.RunContinuationsAsynchronously)
+    {
+        public TItem Item => item;
+
+        public bool IsTaken { get; set; }
     }
 }

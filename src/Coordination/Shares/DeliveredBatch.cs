@@ -7,11 +7,18 @@ namespace Compat.Coordination.Shares;
 /// <param name="DeliveryCount">How often they were delivered.</param>
 public readonly record struct DeliveredBatch(long FirstOffset, long LastOffset, DeliveryState State, short DeliveryCount)
 {
-    /// <summary>How many offsets it covers.</summary>
-    public long Length => LastOffset - FirstOffset + 1;
-
-    /// <summary>Whether another batch says the same of other records.</summary>
-    public bool HasStateOf(in DeliveredBatch other) => State == other.State && DeliveryCount == other.DeliveryCount;
+    /// <summary>Appends it to a list, where it extends the last batch if that is adjacent and has the same state.</summary>
+    internal void AppendTo(List<DeliveredBatch> batches)
+    {
+        if (FirstOffset <= LastOffset && batches is [.., var last] && last.LastOffset + 1 == FirstOffset && last.State == State && last.DeliveryCount == DeliveryCount)
+        {
+            batches[^1] = last with { LastOffset = LastOffset };
+        }
+        else if (FirstOffset <= LastOffset)
+        {
+            batches.Add(this);
+        }
+    }
 
     /// <summary>
     /// Whether it is newer than another batch of the same records. Writes may overtake each other, but a record's count only grows, and within

@@ -1,4 +1,6 @@
 using System.Collections;
+using System.Runtime.InteropServices;
+using Compat.Log.Segments;
 
 namespace Compat.Coordination.Shares;
 
@@ -77,39 +79,7 @@ internal sealed class DeliveredBatches : IReadOnlyList<DeliveredBatch>
     /// <inheritdoc/>
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    private int FindFirstEndingFrom(long offset)
-    {
-        int low = 0;
-        int high = _batches.Count;
-        while (low < high)
-        {
-            int middle = (low + high) / 2;
-            if (_batches[middle].LastOffset < offset)
-            {
-                low = middle + 1;
-            }
-            else
-            {
-                high = middle;
-            }
-        }
+    private int FindFirstEndingFrom(long offset) => OrderedSearch.FirstAtOrAfter<DeliveredBatch>(CollectionsMarshal.AsSpan(_batches), offset, static batch => batch.LastOffset);
 
-        return low;
-    }
-
-    private void Append(in DeliveredBatch batch)
-    {
-        if (batch.LastOffset < batch.FirstOffset)
-        {
-            return;
-        }
-
-        if (_merged.Count > 0 && _merged[^1] is var last && last.LastOffset + 1 == batch.FirstOffset && last.HasStateOf(batch))
-        {
-            _merged[^1] = last with { LastOffset = batch.LastOffset };
-            return;
-        }
-
-        _merged.Add(batch);
-    }
+    private void Append(in DeliveredBatch batch) => batch.AppendTo(_merged);
 }

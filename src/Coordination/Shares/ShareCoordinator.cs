@@ -38,9 +38,8 @@ public sealed class ShareCoordinator(ShareCoordinatorConfig config, MetadataLoad
             : Runtime.RunAsync(PartitionFor(call.Id.CoordinatorKey), ShareStateShard.ReadDecision, call);
 
     /// <summary>Says how far a group is, to administrators.</summary>
-    public ValueTask<ShareStateAnswer> SummarizeAsync(SharePartitionId id) =>
-        Check(id) is { } refusal ? new ValueTask<ShareStateAnswer>(refusal)
-            : Runtime.RunIfSureAsync(PartitionFor(id.CoordinatorKey), ShareStateShard.SummarizeDecision, id);
+    public ValueTask<ShareStateAnswer> SummarizeAsync(ShareStateCall call) =>
+        Check(call.Id) is { } refusal ? new ValueTask<ShareStateAnswer>(refusal) : Runtime.RunIfSureAsync(PartitionFor(call.Id.CoordinatorKey), ShareStateShard.SummarizeDecision, call);
 
     /// <summary>Changes the state; answered once that is committed.</summary>
     public ValueTask<ShareStateAnswer> WriteAsync(ShareStateWrite call) =>
@@ -51,9 +50,8 @@ public sealed class ShareCoordinator(ShareCoordinatorConfig config, MetadataLoad
             : Runtime.RunAsync(PartitionFor(call.Id.CoordinatorKey), ShareStateShard.WriteDecision, call);
 
     /// <summary>Forgets a share partition. It is no error if there is nothing to forget.</summary>
-    public ValueTask<ShareStateAnswer> DeleteAsync(SharePartitionId id) =>
-        Check(id) is { } refusal ? new ValueTask<ShareStateAnswer>(refusal)
-            : Runtime.RunAsync(PartitionFor(id.CoordinatorKey), ShareStateShard.DeleteDecision, id);
+    public ValueTask<ShareStateAnswer> DeleteAsync(ShareStateCall call) =>
+        Check(call.Id) is { } refusal ? new ValueTask<ShareStateAnswer>(refusal) : Runtime.RunAsync(PartitionFor(call.Id.CoordinatorKey), ShareStateShard.DeleteDecision, call);
 
     internal override Task RemoveTopicsAsync(IReadOnlyCollection<TopicImage> topics) =>
         Runtime.RunOnAllAsync(ShareStateShard.TopicsDeletedDecision, [.. topics.Select(topic => topic.Id)]).AsTask();

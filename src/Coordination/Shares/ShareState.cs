@@ -14,7 +14,7 @@ internal sealed class ShareState
     /// <summary>Which snapshot it is, counted from 0.</summary>
     public int SnapshotEpoch { get; private set; }
 
-    /// <summary>Goes up when the group begins anew, for example at another offset.</summary>
+    /// <summary>Goes up when the state is initialized again, for example at another offset.</summary>
     public int StateEpoch { get; private set; }
 
     /// <summary>The newest leader of the partition that has asked. Older ones may not write.</summary>

@@ -14,7 +14,7 @@ public sealed record ShareStateAnswer
     /// <summary>What is wrong, for people; null without an error.</summary>
     public string? ErrorMessage { get; init; }
 
-    /// <summary>How often the group has begun anew.</summary>
+    /// <summary>Goes up each time the state is initialized.</summary>
     public int StateEpoch { get; init; }
 
     /// <summary>The newest leader of the partition that has asked.</summary>

@@ -31,118 +31,97 @@ public static class ShareStateMessages
             [.. partition.StateBatches.Select(batch => new DeliveredBatch(batch.FirstOffset, batch.LastOffset, (DeliveryState)batch.DeliveryState, batch.DeliveryCount))]);
 
     /// <summary>The calls of a ReadShareGroupStateSummary request.</summary>
-    public static IEnumerable<SharePartitionId> CallsOf(ReadShareGroupStateSummaryRequest request) =>
+    public static IEnumerable<ShareStateCall> CallsOf(ReadShareGroupStateSummaryRequest request) =>
         from topic in request.Topics
         from partition in topic.Partitions
-        select new SharePartitionId(request.GroupId, topic.TopicId, partition.Partition);
+        select new ShareStateCall(new SharePartitionId(request.GroupId, topic.TopicId, partition.Partition));
 
     /// <summary>The calls of a DeleteShareGroupState request.</summary>
-    public static IEnumerable<SharePartitionId> CallsOf(DeleteShareGroupStateRequest request) =>
+    public static IEnumerable<ShareStateCall> CallsOf(DeleteShareGroupStateRequest request) =>
         from topic in request.Topics
         from partition in topic.Partitions
-        select new SharePartitionId(request.GroupId, topic.TopicId, partition.Partition);
+        select new ShareStateCall(new SharePartitionId(request.GroupId, topic.TopicId, partition.Partition));
 
     /// <summary>Calls about one group as a request.</summary>
-    public static InitializeShareGroupStateRequest ToRequest(IReadOnlyCollection<ShareStateStart> calls) => new()
+    internal static InitializeShareGroupStateRequest ToRequest(List<ShareStateStart> calls) => new()
     {
-        GroupId = calls.First().Id.GroupId,
-        Topics =
-        [
-            .. calls.GroupBy(call => call.Id.TopicId).Select(topic => new InitializeShareGroupStateRequest.InitializeStateData
-            {
-                TopicId = topic.Key,
-                Partitions = [.. topic.Select(call => new InitializeShareGroupStateRequest.PartitionData { Partition = call.Id.Partition, StateEpoch = call.StateEpoch, StartOffset = call.StartOffset })],
-            }),
-        ],
+        GroupId = calls[0].Id.GroupId,
+        Topics = ByTopic(calls, (topicId, ofTopic) => new InitializeShareGroupStateRequest.InitializeStateData
+        {
+            TopicId = topicId,
+            Partitions = ofTopic.ConvertAll(call => new InitializeShareGroupStateRequest.PartitionData { Partition = call.Id.Partition, StateEpoch = call.StateEpoch, StartOffset = call.StartOffset }),
+        }),
     };
 
     /// <summary>Calls about one group as a request.</summary>
-    public static ReadShareGroupStateRequest ToRequest(IReadOnlyCollection<ShareStateRead> calls) => new()
+    internal static ReadShareGroupStateRequest ToRequest(List<ShareStateRead> calls) => new()
     {
-        GroupId = calls.First().Id.GroupId,
-        Topics =
-        [
-            .. calls.GroupBy(call => call.Id.TopicId).Select(topic => new ReadShareGroupStateRequest.ReadStateData
-            {
-                TopicId = topic.Key,
-                Partitions = [.. topic.Select(call => new ReadShareGroupStateRequest.PartitionData { Partition = call.Id.Partition, LeaderEpoch = call.LeaderEpoch })],
-            }),
-        ],
+        GroupId = calls[0].Id.GroupId,
+        Topics = ByTopic(calls, (topicId, ofTopic) => new ReadShareGroupStateRequest.ReadStateData
+        {
+            TopicId = topicId,
+            Partitions = ofTopic.ConvertAll(call => new ReadShareGroupStateRequest.PartitionData { Partition = call.Id.Partition, LeaderEpoch = call.LeaderEpoch }),
+        }),
     };
 
     /// <summary>Calls about one group as a request.</summary>
-    public static WriteShareGroupStateRequest ToRequest(IReadOnlyCollection<ShareStateWrite> calls) => new()
+    internal static WriteShareGroupStateRequest ToRequest(List<ShareStateWrite> calls) => new()
     {
-        GroupId = calls.First().Id.GroupId,
-        Topics =
-        [
-            .. calls.GroupBy(call => call.Id.TopicId).Select(topic => new WriteShareGroupStateRequest.WriteStateData
+        GroupId = calls[0].Id.GroupId,
+        Topics = ByTopic(calls, (topicId, ofTopic) => new WriteShareGroupStateRequest.WriteStateData
+        {
+            TopicId = topicId,
+            Partitions = ofTopic.ConvertAll(call => new WriteShareGroupStateRequest.PartitionData
             {
-                TopicId = topic.Key,
-                Partitions =
+                Partition = call.Id.Partition,
+                StateEpoch = call.StateEpoch,
+                LeaderEpoch = call.LeaderEpoch,
+                StartOffset = call.StartOffset,
+                DeliveryCompleteCount = call.DeliveryCompleteCount,
+                StateBatches =
                 [
-                    .. topic.Select(call => new WriteShareGroupStateRequest.PartitionData
+                    .. call.Batches.Select(batch => new WriteShareGroupStateRequest.StateBatch
                     {
-                        Partition = call.Id.Partition,
-                        StateEpoch = call.StateEpoch,
-                        LeaderEpoch = call.LeaderEpoch,
-                        StartOffset = call.StartOffset,
-                        DeliveryCompleteCount = call.DeliveryCompleteCount,
-                        StateBatches =
-                        [
-                            .. call.Batches.Select(batch => new WriteShareGroupStateRequest.StateBatch
-                            {
-                                FirstOffset = batch.FirstOffset,
-                                LastOffset = batch.LastOffset,
-                                DeliveryState = (sbyte)batch.State,
-                                DeliveryCount = batch.DeliveryCount,
-                            }),
-                        ],
+                        FirstOffset = batch.FirstOffset, LastOffset = batch.LastOffset, DeliveryState = (sbyte)batch.State, DeliveryCount = batch.DeliveryCount,
                     }),
                 ],
             }),
-        ],
+        }),
     };
 
     /// <summary>Calls about one group as a request for summaries.</summary>
-    public static ReadShareGroupStateSummaryRequest ToSummaryRequest(IReadOnlyCollection<SharePartitionId> ids) => new()
+    internal static ReadShareGroupStateSummaryRequest ToSummaryRequest(List<ShareStateCall> calls) => new()
     {
-        GroupId = ids.First().GroupId,
-        Topics =
-        [
-            .. ids.GroupBy(id => id.TopicId).Select(topic => new ReadShareGroupStateSummaryRequest.ReadStateSummaryData
-            {
-                TopicId = topic.Key,
-                Partitions = [.. topic.Select(id => new ReadShareGroupStateSummaryRequest.PartitionData { Partition = id.Partition })],
-            }),
-        ],
+        GroupId = calls[0].Id.GroupId,
+        Topics = ByTopic(calls, (topicId, ofTopic) => new ReadShareGroupStateSummaryRequest.ReadStateSummaryData
+        {
+            TopicId = topicId,
+            Partitions = ofTopic.ConvertAll(call => new ReadShareGroupStateSummaryRequest.PartitionData { Partition = call.Id.Partition }),
+        }),
     };
 
-    /// <summary>Calls about one group as a request to forget.</summary>
-    public static DeleteShareGroupStateRequest ToDeleteRequest(IReadOnlyCollection<SharePartitionId> ids) => new()
+    /// <summary>Calls about one group as a request for deletion.</summary>
+    internal static DeleteShareGroupStateRequest ToDeleteRequest(List<ShareStateCall> calls) => new()
     {
-        GroupId = ids.First().GroupId,
-        Topics =
-        [
-            .. ids.GroupBy(id => id.TopicId).Select(topic => new DeleteShareGroupStateRequest.DeleteStateData
-            {
-                TopicId = topic.Key,
-                Partitions = [.. topic.Select(id => new DeleteShareGroupStateRequest.PartitionData { Partition = id.Partition })],
-            }),
-        ],
+        GroupId = calls[0].Id.GroupId,
+        Topics = ByTopic(calls, (topicId, ofTopic) => new DeleteShareGroupStateRequest.DeleteStateData
+        {
+            TopicId = topicId,
+            Partitions = ofTopic.ConvertAll(call => new DeleteShareGroupStateRequest.PartitionData { Partition = call.Id.Partition }),
+        }),
     };
 
     /// <summary>What a response says of each partition.</summary>
-    public static IEnumerable<(Uuid TopicId, int Partition, ShareStateAnswer Answer)> AnswersOf(InitializeShareGroupStateResponse response) =>
+    internal static IEnumerable<PartitionAnswer> AnswersOf(InitializeShareGroupStateResponse response) =>
         from topic in response.Results
         from partition in topic.Partitions
-        select (topic.TopicId, partition.Partition, new ShareStateAnswer { ErrorCode = partition.ErrorCode, ErrorMessage = partition.ErrorMessage });
+        select new PartitionAnswer(topic.TopicId, partition.Partition, new ShareStateAnswer { ErrorCode = partition.ErrorCode, ErrorMessage = partition.ErrorMessage });
 
     /// <summary>What a response says of each partition.</summary>
-    public static IEnumerable<(Uuid TopicId, int Partition, ShareStateAnswer Answer)> AnswersOf(ReadShareGroupStateResponse response) =>
+    internal static IEnumerable<PartitionAnswer> AnswersOf(ReadShareGroupStateResponse response) =>
         from topic in response.Results
         from partition in topic.Partitions
-        select (topic.TopicId, partition.Partition, new ShareStateAnswer
+        select new PartitionAnswer(topic.TopicId, partition.Partition, new ShareStateAnswer
         {
             ErrorCode = partition.ErrorCode,
             ErrorMessage = partition.ErrorMessage,
@@ -152,16 +131,16 @@ public static class ShareStateMessages
         });
 
     /// <summary>What a response says of each partition.</summary>
-    public static IEnumerable<(Uuid TopicId, int Partition, ShareStateAnswer Answer)> AnswersOf(WriteShareGroupStateResponse response) =>
+    internal static IEnumerable<PartitionAnswer> AnswersOf(WriteShareGroupStateResponse response) =>
         from topic in response.Results
         from partition in topic.Partitions
-        select (topic.TopicId, partition.Partition, new ShareStateAnswer { ErrorCode = partition.ErrorCode, ErrorMessage = partition.ErrorMessage });
+        select new PartitionAnswer(topic.TopicId, partition.Partition, new ShareStateAnswer { ErrorCode = partition.ErrorCode, ErrorMessage = partition.ErrorMessage });
 
     /// <summary>What a response says of each partition.</summary>
-    public static IEnumerable<(Uuid TopicId, int Partition, ShareStateAnswer Answer)> AnswersOf(ReadShareGroupStateSummaryResponse response) =>
+    internal static IEnumerable<PartitionAnswer> AnswersOf(ReadShareGroupStateSummaryResponse response) =>
         from topic in response.Results
         from partition in topic.Partitions
-        select (topic.TopicId, partition.Partition, new ShareStateAnswer
+        select new PartitionAnswer(topic.TopicId, partition.Partition, new ShareStateAnswer
         {
             ErrorCode = partition.ErrorCode,
             ErrorMessage = partition.ErrorMessage,
@@ -172,8 +151,15 @@ public static class ShareStateMessages
         });
 
     /// <summary>What a response says of each partition.</summary>
-    public static IEnumerable<(Uuid TopicId, int Partition, ShareStateAnswer Answer)> AnswersOf(DeleteShareGroupStateResponse response) =>
+    internal static IEnumerable<PartitionAnswer> AnswersOf(DeleteShareGroupStateResponse response) =>
         from topic in response.Results
         from partition in topic.Partitions
-        select (topic.TopicId, partition.Partition, new ShareStateAnswer { ErrorCode = partition.ErrorCode, ErrorMessage = partition.ErrorMessage });
+        select new PartitionAnswer(topic.TopicId, partition.Partition, new ShareStateAnswer { ErrorCode = partition.ErrorCode, ErrorMessage = partition.ErrorMessage });
+
+    private static List<TTopic> ByTopic<TCall, TTopic>(List<TCall> calls, Func<Uuid, List<TCall>, TTopic> create)
+        where TCall : ShareStateCall =>
+        [.. calls.GroupBy(call => call.Id.TopicId).Select(topic => create(topic.Key, [.. topic]))];
 }
+
+/// <summary>One partition's part of a share coordinator's response.</summary>
+internal sealed record PartitionAnswer(Uuid TopicId, int Partition, ShareStateAnswer Answer);

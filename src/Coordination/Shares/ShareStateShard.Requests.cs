@@ -13,14 +13,14 @@ internal sealed partial class ShareStateShard
     public static readonly Decision<ShareStateShard, ShareStateRead, ShareStateAnswer> ReadDecision =
         new("read-share-state", static (shard, call, turn) => shard.Read(call, turn), static (_, error) => ShareStateAnswer.Refused(error));
 
-    public static readonly Query<ShareStateShard, SharePartitionId, ShareStateAnswer> SummarizeDecision =
-        new("summarize-share-state", static (shard, id, _) => shard.Summarize(id), static (_, error) => ShareStateAnswer.Refused(error));
+    public static readonly Query<ShareStateShard, ShareStateCall, ShareStateAnswer> SummarizeDecision =
+        new("summarize-share-state", static (shard, call, _) => shard.Summarize(call.Id), static (_, error) => ShareStateAnswer.Refused(error));
 
     public static readonly Decision<ShareStateShard, ShareStateWrite, ShareStateAnswer> WriteDecision =
         new("write-share-state", static (shard, call, turn) => shard.Write(call, turn), static (_, error) => ShareStateAnswer.Refused(error));
 
-    public static readonly Decision<ShareStateShard, SharePartitionId, ShareStateAnswer> DeleteDecision =
-        new("delete-share-state", static (shard, id, turn) => shard.Delete(id, turn), static (_, error) => ShareStateAnswer.Refused(error));
+    public static readonly Decision<ShareStateShard, ShareStateCall, ShareStateAnswer> DeleteDecision =
+        new("delete-share-state", static (shard, call, turn) => shard.Delete(call.Id, turn), static (_, error) => ShareStateAnswer.Refused(error));
 
     public static readonly Decision<ShareStateShard, IReadOnlyCollection<Uuid>, ShareStateAnswer> TopicsDeletedDecision =
         new("delete-share-state-of-topics", static (shard, topicIds, turn) => shard.Delete(topicIds, turn), static (_, error) => ShareStateAnswer.Refused(error));
@@ -28,7 +28,7 @@ internal sealed partial class ShareStateShard
     private static ShareStateAnswer NotInitialized { get; } =
         ShareStateAnswer.Refused(ErrorCode.InvalidRequest, "The state of the share partition was not initialized.");
 
-    private ShareStateAnswer Start(in ShareStateStart call, Turn turn)
+    private ShareStateAnswer Start(ShareStateStart call, Turn turn)
     {
         _states.TryGetValue(call.Id, out ShareState? known);
         if (known?.StateEpoch > call.StateEpoch)
@@ -56,7 +56,7 @@ internal sealed partial class ShareStateShard
         }));
     }
 
-    private ShareStateAnswer Read(in ShareStateRead call, Turn turn)
+    private ShareStateAnswer Read(ShareStateRead call, Turn turn)
     {
         if (!_states.TryGetValue(call.Id, out ShareState? state))
         {
@@ -87,7 +87,7 @@ internal sealed partial class ShareStateShard
         }
         : new ShareStateAnswer();
 
-    private ShareStateAnswer Write(in ShareStateWrite call, Turn turn)
+    private ShareStateAnswer Write(ShareStateWrite call, Turn turn)
     {
         if (!_states.TryGetValue(call.Id, out ShareState? state))
         {

@@ -20,42 +20,37 @@ public sealed class ShareStates(int nodeId, ShareCoordinator coordinator, AutoTo
     private const short NewestSummary = 1;
 
     private readonly RequestBatcher<ShareStateStart, ShareStateAnswer> _starts = Batcher<ShareStateStart, InitializeShareGroupStateResponse>(
-        brokers, call => call.Id, calls => PeerRequest.From(ApiKey.InitializeShareGroupState, 0, timeout, _ => ShareStateMessages.ToRequest(calls)),
-        ShareStateMessages.AnswersOf);
+        brokers, calls => PeerRequest.From(ApiKey.InitializeShareGroupState, 0, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.AnswersOf);
 
     private readonly RequestBatcher<ShareStateRead, ShareStateAnswer> _reads = Batcher<ShareStateRead, ReadShareGroupStateResponse>(
-        brokers, call => call.Id, calls => PeerRequest.From(ApiKey.ReadShareGroupState, 0, timeout, _ => ShareStateMessages.ToRequest(calls)),
-        ShareStateMessages.AnswersOf);
+        brokers, calls => PeerRequest.From(ApiKey.ReadShareGroupState, 0, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.AnswersOf);
 
     private readonly RequestBatcher<ShareStateWrite, ShareStateAnswer> _writes = Batcher<ShareStateWrite, WriteShareGroupStateResponse>(
-        brokers, call => call.Id, calls => PeerRequest.From(ApiKey.WriteShareGroupState, NewestWrite, timeout, _ => ShareStateMessages.ToRequest(calls)),
-        ShareStateMessages.AnswersOf);
+        brokers, calls => PeerRequest.From(ApiKey.WriteShareGroupState, NewestWrite, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.AnswersOf);
 
-    private readonly RequestBatcher<SharePartitionId, ShareStateAnswer> _summaries = Batcher<SharePartitionId, ReadShareGroupStateSummaryResponse>(
-        brokers, id => id, ids => PeerRequest.From(ApiKey.ReadShareGroupStateSummary, NewestSummary, timeout, _ => ShareStateMessages.ToSummaryRequest(ids)),
-        ShareStateMessages.AnswersOf);
+    private readonly RequestBatcher<ShareStateCall, ShareStateAnswer> _summaries = Batcher<ShareStateCall, ReadShareGroupStateSummaryResponse>(
+        brokers, calls => PeerRequest.From(ApiKey.ReadShareGroupStateSummary, NewestSummary, timeout, _ => ShareStateMessages.ToSummaryRequest(calls)), ShareStateMessages.AnswersOf);
 
-    private readonly RequestBatcher<SharePartitionId, ShareStateAnswer> _deletions = Batcher<SharePartitionId, DeleteShareGroupStateResponse>(
-        brokers, id => id, ids => PeerRequest.From(ApiKey.DeleteShareGroupState, 0, timeout, _ => ShareStateMessages.ToDeleteRequest(ids)),
-        ShareStateMessages.AnswersOf);
+    private readonly RequestBatcher<ShareStateCall, ShareStateAnswer> _deletions = Batcher<ShareStateCall, DeleteShareGroupStateResponse>(
+        brokers, calls => PeerRequest.From(ApiKey.DeleteShareGroupState, 0, timeout, _ => ShareStateMessages.ToDeleteRequest(calls)), ShareStateMessages.AnswersOf);
 
     /// <inheritdoc/>
-    public Task<ShareStateAnswer> StartAsync(ShareStateStart call) => AskAsync(call.Id, call, coordinator.StartAsync, _starts);
+    public Task<ShareStateAnswer> StartAsync(ShareStateStart call) => AskAsync(call, coordinator.StartAsync, _starts);
 
     /// <inheritdoc/>
-    public Task<ShareStateAnswer> ReadAsync(ShareStateRead call) => AskAsync(call.Id, call, coordinator.ReadAsync, _reads);
+    public Task<ShareStateAnswer> ReadAsync(ShareStateRead call) => AskAsync(call, coordinator.ReadAsync, _reads);
 
     /// <inheritdoc/>
-    public Task<ShareStateAnswer> WriteAsync(ShareStateWrite call) => AskAsync(call.Id, call, coordinator.WriteAsync, _writes);
+    public Task<ShareStateAnswer> WriteAsync(ShareStateWrite call) => AskAsync(call, coordinator.WriteAsync, _writes);
 
     /// <inheritdoc/>
-    public Task<ShareStateAnswer> SummarizeAsync(SharePartitionId id) => AskAsync(id, id, coordinator.SummarizeAsync, _summaries);
+    public Task<ShareStateAnswer> SummarizeAsync(SharePartitionId id) => AskAsync(new ShareStateCall(id), coordinator.SummarizeAsync, _summaries);
 
     /// <inheritdoc/>
-    public Task<ShareStateAnswer> DeleteAsync(SharePartitionId id) => AskAsync(id, id, coordinator.DeleteAsync, _deletions);
+    public Task<ShareStateAnswer> DeleteAsync(SharePartitionId id) => AskAsync(new ShareStateCall(id), coordinator.DeleteAsync, _deletions);
 
-    private async Task<ShareStateAnswer> AskAsync<TCall>(
-        SharePartitionId id, TCall call, Func<TCall, ValueTask<ShareStateAnswer>> here, RequestBatcher<TCall, ShareStateAnswer> elsewhere)
+    private async Task<ShareStateAnswer> AskAsync<TCall>(TCall call, Func<TCall, ValueTask<ShareStateAnswer>> here, RequestBatcher<TCall, ShareStateAnswer> elsewhere)
+        where TCall : ShareStateCall
     {
         long began = time.GetTimestamp();
         for (int failures = 1; ; failures++)
@@ -65,7 +60,7 @@ public sealed class ShareStates(int nodeId, ShareCoordinator coordinator, AutoTo
                 await topics.CreateAsync([coordinator.Topic], CancellationToken.None).ConfigureAwait(false);
             }
 
-            int? leader = coordinator.StateTopic.LeaderOf(id.CoordinatorKey);
+            int? leader = coordinator.StateTopic.LeaderOf(call.Id.CoordinatorKey);
             ShareStateAnswer answer = leader is null ? ShareStateAnswer.Refused(ErrorCode.CoordinatorNotAvailable)
                 : leader == nodeId ? await here(call).ConfigureAwait(false)
                 : await elsewhere.SendAsync(leader.Value, call).ConfigureAwait(false);
@@ -86,38 +81,31 @@ public sealed class ShareStates(int nodeId, ShareCoordinator coordinator, AutoTo
 
     /// <summary>Sends the calls about a group in one request. A partition is in it once, since its answer is found by its name.</summary>
     private static RequestBatcher<TCall, ShareStateAnswer> Batcher<TCall, TResponse>(
-        BrokerChannels brokers,
-        Func<TCall, SharePartitionId> idOf,
-        Func<IReadOnlyCollection<TCall>, PeerRequest<TResponse>> toRequest,
-        Func<TResponse, IEnumerable<(Uuid TopicId, int Partition, ShareStateAnswer Answer)>> answersOf)
-        where TResponse : class, IWireMessage<TResponse> => new(static _ => 1, async (brokerId, calls) =>
+        BrokerChannels brokers, Func<List<TCall>, PeerRequest<TResponse>> toRequest, Func<TResponse, IEnumerable<PartitionAnswer>> answersOf)
+        where TCall : ShareStateCall
+        where TResponse : class, IWireMessage<TResponse>
+    {
+        return new(static _ => 1, SendAllAsync, static call => call.Id);
+
+        async Task<IReadOnlyList<ShareStateAnswer>> SendAllAsync(int brokerId, IReadOnlyList<TCall> calls)
         {
-            var answers = new ShareStateAnswer[calls.Count];
-            int[] left = [.. Enumerable.Range(0, calls.Count)];
-            while (left.Length > 0)
+            Dictionary<SharePartitionId, ShareStateAnswer> answers = [];
+            await Task.WhenAll(calls.GroupBy(call => call.Id.GroupId).Select(group => SendAsync(brokerId, [.. group], answers))).ConfigureAwait(false);
+            return [.. calls.Select(call => answers[call.Id])];
+        }
+
+        async Task SendAsync(int brokerId, List<TCall> group, Dictionary<SharePartitionId, ShareStateAnswer> answers)
+        {
+            using PeerAnswer<TResponse> answer = await brokers.SendAsync(brokerId, toRequest(group)).ConfigureAwait(false);
+            var missing = ShareStateAnswer.Refused(answer.IsAnswered ? ErrorCode.UnknownServerError : ErrorCode.NetworkException);
+            lock (answers)
             {
-                int[] next = [.. left.DistinctBy(index => idOf(calls[index]))];
-                await Task.WhenAll(next.GroupBy(index => idOf(calls[index]).GroupId).Select(group => SendAsync([.. group]))).ConfigureAwait(false);
-                left = [.. left.Except(next)];
-            }
-
-            return answers;
-
-            async Task SendAsync(int[] group)
-            {
-                using PeerAnswer<TResponse> answer = await brokers.SendAsync(brokerId, toRequest([.. group.Select(index => calls[index])])).ConfigureAwait(false);
-                Dictionary<(Uuid, int), ShareStateAnswer> known = [];
-                foreach ((Uuid topicId, int partition, ShareStateAnswer each) in answer.IsAnswered ? answersOf(answer.Response) : [])
+                group.ForEach(call => answers[call.Id] = missing);
+                foreach (PartitionAnswer each in answer.IsAnswered ? answersOf(answer.Response) : [])
                 {
-                    known[(topicId, partition)] = each;
-                }
-
-                ErrorCode missing = answer.IsAnswered ? ErrorCode.UnknownServerError : ErrorCode.NetworkException;
-                foreach (int index in group)
-                {
-                    SharePartitionId id = idOf(calls[index]);
-                    answers[index] = known.GetValueOrDefault((id.TopicId, id.Partition)) ?? ShareStateAnswer.Refused(missing);
+                    answers[new SharePartitionId(group[0].Id.GroupId, each.TopicId, each.Partition)] = each.Answer;
                 }
             }
-        });
+        }
+    }
 }

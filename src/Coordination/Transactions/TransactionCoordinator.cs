@@ -50,7 +50,7 @@ public sealed partial class TransactionCoordinator(
             return request.Refuse(ErrorCode.InvalidTransactionTimeout);
         }
 
-        // Without one the shard refuses only who needs it.
+        // If no producer id is available, the shard refuses only the requests that need one.
         await producerIds.PrepareAsync(cancellation).ConfigureAwait(false);
         InitProducerIdResponse response = await Runtime.RunIfSureAsync(PartitionFor(request.TransactionalId), TransactionShard.InitDecision, request)
             .ConfigureAwait(false);

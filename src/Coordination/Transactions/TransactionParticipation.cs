@@ -35,27 +35,10 @@ public sealed class TransactionParticipation(int nodeId, TransactionCoordinator 
     };
 
     private static RequestBatcher<PartitionsInTransaction, PartitionsAnswer> Batcher(BrokerChannels brokers, TimeSpan requestTimeout, bool isVerifyOnly) =>
-        new(request => request.Partitions.Count, (brokerId, requests) => SendAsync(requests, next => AskAsync(brokers, requestTimeout, brokerId, next, isVerifyOnly)));
-
-    private static async Task<IReadOnlyList<PartitionsAnswer>> SendAsync(
-        IReadOnlyList<PartitionsInTransaction> requests, Func<PartitionsInTransaction[], Task<IReadOnlyList<PartitionsAnswer>>> ask)
-    {
-        // A request names a transactional id once.
-        var answers = new Dictionary<PartitionsInTransaction, PartitionsAnswer>(ReferenceEqualityComparer.Instance);
-        while (answers.Count < requests.Count)
-        {
-            PartitionsInTransaction[] next = [.. requests.Where(request => !answers.ContainsKey(request)).DistinctBy(request => request.TransactionalId)];
-            foreach ((PartitionsInTransaction request, PartitionsAnswer answer) in next.Zip(await ask(next).ConfigureAwait(false)))
-            {
-                answers.Add(request, answer);
-            }
-        }
-
-        return [.. requests.Select(request => answers[request])];
-    }
+        new(request => request.Partitions.Count, (brokerId, requests) => AskAsync(brokers, requestTimeout, brokerId, requests, isVerifyOnly), request => request.TransactionalId);
 
     private static async Task<IReadOnlyList<PartitionsAnswer>> AskAsync(
-        BrokerChannels brokers, TimeSpan requestTimeout, int brokerId, PartitionsInTransaction[] requests, bool isVerifyOnly)
+        BrokerChannels brokers, TimeSpan requestTimeout, int brokerId, IReadOnlyList<PartitionsInTransaction> requests, bool isVerifyOnly)
     {
         using PeerAnswer<AddPartitionsToTxnResponse> answer = await brokers.SendAsync(
             brokerId,

@@ -1,6 +1,8 @@
 using Compat.Platform.Settings;
+using Compat.Wire.Records;
 using static Compat.Platform.Settings.ConfigRule;
 using static Compat.Platform.Settings.ConfigSynonym;
+using Codec = Compat.Wire.Records.CompressionType;
 
 #pragma warning disable CS1591 // A setting has its description in its declaration.
 
@@ -68,7 +70,7 @@ public sealed record LogConfig(SettingReader Read = default) : SettingSet
     public int MinInsyncReplicas { get; init; } = Read.Topic("min.insync.replicas").Int("min.insync.replicas", 1, AtLeast(1),
         "Minimum number of in-sync replicas, including the leader, required to accept a write with acks=all.");
 
-    public MessageTimestampType MessageTimestampType { get; init; } = TimestampTypeOf(Read.Topic("log.message.timestamp.type").Text("message.timestamp.type", "CreateTime", OneOf("CreateTime", "LogAppendTime"),
+    public TimestampType MessageTimestampType { get; init; } = TimestampTypeOf(Read.Topic("log.message.timestamp.type").Text("message.timestamp.type", "CreateTime", OneOf("CreateTime", "LogAppendTime"),
         "Source of record timestamps. CreateTime keeps the producer's timestamp. LogAppendTime replaces it with the broker's time."));
 
     public long MessageTimestampBeforeMaxMs { get; init; } = Read.Topic("log.message.timestamp.before.max.ms").Long("message.timestamp.before.max.ms", long.MaxValue, AtLeast(0),
@@ -83,7 +85,8 @@ public sealed record LogConfig(SettingReader Read = default) : SettingSet
     public int MaxDecompressedMessageBytes { get; init; } = Read.Topic("max.decompressed.message.bytes").Int("max.decompressed.message.bytes", 2_147_483_639, AtLeast(1),
         "Maximum decompressed size in bytes of a record in a compressed batch. The broker checks it during streaming decompression.");
 
-    public BrokerCompressionType CompressionType { get; init; } = CompressionTypeOf(Read.Topic("compression.type").Text("compression.type", "producer", OneOf("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"),
+    /// <summary>Null keeps the producer's codec.</summary>
+    public Codec? CompressionType { get; init; } = CompressionTypeOf(Read.Topic("compression.type").Text("compression.type", "producer", OneOf("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"),
         "Codec for stored batches: uncompressed, gzip, snappy, lz4 or zstd. The value producer keeps the producer's codec."));
 
     public int CompressionGzipLevel { get; init; } = Read.Topic("compression.gzip.level").Int("compression.gzip.level", -1, BetweenOr(1, 9, -1),
@@ -135,9 +138,9 @@ public sealed record LogConfig(SettingReader Read = default) : SettingSet
     /// <summary>The level for recompression if <see cref="CompressionType"/> names a codec with levels, else -1.</summary>
     public int CompressionLevel => CompressionType switch
     {
-        BrokerCompressionType.Gzip => CompressionGzipLevel,
-        BrokerCompressionType.Lz4 => CompressionLz4Level,
-        BrokerCompressionType.Zstd => CompressionZstdLevel,
+        Codec.Gzip => CompressionGzipLevel,
+        Codec.Lz4 => CompressionLz4Level,
+        Codec.Zstd => CompressionZstdLevel,
         _ => -1,
     };
 
@@ -146,15 +149,15 @@ public sealed record LogConfig(SettingReader Read = default) : SettingSet
 
     private static (bool Compact, bool Delete) CleanupOf(string[] policies) => (policies.Contains("compact"), policies.Contains("delete"));
 
-    private static MessageTimestampType TimestampTypeOf(string name) => name == "LogAppendTime" ? MessageTimestampType.LogAppendTime : MessageTimestampType.CreateTime;
+    private static TimestampType TimestampTypeOf(string name) => name == "LogAppendTime" ? TimestampType.LogAppendTime : TimestampType.CreateTime;
 
-    private static BrokerCompressionType CompressionTypeOf(string name) => name switch
+    private static Codec? CompressionTypeOf(string name) => name switch
     {
-        "uncompressed" => BrokerCompressionType.Uncompressed,
-        "gzip" => BrokerCompressionType.Gzip,
-        "snappy" => BrokerCompressionType.Snappy,
-        "lz4" => BrokerCompressionType.Lz4,
-        "zstd" => BrokerCompressionType.Zstd,
-        _ => BrokerCompressionType.Producer,
+        "uncompressed" => Codec.None,
+        "gzip" => Codec.Gzip,
+        "snappy" => Codec.Snappy,
+        "lz4" => Codec.Lz4,
+        "zstd" => Codec.Zstd,
+        _ => null,
     };
 }

@@ -20,7 +20,14 @@ internal readonly record struct TransactionMarker(bool IsCommit, int Coordinator
         {
             foreach (Record record in batch.Records())
             {
-                return TryRead(record, out marker);
+                if (ControlRecordTypes.Parse(record.Key) is not (ControlRecordType.Commit or ControlRecordType.Abort))
+                {
+                    return false;
+                }
+
+                EndTransactionMarker read = EndTransactionMarker.Read(record);
+                marker = new TransactionMarker(read.Type == ControlRecordType.Commit, read.CoordinatorEpoch, record.Timestamp);
+                return true;
             }
         }
         catch (WireFormatException)
@@ -29,18 +36,5 @@ internal readonly record struct TransactionMarker(bool IsCommit, int Coordinator
         }
 
         return false;
-    }
-
-    private static bool TryRead(scoped in Record record, out TransactionMarker marker)
-    {
-        marker = default;
-        if (ControlRecordTypes.Parse(record.Key) is not (ControlRecordType.Commit or ControlRecordType.Abort))
-        {
-            return false;
-        }
-
-        EndTransactionMarker read = EndTransactionMarker.Read(record);
-        marker = new TransactionMarker(read.Type == ControlRecordType.Commit, read.CoordinatorEpoch, record.Timestamp);
-        return true;
     }
 }

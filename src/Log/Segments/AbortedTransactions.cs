@@ -48,23 +48,5 @@ internal sealed class AbortedTransactions
     public AbortedTransactions Take(int count) => new(_items[..count]);
 
     /// <summary>The index of the first transaction whose marker is at or after an offset; <see cref="Count"/> if there is none.</summary>
-    public int FirstEndedAtOrAfter(long offset)
-    {
-        int low = 0;
-        int high = Count;
-        while (low < high)
-        {
-            int middle = (low + high) >>> 1;
-            if (_items[middle].LastOffset < offset)
-            {
-                low = middle + 1;
-            }
-            else
-            {
-                high = middle;
-            }
-        }
-
-        return low;
-    }
+    public int FirstEndedAtOrAfter(long offset) => OrderedSearch.FirstAtOrAfter(Span, offset, static transaction => transaction.LastOffset);
 }

@@ -110,7 +110,7 @@ internal abstract class SegmentIndex(SegmentFiles files, string kind, int entryS
     /// Finds the last entry that <paramref name="isAtMost"/> accepts; entries it accepts come before those it does not.
     /// </summary>
     /// <returns>The number of the entry, or -1 when it accepts none; the entry's bytes are in <paramref name="entry"/>.</returns>
-    protected int FindLast<TArgument>(TArgument argument, EntryTest<TArgument> isAtMost, Span<byte> entry)
+    protected int FindLast(long argument, EntryTest isAtMost, Span<byte> entry)
     {
         // The count first: an array read later holds at least as many entries.
         int count = Volatile.Read(ref _count);
@@ -173,5 +173,5 @@ internal abstract class SegmentIndex(SegmentFiles files, string kind, int entryS
     }
 
     /// <summary>Whether an entry lies at or before what is looked for.</summary>
-    protected delegate bool EntryTest<in TArgument>(ReadOnlySpan<byte> entry, TArgument argument);
+    protected delegate bool EntryTest(ReadOnlySpan<byte> entry, long argument);
 }

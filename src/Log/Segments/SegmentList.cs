@@ -32,31 +32,9 @@ internal sealed class SegmentList(Segment[] segments)
     public Segment this[int index] => segments[index];
 
     /// <summary>The segment that holds an offset if any does: the last one that begins at or before it; -1 when all begin after it.</summary>
-    public int FloorIndex(long offset)
-    {
+    public int FloorIndex(long offset) =>
         // A reader at the tail, and thus nearly every reader, wants the last one.
-        if (segments[^1].BaseOffset <= offset)
-        {
-            return segments.Length - 1;
-        }
-
-        int low = 0;
-        int high = segments.Length - 2;
-        while (low <= high)
-        {
-            int middle = low + ((high - low) / 2);
-            if (segments[middle].BaseOffset <= offset)
-            {
-                low = middle + 1;
-            }
-            else
-            {
-                high = middle - 1;
-            }
-        }
-
-        return high;
-    }
+        segments[^1].BaseOffset <= offset ? segments.Length - 1 : OrderedSearch.FirstAtOrAfter(AsSpan(), offset + 1, static segment => segment.BaseOffset) - 1;
 
     public SegmentList Add(Segment segment) => new([.. segments, segment]);
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Compression;
+using Compat.Wire;
 using ZstdSharp;
 
 namespace Compat.Log.States;

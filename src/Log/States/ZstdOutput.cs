@@ -1,4 +1,5 @@
 using System.Buffers;
+using Compat.Wire;
 using ZstdSharp;
 using ZstdSharp.Unsafe;
 

@@ -1,3 +1,5 @@
+using MemoryDirectory = System.Collections.Generic.Dictionary<string, Compat.Log.Storage.MemoryFile>;
+
 namespace Compat.Log.Storage;
 
 /// <summary>
@@ -20,7 +22,7 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
         {
             foreach ((string path, MemoryDirectory directory) in _directories)
             {
-                copy._directories[path] = directory.Copy();
+                copy._directories[path] = directory.ToDictionary(file => file.Key, file => file.Value.Copy());
             }
         }
 
@@ -38,7 +40,7 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
                 throw new DirectoryNotFoundException($"Could not find a part of the path '{path}'.");
             }
 
-            if (!directory.Files.TryGetValue(name, out MemoryFile? file))
+            if (!directory.TryGetValue(name, out MemoryFile? file))
             {
                 if (mode == StorageOpenMode.Existing)
                 {
@@ -46,7 +48,7 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
                 }
 
                 file = new MemoryFile(time);
-                directory.Files[name] = file;
+                directory[name] = file;
             }
             else if (mode == StorageOpenMode.Truncate)
             {
@@ -92,7 +94,7 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
                 return [];
             }
 
-            List<StorageEntry> entries = [.. content.Files.Select(file => new StorageEntry(file.Key, false, file.Value.Length))];
+            List<StorageEntry> entries = [.. content.Select(file => new StorageEntry(file.Key, false, file.Value.Length))];
             entries.AddRange(_directories.Keys
                 .Where(other => Path.GetDirectoryName(other) == path && other != path)
                 .Select(other => new StorageEntry(Path.GetFileName(other), true, 0)));
@@ -123,7 +125,7 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
         (string directoryPath, string name) = Split(path);
         lock (_lock)
         {
-            if (!_directories.TryGetValue(directoryPath, out MemoryDirectory? directory) || !directory.Files.Remove(name, out MemoryFile? file))
+            if (!_directories.TryGetValue(directoryPath, out MemoryDirectory? directory) || !directory.Remove(name, out MemoryFile? file))
             {
                 return false;
             }
@@ -143,7 +145,7 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
             {
                 if (_directories.Remove(each, out MemoryDirectory? directory))
                 {
-                    directory.Files.Values.ToList().ForEach(file => file.IsDeleted = true);
+                    directory.Values.ToList().ForEach(file => file.IsDeleted = true);
                 }
             }
         }
@@ -194,7 +196,7 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
         lock (_lock)
         {
             return _directories.TryGetValue(directoryPath, out MemoryDirectory? directory)
-                ? directory.Files.GetValueOrDefault(name)
+                ? directory.GetValueOrDefault(name)
                 : null;
         }
     }
@@ -218,7 +220,7 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
         (string sourcePath, string sourceName) = Split(from);
         (string targetPath, string targetName) = Split(to);
         if (!_directories.TryGetValue(sourcePath, out MemoryDirectory? source)
-            || !source.Files.TryGetValue(sourceName, out MemoryFile? file))
+            || !source.TryGetValue(sourceName, out MemoryFile? file))
         {
             throw new FileNotFoundException($"Could not find file '{from}'.", from);
         }
@@ -228,28 +230,12 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
             throw new DirectoryNotFoundException($"Could not find a part of the path '{to}'.");
         }
 
-        source.Files.Remove(sourceName);
-        target.Files[targetName] = file;
+        source.Remove(sourceName);
+        target[targetName] = file;
     }
 
     private List<string> Below(string root) =>
         [.. _directories.Keys.Where(each => each == root || each.StartsWith(root + Path.DirectorySeparatorChar, StringComparison.Ordinal))];
-
-    private sealed class MemoryDirectory
-    {
-        public Dictionary<string, MemoryFile> Files { get; } = new(StringComparer.Ordinal);
-
-        public MemoryDirectory Copy()
-        {
-            MemoryDirectory copy = new();
-            foreach ((string name, MemoryFile file) in Files)
-            {
-                copy.Files[name] = file.Copy();
-            }
-
-            return copy;
-        }
-    }
 
     private sealed class HeldLock(MemoryStorage storage, string name) : IDisposable
     {

@@ -13,9 +13,6 @@ public sealed partial class DelayedActions(TimeProvider time, ILogger logger) : 
 {
     private readonly DeadlineQueue _queue = new(time);
 
-    /// <summary>The actions that have not begun yet.</summary>
-    public int Count => _queue.Count;
-
     /// <summary>Runs an action after a delay, or as soon as possible. An exception it throws is logged.</summary>
     public void Add(TimeSpan delay, Action action) => _queue.Schedule(new DelayedAction(action, logger), delay);
 

@@ -15,7 +15,7 @@ internal struct AppendValidator(LogConfig config, long nowMs, AppendOrigin origi
 
     /// <summary>The time that was set in the batches, ms, or -1 when they keep their own.</summary>
     public readonly long LogAppendTimeMs =>
-        config.MessageTimestampType == MessageTimestampType.LogAppendTime && origin != AppendOrigin.RaftLeader
+        config.MessageTimestampType == TimestampType.LogAppendTime && origin != AppendOrigin.RaftLeader
             ? nowMs
             : RecordBatch.NoTimestamp;
 

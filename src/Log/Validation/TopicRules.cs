@@ -10,9 +10,9 @@ internal static class TopicRules
     public static RecordBatchRules ForClients(LogConfig config) => new()
     {
         IsFromClient = true,
-        Compression = CompressionOf(config),
+        Compression = config.CompressionType is { } codec ? Compression.Of(codec, config.CompressionLevel) : null,
         IsCompacted = config.CleanupCompact,
-        TimestampType = TimestampTypeOf(config),
+        TimestampType = config.MessageTimestampType,
         TimestampBeforeMaxMs = config.MessageTimestampBeforeMaxMs,
         TimestampAfterMaxMs = config.MessageTimestampAfterMaxMs,
         MaxMessageBytes = config.MaxMessageBytes,
@@ -23,22 +23,8 @@ internal static class TopicRules
     public static RecordBatchRules ForCoordinators(LogConfig config) => new()
     {
         IsCompacted = config.CleanupCompact,
-        TimestampType = TimestampTypeOf(config),
+        TimestampType = config.MessageTimestampType,
         MaxMessageBytes = config.MaxMessageBytes,
         MaxDecompressedMessageBytes = config.MaxDecompressedMessageBytes,
-    };
-
-    private static TimestampType TimestampTypeOf(LogConfig config) => config.MessageTimestampType == MessageTimestampType.LogAppendTime
-        ? TimestampType.LogAppendTime
-        : TimestampType.CreateTime;
-
-    private static Compression? CompressionOf(LogConfig config) => config.CompressionType switch
-    {
-        BrokerCompressionType.Uncompressed => Compression.None,
-        BrokerCompressionType.Gzip => Compression.Of(CompressionType.Gzip, config.CompressionLevel),
-        BrokerCompressionType.Snappy => Compression.Of(CompressionType.Snappy),
-        BrokerCompressionType.Lz4 => Compression.Of(CompressionType.Lz4, config.CompressionLevel),
-        BrokerCompressionType.Zstd => Compression.Of(CompressionType.Zstd, config.CompressionLevel),
-        _ => null,
     };
 }

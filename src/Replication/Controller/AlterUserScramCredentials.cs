@@ -3,7 +3,6 @@ using Compat.Security.Sasl;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Deletion = Compat.Wire.Messages.AlterUserScramCredentialsRequest.ScramCredentialDeletion;
-using Result = Compat.Wire.Messages.AlterUserScramCredentialsResponse.AlterUserScramCredentialsResult;
 using Upsertion = Compat.Wire.Messages.AlterUserScramCredentialsRequest.ScramCredentialUpsertion;
 
 namespace Compat.Replication.Controller;
@@ -18,33 +17,29 @@ internal static class AlterUserScramCredentials
 
     public static Decision<AlterUserScramCredentialsResponse> Decide(ControllerTurn turn, AlterUserScramCredentialsRequest request)
     {
-        IEnumerable<(string User, ApiError Error, Func<MetadataRecord> Record)> changes = request.Deletions
-            .Select(deletion => (deletion.Name, Check(turn, deletion), (Func<MetadataRecord>)(() => RecordOf(deletion))))
-            .Concat(request.Upsertions.Select(upsertion => (upsertion.Name, Check(turn, upsertion), (Func<MetadataRecord>)(() => RecordOf(upsertion)))));
+        HashSet<string> repeated = Duplicates.Of(request.Deletions.Select(deletion => deletion.Name).Concat(request.Upsertions.Select(upsertion => upsertion.Name)));
+        HashSet<string> answered = [];
         List<MetadataRecord> records = [];
-        List<Result> results = [];
-        foreach (IGrouping<string, (string User, ApiError Error, Func<MetadataRecord> Record)> ofUser in changes.GroupBy(change => change.User))
+        AlterUserScramCredentialsResponse response = new();
+        request.Deletions.ForEach(deletion => Alter(deletion.Name, Check(turn, deletion), () => RecordOf(deletion)));
+        request.Upsertions.ForEach(upsertion => Alter(upsertion.Name, Check(turn, upsertion), () => RecordOf(upsertion)));
+        return new Decision<AlterUserScramCredentialsResponse>(records, response);
+
+        void Alter(string user, ApiError error, Func<MetadataRecord> record)
         {
             // As in Kafka, the fault of a user's first entry is reported before its repetition.
-            (string user, ApiError error, Func<MetadataRecord> record) = ofUser.First();
-            if (!error.IsError && ofUser.Count() > 1)
-            {
-                error = new ApiError(ErrorCode.DuplicateResource, "A user credential cannot be altered twice in the same request");
-            }
-
+            error = !error.IsError && repeated.Contains(user) ? new ApiError(ErrorCode.DuplicateResource, "A user credential cannot be altered twice in the same request") : error;
             if (!error.IsError)
             {
                 records.Add(record());
             }
 
-            results.Add(Answer(user, error));
+            if (answered.Add(user))
+            {
+                response.Results.Add(new() { User = user, ErrorCode = error.Code, ErrorMessage = error.Message });
+            }
         }
-
-        return new Decision<AlterUserScramCredentialsResponse>(records, new AlterUserScramCredentialsResponse { Results = results });
     }
-
-    private static IEnumerable<string> NamesIn(AlterUserScramCredentialsRequest request) =>
-        request.Deletions.Select(deletion => deletion.Name).Concat(request.Upsertions.Select(upsertion => upsertion.Name));
 
     private static ApiError Check(ControllerTurn turn, Deletion deletion) =>
         Check(turn, deletion.Name, deletion.Mechanism) is { IsError: true } error ? error
@@ -81,6 +76,4 @@ internal static class AlterUserScramCredentials
         };
         return new MetadataRecord(credential, 0);
     }
-
-    private static Result Answer(string name, ApiError error) => new() { User = name, ErrorCode = error.Code, ErrorMessage = error.Message };
 }

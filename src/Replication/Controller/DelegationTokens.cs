@@ -99,7 +99,7 @@ public static class DelegationTokens
         return new Decision<bool>(records, records.Length == MostRemovals);
     }
 
-    /// <summary>The answer to who gets no token.</summary>
+    /// <summary>The response that refuses a token.</summary>
     public static CreateDelegationTokenResponse Failure(CreateDelegationTokenRequest request, Requester requester, ErrorCode error)
     {
         bool namesOwner = !string.IsNullOrEmpty(request.OwnerPrincipalName);

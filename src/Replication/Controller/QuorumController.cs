@@ -229,7 +229,8 @@ public sealed partial class QuorumController : IDisposable
     {
         try
         {
-            ProposalOutcome outcome = await WaitUntilAppliedAsync(proposal, timeoutMs, cancellation).ConfigureAwait(false);
+            Task<ProposalOutcome> wait = WaitUntilAppliedAsync(proposal, cancellation);
+            ProposalOutcome outcome = await (timeoutMs > 0 ? wait.WaitAsync(TimeSpan.FromMilliseconds(timeoutMs), _time, cancellation) : wait).ConfigureAwait(false);
             return outcome switch
             {
                 ProposalOutcome.Committed => response,
@@ -246,17 +247,7 @@ public sealed partial class QuorumController : IDisposable
     private static ApiError OutcomeUnknown => new(
         ErrorCode.RequestTimedOut, "The controller could not confirm the change in time; it may still happen.");
 
-    private ValueTask<ProposalOutcome> WaitUntilAppliedAsync(
-        Proposal proposal, int timeoutMs, CancellationToken cancellation)
-    {
-        ValueTask<ProposalOutcome> wait = WaitUntilAppliedAsync(proposal, cancellation);
-        return wait.IsCompleted || timeoutMs <= 0
-            ? wait
-            : new ValueTask<ProposalOutcome>(
-                wait.AsTask().WaitAsync(TimeSpan.FromMilliseconds(timeoutMs), _time, cancellation));
-    }
-
-    private async ValueTask<ProposalOutcome> WaitUntilAppliedAsync(Proposal proposal, CancellationToken cancellation)
+    private async Task<ProposalOutcome> WaitUntilAppliedAsync(Proposal proposal, CancellationToken cancellation)
     {
         ProposalOutcome outcome = await _quorum.WaitAsync(proposal, cancellation).ConfigureAwait(false);
         if (outcome != ProposalOutcome.Committed)

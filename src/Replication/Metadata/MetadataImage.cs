@@ -36,9 +36,6 @@ public sealed record MetadataImage
     /// <summary>Records that are kept whole.</summary>
     public RetainedRecordsImage Retained { get; init; } = RetainedRecordsImage.Empty;
 
-    /// <summary>True if no record that says something was ever applied.</summary>
-    public bool IsEmpty => Features.MetadataVersion is null && Cluster.Brokers.IsEmpty && Topics.Count == 0;
-
     /// <summary>
     /// The records that recreate the image, in the order of Kafka's snapshots: features first, so that a reader knows
     /// the metadata version. The same image always gives the same records.

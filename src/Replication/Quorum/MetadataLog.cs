@@ -26,9 +26,6 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
 
     public long EndOffset => log.LogEndOffset;
 
-    /// <summary>The epoch of the last record of log and snapshots, 0 if there is none.</summary>
-    public int LastEpoch => Math.Max(Math.Max(log.LatestEpoch, 0), Snapshots.Latest?.Epoch ?? 0);
-
     /// <summary>Opens the log, or makes it.</summary>
     public static MetadataLog Open(MetadataQuorumOptions options, LogContext context)
     {

@@ -74,17 +74,7 @@ public sealed record VoterSet(short KRaftVersion, ImmutableArray<Voter> Voters)
     internal IEnumerable<int> NodeIds => Voters.Select(voter => voter.NodeId);
 
     /// <summary>The voter with an id, or null.</summary>
-    public Voter? Find(int nodeId)
-    {
-        foreach (Voter voter in Voters)
-        {
-            if (voter.NodeId == nodeId)
-            {
-                return voter;
-            }
-        }
-        return null;
-    }
+    public Voter? Find(int nodeId) => Voters.FirstOrDefault(voter => voter.NodeId == nodeId);
 
     /// <summary>True if a replica votes.</summary>
     internal bool IsVoter(ReplicaKey replica) => Find(replica.Id) is { } voter && voter.Key.Covers(replica);

@@ -46,7 +46,4 @@ public readonly record struct ApiInfo(
 
     /// <summary>True when it tells things and changes none.</summary>
     public bool OnlyDescribes => Permissions.All(permission => permission.Operation is AclOperation.Describe or AclOperation.DescribeConfigs);
-
-    /// <summary>True when the version has a schema.</summary>
-    public bool Supports(short version) => version >= MinVersion && version <= MaxVersion;
 }

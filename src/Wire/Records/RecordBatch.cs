@@ -65,9 +65,6 @@ public readonly struct RecordBatch
     /// <inheritdoc cref="RecordBatchHeader.BaseOffset"/>
     public long BaseOffset => _header.BaseOffset;
 
-    /// <inheritdoc cref="RecordBatchHeader.BatchLength"/>
-    public int BatchLength => _header.BatchLength;
-
     /// <summary>The size of the whole batch, header included.</summary>
     public int SizeInBytes => Memory.Length;
 

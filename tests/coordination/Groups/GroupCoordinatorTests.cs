@@ -182,7 +182,6 @@ public class GroupCoordinatorTests
         List<DeleteGroupsResponse.DeletableGroupResult> deleted = await fixture.Coordinator.DeleteGroupsAsync([.. asked, "group-3"]);
         Assert.Equal(asked, deleted.Select(result => result.GroupId));
         Assert.Equal([.. groups.Select(_ => ErrorCode.None), ErrorCode.GroupIdNotFound], deleted.Select(result => result.ErrorCode));
-        Assert.Equal(20, fixture.Coordinator.Metrics.GroupDeletions);
     }
 
     [Fact]
@@ -198,7 +197,6 @@ public class GroupCoordinatorTests
         Assert.Equal(
             [("simple", new TopicPartition("t", 0), 5), ("simple", new TopicPartition("t", 1), 5)],
             snapshot.Offsets.Select(offset => (offset.GroupId, offset.TopicPartition, offset.Offset)));
-        Assert.All(snapshot.Offsets, offset => Assert.Equal(fixture.Time.GetUtcNow().ToUnixTimeMilliseconds(), offset.CommitTimestampMs));
     }
 
     [Fact]

@@ -81,7 +81,6 @@ public class OffsetRemovalTests
         Assert.Equal(-1, shard.Fetch("g", "t", 0).CommittedOffset);
         Assert.Empty(shard.Shard.Groups);
         Assert.Equal(1, shard.Metrics.OffsetExpirations);
-        Assert.Equal(1, shard.Metrics.GroupDeletions);
     }
 
     [Fact]

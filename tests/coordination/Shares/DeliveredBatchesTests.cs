@@ -59,8 +59,9 @@ public class DeliveredBatchesTests
 
             Assert.Equal(
                 Enumerable.Range(0, Offsets).Where(offset => expected[offset] is not null).Select(offset => ((long)offset, expected[offset]!.Value)),
-                batches.SelectMany(batch => Enumerable.Range((int)batch.FirstOffset, (int)batch.Length).Select(offset => ((long)offset, (batch.State, batch.DeliveryCount)))));
-            Assert.All(batches.Zip(batches.Skip(1)), pair => Assert.False(pair.First.LastOffset + 1 == pair.Second.FirstOffset && pair.First.HasStateOf(pair.Second)));
+                batches.SelectMany(batch => Enumerable.Range((int)batch.FirstOffset, (int)(batch.LastOffset - batch.FirstOffset + 1)).Select(offset => ((long)offset, (batch.State, batch.DeliveryCount)))));
+            Assert.All(batches.Zip(batches.Skip(1)), pair => Assert.False(pair.First.LastOffset + 1 == pair.Second.FirstOffset
+                && pair.First.State == pair.Second.State && pair.First.DeliveryCount == pair.Second.DeliveryCount));
         }
     }
 }

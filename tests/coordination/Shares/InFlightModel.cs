@@ -88,7 +88,7 @@ internal sealed class InFlightModel(Random random)
         int wanted = random.Next(1, 12);
         bool isExact = random.Next(2) == 0;
         List<DeliveredBatch> acquired = _records.Acquire(new(member, wanted, random.Next(1, 20), isExact), next, read, _limits, _now);
-        Assert.True(!isExact || acquired.Sum(batch => batch.Length) <= wanted);
+        Assert.True(!isExact || acquired.Sum(batch => batch.LastOffset - batch.FirstOffset + 1) <= wanted);
         foreach (DeliveredBatch batch in acquired)
         {
             for (long offset = batch.FirstOffset; offset <= batch.LastOffset; offset++)

@@ -219,5 +219,5 @@ public class InFlightRecordsTests
     }
 
     private static string Text(IEnumerable<DeliveredBatch> acquired) =>
-        string.Join(' ', acquired.Select(batch => batch.Length == 1 ? $"{batch.FirstOffset}" : $"{batch.FirstOffset}-{batch.LastOffset}"));
+        string.Join(' ', acquired.Select(batch => batch.FirstOffset == batch.LastOffset ? $"{batch.FirstOffset}" : $"{batch.FirstOffset}-{batch.LastOffset}"));
 }

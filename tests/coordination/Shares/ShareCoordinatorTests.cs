@@ -34,7 +34,7 @@ public sealed class ShareCoordinatorTests : IDisposable
     public async Task What_is_written_is_there_for_the_next_leader()
     {
         Assert.Equal(ErrorCode.InvalidRequest, (await _coordinator.ReadAsync(new(Orders, 0))).ErrorCode);
-        Assert.Equal(-1, (await _coordinator.SummarizeAsync(Orders)).StartOffset);
+        Assert.Equal(-1, (await _coordinator.SummarizeAsync(new(Orders))).StartOffset);
         Assert.Equal(ErrorCode.None, (await _coordinator.StartAsync(new(Orders, 2, -1))).ErrorCode);
         Assert.Equal(ErrorCode.None, (await Write(startOffset: 0, count: 3, new DeliveredBatch(0, 0, DeliveryState.Acknowledged, 1), new DeliveredBatch(1, 4, DeliveryState.Available, 1))).ErrorCode);
         Assert.Equal(ErrorCode.None, (await Write(startOffset: 1, count: 0, new DeliveredBatch(1, 1, DeliveryState.Archived, 2))).ErrorCode);
@@ -79,11 +79,11 @@ public sealed class ShareCoordinatorTests : IDisposable
         await _coordinator.StartAsync(new(Orders, 0, -1));
         await Write(10, 0);
         Assert.Equal(ErrorCode.None, (await _coordinator.StartAsync(new(Orders, 1, -1))).ErrorCode);
-        Assert.Equal(10, (await _coordinator.SummarizeAsync(Orders)).StartOffset);
+        Assert.Equal(10, (await _coordinator.SummarizeAsync(new(Orders))).StartOffset);
 
         // An administrator names where it is to go on.
         await _coordinator.StartAsync(new(Orders, 2, 0));
-        Assert.Equal(0, (await _coordinator.SummarizeAsync(Orders)).StartOffset);
+        Assert.Equal(0, (await _coordinator.SummarizeAsync(new(Orders))).StartOffset);
     }
 
     [Fact]
@@ -92,8 +92,8 @@ public sealed class ShareCoordinatorTests : IDisposable
         await _coordinator.StartAsync(new(Orders, 3, 7));
         await _coordinator.StartAsync(new(Orders, 3, 7));
         Assert.Single(_log.Batches);
-        Assert.Equal(ErrorCode.None, (await _coordinator.DeleteAsync(Orders)).ErrorCode);
-        Assert.Equal(ErrorCode.None, (await _coordinator.DeleteAsync(Orders)).ErrorCode);
+        Assert.Equal(ErrorCode.None, (await _coordinator.DeleteAsync(new(Orders))).ErrorCode);
+        Assert.Equal(ErrorCode.None, (await _coordinator.DeleteAsync(new(Orders))).ErrorCode);
         await RestartAsync();
         Assert.Equal(ErrorCode.InvalidRequest, (await Write(7, 0)).ErrorCode);
     }
@@ -106,7 +106,7 @@ public sealed class ShareCoordinatorTests : IDisposable
         _metadata.Delete(Orders.TopicId);
         await RestartAsync();
         await TransactionFixture.UntilAsync(() => _log.Batches.Count == 2);
-        Assert.Equal(-1, (await _coordinator.SummarizeAsync(Orders)).StartOffset);
+        Assert.Equal(-1, (await _coordinator.SummarizeAsync(new(Orders))).StartOffset);
         Assert.Equal(ErrorCode.UnknownTopicOrPartition, (await _coordinator.StartAsync(new(Orders, 0, 0))).ErrorCode);
     }
 
@@ -129,7 +129,7 @@ public sealed class ShareCoordinatorTests : IDisposable
         // Nothing has happened since, so nothing is written.
         long end = _log.EndOffset;
         _time.Advance(TimeSpan.FromMinutes(5));
-        await _coordinator.SummarizeAsync(Orders);
+        await _coordinator.SummarizeAsync(new(Orders));
         Assert.Equal(end, _log.EndOffset);
     }
 

@@ -462,6 +462,26 @@ public sealed class TransactionCoordinatorTests : IDisposable
     }
 
     [Fact]
+    public async Task A_repeated_key_goes_in_the_next_request_in_order()
+    {
+        var first = new TaskCompletionSource<IReadOnlyList<string>>();
+        var batches = new List<string>();
+        var batcher = new RequestBatcher<string, string>(
+            _ => 1,
+            (_, items) =>
+            {
+                batches.Add(string.Join(' ', items));
+                return batches.Count == 1 ? first.Task : Task.FromResult(items);
+            },
+            item => item[0]);
+        string[] items = ["a1", "a2", "b1", "a3", "c1", "b2", "a4"];
+        Task<string>[] answers = [.. items.Select(item => batcher.SendAsync(1, item))];
+        first.SetResult(["a1"]);
+        Assert.Equal(items, await Task.WhenAll(answers));
+        Assert.Equal(["a1", "a2 b1 c1", "a3 b2", "a4"], batches);
+    }
+
+    [Fact]
     public async Task A_transactional_id_that_nobody_uses_is_forgotten()
     {
         await _fixture.Init();

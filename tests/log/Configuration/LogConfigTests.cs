@@ -1,5 +1,6 @@
 using Compat.Log.Configuration;
 using Compat.Platform.Settings;
+using Compat.Wire.Records;
 
 namespace Compat.Log.Tests.Configuration;
 
@@ -16,8 +17,8 @@ public class LogConfigTests
         Assert.Equal(1048588, config.MaxMessageBytes);
         Assert.True(config.CleanupDelete);
         Assert.False(config.CleanupCompact);
-        Assert.Equal(BrokerCompressionType.Producer, config.CompressionType);
-        Assert.Equal(MessageTimestampType.CreateTime, config.MessageTimestampType);
+        Assert.Null(config.CompressionType);
+        Assert.Equal(TimestampType.CreateTime, config.MessageTimestampType);
         Assert.Equal(long.MaxValue, config.FlushMessages);
     }
 
@@ -42,7 +43,7 @@ public class LogConfigTests
     public void The_compression_level_is_that_of_the_codec_in_force()
     {
         LogConfig config = new(SettingReader.Of(new Dictionary<string, string> { ["compression.type"] = "zstd", ["compression.zstd.level"] = "19" }));
-        Assert.Equal(BrokerCompressionType.Zstd, config.CompressionType);
+        Assert.Equal(CompressionType.Zstd, config.CompressionType);
         Assert.Equal(19, config.CompressionLevel);
         Assert.Equal(-1, LogConfig.Default.CompressionLevel);
     }

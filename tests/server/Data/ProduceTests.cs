@@ -119,7 +119,7 @@ public class ProduceTests
     [Fact]
     public async Task With_log_append_time_the_answer_tells_the_time()
     {
-        await using var fixture = new DataFixture(config: LogConfig.Default with { MessageTimestampType = MessageTimestampType.LogAppendTime });
+        await using var fixture = new DataFixture(config: LogConfig.Default with { MessageTimestampType = TimestampType.LogAppendTime });
         using TestClient client = await fixture.ConnectAsync();
 
         ProduceResponse response = await client.AskAsync<ProduceRequest, ProduceResponse>(Request(9, 1, 0, DataFixture.BatchAt(1, "a")), 9);

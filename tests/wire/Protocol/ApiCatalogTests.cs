@@ -28,7 +28,6 @@ public class ApiCatalogTests
         ApiInfo produce = ApiCatalog.Get(ApiKey.Produce);
 
         Assert.Equal((0, 3, 13), (produce.AdvertisedMin, produce.MinVersion, produce.MaxVersion));
-        Assert.False(produce.Supports(2));
         Assert.All(ApiCatalog.All.Where(api => api.Key != ApiKey.Produce), api => Assert.Equal(api.MinVersion, api.AdvertisedMin));
     }
 

@@ -15,7 +15,7 @@ internal sealed class EqualShares(AssignmentTable table, RackMap? racks, int[] l
         int least = table.Owners.Length / loads.Length;
         int oneMore = table.Owners.Length % loads.Length;
 
-        // Who has the most now gets the larger shares, so that less is taken away.
+        // The members that own the most get the larger shares, so that fewer partitions are revoked.
         int[] byLoad = [.. Enumerable.Range(0, loads.Length).OrderByDescending(member => loads[member])];
         for (int place = 0; place < byLoad.Length; place++)
         {

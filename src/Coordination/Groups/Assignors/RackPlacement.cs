@@ -19,7 +19,7 @@ internal sealed class RackPlacement(AssignmentTable table, RackMap racks, int[] 
     private readonly int[][] _membersOfRack =
         [.. Enumerable.Range(0, racks.Count).Select(rack => topics[0].Subscribers.Where(member => racks.RackOf(member) == rack).ToArray())];
 
-    // Candidates by rack: those with a replica in another rack, too, and those without one here. Who has moved on is dropped when it is met.
+    // Candidates by rack: those with a replica in another rack, too, and those without one here. Stale entries are dropped lazily.
     private readonly Stack<int>?[,] _atHomeElsewhere = new Stack<int>?[racks.Count, racks.Count];
     private readonly Stack<int>[] _strangers = [.. Enumerable.Range(0, racks.Count).Select(_ => new Stack<int>())];
 

@@ -3,7 +3,7 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Groups.Assignors;
 
-/// <summary>Who reads what. Members with the same collection of topics are looked at once.</summary>
+/// <summary>The members' subscriptions. Members with the same collection of topics are looked at once.</summary>
 internal sealed class Subscriptions
 {
     private readonly HashSet<Uuid>[] _topicsOfMember;

@@ -10,7 +10,6 @@ public sealed class GroupCoordinatorMetrics
     private long _offsetCommits;
     private long _offsetExpirations;
     private long _offsetDeletions;
-    private long _groupDeletions;
 
     /// <summary>Rebalances of classic groups that got an assignment.</summary>
     public long CompletedRebalances => Interlocked.Read(ref _completedRebalances);
@@ -33,9 +32,6 @@ public sealed class GroupCoordinatorMetrics
     /// <summary>Offsets removed by request, or with their group or topic.</summary>
     public long OffsetDeletions => Interlocked.Read(ref _offsetDeletions);
 
-    /// <summary>Groups removed, by request or because nothing was left of them.</summary>
-    public long GroupDeletions => Interlocked.Read(ref _groupDeletions);
-
     internal void CountShareGroupRebalance() => Interlocked.Increment(ref _shareGroupRebalances);
 
     internal void CountRebalance() => Interlocked.Increment(ref _completedRebalances);
@@ -49,6 +45,4 @@ public sealed class GroupCoordinatorMetrics
     internal void CountExpirations(int offsets) => Interlocked.Add(ref _offsetExpirations, offsets);
 
     internal void CountDeletions(int offsets) => Interlocked.Add(ref _offsetDeletions, offsets);
-
-    internal void CountGroupDeletion() => Interlocked.Increment(ref _groupDeletions);
 }

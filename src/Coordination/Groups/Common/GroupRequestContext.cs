@@ -11,6 +11,6 @@ public readonly record struct GroupRequestContext(short ApiVersion, string Clien
 }
 
 /// <summary>Which topics a client may see, by the access rules as they are when it is asked.</summary>
-/// <param name="User">Who the client is.</param>
+/// <param name="User">The client's principal.</param>
 /// <param name="Sees">Whether it may see a topic.</param>
 public sealed record TopicSight(string User, Func<string, bool> Sees);

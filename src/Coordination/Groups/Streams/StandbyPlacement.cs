@@ -3,8 +3,8 @@ using Task = Compat.Coordination.Groups.Streams.StickyTaskAssignor.Task;
 namespace Compat.Coordination.Groups.Streams;
 
 /// <summary>
-/// Places the copies of states: each in a process of its own, with other tags than those before where there are tags, where the state is already, and else with
-/// who has the fewest. With too few processes there are fewer copies.
+/// Places standby tasks: each in a process of its own, with other tags than the earlier ones if there are tags, where the state is already, and otherwise on
+/// the least loaded member. With too few processes there are fewer standbys.
 /// </summary>
 internal sealed class StandbyPlacement(TaskMember[] members, Task[] tasks, TaskWishes wishes)
 {
@@ -21,7 +21,7 @@ internal sealed class StandbyPlacement(TaskMember[] members, Task[] tasks, TaskW
             return;
         }
 
-        // What can stay is settled for all tasks before anything is placed anew.
+        // The standbys that stay are settled for all tasks before new ones are placed.
         foreach (Task task in _tasks)
         {
             while (task.Standbys.Count < copies && Keepable(task) is { } holder)
@@ -74,7 +74,7 @@ internal sealed class StandbyPlacement(TaskMember[] members, Task[] tasks, TaskW
         _loads[member]++;
     }
 
-    /// <summary>Who has the state already, with a copy before with what was the active task, and is no worse a place than any other.</summary>
+    /// <summary>A member that has the state already (a standby is preferred to the former active task) and is no worse a place than any other.</summary>
     private int? Keepable(Task task)
     {
         if (task.Holders.Count == 0)

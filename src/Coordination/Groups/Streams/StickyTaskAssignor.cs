@@ -128,7 +128,7 @@ internal sealed class StickyTaskAssignor
         }
     }
 
-    /// <summary>A member with room that has the state of a task, or has it on the disk of its process; who is less behind comes first.</summary>
+    /// <summary>A member with room that has the state of a task, or has it on the disk of its process; the lowest lag comes first.</summary>
     private int HolderWith(Task task, int[] room)
     {
         int best = Nobody;
@@ -218,19 +218,19 @@ internal sealed class StickyTaskAssignor
         /// <summary>Its number.</summary>
         public int Partition { get; } = partition;
 
-        /// <summary>Who has it in any role.</summary>
+        /// <summary>The members that have it in any role.</summary>
         public List<int> Holders { get; } = [];
 
-        /// <summary>Who processes it now.</summary>
+        /// <summary>The current owner of the active task.</summary>
         public int Before { get; set; } = Nobody;
 
-        /// <summary>Who is to process it.</summary>
+        /// <summary>The target owner of the active task.</summary>
         public int Active { get; set; } = Nobody;
 
-        /// <summary>Who is to build up its state.</summary>
+        /// <summary>The target owner of the warm-up task.</summary>
         public int WarmUp { get; set; } = Nobody;
 
-        /// <summary>Who is to have copies of its state.</summary>
+        /// <summary>The target owners of the standby tasks.</summary>
         public List<int> Standbys { get; } = [];
     }
 }

@@ -201,5 +201,5 @@ internal sealed class TopologyConfigurator(Topology topology, TopicsImage topics
     private int ExistingPartitions(string topic) => topics.TryGet(topic, out TopicImage? image) ? image.Partitions.Length : 0;
 }
 
-/// <summary>A topology that cannot work. The message is for who wrote the application.</summary>
+/// <summary>A topology that cannot work. The message is for the application's author.</summary>
 internal sealed class InvalidTopologyException(string message) : Exception(message);

@@ -81,7 +81,7 @@ public sealed partial class InFlightRecords
     {
         if (acknowledgement.LastOffset < StartOffset)
         {
-            // Finished already, by somebody who was slow as a rule.
+            // Finished already: usually a late acknowledgement from a slow consumer.
             return ErrorCode.None;
         }
 

@@ -1,8 +1,11 @@
+using System.Runtime.InteropServices;
+using Compat.Log.Segments;
+
 namespace Compat.Coordination.Shares.Delivery;
 
 /// <summary>
 /// The records of a partition that a share group works on: from the start offset, before which all are finished, to the end offset, from which on nobody
-/// has had any. It knows no clock, log or thread: times are numbers of its owner, who also sees to it that one thread is here at a time.
+/// has had any. It knows no clock, log or thread: its owner passes times in and serializes the calls.
 /// </summary>
 public sealed partial class InFlightRecords
 {
@@ -56,13 +59,8 @@ public sealed partial class InFlightRecords
     /// <summary>Whether no record is in hands, on its way to the dead-letter topic, or being logged.</summary>
     public bool IsIdle => _spans.TrueForAll(span => span is { State: not (DeliveryState.Acquired or DeliveryState.Archiving), NextState: null });
 
-    /// <summary>Whether somebody has given records back that nobody has taken again.</summary>
+    /// <summary>Whether there are released records that no member has acquired again.</summary>
     public bool HasReleased => _spans.Exists(span => span.State == DeliveryState.Available);
-
-    /// <summary>Records that are on their way to the dead-letter topic.</summary>
-    public IEnumerable<DeliveredBatch> DeadLetters => _spans
-        .Where(span => span.State == DeliveryState.Archiving && span.NextState is null)
-        .Select(span => new DeliveredBatch(span.FirstOffset, span.LastOffset, span.State, span.DeliveryCount));
 
     /// <summary>The next time at which something happens without anybody asking: a lock ends, or a pause does.</summary>
     public long NextDueMs(long nowMs)
@@ -137,25 +135,7 @@ public sealed partial class InFlightRecords
     }
 
     /// <summary>The first span that ends at an offset or after it.</summary>
-    private int IndexOf(long offset)
-    {
-        int low = 0;
-        int high = _spans.Count;
-        while (low < high)
-        {
-            int middle = (low + high) / 2;
-            if (_spans[middle].LastOffset < offset)
-            {
-                low = middle + 1;
-            }
-            else
-            {
-                high = middle;
-            }
-        }
-
-        return low;
-    }
+    private int IndexOf(long offset) => OrderedSearch.FirstAtOrAfter<RecordSpan>(CollectionsMarshal.AsSpan(_spans), offset, static span => span.LastOffset);
 
     /// <summary>The span at an index, cut so that it lies within two offsets. The next one is behind it.</summary>
     private RecordSpan Cut(ref int index, long first, long last)

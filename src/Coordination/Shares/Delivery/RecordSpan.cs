@@ -13,7 +13,7 @@ internal sealed class RecordSpan
 
     public short DeliveryCount { get; set; }
 
-    /// <summary>Who works on them; empty when nobody does.</summary>
+    /// <summary>The member that has acquired them; empty when none has.</summary>
     public string MemberId { get; set; } = "";
 
     /// <summary>Until when it may, on the owner's clock.</summary>
@@ -42,18 +42,8 @@ internal sealed class RecordSpan
     /// <summary>Cuts the span in two; the second part begins at <paramref name="offset"/> and is returned.</summary>
     public RecordSpan SplitAt(long offset)
     {
-        var rest = new RecordSpan
-        {
-            FirstOffset = offset,
-            LastOffset = LastOffset,
-            State = State,
-            DeliveryCount = DeliveryCount,
-            MemberId = MemberId,
-            LockedUntilMs = LockedUntilMs,
-            DueAtMs = DueAtMs,
-            BatchOffset = BatchOffset,
-            BatchLength = BatchLength,
-        };
+        var rest = (RecordSpan)MemberwiseClone();
+        (rest.FirstOffset, rest.NextState) = (offset, null);
         LastOffset = offset - 1;
         return rest;
     }

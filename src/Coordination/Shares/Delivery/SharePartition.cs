@@ -58,7 +58,7 @@ public sealed partial class SharePartition : IDisposable
     /// <summary>The epoch in which this broker leads it.</summary>
     public int LeaderEpoch { get; }
 
-    /// <summary>Whether another leader has taken over, or the group has begun anew: what is known here is worth nothing.</summary>
+    /// <summary>Whether another leader has taken over, or the state was initialized again: the state held here is stale.</summary>
     public bool IsFenced { get; private set; }
 
     /// <summary>Whether the group's state has arrived from the share coordinator.</summary>
@@ -222,7 +222,7 @@ public sealed partial class SharePartition : IDisposable
     {
         lock (_gate)
         {
-            // Who loads it does not know since when records wait, and has each wait for a whole pause. One that is not loaded yet may be of a group that
+            // After a load it is unknown since when records wait, so each waits for a whole pause. One that is not loaded yet may be of a group that
             // does not exist.
             if (_unlogged > 0 || (_records is { } records && (!records.IsIdle || (Limits.PauseMs > 0 && records.HasReleased))))
             {

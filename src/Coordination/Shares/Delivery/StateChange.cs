@@ -14,13 +14,6 @@ public sealed class StateChange
     internal void Add(RecordSpan span, DeliveryState state)
     {
         Spans.Add(span);
-        var batch = new DeliveredBatch(span.FirstOffset, span.LastOffset, state, span.DeliveryCount);
-        if (_batches.Count > 0 && _batches[^1] is var last && last.LastOffset + 1 == batch.FirstOffset && last.HasStateOf(batch))
-        {
-            _batches[^1] = last with { LastOffset = batch.LastOffset };
-            return;
-        }
-
-        _batches.Add(batch);
+        new DeliveredBatch(span.FirstOffset, span.LastOffset, state, span.DeliveryCount).AppendTo(_batches);
     }
 }

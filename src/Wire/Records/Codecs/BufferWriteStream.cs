@@ -3,33 +3,7 @@ using System.Buffers;
 namespace Compat.Wire.Records.Codecs;
 
 /// <summary>A buffer writer as the stream that a library wants to write to.</summary>
-internal sealed class BufferWriteStream(IBufferWriter<byte> output) : Stream
+internal sealed class BufferWriteStream(IBufferWriter<byte> output) : ForwardStream(isForWriting: true)
 {
-    public override bool CanRead => false;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
-
     public override void Write(ReadOnlySpan<byte> buffer) => output.Write(buffer);
-
-    public override void Write(byte[] buffer, int offset, int count) => output.Write(buffer.AsSpan(offset, count));
-
-    public override void Flush()
-    {
-    }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 }

@@ -1,23 +1,9 @@
 namespace Compat.Wire.Records.Codecs;
 
 /// <summary>Memory as the stream that a library wants to read from.</summary>
-internal class MemoryReadStream(ReadOnlyMemory<byte> memory) : Stream
+internal class MemoryReadStream(ReadOnlyMemory<byte> memory) : ForwardStream(isForWriting: false)
 {
     private ReadOnlyMemory<byte> _rest = memory;
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     public override int Read(Span<byte> buffer)
     {
@@ -26,16 +12,4 @@ internal class MemoryReadStream(ReadOnlyMemory<byte> memory) : Stream
         _rest = _rest[count..];
         return count;
     }
-
-    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 }

@@ -76,7 +76,7 @@ internal sealed class ModelClient(GroupModel model, string name, bool isCooperat
     /// <summary>The coordinator was lost with everything it had not logged: what waits there is never answered.</summary>
     public void CoordinatorLost()
     {
-        if (_joining is { IsDecided: false } || _syncing is { IsDecided: false })
+        if (_joining is { Response: null } || _syncing is { Response: null })
         {
             _joining = null;
             _syncing = null;

@@ -72,7 +72,7 @@ public class MetadataLogTests
         }
 
         MetadataLog log = Open();
-        Assert.Equal((50L, 50L, 3), (log.StartOffset, log.EndOffset, log.LastEpoch));
+        Assert.Equal((50L, 50L, 3), (log.StartOffset, log.EndOffset, log.Index().LastEpoch));
         log.Close();
         Assert.Contains("00000000000000000050.log", _storage.List(Directory).Select(entry => entry.Name));
         Assert.Empty(Reopened());

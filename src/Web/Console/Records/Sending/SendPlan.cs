@@ -60,7 +60,7 @@ internal sealed class SendPlan
     public string Sentence => (CreatesTopic ? $"Create the topic {Topic} with {Wording.Count(Partitions, "partition")}, and send {Wording.Count(Count, "record")} to it." : $"Send {Wording.Count(Count, "record")} to {Topic}.")
         + (Count == 1 && _first!.Value.Bytes is null && _config.CleanupCompact ? " It has no value, so it deletes its key." : "")
         + (Skipped > 0 ? $" Leave out {Wording.Count(Skipped, "aborted record")}." : "")
-        + (_config is { CleanupDelete: true, RetentionMs: >= 0, MessageTimestampType: MessageTimestampType.CreateTime } && _nowMs - _oldestMs > _config.RetentionMs
+        + (_config is { CleanupDelete: true, RetentionMs: >= 0, MessageTimestampType: TimestampType.CreateTime } && _nowMs - _oldestMs > _config.RetentionMs
             ? " Some timestamps are older than the topic's retention.ms, so these records may be deleted soon."
             : "");
 
@@ -83,7 +83,7 @@ internal sealed class SendPlan
             throw Refusal(record, ErrorCode.MessageTooLarge, $"The record needs {size} bytes, and the topic's max.message.bytes allows {_config.MaxMessageBytes}.", "max.message.bytes");
         }
 
-        if (record.Timestamp is >= 0 and { } timestamp && _config.MessageTimestampType == MessageTimestampType.CreateTime)
+        if (record.Timestamp is >= 0 and { } timestamp && _config.MessageTimestampType == TimestampType.CreateTime)
         {
             string setting = timestamp > _nowMs ? "message.timestamp.after.max.ms" : "message.timestamp.before.max.ms";
             if (Math.Abs(timestamp - _nowMs) > (timestamp > _nowMs ? _config.MessageTimestampAfterMaxMs : _config.MessageTimestampBeforeMaxMs))

@@ -62,7 +62,7 @@ internal sealed class ModelClassicMember(ConsumerModel model, string name) : IMo
 
     public void CoordinatorLost()
     {
-        if (_joining is { IsDecided: false } || _syncing is { IsDecided: false })
+        if (_joining is { Response: null } || _syncing is { Response: null })
         {
             _joining = null;
             _syncing = null;

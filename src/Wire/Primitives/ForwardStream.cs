@@ -1,7 +1,9 @@
-namespace Compat.Log.States;
+namespace Compat.Wire;
+
+#pragma warning disable CS1591 // Stream documents these members.
 
 /// <summary>A stream without a position. A subclass overrides the span form of Read or of Write.</summary>
-internal abstract class ForwardStream(bool isForWriting) : Stream
+public abstract class ForwardStream(bool isForWriting) : Stream
 {
     public override bool CanRead => !isForWriting;
 
