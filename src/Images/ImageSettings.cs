@@ -41,8 +41,7 @@ public sealed partial class ImageSettings
         SettingVariables.Read(translation);
         Bitnami.AddQuorum(translation, _shell);
         OlderValues.Apply(translation);
-        bool hasQuorum = translation.IsFromVariable("controller.quorum.voters") || (translation.IsContainer && translation.IsFromVariable("controller.quorum.bootstrap.servers"));
-        NewClusterId = clusterId ?? (hasQuorum ? Apache.DefaultClusterId : null);
+        NewClusterId = clusterId ?? (translation.IsFromVariable("controller.quorum.voters") ? Apache.DefaultClusterId : null);
 
         if (command.RedpandaOptions is { } options)
         {

@@ -87,9 +87,9 @@ internal static class Bitnami
         SetFrom("KAFKA_BROKER_ID_COMMAND", "broker.id");
         SetFrom("KAFKA_CONTROLLER_QUORUM_VOTERS_COMMAND", Voters);
 
-        // An entry is id@host:port:directory. A single controller forms its quorum from the bootstrap servers.
+        // An entry is id@host:port:directory.
         const string Initial = "KAFKA_INITIAL_CONTROLLERS";
-        if (ConfigText.SplitLoosely(translation.Take(Initial) ?? "") is { Length: > 1 } controllers && translation.ValueOf(Voters) is null)
+        if (ConfigText.SplitLoosely(translation.Take(Initial) ?? "") is { Length: > 0 } controllers && translation.ValueOf(Voters) is null)
         {
             translation.Remove("controller.quorum.bootstrap.servers");
             translation.Replace(Voters, string.Join(',', Array.ConvertAll(controllers, entry => entry[..Math.Max(0, entry.LastIndexOf(':'))])), Translation.OriginOf(Initial));

@@ -175,10 +175,10 @@ public class ImageTests
             rpk topic delete a.b
             echo hello | rpk topic produce a-b
             rpk topic describe a-b | grep 'PartitionCount: 4'
-            kafka-console-consumer --bootstrap-server broker:29092 --topic a-b --from-beginning --max-messages 1 | grep hello
+            kafka-console-consumer --bootstrap-server broker:29092 --topic a-b --group readers --from-beginning --max-messages 1 | grep hello
             rpk topic alter-config a-b --set retention.ms=70000 -s cleanup.policy=compact,delete
             rpk topic describe a-b | grep 'retention.ms=70000' | grep 'compact,delete'
-            rpk group list | grep console-consumer
+            rpk group list | grep readers
             curl -f localhost:9644/v1/cluster/health_overview | grep '"is_healthy": true'
             curl -f localhost:9644/public_metrics | grep ^kafka_
             curl -f localhost:8081/subjects

@@ -95,7 +95,7 @@ public class BitnamiTests
     }
 
     [Theory]
-    [InlineData("a:9093", "0@a:9093:AAAAAAAAAAAAAAAAAAAAQg", "")]
+    [InlineData("a:9093", "0@a:9093:AAAAAAAAAAAAAAAAAAAAQg", "0@a:9093")]
     [InlineData("a:9093,b:9093", "0@a:9093:AAAAAAAAAAAAAAAAAAAAQg,1@b:9093:AAAAAAAAAAAAAAAAAAAAQw", "0@a:9093,1@b:9093")]
     public void The_initial_controllers_form_the_quorum(string servers, string controllers, string voters)
     {
