@@ -49,6 +49,23 @@ public class BareServerTests
     }
 
     [Fact]
+    public async Task The_bare_loop_writes_the_same_records_to_each_replica()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "the packaged librdkafka is looked up for Linux only");
+        var directory = Directory.CreateTempSubdirectory("compat-bare-");
+        using (var server = new BareServer(directory.FullName, partitions: 1, replicas: 3))
+        {
+            await RunAsync(new ProduceScenario(), server.Port, "--topic", "t", "--acks", "all");
+
+            var written = server.Find("t", 0)!.Read(0, int.MaxValue);
+            Assert.NotEmpty(written);
+            Assert.Equal([written, written], server.Followers.Select(follower => follower.Find("t", 0)!.Read(0, int.MaxValue)));
+        }
+
+        directory.Delete(recursive: true);
+    }
+
+    [Fact]
     public async Task What_is_sent_to_the_echo_comes_back()
     {
         using var server = new EchoServer();

@@ -8,12 +8,14 @@ public class OptionsTests
     public void Values_switches_targets_and_client_settings_are_told_apart()
     {
         var options = Options.Parse(
-            ["--size", "100", "--idempotent", "--target", "ours=localhost:9092@17", "--target", "mock=127.0.0.1:1", "--setting", "linger.ms=5"]);
+            ["--size", "100", "--idempotent", "--target", "ours=localhost:9092@17,18", "--target", "mock=127.0.0.1:1", "--setting", "linger.ms=5"]);
 
         Assert.Equal(100, options.Number("size", 1024));
         Assert.True(options.Flag("idempotent"));
         Assert.False(options.Flag("json"));
-        Assert.Equal([new Target("ours", "localhost:9092", 17), new Target("mock", "127.0.0.1:1", null)], options.Targets);
+        Assert.Equal(
+            ["ours localhost:9092 17+18", "mock 127.0.0.1:1 "],
+            options.Targets.Select(target => $"{target.Label} {target.BootstrapServers} {string.Join('+', target.ProcessIds)}"));
         Assert.Equal([new("linger.ms", "5")], options.ClientSettings);
     }
 

@@ -13,13 +13,16 @@ internal sealed class BareConnection
     private static readonly (ApiKey Key, short Min, short Max)[] Versions =
     [
         (ApiKey.Produce, 3, 9), (ApiKey.Fetch, 4, 11), (ApiKey.ListOffsets, 1, 5), (ApiKey.Metadata, 0, 9),
-        (ApiKey.FindCoordinator, 0, 2), (ApiKey.ApiVersions, 0, 3),
+        (ApiKey.FindCoordinator, 0, 2), (ApiKey.ApiVersions, 0, 3), (ApiKey.DeleteTopics, 1, 3),
     ];
 
     private readonly BareServer _server;
     private readonly Stream _stream;
     private readonly ArrayBufferWriter<byte> _output = new(4096);
+
+    // The request with its length, as the followers get it.
     private byte[] _frame = new byte[2 * 1024 * 1024];
+    private BareFollowers? _followers;
 
     /// <summary>Serves the client at the other end of a stream, which is the connection's own from now on.</summary>
     public BareConnection(BareServer server, Stream stream)
@@ -32,20 +35,20 @@ internal sealed class BareConnection
     {
         try
         {
-            while (TryReceive(sizeof(int)))
+            while (TryReceive(0, sizeof(int)))
             {
                 var size = BinaryPrimitives.ReadInt32BigEndian(_frame);
-                if (_frame.Length < size)
+                if (_frame.Length < sizeof(int) + size)
                 {
-                    _frame = new byte[size];
+                    Array.Resize(ref _frame, sizeof(int) + size);
                 }
 
-                if (!TryReceive(size))
+                if (!TryReceive(sizeof(int), size))
                 {
                     return;
                 }
 
-                Carry(_frame.AsMemory(0, size));
+                Carry(_frame.AsMemory(sizeof(int), size));
             }
         }
         catch (IOException)
@@ -54,12 +57,13 @@ internal sealed class BareConnection
         }
         finally
         {
+            _followers?.Dispose();
             _stream.Dispose();
         }
     }
 
     /// <summary>Whether so many bytes came before the client ended.</summary>
-    private bool TryReceive(int bytes) => _stream.ReadAtLeast(_frame.AsSpan(0, bytes), bytes, throwOnEndOfStream: false) == bytes;
+    private bool TryReceive(int start, int bytes) => _stream.ReadAtLeast(_frame.AsSpan(start, bytes), bytes, throwOnEndOfStream: false) == bytes;
 
     private void Carry(ReadOnlyMemory<byte> frame)
     {
@@ -81,6 +85,10 @@ internal sealed class BareConnection
                 break;
             case ApiKey.FindCoordinator:
                 Send(new FindCoordinatorResponse { NodeId = NodeId, Host = "127.0.0.1", Port = _server.Port }, header);
+                break;
+            case ApiKey.DeleteTopics:
+                _server.DeleteTopics();
+                Send(new DeleteTopicsResponse(), header);
                 break;
             case ApiKey.ApiVersions:
                 Send(ApiVersions(header.Version), header);
@@ -135,9 +143,37 @@ internal sealed class BareConnection
             }
         }
 
+        if (_server.Followers.Count > 0)
+        {
+            Replicate(request, response);
+        }
+
         if (request.Acks != 0)
         {
             Send(response, header);
+        }
+    }
+
+    /// <summary>Reads the records from their files for each follower, as a leader does for a fetch, and waits until all followers have written them.</summary>
+    private void Replicate(ProduceRequest request, ProduceResponse response)
+    {
+        _followers ??= new BareFollowers(_server.Followers);
+        for (var follower = 0; follower < _followers.Count; follower++)
+        {
+            foreach (var (topic, results) in request.TopicData.Zip(response.Responses))
+            {
+                foreach (var (data, result) in topic.PartitionData.Zip(results.PartitionResponses))
+                {
+                    _server.Find(topic.Name, data.Index)?.ReadBatch(result.BaseOffset, MemoryMarshal.AsMemory(data.Records.Memory).Span);
+                }
+            }
+
+            _followers.Send(follower, _frame.AsSpan(0, sizeof(int) + BinaryPrimitives.ReadInt32BigEndian(_frame)));
+        }
+
+        if (request.Acks != 0)
+        {
+            _followers.WaitForResponses();
         }
     }
 

@@ -6,6 +6,8 @@ namespace Compat.Load.Bare;
 /// <summary>One file that batches are added to, and the fetch that waits for the next.</summary>
 internal sealed class BarePartition : IDisposable
 {
+    private static readonly Comparer<(long Offset, long Position)> ByOffset = Comparer<(long Offset, long Position)>.Create((a, b) => a.Offset.CompareTo(b.Offset));
+
     private readonly FileStream _file;
     private readonly bool _flushes;
     private readonly List<(long Offset, long Position)> _batches = [];
@@ -60,7 +62,7 @@ internal sealed class BarePartition : IDisposable
         long end;
         lock (_batches)
         {
-            var first = _batches.BinarySearch((offset, 0), Comparer<(long Offset, long Position)>.Create((a, b) => a.Offset.CompareTo(b.Offset)));
+            var first = _batches.BinarySearch((offset, 0), ByOffset);
             if (first < 0)
             {
                 return [];
@@ -74,6 +76,18 @@ internal sealed class BarePartition : IDisposable
         var bytes = new byte[end - position];
         RandomAccess.Read(_file.SafeFileHandle, bytes, position);
         return bytes;
+    }
+
+    /// <summary>Reads the batch that begins at <paramref name="offset"/> into a buffer of its size.</summary>
+    public void ReadBatch(long offset, Span<byte> batch)
+    {
+        long position;
+        lock (_batches)
+        {
+            position = _batches[_batches.BinarySearch((offset, 0), ByOffset)].Position;
+        }
+
+        RandomAccess.Read(_file.SafeFileHandle, batch, position);
     }
 
     /// <summary>Ends the wait at the next append; false when there is something at <paramref name="offset"/> already.</summary>

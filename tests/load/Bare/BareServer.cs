@@ -25,8 +25,10 @@ internal sealed class BareServer : IDisposable
     /// <param name="flushes">Whether a batch is flushed before it is answered.</param>
     /// <param name="certificate">What clients are shown, who have to speak TLS then; null for plaintext.</param>
     /// <param name="discards">Whether batches are answered and forgotten, without a look at them.</param>
-    public BareServer(string directory, int partitions, bool flushes = false, X509Certificate2? certificate = null, bool discards = false)
+    /// <param name="replicas">How many copies of a batch are written before it is answered.</param>
+    public BareServer(string directory, int partitions, bool flushes = false, X509Certificate2? certificate = null, bool discards = false, int replicas = 1)
     {
+        Followers = [.. Enumerable.Range(1, replicas - 1).Select(id => new BareServer(Path.Combine(directory, $"follower-{id}"), partitions, flushes))];
         _directory = Directory.CreateDirectory(directory).FullName;
         _partitions = partitions;
         _flushes = flushes;
@@ -39,6 +41,9 @@ internal sealed class BareServer : IDisposable
 
     /// <summary>How many partitions every topic has.</summary>
     public int Partitions => _partitions;
+
+    /// <summary>The servers that write the other replicas.</summary>
+    public IReadOnlyList<BareServer> Followers { get; }
 
     /// <summary>Whether batches are answered and forgotten.</summary>
     public bool Discards { get; }
@@ -75,16 +80,34 @@ internal sealed class BareServer : IDisposable
         }
     }
 
-    public void Dispose()
+    /// <summary>Deletes all files. The next target of a comparison then finds as many free pages as after a broker's run.</summary>
+    public void DeleteTopics()
     {
-        _listener.Dispose();
+        foreach (var follower in Followers)
+        {
+            follower.DeleteTopics();
+        }
+
         lock (_logs)
         {
             foreach (var log in _logs.Values)
             {
                 log.Dispose();
             }
+
+            _logs.Clear();
         }
+    }
+
+    public void Dispose()
+    {
+        _listener.Dispose();
+        foreach (var follower in Followers)
+        {
+            follower.Dispose();
+        }
+
+        DeleteTopics();
     }
 
     private void Serve(Socket socket)

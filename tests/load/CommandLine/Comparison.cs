@@ -30,7 +30,7 @@ internal static class Comparison
         {
             foreach (var (target, (label, done)) in options.Targets.Zip(results))
             {
-                options.BrokerProcessId = target.ProcessId;
+                options.BrokerProcessIds = target.ProcessIds;
                 var result = await ScenarioRunner.RunAsync(create(), target.BootstrapServers, options, simulation, new LiveLine(label, console));
                 done.Add(result);
                 if (json)

@@ -7,13 +7,15 @@ internal static class Help
         Console.WriteLine("""
             compat-load SCENARIO --bootstrap HOST:PORT [options]        measure one broker
             compat-load SCENARIO --target A=HOST:PORT[@PID] --target B=HOST:PORT[@PID] --rounds 5
-                                                                        measure several, turn and turn about, and compare
+                                                                        measure several, turn and turn about, and compare;
+                                                                        @PID,PID,PID adds up the CPU and memory of a cluster
             compat-load mock [--brokers 1] [--topics NAME:PARTITIONS,...]
                                                                         serve librdkafka's in-memory mock cluster until ended
-            compat-load bare [--partitions 1] [--directory DIR] [--flush] [--discard] [--certificate PEM]
+            compat-load bare [--partitions 1] [--directory DIR] [--flush] [--discard] [--certificate PEM] [--replication 1]
                                                                         serve the least there is until ended: receive, checksum, write,
                                                                         and flush before the answer if asked to; or receive and discard;
-                                                                        by TLS with a PEM file of a certificate and its key
+                                                                        by TLS with a PEM file of a certificate and its key; with more
+                                                                        replicas, followers get the records from the file over loopback
             compat-load echo                                            send back what is received until ended, for the scenario echo
 
             Three brokers that the tool starts and ends, with --command "PROGRAM ARGS" [--logs]:

@@ -20,8 +20,11 @@ internal sealed class Options
     /// <summary>Addresses to measure, each with a label: <c>--target name=host:port[@pid]</c>.</summary>
     public List<Target> Targets { get; } = [];
 
-    /// <summary>The broker's process id, for its CPU and memory; set for each target in turn.</summary>
-    public int? BrokerProcessId { get; set; }
+    /// <summary>The broker's process id or those of its cluster, for CPU and memory; set for each target in turn.</summary>
+    public IReadOnlyList<int> BrokerProcessIds { get; set; } = [];
+
+    /// <summary>The first of <see cref="BrokerProcessIds"/>, for scenarios that load one broker.</summary>
+    public int? BrokerProcessId => BrokerProcessIds is [var first, ..] ? first : null;
 
     /// <exception cref="ArgumentException">A word is no option, or an option has no value.</exception>
     public static Options Parse(IReadOnlyList<string> words)

@@ -27,7 +27,8 @@ internal static class Served
         var directory = options.Text("directory", Path.Combine(Path.GetTempPath(), $"compat-load-{Environment.ProcessId}"));
         var pem = options.Text("certificate", "");
         using var certificate = pem.Length == 0 ? null : X509Certificate2.CreateFromPemFile(pem);
-        using var server = new BareServer(directory, options.Number("partitions", 1), options.Flag("flush"), certificate, options.Flag("discard"));
+        using var server = new BareServer(
+            directory, options.Number("partitions", 1), options.Flag("flush"), certificate, options.Flag("discard"), Math.Max(1, options.Number("replication", 1)));
         return await UntilEndedAsync($"127.0.0.1:{server.Port}");
     }
 

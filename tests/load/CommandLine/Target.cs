@@ -5,10 +5,10 @@ namespace Compat.Load.CommandLine;
 /// <summary>A broker to measure.</summary>
 /// <param name="Label">Its name in tables.</param>
 /// <param name="BootstrapServers">Its address.</param>
-/// <param name="ProcessId">Its process, when CPU and memory are wanted.</param>
-internal sealed record Target(string Label, string BootstrapServers, int? ProcessId)
+/// <param name="ProcessIds">Its process or those of its cluster, when CPU and memory are wanted.</param>
+internal sealed record Target(string Label, string BootstrapServers, IReadOnlyList<int> ProcessIds)
 {
-    /// <summary>Reads <c>label=host:port</c> or <c>label=host:port@pid</c>.</summary>
+    /// <summary>Reads <c>label=host:port</c> or <c>label=host:port@pid,pid</c>.</summary>
     public static Target Parse(string text)
     {
         var labelled = text.Split('=', 2);
@@ -18,6 +18,6 @@ internal sealed record Target(string Label, string BootstrapServers, int? Proces
         }
 
         var addressed = labelled[1].Split('@', 2);
-        return new Target(labelled[0], addressed[0], addressed.Length == 2 ? int.Parse(addressed[1], CultureInfo.InvariantCulture) : null);
+        return new Target(labelled[0], addressed[0], addressed.Length == 2 ? [.. addressed[1].Split(',').Select(id => int.Parse(id, CultureInfo.InvariantCulture))] : []);
     }
 }

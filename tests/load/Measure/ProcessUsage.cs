@@ -29,6 +29,12 @@ internal readonly record struct ProcessUsage(double CpuSeconds, long ResidentByt
         return new ProcessUsage(ticks / TicksPerSecond, Kibibytes(status, "VmRSS:"), Kibibytes(status, "VmHWM:"));
     }
 
+    /// <summary>The sum over several processes; null when there are none or one is missing.</summary>
+    public static ProcessUsage? OfAll(IReadOnlyList<int> processIds) => processIds.Count == 0 ? null : processIds.Select(id => Of(id)).Aggregate(
+        (sum, next) => (sum, next) is ({ } a, { } b)
+            ? new ProcessUsage(a.CpuSeconds + b.CpuSeconds, a.ResidentBytes + b.ResidentBytes, a.PeakResidentBytes + b.PeakResidentBytes)
+            : null);
+
     /// <summary>
     /// Counts the open file handles of <paramref name="processId"/>, sockets included. With 10,000 of them that keeps a processor busy for
     /// 50 to 100 ms, so it has no place in what latencies are taken from.

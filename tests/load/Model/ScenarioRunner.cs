@@ -42,11 +42,11 @@ internal static class ScenarioRunner
                 }
             }
 
-            var before = ProcessUsage.Of(options.BrokerProcessId);
+            var before = ProcessUsage.OfAll(options.BrokerProcessIds);
             var started = Stopwatch.GetTimestamp();
             await WaitAsync(scenario, work, scenario.EndsByItself ? TimeSpan.MaxValue : simulation.During, progress);
             var elapsed = Stopwatch.GetElapsedTime(started);
-            var after = ProcessUsage.Of(options.BrokerProcessId);
+            var after = ProcessUsage.OfAll(options.BrokerProcessIds);
             var result = new ScenarioResult(scenario, elapsed, after?.CpuSeconds - before?.CpuSeconds, after);
             progress.Complete(result);
             await stop.CancelAsync();
