@@ -59,6 +59,8 @@ public sealed partial class PartitionLog
         using Lock.Scope maintenance = _maintenanceLock.EnterScope();
         lock (_lock)
         {
+            // A flush that is writing the leader epochs would miss the directory, or write into that of a new log.
+            using Lock.Scope epochs = _epochs.FileLock.EnterScope();
             Volatile.Write(ref _isClosed, true);
             _context.Storage.MoveAside(_folder.Path, newPath, PartitionMetadataFile.FileName);
             _folder.Path = newPath;
@@ -111,6 +113,8 @@ public sealed partial class PartitionLog
         using Lock.Scope maintenance = _maintenanceLock.EnterScope();
         lock (_lock)
         {
+            // The directory may be deleted next, so a write of the leader epochs must end first.
+            using Lock.Scope epochs = _epochs.FileLock.EnterScope();
             Volatile.Write(ref _isClosed, true);
             foreach (Segment segment in _segments.AsSpan())
             {

@@ -1,5 +1,8 @@
 using Compat.Log.Configuration;
+using Compat.Log.Storage;
+using Compat.Log.Tests.Faults;
 using Compat.Wire;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Compat.Log.Tests;
 
@@ -38,6 +41,32 @@ public class ConcurrencyTests
 
         Assert.Equal(Enumerable.Range(0, 4 * Each).Select(offset => (long)offset), offsets.SelectMany(each => each).Order());
         Assert.Equal(4 * Each, fixture.ReadAll().Count);
+    }
+
+    [Fact]
+    public void An_append_waits_for_no_flush_of_a_rolled_segment()
+    {
+        FaultyStorage storage = new(new MemoryStorage(new FakeTimeProvider()));
+        LogFixture fixture = new(storage);
+        fixture.AppendValues("a");
+        fixture.Log.Roll();
+        List<string> flushed = [];
+        storage.Before = (operation, path) =>
+        {
+            if (operation is StorageOperation.Flush or StorageOperation.FlushDirectory)
+            {
+                // The flush lasts until another thread has appended.
+                flushed.Add(Path.GetFileName(path));
+                Thread appending = new(() => fixture.Append(Batches.Of(1, "b"), leaderEpoch: 1));
+                appending.Start();
+                Assert.True(appending.Join(TimeSpan.FromSeconds(60)), $"The append waits for the flush of {path}.");
+            }
+        };
+
+        fixture.Flushes.RunAll();
+
+        Assert.Contains("leader-epoch-checkpoint", flushed);
+        Assert.Equal((1, 1 + flushed.Count), (fixture.Log.RecoveryPoint, fixture.Log.LogEndOffset));
     }
 
     // Falling behind retention is allowed, a record out of order or a hole is not.

@@ -11,7 +11,10 @@ namespace Compat.Log.Epochs;
 /// file is written when the log is flushed or closed, not at every change: epochs that it lacks are above the recovery point, where a start
 /// after a crash reads the records.
 /// </summary>
-/// <remarks>The log's lock covers every change. Reading needs none: the entries are replaced, never changed.</remarks>
+/// <remarks>
+/// The log's lock covers every change of the entries. Reading needs none: the entries are replaced, never changed. The file has a lock of its
+/// own, which is taken after the log's.
+/// </remarks>
 internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
 {
     public const string FileName = "leader-epoch-checkpoint";
@@ -20,6 +23,9 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
     private EpochEntry[]? _written;
     private bool _isDurable;
     private bool _hasReplacement;
+
+    /// <summary>Held while the file is written, and while its directory is renamed.</summary>
+    public Lock FileLock { get; } = new();
 
     /// <summary>The entries in ascending order.</summary>
     public IReadOnlyList<EpochEntry> Entries => Volatile.Read(ref _entries);
@@ -136,7 +142,53 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
     /// </param>
     public void Persist(long logEndOffset, bool flush)
     {
-        EpochEntry[] entries = Array.FindAll(_entries, entry => entry.StartOffset < logEndOffset);
+        lock (FileLock)
+        {
+            Write(EntriesBelow(logEndOffset), flush);
+        }
+    }
+
+    /// <summary>Makes the file durable. The log's lock is held only to choose the entries, so that appends do not wait for the device.</summary>
+    public void Flush(PartitionLog log, Lock logLock)
+    {
+        EpochEntry[] entries;
+        lock (logLock)
+        {
+            entries = EntriesBelow(log.LogEndOffset);
+
+            // Taken before the log's lock is released, so that older entries never replace newer ones.
+            FileLock.Enter();
+        }
+
+        try
+        {
+            Write(entries, flush: true);
+        }
+        finally
+        {
+            FileLock.Exit();
+        }
+    }
+
+    /// <summary>Puts what was written without a flush, and is durable by now, in place of the file.</summary>
+    /// <returns>Whether there was anything.</returns>
+    public bool PutInPlace()
+    {
+        using Lock.Scope file = FileLock.EnterScope();
+        if (!_hasReplacement)
+        {
+            return false;
+        }
+
+        storage.PutReplacementInPlace(folder.File(FileName));
+        _hasReplacement = false;
+        return true;
+    }
+
+    private EpochEntry[] EntriesBelow(long offset) => Array.FindAll(_entries, entry => entry.StartOffset < offset);
+
+    private void Write(EpochEntry[] entries, bool flush)
+    {
         if (entries.AsSpan().SequenceEqual(_written ?? []) && (_isDurable || !flush || entries.Length == 0))
         {
             return;
@@ -161,20 +213,6 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
         _hasReplacement = _written is not null && !flush;
         _written = entries;
         _isDurable = flush;
-    }
-
-    /// <summary>Puts what was written without a flush, and is durable by now, in place of the file.</summary>
-    /// <returns>Whether there was anything.</returns>
-    public bool PutInPlace()
-    {
-        if (!_hasReplacement)
-        {
-            return false;
-        }
-
-        storage.PutReplacementInPlace(folder.File(FileName));
-        _hasReplacement = false;
-        return true;
     }
 
     private static string FormatLine(EpochEntry entry) =>

@@ -190,10 +190,7 @@ internal sealed class LogFlusher(
 
         if (!isReadWhole)
         {
-            lock (logLock)
-            {
-                epochs.Persist(log.LogEndOffset, flush: true);
-            }
+            epochs.Flush(log, logLock);
         }
 
         // Not by the recovery point: a deletion moves it past files whose names were never flushed.
