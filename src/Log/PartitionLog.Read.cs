@@ -12,16 +12,19 @@ public sealed partial class PartitionLog
     /// <param name="maxBytes">The most bytes wanted. The last batch may be cut off by it, as in Kafka.</param>
     /// <param name="isolation">Up to where to read.</param>
     /// <param name="minOneBatch">Whether the first batch is returned even when it alone is larger than wanted.</param>
+    /// <param name="endsAtBatch">
+    /// Whether to end before the batch that would be cut off, if the index knows a place. The reader would discard that part and fetch it again.
+    /// </param>
     /// <returns>
     /// OffsetOutOfRange for an offset below the log start or above the log end; CorruptMessage for one whose record is
     /// damaged, because the reader has to decide to pass it over; no records, without an error, when there
     /// are none below the bound of the isolation.
     /// </returns>
-    public LogReadResult Read(long offset, int maxBytes, FetchIsolation isolation, bool minOneBatch)
+    public LogReadResult Read(long offset, int maxBytes, FetchIsolation isolation, bool minOneBatch, bool endsAtBatch = false)
     {
         try
         {
-            return ReadWithRetry(offset, maxBytes, isolation, minOneBatch);
+            return ReadWithRetry(offset, maxBytes, isolation, minOneBatch, endsAtBatch);
         }
         catch (LogDamagedException)
         {
@@ -110,20 +113,20 @@ public sealed partial class PartitionLog
         return segment.BaseOffset == bound.SegmentBaseOffset ? Math.Min(bound.Position, segment.Size) : 0;
     }
 
-    private LogReadResult ReadWithRetry(long offset, int maxBytes, FetchIsolation isolation, bool minOneBatch)
+    private LogReadResult ReadWithRetry(long offset, int maxBytes, FetchIsolation isolation, bool minOneBatch, bool endsAtBatch)
     {
         try
         {
-            return ReadOnce(offset, maxBytes, isolation, minOneBatch);
+            return ReadOnce(offset, maxBytes, isolation, minOneBatch, endsAtBatch);
         }
         catch (Exception exception) when (!IsClosed && exception is ObjectDisposedException or FileNotFoundException)
         {
             // The segment was deleted between taking the list of segments and opening its file; the new list says so.
-            return ReadOnce(offset, maxBytes, isolation, minOneBatch);
+            return ReadOnce(offset, maxBytes, isolation, minOneBatch, endsAtBatch);
         }
     }
 
-    private LogReadResult ReadOnce(long offset, int maxBytes, FetchIsolation isolation, bool minOneBatch)
+    private LogReadResult ReadOnce(long offset, int maxBytes, FetchIsolation isolation, bool minOneBatch, bool endsAtBatch)
     {
         ThrowIfClosed();
 
@@ -150,7 +153,7 @@ public sealed partial class PartitionLog
         // The first segment may begin above the log start, where compaction has left nothing.
         for (int index = Math.Max(0, segments.FloorIndex(offset)); index < segments.Count; index++)
         {
-            if (TrySlice(segments[index], offset, LimitOf(segments[index], bound), maxBytes, minOneBatch, out SegmentSlice? slice, out int sliceEnd))
+            if (TrySlice(segments[index], offset, LimitOf(segments[index], bound), maxBytes, minOneBatch, endsAtBatch, out SegmentSlice? slice, out int sliceEnd))
             {
                 if (aborted is not null)
                 {
@@ -166,7 +169,7 @@ public sealed partial class PartitionLog
 
     // False when the segment holds nothing at or after the offset, so that the next one has to be asked.
     private static bool TrySlice(
-        Segment segment, long offset, int limit, int maxBytes, bool minOneBatch, out SegmentSlice? slice, out int sliceEnd)
+        Segment segment, long offset, int limit, int maxBytes, bool minOneBatch, bool endsAtBatch, out SegmentSlice? slice, out int sliceEnd)
     {
         slice = null;
         sliceEnd = 0;
@@ -194,6 +197,13 @@ public sealed partial class PartitionLog
         int length = Math.Min(limit - position, minOneBatch ? Math.Max(maxBytes, batchSize) : maxBytes);
         if (length > 0 && length >= batchSize)
         {
+            if (endsAtBatch && length < limit - position)
+            {
+                // The first batch stays whole, whatever the index says.
+                int whole = segment.OffsetIndex.FloorPosition((long)position + length) - position;
+                length = whole > 0 && whole >= batchSize ? whole : length;
+            }
+
             segment.Records.AddAnswer();
             slice = new SegmentSlice(segment.Records, cuts, position, length);
             sliceEnd = position + length;

@@ -2,8 +2,8 @@ namespace Compat.Platform;
 
 /// <summary>
 /// A pooled array that frames are slices of. Everyone who holds a slice holds a reference; the array goes back to the
-/// pool with the last one. A request holds its reference until its answer is encoded, because an answer may quote the
-/// request: an array given back too early would put one client's records into another's topic (KAFKA-19012).
+/// pool with the last one. A request holds its reference until nothing reads or quotes it any more, usually until its answer is
+/// encoded: an array given back too early would put one client's records into another's topic (KAFKA-19012).
 /// </summary>
 public sealed class FrameBuffer
 {

@@ -25,7 +25,8 @@ public enum ReceiveStatus
 /// </summary>
 /// <param name="channel">The channel.</param>
 /// <param name="memory">What large frames take their size from; null if they need not.</param>
-public sealed class FrameReader(IByteChannel channel, RequestMemory? memory = null)
+/// <param name="provenLimitBytes">The largest first buffer, however large the frames were that the connection sent before.</param>
+public sealed class FrameReader(IByteChannel channel, RequestMemory? memory = null, int provenLimitBytes = FrameReader.ProvenLimitBytes)
 {
     /// <summary>Frames up to this size share a buffer of this size.</summary>
     public const int SharedReadBytes = 8 * 1024;
@@ -33,7 +34,7 @@ public sealed class FrameReader(IByteChannel channel, RequestMemory? memory = nu
     /// <summary>The first buffer of a large frame on a connection that has not sent one before.</summary>
     internal const int UnprovenBytes = SharedReadBytes;
 
-    /// <summary>The largest first buffer, however large the frames were that the connection sent before.</summary>
+    /// <summary>The largest first buffer for a client's requests.</summary>
     internal const int ProvenLimitBytes = 2 * 1024 * 1024;
 
     private const int LengthBytes = 4;
@@ -76,7 +77,7 @@ public sealed class FrameReader(IByteChannel channel, RequestMemory? memory = nu
 
         _buffer!.AddReference();
         frame = new Frame(_buffer, _buffer.Array.AsMemory(_start, _frameBytes));
-        _provenBytes = Math.Clamp(_frameBytes, _provenBytes, ProvenLimitBytes);
+        _provenBytes = Math.Clamp(_frameBytes, _provenBytes, provenLimitBytes);
         if (_takenBytes > 0)
         {
             // A large frame is alone in its buffer, so they go together.

@@ -1,7 +1,7 @@
 namespace Compat.Platform;
 
 /// <summary>
-/// The memory that large requests of all connections take together, from the first piece received to the answer (queued.max.request.bytes).
+/// The memory that large requests of all connections take together, from the first piece received until they release their frame (queued.max.request.bytes).
 /// A request takes all of its size at once or waits with next to nothing, so requests that have arrived in part never wait for
 /// each other. As in Kafka the last one to be let in may exceed the limit.
 /// </summary>
@@ -33,8 +33,8 @@ public sealed class RequestMemory
     }
 
     /// <summary>
-    /// What requests without records have for themselves when there is nothing left here. Produced records are held until followers have asked
-    /// for them, so those who ask may not wait for the same memory.
+    /// What requests without records have for themselves when there is nothing left here. Transactional records are held until followers have asked
+    /// for their coordinator's log, so those who ask may not wait for the same memory.
     /// </summary>
     public RequestMemory WithoutRecords { get; }
 

@@ -1,3 +1,4 @@
+using Compat.Log.Configuration;
 using Compat.Wire;
 
 namespace Compat.Log.Tests;
@@ -16,6 +17,28 @@ public class AppendAndReadTests
         Assert.Equal((2, 2), (second.FirstOffset, second.LastOffset));
         Assert.Equal(3, fixture.Log.LogEndOffset);
         Assert.Equal([(0, "a"), (1, "b"), (2, "c")], fixture.ReadAll());
+    }
+
+    [Fact]
+    public void A_read_that_ends_at_a_batch_gets_every_record_and_at_least_the_first_batch()
+    {
+        LogFixture fixture = new(config: LogConfig.Default with { SegmentBytes = 20_000, IndexIntervalBytes = 300 });
+        Random random = new(1);
+        for (int index = 0; index < 300; index++)
+        {
+            fixture.AppendValues(new string('x', random.Next(1, 1000)));
+        }
+
+        for (long next = 0; next < 300;)
+        {
+            int maxBytes = random.Next(1, 5000);
+            using LogReadResult cut = fixture.Log.Read(next, maxBytes, FetchIsolation.LogEnd, minOneBatch: true);
+            using LogReadResult whole = fixture.Log.Read(next, maxBytes, FetchIsolation.LogEnd, minOneBatch: true, endsAtBatch: true);
+            Assert.InRange(whole.Records.Size, 1, cut.Records.Size);
+            List<(long Offset, string Value)> values = Batches.Values(whole.Records);
+            Assert.Equal(next, values[0].Offset);
+            next = values[^1].Offset + 1;
+        }
     }
 
     [Fact]

@@ -108,8 +108,11 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
     {
         // A replica that is held back hears of everything but the records.
         bool isHeld = plan.Replica is { } follower && throttle?.HoldsFollower(partition, follower.BrokerId) == true;
+
+        // A shorter response must not make a follower wait for its minimum.
+        bool endsAtBatch = plan.Replica is not null && plan.MinBytes <= 1;
         LogReadResult result = partition.Log.Read(
-            target.FetchOffset, isHeld ? 0 : Math.Min(target.MaxBytes, left), plan.Isolation, minOneBatch: read.Bytes == 0 && !isHeld);
+            target.FetchOffset, isHeld ? 0 : Math.Min(target.MaxBytes, left), plan.Isolation, minOneBatch: read.Bytes == 0 && !isHeld, endsAtBatch);
         ErrorCode code = Known(result.ErrorCode, plan, partition);
         if (code == ErrorCode.None && isArrival && plan.Replica is { } replica)
         {

@@ -81,6 +81,8 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
             }
         }
 
+        // The records are in their logs. While the response waits for followers, the next request reuses this buffer from the processor's cache.
+        context.ReleaseFrame();
         return request.Acks switch
         {
             0 => CompleteWithoutAnswer(append.Response, context),
@@ -130,7 +132,7 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
             return Failed(data.Index, refusal, null);
         }
 
-        // The frame is ours until the answer is encoded, so offsets and epoch are written into it in place.
+        // The frame is ours, so offsets and epoch are written into it in place.
         AppendResult result = partition.AppendAsLeader(MemoryMarshal.AsMemory(batch), request.Acks, AppendOrigin.Client);
         ProduceResponse.PartitionProduceResponse response = Describe(data.Index, result);
         if (result.ErrorCode == ErrorCode.NotLeaderOrFollower)

@@ -13,7 +13,11 @@ internal sealed partial class Connection
     internal const int MaxRequestsUnderWay = 128;
 
     /// <summary>The most bytes of requests under way; one request may exceed it alone.</summary>
-    internal const long MaxBytesUnderWay = 64 * 1024 * 1024;
+    /// <remarks>
+    /// Followers fetch what these requests have appended, and more of it than this has left the processor's cache by then. With 64 MiB,
+    /// replication took a sixth more CPU time.
+    /// </remarks>
+    internal const long MaxBytesUnderWay = 8 * 1024 * 1024;
 
     /// <summary>Encoded answers beyond this are sent before more are encoded.</summary>
     internal const long FlushBytes = 1024 * 1024;
@@ -368,7 +372,7 @@ internal sealed partial class Connection
     private bool KeepsLargeRequest()
     {
         PendingRequest? request = _head;
-        while (request is not null && request.Frame.Memory.Length <= FrameReader.SharedReadBytes)
+        while (request is not null && (request.Frame.Memory.Length <= FrameReader.SharedReadBytes || !request.HoldsFrame))
         {
             request = request.Next;
         }

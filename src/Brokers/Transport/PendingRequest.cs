@@ -7,6 +7,8 @@ namespace Compat.Brokers.Transport;
 /// </summary>
 public abstract class PendingRequest
 {
+    private bool _isFrameReleased;
+
     private protected PendingRequest()
     {
     }
@@ -14,8 +16,11 @@ public abstract class PendingRequest
     /// <summary>What encodes the answer, and says beside which requests this one may run.</summary>
     internal RequestKind? Kind { get; init; }
 
-    /// <summary>The request as received; held until the answer is encoded, because the answer may quote it.</summary>
+    /// <summary>The request as received; held until the answer is encoded, because the answer may quote it, or until <see cref="ReleaseFrame"/>.</summary>
     internal Frame Frame { get; set; }
+
+    /// <summary>Whether the frame's bytes are still this request's. Its length stays known afterwards.</summary>
+    internal bool HoldsFrame => !Volatile.Read(ref _isFrameReleased);
 
     /// <summary>What the answer needs until it is encoded, for example open files; given up then, or when it is dropped.</summary>
     internal IDisposable? Resources { get; set; }
@@ -32,8 +37,18 @@ public abstract class PendingRequest
     /// <summary>Gives up the frame and the resources, once the answer is encoded or will not be.</summary>
     internal virtual void Release()
     {
-        Frame.Buffer.Release();
+        ReleaseFrame();
         Resources?.Dispose();
+    }
+
+    /// <summary>Gives the frame's buffer to the next request. No byte or record field of the decoded request may be read afterwards.</summary>
+    internal void ReleaseFrame()
+    {
+        if (!Interlocked.Exchange(ref _isFrameReleased, true))
+        {
+            // A request that did not arrive on a connection has no frame.
+            Frame.Buffer?.Release();
+        }
     }
 }
 

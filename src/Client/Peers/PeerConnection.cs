@@ -64,7 +64,7 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
             }
 
             PeerAnswer<TResponse> answer = await AnswerAsync(
-                link, link.AskAsync(request.Build(version), version), request.MostSilence ?? Timeout.InfiniteTimeSpan, either.Token);
+                link, link.AskAsync(request.Build(version), version, request.ContinuesInline), request.MostSilence ?? Timeout.InfiniteTimeSpan, either.Token);
             if (answer.IsAnswered)
             {
                 Volatile.Write(ref _failures, 0);

@@ -46,10 +46,12 @@ internal abstract class PeerExchange(ApiKey key, short requestVersion, int corre
 }
 
 /// <summary>A request whose answer is known.</summary>
-internal sealed class PeerExchange<TResponse>(ApiKey key, short requestVersion, int correlationId) : PeerExchange(key, requestVersion, correlationId)
+internal sealed class PeerExchange<TResponse>(ApiKey key, short requestVersion, int correlationId, bool continuesInline)
+    : PeerExchange(key, requestVersion, correlationId)
     where TResponse : class, IWireMessage<TResponse>
 {
-    private readonly TaskCompletionSource<PeerAnswer<TResponse>> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<PeerAnswer<TResponse>> _answer =
+        new(continuesInline ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously);
 
     public Task<PeerAnswer<TResponse>> Answer => _answer.Task;
 

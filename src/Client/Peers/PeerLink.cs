@@ -15,7 +15,10 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
     /// <summary>The largest answer that is taken. Nothing of it is allocated before it arrives.</summary>
     internal const int MaxAnswerBytes = 512 * 1024 * 1024;
 
-    private readonly FrameReader _reader = new(channel);
+    // A follower's usual response fits, so it is not copied into a larger buffer while it arrives.
+    private const int ProvenLimitBytes = 16 * 1024 * 1024;
+
+    private readonly FrameReader _reader = new(channel, memory: null, ProvenLimitBytes);
     private readonly Lock _gate = new();
     private readonly Queue<PeerExchange> _waiting = new();
     private readonly TaskCompletionSource<string> _broken = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -55,14 +58,14 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
     }
 
     /// <summary>Sends a request in a version and waits for its answer.</summary>
-    public Task<PeerAnswer<TResponse>> AskAsync<TResponse>(IRequest<TResponse> request, short version)
+    public Task<PeerAnswer<TResponse>> AskAsync<TResponse>(IRequest<TResponse> request, short version, bool continuesInline = false)
         where TResponse : class, IWireMessage<TResponse>
     {
         Task<PeerAnswer<TResponse>> answer;
         bool isFirst;
         lock (_gate)
         {
-            answer = EnqueueUnderLock(request, version);
+            answer = EnqueueUnderLock(request, version, continuesInline);
             isFirst = BeginSendingUnderLock();
         }
 
@@ -120,7 +123,7 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
         _broken.TrySetResult(reason);
     }
 
-    private Task<PeerAnswer<TResponse>> EnqueueUnderLock<TResponse>(IRequest<TResponse> request, short version)
+    private Task<PeerAnswer<TResponse>> EnqueueUnderLock<TResponse>(IRequest<TResponse> request, short version, bool continuesInline = false)
         where TResponse : class, IWireMessage<TResponse>
     {
         if (_brokenBy is not null)
@@ -128,7 +131,7 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
             return Task.FromResult(PeerAnswer<TResponse>.Failed(PeerFailure.Unreachable, _brokenBy));
         }
 
-        var exchange = new PeerExchange<TResponse>(request.RequestKey, version, ++_lastCorrelationId);
+        var exchange = new PeerExchange<TResponse>(request.RequestKey, version, ++_lastCorrelationId, continuesInline);
         PooledBufferWriter frame = RequestFrame.EncodePooled(new RequestHeader(request.RequestKey, version, _lastCorrelationId, clientId), request);
         traffic?.CountRequest(frame.Count);
         _unsent.Add(frame);

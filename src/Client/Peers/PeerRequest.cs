@@ -21,6 +21,12 @@ public sealed record PeerRequest<TResponse>(
     /// <see cref="Timeout"/> counts.
     /// </summary>
     public TimeSpan? MostSilence { get; init; }
+
+    /// <summary>
+    /// Whether the caller continues on the thread that has received the response, whose cache still holds it. The connection receives nothing
+    /// until the caller awaits again, so it should have no other user.
+    /// </summary>
+    public bool ContinuesInline { get; init; }
 }
 
 /// <summary>Makes requests to other nodes.</summary>

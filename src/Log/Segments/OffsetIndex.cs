@@ -37,6 +37,14 @@ internal sealed class OffsetIndex(SegmentFiles files)
         return TryRead(before + 1, entry) ? Parse(entry) : null;
     }
 
+    /// <summary>The greatest position of a batch that is known and at most the one given; 0 when there is none.</summary>
+    public int FloorPosition(long position)
+    {
+        Span<byte> entry = stackalloc byte[EntrySize];
+        int found = FindLast(position, static (bytes, target) => BinaryPrimitives.ReadInt32BigEndian(bytes[4..]) <= target, entry);
+        return found < 0 ? 0 : Parse(entry).Position;
+    }
+
     /// <summary>The last entry, or null when there is none.</summary>
     public IndexEntry? Last()
     {

@@ -222,7 +222,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
                 }
                 return request;
             });
-        return described with { MostSilence = TimeSpan.FromMilliseconds(_silence.Ms) };
+        return described with { MostSilence = TimeSpan.FromMilliseconds(_silence.Ms), ContinuesInline = true };
     }
 
     /// <summary>Finds out where the leader's log starts and ends, for those whose offset it refused.</summary>

@@ -32,6 +32,24 @@ public sealed class FollowerFetchTests
     }
 
     [Fact]
+    public async Task A_follower_is_not_sent_the_part_of_a_batch_that_it_would_discard()
+    {
+        await using var fixture = new DataFixture();
+        using TestClient client = await fixture.ConnectAsync();
+        Partition partition = Replicated(fixture);
+        byte[] batch = fixture.Batch(new string('x', 70_001));
+        for (int i = 0; i < 20; i++)
+        {
+            partition.AppendAsLeader(batch, 1, AppendOrigin.Client);
+        }
+
+        FetchResponse.PartitionData data = await FetchAsync(client, offset: 0);
+
+        Assert.InRange(data.Records.Size, batch.Length, 19 * batch.Length);
+        Assert.Equal(0, data.Records.Size % batch.Length);
+    }
+
+    [Fact]
     public async Task Records_that_are_not_committed_are_not_shown_to_clients()
     {
         await using var fixture = new DataFixture();

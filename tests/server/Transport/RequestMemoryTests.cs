@@ -1,6 +1,7 @@
 using Compat.Brokers.Transport;
 using Compat.Log.Configuration;
 using Compat.Platform;
+using Compat.Replication.Partitions;
 using Compat.Server.Tests.Data;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -106,6 +107,25 @@ public class RequestMemoryTests
         await second.UntilAnsweredAsync();
 
         await FinishAsync(waiting, 0);
+        await _fixture.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Records_that_wait_for_a_follower_hold_no_memory()
+    {
+        const int Requests = 5;
+        _fixture.AddBroker(2);
+        Partition partition = _fixture.AddReplicated("replicated", new Uuid(5, 5), [1, 2], [1, 2]);
+        ProduceRequest request = Produce(FrameBytes);
+        request.TopicData[0].Name = "replicated";
+        using TestClient client = await _fixture.ConnectAsync();
+        byte[] frames = [.. Enumerable.Range(0, Requests).SelectMany(id => TestClient.Encode(ApiKey.Produce, 9, id, body => body.Write(request, 9)))];
+
+        Task sending = client.SendAsync(frames);
+
+        await Eventually.True(() => partition.Log.LogEndOffset == Requests);
+        Assert.Equal(0, partition.HighWatermark);
+        await sending;
         await _fixture.DisposeAsync();
     }
 
