@@ -123,7 +123,7 @@ alternate() {
 }
 
 # timed ROUNDS SECONDS WARM_MEGABYTES ARGUMENT...
-timed() { alternate "$1" "${@:4}" --warmup "$(either 1 0.1)" --seconds "$(either "$2" 0.2)" --warm-memory "$(either "$3" 0)"; }
+timed() { alternate "$1" "${@:4}" --warmup "$(either 0.5 0.1)" --seconds "$(either "$2" 0.2)" --warm-memory "$(either "$3" 0)"; }
 
 # alternate_starts ROUNDS ARGUMENT... runs a scenario that starts its own broker, with each program in turn.
 alternate_starts() {
@@ -166,7 +166,7 @@ measure() {
     case $1 in
         produce)
             start_brokers 1 && start_bare
-            timed 5 1.5 2500 produce --size 1024
+            timed 5 1.5 2000 produce --size 1024
             throughput && peak_memory
             ;;
         small)
@@ -176,7 +176,7 @@ measure() {
             ;;
         frames)
             start_brokers 1 && start_bare
-            timed 3 1.5 4000 frames --partitions 1 --together 1 --size 1024
+            timed 3 1.5 3000 frames --partitions 1 --together 1 --size 1024
             row 'MB/s' '.steps[0].bytes / .seconds / 1048576'
             row 'slowest request, ms' '.steps[0].latencyMs.p100'
             ;;
@@ -235,7 +235,7 @@ measure() {
             ;;
         replicated)
             start_brokers 3 && start_bare --replication 3 --partitions 6
-            timed 5 1.5 3500 produce --acks all --replication 3 --partitions 6 --size 1024
+            timed 5 1.5 2500 produce --acks all --replication 3 --partitions 6 --size 1024
             throughput && row 'p99, ms' '.steps[0].latencyMs.p99' && peak_memory
             ;;
         replicated-roundtrip)

@@ -13,7 +13,7 @@ internal sealed class BareConnection
     private static readonly (ApiKey Key, short Min, short Max)[] Versions =
     [
         (ApiKey.Produce, 3, 9), (ApiKey.Fetch, 4, 11), (ApiKey.ListOffsets, 1, 5), (ApiKey.Metadata, 0, 9),
-        (ApiKey.FindCoordinator, 0, 2), (ApiKey.ApiVersions, 0, 3), (ApiKey.DeleteTopics, 1, 3),
+        (ApiKey.FindCoordinator, 0, 2), (ApiKey.ApiVersions, 0, 3), (ApiKey.DeleteTopics, 1, 6),
     ];
 
     private readonly BareServer _server;
