@@ -307,6 +307,20 @@ public class AssertionTests
     }
 
     [Fact]
+    public async Task The_traffic_has_large_requests_that_waited_for_followers()
+    {
+        // A follower's response of the same size would take the request's buffer, if the broker had returned it after the append.
+        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Brokers = 3 });
+        for (int i = 0; i < 5; i++)
+        {
+            await kafka.ProduceAsync("orders", "1", new string('x', 100_000));
+        }
+
+        KafkaRequest[] produced = [.. kafka.Traffic.Where(request => request.Api == Api.Produce && request.Errors.Count == 0)];
+        Assert.Equal(Enumerable.Repeat("orders", 5), produced.Select(request => request.Topics.Single()));
+    }
+
+    [Fact]
     public async Task What_brokers_log_goes_to_the_output_of_the_test()
     {
         var lines = new ConcurrentQueue<string>();

@@ -82,7 +82,11 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
         }
 
         // The records are in their logs. While the response waits for followers, the next request reuses this buffer from the processor's cache.
-        context.ReleaseFrame();
+        if (context.Observer is not { ReadsFrame: true })
+        {
+            context.ReleaseFrame();
+        }
+
         return request.Acks switch
         {
             0 => CompleteWithoutAnswer(append.Response, context),

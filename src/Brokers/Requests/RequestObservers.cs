@@ -8,6 +8,9 @@ internal sealed class RequestObservers(IRequestObserver first, IRequestObserver 
         first is null ? second : second is null ? first : new RequestObservers(first, second);
 
     /// <inheritdoc/>
+    public bool ReadsFrame { get; } = first.ReadsFrame || second.ReadsFrame;
+
+    /// <inheritdoc/>
     public void OnAnswered(RequestContext request)
     {
         first.OnAnswered(request);

@@ -13,6 +13,9 @@ namespace Compat.Testing.Traffic;
 /// <param name="time">The clock that requests are stamped with.</param>
 internal sealed class TrafficRecorder(TrafficLog log, LiveMembers members, int broker, Func<Uuid, string?> topicOf, TimeProvider time) : IRequestObserver
 {
+    /// <summary>It decodes each request again, because access checks and faults remove topics from the decoded one.</summary>
+    public bool ReadsFrame => true;
+
     /// <inheritdoc/>
     public void OnAnswered(RequestContext request)
     {
