@@ -44,7 +44,7 @@ public class KafkaConfigTableTests
         "errors.deadletterqueue.keep.record.enable", "share.release.backoff.mode", "share.release.backoff.ms", "share.release.backoff.max.ms",
         "zookeeper.connect", "zookeeper.session.timeout.ms", "zookeeper.connection.timeout.ms", "zookeeper.controller.address",
         "schema.registry.listeners", "schema.registry.security.listener", "schema.registry.compatibility.level", "console.access", "console.hosts",
-        "create.topics", "init.from", "init.partitioner",
+        "create.topics", "init.from", "init.partitioner", "sasl.oauthbearer.expected.token.type",
     ];
 
     private static readonly Dictionary<string, string> None = [];
