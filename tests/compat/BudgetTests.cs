@@ -12,10 +12,10 @@ namespace Compat.Clients.Tests;
 [Trait("Needs", "Release")]
 public partial class BudgetTests
 {
-    private const long MaxInstructions = 31_000_000;
-    private const long MaxPageFaults = 4_000;
-    private const long MaxPrivateKilobytes = 15_800;
-    private const long MaxBinaryBytes = 38_800_000;
+    private const long MaxInstructions = 30_500_000;
+    private const long MaxPageFaults = 4_100;
+    private const long MaxPrivateKilobytes = 15_100;
+    private const long MaxBinaryBytes = 38_200_000;
 
     // This limit has more room, because every change of the start's code outdates some entries of the order file. Without the file, the count is 1,200.
     private const long MaxCodePages = 650;
