@@ -183,11 +183,15 @@ test('on a phone the record is a page, and nothing scrolls sideways', async t =>
     await grid(page).evaluate(table => table.scrollTop = 36 * 24);
     await row.waitFor();
     assert.ok(await fits());
+    // Playwright scrolls the row to an edge if it has to repeat the tap, so the position is read at the tap.
+    await grid(page).evaluate(table => table.addEventListener('click', () => sessionStorage.setItem('tapped at', String(table.scrollTop)), { capture: true }));
     await row.tap();
     await part(page, 'Key').getByText('key-20').waitFor();
     assert.equal((await pane(page).boundingBox())?.width, 390);
     assert.ok(await fits());
     await page.getByRole('button', { name: 'Close the record' }).tap();
     await row.waitFor();
-    assert.equal(await grid(page).evaluate(table => table.scrollTop), 36 * 24);
+    const tappedAt = Number(await page.evaluate(() => sessionStorage.getItem('tapped at')));
+    assert.ok(tappedAt > 0);
+    assert.equal(await grid(page).evaluate(table => table.scrollTop), tappedAt);
 });
