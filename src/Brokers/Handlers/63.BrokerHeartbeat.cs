@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Compat.Brokers.Requests;
+using Compat.Brokers.Transport;
 using Compat.Replication.Controller;
 using Compat.Wire.Messages;
 
@@ -25,21 +26,22 @@ internal sealed class BrokerHeartbeatHandler(QuorumController controller)
 
     private void Watch(RequestContext context, int brokerId, long brokerEpoch)
     {
-        long connectionId = context.Connection.Id;
-        bool isNew = _brokers.TryAdd(connectionId, new(brokerId, brokerEpoch, false));
-        _brokers[connectionId] = new(brokerId, brokerEpoch, false);
+        ConnectionInfo connection = context.Connection;
+        bool isNew = _brokers.TryAdd(connection.Id, new(brokerId, brokerEpoch, false));
+        _brokers[connection.Id] = new(brokerId, brokerEpoch, false);
         if (isNew)
         {
-            context.ConnectionClosed.UnsafeRegister(_ => Lose(connectionId), null);
+            context.ConnectionClosed.UnsafeRegister(_ => Lose(connection), null);
         }
     }
 
-    private void Lose(long connectionId)
+    private void Lose(ConnectionInfo connection)
     {
         // A broker reconnects after a long wait for a response. Then this controller is the slow one, so the session timeout decides.
-        if (_brokers.TryRemove(connectionId, out LastHeartbeat? broker) && broker.IsAnswered)
+        // A stopping node closes its connections while its controller is still active, which says nothing about the brokers.
+        if (_brokers.TryRemove(connection.Id, out LastHeartbeat? broker) && broker.IsAnswered && !connection.IsStopped)
         {
-            _ = controller.ConnectionLostAsync(broker.BrokerId, broker.BrokerEpoch, connectionId).AsTask();
+            _ = controller.ConnectionLostAsync(broker.BrokerId, broker.BrokerEpoch, connection.Id).AsTask();
         }
     }
 

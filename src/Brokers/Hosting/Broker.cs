@@ -100,6 +100,9 @@ public sealed partial class Broker : IAsyncDisposable
     /// <summary>The connections, once started.</summary>
     internal ConnectionServer Server => _server ?? throw new InvalidOperationException("The broker is not started.");
 
+    /// <summary>The server of the controller listeners; null if this node has none or does not run.</summary>
+    internal ConnectionServer? ControllerServer => _controllerServer;
+
     /// <summary>Runs the requests of clients, once started.</summary>
     internal RequestDispatcher Dispatcher => _dispatcher ?? throw new InvalidOperationException("The broker is not started.");
 

@@ -130,7 +130,11 @@ internal sealed partial class Connection(
     /// Takes no more requests, and ends the connection when those it has are answered, but for such as wait for others. These get no
     /// answer, as in Kafka: an error would send clients to look for somebody else, and some give up for good when they find nobody.
     /// </summary>
-    public void Stop() => Stop(ConnectionState.Stopping);
+    public void Stop()
+    {
+        info.IsStopped = true;
+        Stop(ConnectionState.Stopping);
+    }
 
     /// <summary>Whether the connection has neither said nor been told anything since then, and owes no answer.</summary>
     public bool IsIdleSince(long timestamp)

@@ -43,6 +43,9 @@ public sealed class ConnectionInfo(long id, string listenerName, IPEndPoint loca
     /// <summary>Whether a request has closed the connection in place of its response.</summary>
     internal bool IsClosedByRequest { get; set; }
 
+    /// <summary>Whether this node ends the connection because it is stopping.</summary>
+    internal bool IsStopped { get; set; }
+
     /// <summary>Whether the client has come by a delegation token, and not by what only its user has.</summary>
     internal bool IsByToken { get; set; }
 

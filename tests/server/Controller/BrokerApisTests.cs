@@ -1,3 +1,4 @@
+using Compat.Brokers.Transport;
 using Compat.Client.Peers;
 using Compat.Replication.Metadata;
 using Compat.Server.Tests.Transport;
@@ -93,6 +94,29 @@ public class BrokerApisTests
 
         await Eventually.True(() => Task.FromResult(fixture.Image.Cluster.Brokers[2].Fenced));
         Assert.Equal((1, leaderEpoch + 1), (fixture.Partition("t").Leader, fixture.Partition("t").LeaderEpoch));
+    }
+
+    [Fact]
+    public async Task A_stopping_controller_does_not_fence_the_brokers_whose_connections_it_closes()
+    {
+        await using ControllerFixture fixture = await ControllerFixture.StartAsync();
+        ConnectionTable table = fixture.Node.Broker.ControllerServer!.Connections;
+        Connection[] others = [.. table.Connections];
+        using SocketClient broker = await fixture.Node.ConnectToControllerAsync();
+        await fixture.JoinAsync(2, broker);
+
+        Connection[] stopped = [.. table.Connections.Except(others)];
+        Assert.NotEmpty(stopped);
+        Array.ForEach(stopped, connection => connection.Stop());
+        await Eventually.True(() => Task.FromResult(!table.Connections.Intersect(stopped).Any()));
+        using (SocketClient other = await fixture.Node.ConnectToControllerAsync())
+        {
+            // Broker 3 is fenced after the controller has handled the stopped connection.
+            await fixture.JoinAsync(3, other);
+        }
+
+        await Eventually.True(() => Task.FromResult(fixture.Image.Cluster.Brokers[3].Fenced));
+        Assert.True(fixture.Image.Cluster.IsActive(2));
     }
 
     [Fact]

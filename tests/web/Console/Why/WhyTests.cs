@@ -188,11 +188,9 @@ public sealed class WhyTests
         await using var producer = new Producer(fixture.Client, new ProducerOptions { Acks = 1, IsIdempotent = false });
         await producer.ProduceAsync(new ProducerRecord("t", null, new byte[1]));
 
-        // On a starved machine, the other follower may leave the ISR for a moment too.
-        JsonElement answer = await fixture.HttpOf(broker: (leader + 2) % 3)
-            .UntilAsync(PathOf(1), json => json.Show("message") == "It is not committed, because 2 replicas of the required 3 are in sync.");
+        JsonElement answer = await fixture.HttpOf(broker: (leader + 2) % 3).UntilAsync(PathOf(1), json => json.Show("setting") == "min.insync.replicas");
 
-        Assert.Equal("not-replicated min.insync.replicas", answer.Show("reason", "setting"));
+        Assert.Equal("not-replicated It is not committed, because 2 replicas of the required 3 are in sync.", answer.Show("reason", "message"));
     }
 
     [Fact]
