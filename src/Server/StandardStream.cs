@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Compat.Wire;
 
 namespace Compat.Server;
 
@@ -6,21 +7,11 @@ namespace Compat.Server;
 /// A standard stream of a Unix process, through plain system calls. .NET's console stream hides a broken pipe and changes the terminal's mode, and its file
 /// stream keeps a position of its own, which overwrites output in a shared file.
 /// </summary>
-internal sealed unsafe partial class StandardStream(int descriptor) : Stream
+internal sealed unsafe partial class StandardStream(int descriptor) : ForwardStream(isForWriting: descriptor != 0)
 {
     private const int Interrupted = 4;
     private const short Readable = 1;
     private const short Writable = 4;
-
-    public override bool CanRead => descriptor == 0;
-
-    public override bool CanWrite => descriptor != 0;
-
-    public override bool CanSeek => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
     private static int WouldBlock => OperatingSystem.IsLinux() ? 11 : 35;
 
@@ -61,18 +52,6 @@ internal sealed unsafe partial class StandardStream(int descriptor) : Stream
             }
         }
     }
-
-    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
-
-    public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     [LibraryImport("libc", EntryPoint = "read", SetLastError = true)]
     private static partial nint Read(int descriptor, byte* buffer, nint count);

@@ -1,25 +1,12 @@
 using Compat.Brokers.Hosting;
 using Compat.Platform;
+using Compat.Wire;
 
 namespace Compat.Web.Console.Hosting;
 
 /// <summary>A response with records. The console reads the logs directly, so this stream applies the user's consumer_byte_rate.</summary>
-internal sealed class MeteredBody(Stream body, ConsoleHost host, Principal user, CancellationToken aborted) : Stream
+internal sealed class MeteredBody(Stream body, ConsoleHost host, Principal user, CancellationToken aborted) : ForwardStream(isForWriting: true)
 {
-    public override bool CanRead => false;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
-
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
         await Task.Delay(host.CountRead(user, buffer.Length), host.Time, aborted);
@@ -31,12 +18,4 @@ internal sealed class MeteredBody(Stream body, ConsoleHost host, Principal user,
     public override Task FlushAsync(CancellationToken cancellationToken) => body.FlushAsync(cancellationToken);
 
     public override void Flush() => body.Flush();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 }
