@@ -1,17 +1,17 @@
 namespace Compat.Log;
 
-/// <summary>Where an append comes from, which decides what is checked and whether offsets are already assigned.</summary>
+/// <summary>The origin of an append. It determines the validation and whether offsets are already assigned.</summary>
 public enum AppendOrigin
 {
-    /// <summary>A producer: everything is checked.</summary>
+    /// <summary>A producer. The append is fully validated.</summary>
     Client,
 
-    /// <summary>A coordinator of this broker: control records are allowed, sequence numbers are not looked at.</summary>
+    /// <summary>A coordinator of this broker. Control records are allowed, and sequence numbers are not checked.</summary>
     Coordinator,
 
-    /// <summary>The leader's log: it has checked and numbered everything already.</summary>
+    /// <summary>The partition leader, which has already validated the batches and assigned their offsets.</summary>
     Replication,
 
-    /// <summary>The leader of a metadata quorum: it has numbered its batches itself and set its epoch in them.</summary>
+    /// <summary>The leader of the metadata quorum, which has already set the offsets and its epoch in the batches.</summary>
     RaftLeader,
 }

@@ -6,10 +6,10 @@ namespace Compat.Log;
 /// <summary>The result of an append.</summary>
 public readonly struct AppendResult
 {
-    /// <summary>Whether the batches are in the log, now or (a duplicate) since before.</summary>
+    /// <summary>None if the batches are in the log, either appended now or found as a duplicate.</summary>
     public ErrorCode ErrorCode { get; init; }
 
-    /// <summary>What was wrong, for the client; null without an error.</summary>
+    /// <summary>The error message for the client; null without an error.</summary>
     public string? ErrorMessage { get; init; }
 
     /// <summary>The offset of the first record, -1 with an error.</summary>
@@ -18,7 +18,7 @@ public readonly struct AppendResult
     /// <summary>The offset of the last record, -1 with an error.</summary>
     public long LastOffset { get; init; }
 
-    /// <summary>The time the broker gave the records, ms; -1 when they keep their own.</summary>
+    /// <summary>The timestamp that the broker assigned, ms; -1 if the records keep their own.</summary>
     public long LogAppendTimeMs { get; init; }
 
     /// <summary>The log start offset at that time.</summary>
@@ -27,10 +27,10 @@ public readonly struct AppendResult
     /// <summary>The leader epoch in which it was appended.</summary>
     public int LeaderEpoch { get; init; }
 
-    /// <summary>Whether an idempotent producer sent the batch again: nothing was appended, the offsets are those of before.</summary>
+    /// <summary>Whether an idempotent producer resent the batch. Nothing was appended, and the offsets are the original's.</summary>
     public bool IsDuplicate { get; init; }
 
-    /// <summary>The records that made the batch invalid; null or empty when it is not about single records (KIP-467).</summary>
+    /// <summary>The records that made the batch invalid; null or empty if the error concerns the whole batch (KIP-467).</summary>
     public IReadOnlyList<RecordError>? RecordErrors { get; init; }
 
     /// <summary>The result of an append that was rejected.</summary>

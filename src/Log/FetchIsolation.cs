@@ -3,12 +3,12 @@ namespace Compat.Log;
 /// <summary>The offset up to which a reader may see a log.</summary>
 public enum FetchIsolation
 {
-    /// <summary>Everything that was appended: for followers and for replaying one's own log.</summary>
+    /// <summary>All appended records, for followers and for replaying a local log.</summary>
     LogEnd,
 
-    /// <summary>What cannot be lost any more: <c>read_uncommitted</c>.</summary>
+    /// <summary>Committed records: <c>read_uncommitted</c>.</summary>
     HighWatermark,
 
-    /// <summary>What cannot be lost and belongs to no open transaction: <c>read_committed</c>.</summary>
+    /// <summary>Committed records below the last stable offset: <c>read_committed</c>.</summary>
     TransactionCommitted,
 }

@@ -8,19 +8,19 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Log;
 
-/// <summary>What all logs of a broker share, so that a log itself is small.</summary>
-/// <param name="storage">Where files are.</param>
+/// <summary>The services that all logs of a broker share, so that each log stays small.</summary>
+/// <param name="storage">The file system.</param>
 /// <param name="time">The clock.</param>
 /// <param name="random">For jitter and unique directory names.</param>
 /// <param name="logger">The logger.</param>
 public sealed class LogContext(IStorage storage, TimeProvider time, Random random, ILogger logger)
 {
-    /// <summary>Between two attempts to delete a directory that is still in use.</summary>
+    /// <summary>The delay between attempts to delete a directory that is still in use.</summary>
     private static readonly TimeSpan DeletionPause = TimeSpan.FromSeconds(5);
 
     private readonly Lock _randomLock = new();
 
-    /// <summary>Where files are.</summary>
+    /// <summary>The file system.</summary>
     public IStorage Storage { get; } = new NameTrackingStorage(storage);
 
     /// <summary>The clock.</summary>
@@ -29,7 +29,7 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     /// <summary>The logger.</summary>
     public ILogger Logger { get; } = logger;
 
-    /// <summary>Work that is done beside the requests.</summary>
+    /// <summary>Runs delayed background work.</summary>
     public DelayedActions Later { get; } = new(time, logger);
 
     /// <summary>Runs flushes in the background.</summary>
@@ -41,13 +41,14 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     public int ProducerIdExpirationMs { get; set; } = new StorageConfig().ProducerIdExpirationMs;
 
     /// <summary>
-    /// Whether the first batch of a transaction needs the word of its coordinator, <see cref="PartitionLog.EndVerification"/>:
+    /// Whether the coordinator must verify the first batch of a transaction (<see cref="PartitionLog.EndVerification"/>):
     /// <c>transaction.partition.verification.enable</c>.
     /// </summary>
     public bool VerifiesTransactions { get; set; }
 
     /// <summary>
-    /// How many segments may have their file open. Above it the least used are closed until they are used again; files that are being read stay.
+    /// The maximum number of open segment files. Above it, the least used files are closed until their next use. Files that are being read
+    /// stay open.
     /// </summary>
     public int MaxOpenSegments
     {
@@ -55,15 +56,15 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
         init => OpenSegments.Limit = value;
     }
 
-    /// <summary>Called when the device failed under a log, so that its directory can be taken offline. Set once, before logs are opened.</summary>
+    /// <summary>Called when a log's device fails, so that its directory can be taken offline. Set once, before logs are opened.</summary>
     public Action<PartitionLog, Exception>? OnFailure { get; set; }
 
-    /// <summary>Called when a segment that was rolled is on the device, so that a start need not read it again. Set once, before logs are opened.</summary>
+    /// <summary>Called when a rolled segment is durable, so that recovery can skip it. Set once, before logs are opened.</summary>
     public Action<PartitionLog>? OnSegmentFlushed { get; set; }
 
     /// <summary>
-    /// Called when a log start offset was moved up within a log, which only a checkpoint remembers. The log's lock is held. Set once, before
-    /// logs are opened.
+    /// Called under the log's lock when DeleteRecords advances the log start offset, which only a checkpoint stores. Set once, before logs
+    /// are opened.
     /// </summary>
     public Action<PartitionLog>? OnRecordsDeleted { get; set; }
 
@@ -72,19 +73,19 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     /// </summary>
     public Action<PartitionLog>? OnCheckpointUndercut { get; set; }
 
-    /// <summary>Tells of writes that found no room.</summary>
+    /// <summary>Logs writes that failed because the disk is full.</summary>
     internal RefusedWrites RefusedWrites { get; } = new(time, logger);
 
     /// <summary>The segments whose file is open.</summary>
     internal OpenSegments OpenSegments { get; } = new();
 
-    /// <summary>The time that retention goes by.</summary>
+    /// <summary>The clock for retention.</summary>
     internal RetentionClock RetentionClock { get; } = new(time, logger);
 
     /// <summary>The wall clock, ms since 1970.</summary>
     internal long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>A random number from 0 to below a bound.</summary>
+    /// <summary>A random number from 0 up to, but excluding, a bound.</summary>
     internal long NextRandom(long bound)
     {
         lock (_randomLock)
@@ -118,8 +119,8 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     }
 
     /// <summary>
-    /// Deletes a directory after a delay, and again until it is gone: where files keep their names until they are closed, it waits for the slowest
-    /// answer that is read from them. What is left at the end is deleted by the next start.
+    /// Deletes a directory after a delay, and retries until it is gone. Where open files keep their names, the deletion has to wait for the
+    /// responses that still read them. The next startup deletes any leftovers.
     /// </summary>
     internal void DeleteLater(TimeSpan delay, string path, Action? delete = null, Action? whenGone = null) => Later.Add(delay, () =>
     {

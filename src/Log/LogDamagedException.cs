@@ -1,4 +1,4 @@
 namespace Compat.Log;
 
-/// <summary>A log is damaged in its middle, and its owner cannot use it without those records.</summary>
+/// <summary>A log is corrupt before its end, and its owner cannot use it without those records.</summary>
 public sealed class LogDamagedException(string message) : IOException(message);

@@ -3,38 +3,38 @@ using Compat.Wire;
 
 namespace Compat.Log;
 
-/// <summary>What the directory of a partition is for.</summary>
+/// <summary>The state of a partition directory.</summary>
 public enum LogDirectoryKind
 {
     /// <summary>The log of a partition.</summary>
     Current,
 
-    /// <summary>A log that has been deleted; its files go after a delay, or at the next start.</summary>
+    /// <summary>A deleted log. Its files are removed after a delay or at the next startup.</summary>
     Deleted,
 
-    /// <summary>A log on its way to another log directory.</summary>
+    /// <summary>The copy of a log that is moving to this log directory.</summary>
     Future,
 
-    /// <summary>A log that no topic claims; it is kept, and for an administrator to delete.</summary>
+    /// <summary>A log that belongs to no topic. It is kept until an administrator deletes it.</summary>
     Stray,
 }
 
-/// <summary>The names of the directories of partitions, as Kafka gives them: <c>topic-0</c>, <c>topic-0.unique-delete</c>.</summary>
+/// <summary>Kafka's names for partition directories: <c>topic-0</c>, <c>topic-0.unique-delete</c>.</summary>
 public static class LogDirectoryName
 {
     private const string DeleteSuffix = "-delete";
     private const string FutureSuffix = "-future";
     private const string StraySuffix = "-stray";
 
-    /// <summary>The longest name that file systems take.</summary>
+    /// <summary>The longest name that file systems accept.</summary>
     private const int MaxLength = 255;
 
     /// <summary>The directory of a partition's log.</summary>
     public static string Of(TopicPartition partition) => partition.ToString();
 
-    /// <summary>The name a directory gets that is out of use. A long topic name is cut, for it is only for the reader.</summary>
-    /// <param name="partition">Whose it was.</param>
-    /// <param name="uniqueName">What tells it from others of the same partition.</param>
+    /// <summary>The name of a directory that is no longer in use. A long topic name is shortened, because it is only informative.</summary>
+    /// <param name="partition">Its partition.</param>
+    /// <param name="uniqueName">Distinguishes it from other directories of the same partition.</param>
     /// <param name="kind">Why it is out of use: deleted or stray.</param>
     public static string Aside(TopicPartition partition, string uniqueName, LogDirectoryKind kind)
     {
@@ -43,11 +43,11 @@ public static class LogDirectoryName
         return partition.Topic[..Math.Min(partition.Topic.Length, MaxLength - end.Length)] + end;
     }
 
-    /// <summary>The name of a copy on its way to another log directory; null when the topic's name leaves no room for it.</summary>
+    /// <summary>The directory name of a future replica; null if the topic name is too long for it.</summary>
     public static string? Future(TopicPartition partition, string uniqueName) =>
         $"{partition}.{uniqueName}{FutureSuffix}" is { Length: <= MaxLength } name ? name : null;
 
-    /// <summary>Reads a directory's name; false when it is none of a partition.</summary>
+    /// <summary>Parses a directory name; false if it is not a partition directory.</summary>
     public static bool TryParse(string name, out TopicPartition partition, out LogDirectoryKind kind)
     {
         kind = KindOf(name);

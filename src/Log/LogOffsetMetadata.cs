@@ -1,6 +1,6 @@
 namespace Compat.Log;
 
-/// <summary>An offset together with where its batch begins, once that is known. Immutable, so that one reference is read whole.</summary>
+/// <summary>An offset and, once resolved, the file position of its batch. Immutable, so that readers see a consistent state.</summary>
 internal sealed class LogOffsetMetadata(long offset, long segmentBaseOffset = LogOffsetMetadata.Unresolved, int position = 0)
 {
     public const long Unresolved = -1;

@@ -4,15 +4,15 @@ using Compat.Wire;
 namespace Compat.Log;
 
 /// <summary>
-/// What a read found. The records are read from their file when the answer is sent; the file stays open until the result
-/// is disposed.
+/// The result of a read. The records are read from their file when the response is sent, and the file stays open until the result is
+/// disposed.
 /// </summary>
 public readonly struct LogReadResult : IDisposable
 {
     /// <summary>None, OffsetOutOfRange, or KafkaStorageError.</summary>
     public ErrorCode ErrorCode { get; init; }
 
-    /// <summary>Whole batches, the first of which holds the offset asked for or comes after it; the last may be cut off. Empty, not null, when there are none.</summary>
+    /// <summary>Batches, starting with the one that contains or follows the requested offset. The last may be incomplete. Never null.</summary>
     public RecordsPayload Records { get; init; }
 
     /// <summary>The high watermark when the log was read.</summary>
@@ -27,9 +27,9 @@ public readonly struct LogReadResult : IDisposable
     /// <summary>The log end offset when the log was read.</summary>
     public long LogEndOffset { get; init; }
 
-    /// <summary>The aborted transactions among the records; null unless only committed ones were asked for.</summary>
+    /// <summary>The aborted transactions among the records; null unless the read is <c>read_committed</c>.</summary>
     public IReadOnlyList<AbortedTransaction>? AbortedTransactions { get; init; }
 
-    /// <summary>Gives up the records, which cannot be read any more then. Harmless when repeated.</summary>
+    /// <summary>Releases the records, which are then unreadable. Idempotent.</summary>
     public void Dispose() => (Records.Source as IDisposable)?.Dispose();
 }

@@ -3,7 +3,8 @@ using Compat.Wire.Records;
 
 namespace Compat.Log;
 
-/// <summary>Tells which batches of a log consumers cannot read, and why. It serves one request on one thread, and batches may come in any order.</summary>
+/// <summary>Determines which batches of a log consumers cannot read, and why. It serves one request on one thread, and batches may come in any
+/// order.</summary>
 public sealed class LogVisibility
 {
     // Aborted transactions are looked up for this many offsets at once.
@@ -15,7 +16,7 @@ public sealed class LogVisibility
     private long _window;
     private long _nowMs;
 
-    /// <summary>Reads the log's present bounds.</summary>
+    /// <summary>Reads the log's current bounds.</summary>
     public LogVisibility(PartitionLog log)
     {
         _log = log;

@@ -6,10 +6,10 @@ using Compat.Wire;
 
 namespace Compat.Log;
 
-/// <summary>The file <c>meta.properties</c> of a log directory: which cluster and node it belongs to, and its own id (KIP-858).</summary>
+/// <summary>The file <c>meta.properties</c> of a log directory: its cluster id, node id and directory id (KIP-858).</summary>
 /// <param name="ClusterId">The cluster's id; null only in files of version 0.</param>
 /// <param name="NodeId">The node's id; null only in files of version 0.</param>
-/// <param name="DirectoryId">The directory's id; zero when the file does not say one.</param>
+/// <param name="DirectoryId">The directory's id; zero if the file has none.</param>
 public sealed record MetaProperties(string? ClusterId, int? NodeId, Uuid DirectoryId)
 {
     /// <summary>The name of the file in each log directory.</summary>
@@ -23,7 +23,7 @@ public sealed record MetaProperties(string? ClusterId, int? NodeId, Uuid Directo
     private const string CurrentVersion = "1";
 
     /// <summary>Reads the file of a log directory; null when there is none.</summary>
-    /// <exception cref="LogDirectoryException">The file is there and says nothing usable.</exception>
+    /// <exception cref="LogDirectoryException">The file exists but is invalid.</exception>
     /// <exception cref="IOException">The device fails.</exception>
     public static MetaProperties? Read(IStorage storage, string logDirectory)
     {
@@ -54,16 +54,16 @@ public sealed record MetaProperties(string? ClusterId, int? NodeId, Uuid Directo
     }
 
     /// <summary>Writes the file of a log directory, version 1, and makes it durable.</summary>
-    /// <param name="storage">Where it is.</param>
+    /// <param name="storage">The file system.</param>
     /// <param name="logDirectory">The log directory.</param>
-    /// <param name="time">For the date in it.</param>
+    /// <param name="time">Supplies the date in the file's comment.</param>
     /// <param name="flush">Whether to make it durable.</param>
-    /// <param name="flushName">False if the caller flushes the directory later, with other names in it.</param>
+    /// <param name="flushName">False if the caller flushes the directory later, together with other entries.</param>
     /// <exception cref="IOException">The device fails.</exception>
     public void Write(IStorage storage, string logDirectory, TimeProvider time, bool flush = true, bool flushName = true)
     {
-        // java.util.Properties puts the date into a comment; people look at it.
-        // It has the parts of the format "R", which needs no calendar: Mon, 21 Dec 2026 05:38:01 GMT.
+        // java.util.Properties writes the date as a comment, which administrators read. It is assembled from the format "R", which needs no
+        // calendar: Mon, 21 Dec 2026 05:38:01 GMT.
         string now = time.GetUtcNow().ToString("R", CultureInfo.InvariantCulture);
         string date = $"{now[..3]} {now[8..11]} {now[5..7]} {now[17..25]} UTC {now[12..16]}";
         string text = JavaProperties.Format(

@@ -4,27 +4,26 @@ using Compat.Log.Segments;
 
 namespace Compat.Log;
 
-/// <summary>Support for compaction, which reads closed segments without blocking appends and takes locks only to put its result in place.</summary>
+/// <summary>Support for compaction, which reads closed segments without blocking appends and takes locks only to swap in its result.</summary>
 public sealed partial class PartitionLog
 {
     private const long NeverCleaned = -1;
 
     /// <summary>
-    /// The offset below which compaction has seen every key, as <c>cleaner-offset-checkpoint</c> says it; null when it has
-    /// never looked at this log.
+    /// The offset below which the log is compacted, as stored in <c>cleaner-offset-checkpoint</c>; null if the log was never cleaned.
     /// </summary>
     public long? CleanedOffset => Volatile.Read(ref _cleanedOffset) is var offset and not NeverCleaned ? offset : null;
 
-    /// <summary>How often the log was cut off at its end: after that, what was read of it before may be of another log.</summary>
+    /// <summary>The number of truncations and moves. When it changes, data read earlier may no longer match the log.</summary>
     internal int Cuts => Volatile.Read(ref _cuts);
 
-    /// <summary>The segments now.</summary>
+    /// <summary>The current segments.</summary>
     internal SegmentList Segments => Volatile.Read(ref _segments);
 
-    /// <summary>Notes that compaction has seen every key below an offset.</summary>
+    /// <summary>Records that the log is compacted below an offset.</summary>
     /// <param name="offset">The offset.</param>
-    /// <param name="cuts">The <see cref="Cuts"/> before it began.</param>
-    /// <returns>False when the log was cut off since: other keys may have come into the place of those it has seen.</returns>
+    /// <param name="cuts">The value of <see cref="Cuts"/> before the run.</param>
+    /// <returns>False if the log was truncated since, because other keys may have replaced the ones that the cleaner saw.</returns>
     internal bool TryNoteCleaned(long offset, int cuts)
     {
         lock (_lock)
@@ -39,7 +38,7 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>An empty segment that is not part of the log yet.</summary>
-    /// <param name="baseOffset">The least offset it may get.</param>
+    /// <param name="baseOffset">The lowest offset that it may contain.</param>
     internal Segment NewCleanedSegment(long baseOffset)
     {
         Segment segment = new(
@@ -48,7 +47,7 @@ public sealed partial class PartitionLog
         return segment;
     }
 
-    /// <summary>The last record of each producer that has not expired: its batch keeps the producer's sequence numbers known.</summary>
+    /// <summary>The last record of each unexpired producer. Its batch preserves the producer's sequence number.</summary>
     internal Dictionary<long, LastRecord> LastRecordsOfActiveProducers()
     {
         lock (_lock)
@@ -64,14 +63,14 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Puts cleaned segments, which are on the device, in the place of those they were made of. At every moment of it a
-    /// crash leaves a directory that a start makes one or the other of: the new files are all called <c>.swap</c> before
-    /// the first old one goes, and all old ones are gone before the first new one gets its own name.
+    /// Replaces segments with their cleaned, durable versions. After a crash at any point, recovery restores either the old or the new
+    /// segments. All new files are renamed to <c>.swap</c> before an old one is removed, and all old ones are removed before a new one gets
+    /// its final name.
     /// </summary>
-    /// <param name="old">Segments side by side, not the active one.</param>
-    /// <param name="cleaned">What is left of them, at least one segment.</param>
-    /// <param name="cuts">The <see cref="Cuts"/> before the old ones were read.</param>
-    /// <returns>False when the old ones have left the log meanwhile, or the log was cut off; then nothing has happened.</returns>
+    /// <param name="old">Adjacent segments, excluding the active one.</param>
+    /// <param name="cleaned">Their replacement, at least one segment.</param>
+    /// <param name="cuts">The value of <see cref="Cuts"/> before the old segments were read.</param>
+    /// <returns>False, without a change, if the old segments were removed or the log was truncated meanwhile.</returns>
     /// <exception cref="IOException">The device fails; the log is offline from then on.</exception>
     internal bool TryReplaceSegments(IReadOnlyList<Segment> old, IReadOnlyList<Segment> cleaned, int cuts)
     {
@@ -84,13 +83,13 @@ public sealed partial class PartitionLog
 
             try
             {
-                // In their place only the last batch of a producer is sure to stay.
+                // The cleaned segments are only sure to contain each producer's last batch.
                 EnsureProducerSnapshotAt(Segments[Segments.FloorIndex(old[^1].BaseOffset) + 1].BaseOffset);
                 Replace(old, cleaned);
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
-                // Half of it may be done, so even a full device is a failure.
+                // The swap may be half done, so even a full disk fails the log.
                 Fail(exception);
                 throw new IOException("Cleaned segments could not be put in place.", exception);
             }
@@ -102,7 +101,7 @@ public sealed partial class PartitionLog
 
     private void Replace(IReadOnlyList<Segment> old, IReadOnlyList<Segment> cleaned)
     {
-        // From the last to the first: a start knows by what is still called .cleaned which of the others do not count.
+        // Last to first: recovery uses the remaining .cleaned files to identify the .swap files of an incomplete swap.
         for (int index = cleaned.Count - 1; index >= 0; index--)
         {
             cleaned[index].RenameFiles(LogFileNames.SwapSuffix);
@@ -111,7 +110,7 @@ public sealed partial class PartitionLog
         _context.Storage.FlushDirectory(_folder.Path);
         PublishReplaced(old, cleaned);
 
-        // From the first to the last: a tombstone must not go before what it deletes.
+        // First to last: a tombstone must not disappear before the records that it deletes.
         RenameInOrder(old, LogFileNames.DeletedSuffix);
         RenameInOrder(cleaned, "");
     }
@@ -132,7 +131,7 @@ public sealed partial class PartitionLog
         {
             Volatile.Write(ref _segments, _segments.Replace(old, cleaned)!);
 
-            // The places of offsets are looked up again: they may have been in the old segments.
+            // Resolved positions may refer to the old segments, so discard them.
             if (!ReferenceEquals(_highWatermark, _end))
             {
                 Volatile.Write(ref _highWatermark, new LogOffsetMetadata(_highWatermark.Offset));

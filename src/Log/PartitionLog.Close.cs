@@ -7,12 +7,10 @@ namespace Compat.Log;
 public sealed partial class PartitionLog
 {
     /// <summary>
-    /// Writes what is only in memory (indexes, producers, leader epochs) and closes the files. With a flush the next open
-    /// may take the directory as it is.
+    /// Writes the in-memory state (indexes, producers, leader epochs) and closes the files. After a flush, the next open needs no recovery.
     /// </summary>
     /// <param name="flush">
-    /// Whether to make everything durable; false when the caller does that for all logs at once, and then goes on with
-    /// <see cref="PutInPlace"/>.
+    /// Whether to make everything durable. False if the caller flushes all logs at once and then calls <see cref="PutInPlace"/>.
     /// </param>
     /// <exception cref="IOException">The device fails; the files are closed nevertheless.</exception>
     public void Close(bool flush = true)
@@ -50,16 +48,16 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Moves the directory aside, so that one of the same name can be made, and refuses everything from then on. Answers
-    /// under way still read what they hold.
+    /// Renames the directory so that its name can be reused, and rejects all further operations. Responses in flight can still read their
+    /// slices.
     /// </summary>
-    /// <param name="newPath">Where the directory goes.</param>
+    /// <param name="newPath">The directory's new path.</param>
     internal void MoveAside(string newPath)
     {
         using Lock.Scope maintenance = _maintenanceLock.EnterScope();
         lock (_lock)
         {
-            // A flush that is writing the leader epochs would miss the directory, or write into that of a new log.
+            // A concurrent flush of the leader epochs would miss the directory, or write into that of a new log.
             using Lock.Scope epochs = _epochs.FileLock.EnterScope();
             Volatile.Write(ref _isClosed, true);
             _context.Storage.MoveAside(_folder.Path, newPath, PartitionMetadataFile.FileName);
@@ -76,10 +74,9 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Puts in place what <see cref="Close"/> has written beside what it replaces, once that is on the device. Before it the log is
-    /// as after a crash.
+    /// Renames the replacement files that <see cref="Close"/> wrote, once they are durable. Until then the log looks as after a crash.
     /// </summary>
-    /// <returns>Whether there was anything, so that a name has to be flushed.</returns>
+    /// <returns>Whether a file was renamed, so that the directory has to be flushed.</returns>
     /// <exception cref="IOException">The device fails.</exception>
     internal bool PutInPlace()
     {
@@ -89,10 +86,10 @@ public sealed partial class PartitionLog
         }
     }
 
-    /// <summary>Notes that the closed log is on the device, because its whole volume was flushed or it need not be.</summary>
+    /// <summary>Marks the closed log as durable, because its whole volume was flushed or needs no flush.</summary>
     internal void MarkFlushed() => _flusher.RecoveryPoint = LogEndOffset;
 
-    // Indexes and snapshots are not flushed: after a loss of power they are recognized as wrong and rebuilt.
+    // Indexes and snapshots are not flushed. After a power failure they are detected as invalid and rebuilt.
     private void Persist(bool flush)
     {
         lock (_lock)

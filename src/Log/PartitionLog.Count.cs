@@ -2,7 +2,7 @@ using Compat.Log.Segments;
 
 namespace Compat.Log;
 
-/// <summary>Figures for people: how many records there are, and how many are recent. A failing file makes them estimates.</summary>
+/// <summary>Record counts for display, in total and for a recent period. They are estimates if a file cannot be read.</summary>
 public sealed partial class PartitionLog
 {
     /// <summary>Adds the records between the log start offset and the log end offset.</summary>

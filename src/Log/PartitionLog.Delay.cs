@@ -4,8 +4,8 @@ using Compat.Wire.Records;
 namespace Compat.Log;
 
 /// <summary>
-/// Records that consumers see only after <c>delivery.delay.ms</c>. They keep their order: one that is not due hides those behind it. What is hidden
-/// follows from the log and the clock, so that each replica knows it.
+/// Hides records from consumers until <c>delivery.delay.ms</c> has passed. A record that is not due also hides all later ones. The result
+/// depends only on the log and the clock, so each replica computes it itself.
 /// </summary>
 public sealed partial class PartitionLog
 {
@@ -33,7 +33,7 @@ public sealed partial class PartitionLog
 
     private HiddenRecords FindHidden()
     {
-        // In this order: what is appended after a cut is looked at again.
+        // Read the truncation count first, so that records appended after a truncation are scanned again.
         int cuts = Volatile.Read(ref _cuts);
         long highWatermark = HighWatermark;
         long start = LogStartOffset;
@@ -57,7 +57,7 @@ public sealed partial class PartitionLog
         }
         catch (Exception exception) when (exception is IOException or ObjectDisposedException or UnauthorizedAccessException)
         {
-            // Its segments may have been replaced. The next reader looks again, and no timer is needed.
+            // The segments may have been replaced. The next reader retries, so no timer is needed.
             return known with { Timestamp = null };
         }
     }
@@ -87,7 +87,7 @@ public sealed partial class PartitionLog
                     return known with { Offset = highWatermark, Timestamp = null };
                 }
 
-                // Markers are for those who have seen what is before them.
+                // Markers are never delayed: consumers that have read the preceding records need them.
                 if (batch.LastOffset >= known.Offset && batch.MaxTimestamp > dueMs && !batch.IsControl)
                 {
                     return known with { Offset = Math.Max(batch.BaseOffset, known.Offset), Timestamp = batch.MaxTimestamp };

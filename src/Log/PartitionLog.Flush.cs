@@ -3,18 +3,18 @@ using Compat.Wire;
 
 namespace Compat.Log;
 
-/// <summary>What may be acknowledged with <c>flush.messages</c>. The flushes themselves are in LogFlusher.cs.</summary>
+/// <summary>The limit that <c>flush.messages</c> puts on acknowledgements. LogFlusher.cs performs the flushes.</summary>
 public sealed partial class PartitionLog
 {
     /// <summary>
-    /// Called when a flush has ended, well or not, and when the log has failed: what may be acknowledged may have changed.
-    /// On a thread of the flushes and without locks. Set once, before the log is appended to.
+    /// Called when a flush succeeds or fails and when the log fails, because the acknowledgeable offset may have changed. It runs on a
+    /// flush thread without locks. Set once, before the first append.
     /// </summary>
     public Action? OnFlushed { get; set; }
 
     /// <summary>
-    /// The offset below which records may be acknowledged: <c>flush.messages</c> bounds how many acknowledged records a
-    /// loss of power may take, which are fewer than that. With 1 it is the <see cref="RecoveryPoint"/>.
+    /// The offset below which records may be acknowledged. A power failure must lose fewer than <c>flush.messages</c> acknowledged records.
+    /// With 1, this is the <see cref="RecoveryPoint"/>.
     /// </summary>
     public long AcknowledgeableOffset
     {
@@ -26,14 +26,13 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Whether the last flush found no room on the device, so that what waits for it cannot be acknowledged now. It is
-    /// tried again.
+    /// Whether the last flush failed because the disk is full. Writes that wait for it cannot be acknowledged until a retry succeeds.
     /// </summary>
     public bool IsFlushRefused => _flusher.IsRefused;
 
     /// <summary>
-    /// Whether this replica may say that it has all of its records. With <c>flush.messages</c> it may not before they are on
-    /// the device: then a flush is asked for, and <see cref="OnFlushed"/> says when to look again.
+    /// Whether this replica may acknowledge all of its records. If <c>flush.messages</c> forbids it, this requests a flush, and
+    /// <see cref="OnFlushed"/> signals when to check again.
     /// </summary>
     public bool MayAcknowledgeAll()
     {
@@ -46,14 +45,14 @@ public sealed partial class PartitionLog
         return mayAcknowledge;
     }
 
-    /// <summary>Returns when everything appended so far is on the device.</summary>
-    /// <exception cref="StorageFullException">The device has no room for what belongs to the records; it may be tried again.</exception>
-    /// <exception cref="IOException">The device fails; the log is offline from then on, because what it holds is not known.</exception>
+    /// <summary>Returns when everything appended so far is durable.</summary>
+    /// <exception cref="StorageFullException">The disk has no space for the accompanying files. The flush can be retried.</exception>
+    /// <exception cref="IOException">The device fails. The log is then offline, because its content is unknown.</exception>
     public void Flush() => _flusher.FlushUpTo(LogEndOffset);
 
     /// <summary>
-    /// Starts writing appended data to the device without waiting for it. For appends of gigabytes: the operating system would
-    /// collect them in memory until it blocks all writers.
+    /// Starts the writeback of appended data without waiting for it. Otherwise the operating system buffers gigabytes of appends until it
+    /// blocks all writers.
     /// </summary>
     public void StartFlush() => Volatile.Read(ref _segments).Active.Records.StartFlush();
 

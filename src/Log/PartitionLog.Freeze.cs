@@ -9,7 +9,7 @@ public sealed partial class PartitionLog
     /// <summary>The lock that every change holds.</summary>
     internal Lock WriteLock => _lock;
 
-    /// <summary>The present batches; null if the log is closed. The caller holds <see cref="WriteLock"/>.</summary>
+    /// <summary>The current batches; null if the log is closed. The caller holds <see cref="WriteLock"/>.</summary>
     internal FrozenLog? Freeze(int nodeId)
     {
         if (_isClosed)

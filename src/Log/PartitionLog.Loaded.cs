@@ -11,7 +11,7 @@ public sealed partial class PartitionLog
 
     private long _loadedMs = NotRead;
 
-    /// <summary>Notes that the log is filled with seed data now.</summary>
+    /// <summary>Records the current time as the time of loading seed data.</summary>
     /// <exception cref="IOException">The device fails.</exception>
     public void MarkLoaded()
     {
@@ -22,7 +22,7 @@ public sealed partial class PartitionLog
         }
     }
 
-    /// <summary>Returns when the records and the time of their loading are on the device.</summary>
+    /// <summary>Returns when the records and their loading time are durable.</summary>
     /// <exception cref="IOException">The device fails.</exception>
     public void FlushLoaded()
     {
@@ -31,7 +31,7 @@ public sealed partial class PartitionLog
         _context.Storage.FlushDirectory(_folder.Path);
     }
 
-    /// <summary>0 for a log without seed data. The file is read only when a segment is old enough to go, so a start does not pay for it.</summary>
+    /// <summary>0 for a log without seed data. The file is read only when a segment is old enough for deletion, not at startup.</summary>
     private long LoadedMs()
     {
         if (_loadedMs == NotRead)

@@ -8,8 +8,8 @@ namespace Compat.Log;
 public sealed partial class PartitionLog
 {
     /// <summary>Brings a copy up to the end of this log.</summary>
-    /// <param name="copy">The copy, which lacks little.</param>
-    /// <returns>False when the log is closed, or the copy lacks too much to have appends wait for it; then nothing has happened.</returns>
+    /// <param name="copy">The copy, which has almost caught up.</param>
+    /// <returns>False, without a change, if the log is closed or the copy lags too far to block appends for it.</returns>
     /// <exception cref="IOException">A device fails.</exception>
     internal bool TryComplete(LogCopy copy)
     {
@@ -21,17 +21,17 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Goes on in a copy of this log. What is known of producers, epochs and transactions stays in memory as it is, since the copy has the same
-    /// bytes, and readers keep the files that they have open. At every moment of it a crash leaves one whole log, or two that are the same.
+    /// Switches the log to its copy. Producer, epoch and transaction state stays in memory, because the copy has the same bytes. Readers
+    /// keep their open files. A crash at any point leaves one complete log, or two identical ones.
     /// </summary>
-    /// <param name="copy">The copy, which lacks little.</param>
-    /// <param name="path">Where the copy goes: the place of this partition in the other log directory.</param>
-    /// <param name="asidePath">Where the former directory goes, to be deleted.</param>
-    /// <returns>False when the log is closed, or the copy lacks too much to have appends wait for it; then nothing has happened.</returns>
+    /// <param name="copy">The copy, which has almost caught up.</param>
+    /// <param name="path">The partition's directory in the target log directory.</param>
+    /// <param name="asidePath">The new path of the old directory, until its deletion.</param>
+    /// <returns>False, without a change, if the log is closed or the copy lags too far to block appends for it.</returns>
     /// <exception cref="IOException">A device fails; the log is where it was.</exception>
     internal bool TryMoveTo(LogCopy copy, string path, string asidePath)
     {
-        // A flush under way would miss its files.
+        // A concurrent flush would miss its files.
         using Lock.Scope maintenance = _maintenanceLock.EnterScope();
         using Lock.Scope flush = _flusher.FlushLock.EnterScope();
         lock (_lock)
@@ -49,7 +49,7 @@ public sealed partial class PartitionLog
                 segment.Records.Reopen();
             }
 
-            // All of it is on the device, and a cleaning that has begun has its files in the former directory.
+            // The copy is fully durable. A running compaction has its files in the old directory and must be abandoned.
             _flusher.RecoveryPoint = _end.Offset;
             _cuts++;
             PutAside(former, asidePath);
@@ -78,7 +78,7 @@ public sealed partial class PartitionLog
         }
         catch (IOException)
         {
-            // The log stays where it is, and there must not be two.
+            // The log stays in the source directory, and there must not be a second one.
             _context.Storage.Rename(path, copy.Path);
             throw;
         }
@@ -93,7 +93,7 @@ public sealed partial class PartitionLog
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // The log has left a device that fails. The next start goes by what the metadata says.
+            // The log has already left the failing device. The next startup uses the directory that the metadata names.
             LogMessages.TaskFailed(_context.Logger, former, exception);
         }
     }

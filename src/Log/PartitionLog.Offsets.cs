@@ -8,10 +8,10 @@ namespace Compat.Log;
 /// <summary>Finding offsets by time and by leader epoch.</summary>
 public sealed partial class PartitionLog
 {
-    /// <summary>The first offset that is in the log's files; the same as the log start offset, but for records already below it.</summary>
+    /// <summary>The base offset of the first segment. It is below the log start offset if that segment still has deleted records.</summary>
     public long FirstSegmentOffset => Volatile.Read(ref _segments).First.BaseOffset;
 
-    /// <summary>The log start offset and the epoch of its record, as ListOffsets answers EARLIEST and EARLIEST_LOCAL.</summary>
+    /// <summary>The log start offset and the epoch of its record, as ListOffsets returns for EARLIEST and EARLIEST_LOCAL.</summary>
     public OffsetByTimestamp EarliestOffset()
     {
         long start = LogStartOffset;
@@ -19,9 +19,7 @@ public sealed partial class PartitionLog
         return new OffsetByTimestamp(RecordBatch.NoTimestamp, start, epoch);
     }
 
-    /// <summary>
-    /// The first record at or after a time, exactly: the batch that holds it is read. Null when there is none.
-    /// </summary>
+    /// <summary>The first record at or after a timestamp, or null. The result is exact, because the record's batch is read.</summary>
     /// <param name="timestamp">ms since 1970.</param>
     /// <exception cref="IOException">The device fails.</exception>
     public OffsetByTimestamp? OffsetForTimestamp(long timestamp)
@@ -41,8 +39,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// The first record with the greatest timestamp of the log's files; null when there are no records. As in Kafka it
-    /// may lie below the log start offset as long as its segment is there.
+    /// The first record with the highest timestamp in the log's files; null if there are no records. As in Kafka, it may be below the log
+    /// start offset while its segment exists.
     /// </summary>
     /// <exception cref="IOException">The device fails.</exception>
     public OffsetByTimestamp? OffsetOfMaxTimestamp()
@@ -57,13 +55,13 @@ public sealed partial class PartitionLog
         return maximum.Timestamp < 0 ? null : FirstInBatches(latest, maximum.Offset, maximum.Timestamp, start: 0);
     }
 
-    /// <summary>Where the records of a leader epoch end (KIP-101).</summary>
+    /// <summary>The end offset of a leader epoch (KIP-101).</summary>
     public EpochEndOffset EndOffsetForEpoch(int leaderEpoch) => _epochs.EndOffsetFor(leaderEpoch, LogEndOffset);
 
     /// <summary>The leader epoch of the record at an offset, -1 when it is not known.</summary>
     public int EpochForOffset(long offset) => _epochs.EpochFor(offset);
 
-    // The time index says up to which offset all timestamps are below; from there on batches are looked at.
+    // The time index gives an offset below which all timestamps are lower. The scan of the batches starts there.
     private static OffsetByTimestamp? FirstAtOrAfter(Segment segment, long timestamp, long start) =>
         FirstInBatches(segment, Math.Max(segment.OffsetBelowTimestamp(timestamp), start), timestamp, start);
 
@@ -76,7 +74,7 @@ public sealed partial class PartitionLog
         }
 
         using SharedFile file = segment.Records.Acquire();
-        // Headers first: a batch is read whole only when it holds the answer.
+        // Scan the headers, and read a whole batch only if it can contain the record.
         Span<byte> buffer = stackalloc byte[BatchHeaderScanner.BufferSize];
         BatchHeaderScanner scanner = new(file.File, segment.StartOfSearch(fromOffset, size), size, buffer);
         while (scanner.MoveNext() || TryPassDamage(segment, file.File, size, buffer, ref scanner))

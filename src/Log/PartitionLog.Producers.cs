@@ -5,7 +5,7 @@ namespace Compat.Log;
 /// <summary>Producers that append with an id, and the verification of their transactions.</summary>
 public sealed partial class PartitionLog
 {
-    /// <summary>The producers that are remembered.</summary>
+    /// <summary>The number of tracked producers.</summary>
     public int ProducerCount
     {
         get
@@ -17,7 +17,7 @@ public sealed partial class PartitionLog
         }
     }
 
-    /// <summary>When the producer last appended whose transaction has been open since the least offset, ms since 1970; null if none is open.</summary>
+    /// <summary>The last append time of the producer whose open transaction has the lowest first offset, ms since 1970; null if none is open.</summary>
     public long? OldestTransactionMs
     {
         get
@@ -30,7 +30,7 @@ public sealed partial class PartitionLog
         }
     }
 
-    /// <summary>What is known of each producer that has appended with an id and has not expired.</summary>
+    /// <summary>The state of each unexpired producer.</summary>
     public List<ProducerDescription> ActiveProducers()
     {
         lock (_lock)
@@ -39,7 +39,7 @@ public sealed partial class PartitionLog
         }
     }
 
-    /// <summary>Forgets producers that have appended nothing for <c>producer.id.expiration.ms</c>.</summary>
+    /// <summary>Removes producers that have appended nothing for <c>producer.id.expiration.ms</c>.</summary>
     public void RemoveExpiredProducers()
     {
         lock (_lock)
@@ -49,13 +49,13 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Looks whether a producer may append to its transaction: INVALID_PRODUCER_EPOCH if it is fenced. If none is open here, the coordinator has to
-    /// be asked first, and <see cref="EndVerification"/> told the answer.
+    /// Checks whether a producer may append to its transaction; INVALID_PRODUCER_EPOCH if it is fenced. If it has no open transaction here,
+    /// the caller must ask the coordinator and pass the result to <see cref="EndVerification"/>.
     /// </summary>
     /// <param name="producerId">The producer.</param>
     /// <param name="epoch">Its epoch.</param>
-    /// <param name="raisesEpoch">Whether every transaction of the producer has an epoch of its own.</param>
-    /// <param name="verification">What the coordinator is to be asked; null if nothing.</param>
+    /// <param name="raisesEpoch">Whether the producer's epoch is bumped with every transaction.</param>
+    /// <param name="verification">The verification to request from the coordinator; null if none is needed.</param>
     public ErrorCode BeginVerification(long producerId, short epoch, bool raisesEpoch, out TransactionVerification? verification)
     {
         verification = null;
@@ -75,7 +75,7 @@ public sealed partial class PartitionLog
         }
     }
 
-    /// <summary>Takes over the coordinator's answer. It counts for the next batch unless the transaction has ended here since the question.</summary>
+    /// <summary>Applies the coordinator's response. It is valid for the next batch, unless the transaction ended here after the request.</summary>
     public void EndVerification(TransactionVerification verification, bool isVerified)
     {
         lock (_lock)

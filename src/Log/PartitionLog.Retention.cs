@@ -5,15 +5,15 @@ using Compat.Log.Storage;
 
 namespace Compat.Log;
 
-/// <summary>Deleting segments that are too old, too much, or below the log start.</summary>
+/// <summary>Deletes segments by age, by size and below the log start offset.</summary>
 public sealed partial class PartitionLog
 {
-    // Records that no consumer could read yet stay. The maintenance lock guards this field.
+    // Segments with records that consumers cannot read yet are retained. The maintenance lock guards this field.
     private long _mayGoBefore;
 
     /// <summary>
-    /// Deletes the segments that retention or the log start offset has given up. Only whole segments below the high
-    /// watermark go; the active one goes too when all of it is too old, and a new one takes its place.
+    /// Deletes the segments that exceed retention or are below the log start offset. Only whole segments below the high watermark are
+    /// deleted. If the active segment has expired, a new one replaces it.
     /// </summary>
     /// <returns>The number of segments deleted.</returns>
     /// <exception cref="IOException">The device fails.</exception>
@@ -22,8 +22,8 @@ public sealed partial class PartitionLog
         using Lock.Scope maintenance = _maintenanceLock.EnterScope();
         (int count, long end, bool isAll) = CountOldSegments();
 
-        // The end of the log must stay known, so there is always a segment, even an empty one. A full device has no room for it
-        // before the others are gone.
+        // A log always has a segment, because that records its end offset. A full disk has no space for a new segment until the others are
+        // deleted.
         DeleteFirst(isAll ? count - 1 : count);
         if (!isAll)
         {
@@ -41,7 +41,7 @@ public sealed partial class PartitionLog
 
     private (int Count, long End, bool IsAll) CountOldSegments()
     {
-        // Before the lock: it may have to look into the files.
+        // Before taking the lock, because this may read files.
         _mayGoBefore = EndFor(FetchIsolation.HighWatermark);
         lock (_lock)
         {
@@ -70,10 +70,10 @@ public sealed partial class PartitionLog
 
     private int CountByTime(int from, LogConfig config)
     {
-        // It begins when consumers see the records.
+        // The retention time starts when consumers can see the records.
         long now = _context.RetentionClock.NowMs - Math.Max(0, config.DeliveryDelayMs);
 
-        // A closed segment that compaction has emptied has no time of its own, and nothing to keep.
+        // A closed segment that compaction has emptied has no timestamp and nothing to retain.
         return config.RetentionMs < 0 ? from : CountFrom(from, (segment, next) =>
             (segment.Size == 0 && next is not null)
             || (now - segment.RetentionTimestamp > config.RetentionMs
@@ -82,7 +82,7 @@ public sealed partial class PartitionLog
                 && now - segment.ConfirmedRetentionTimestamp() > config.RetentionMs));
     }
 
-    // From the oldest that is left on, until one is to stay. Returns how many segments go by then.
+    // Continues from segment "count" up to the first one that is retained. Returns the total number of segments to delete.
     private int CountFrom(int count, Func<Segment, Segment?, bool> mayGo)
     {
         SegmentList segments = _segments;
@@ -101,7 +101,7 @@ public sealed partial class PartitionLog
         return count;
     }
 
-    // Not when it was appended to since it was found to be old.
+    // Does nothing if records were appended after the segment was found to be expired.
     private bool TryRollOldSegment(long end)
     {
         lock (_lock)
@@ -136,8 +136,8 @@ public sealed partial class PartitionLog
         }
     }
 
-    // Once the records before an offset are gone, only the snapshot there knows their producers, which may repeat them. Appends do not wait
-    // for it, unless a loss of power has damaged it and it was not needed since.
+    // After the records below an offset are deleted, only the snapshot at that offset can detect their producers' retries. Appends wait
+    // only if the snapshot has to be rebuilt, for example after a power failure.
     private void EnsureProducerSnapshotAt(long offset)
     {
         try
@@ -162,11 +162,11 @@ public sealed partial class PartitionLog
         }
         catch (StorageFullException)
         {
-            // There is room again only once the segments are gone.
+            // Continue without the snapshot, because only deleting the segments frees space.
         }
     }
 
-    // Answers under way may still read them.
+    // Responses in flight may still read the segments.
     private void DeleteLater(Segment[] removed)
     {
         foreach (Segment segment in removed)

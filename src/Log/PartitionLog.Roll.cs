@@ -3,10 +3,10 @@ using Compat.Log.Segments;
 
 namespace Compat.Log;
 
-/// <summary>Closing the active segment and beginning a new one.</summary>
+/// <summary>Closes the active segment and starts a new one.</summary>
 public sealed partial class PartitionLog
 {
-    /// <summary>Begins a new segment at the end of the log; nothing happens when the active one is empty.</summary>
+    /// <summary>Starts a new segment at the log end offset, unless the active one is empty.</summary>
     /// <exception cref="IOException">The device fails.</exception>
     public void Roll()
     {
@@ -31,12 +31,12 @@ public sealed partial class PartitionLog
 
         if (active.Size > 0)
         {
-            // A copied log may have a gap here, since its leader's was compacted. Between two segments a start would take it for lost records.
+            // A follower of a compacted log may have an offset gap here. Recovery would treat a gap between two segments as lost records.
             return RollLocked(lastOffset - _end.Offset > int.MaxValue ? firstOffset : _end.Offset, createFile: false);
         }
 
-        // An empty segment whose base lies too far below, as a follower of a compacted log begins far up, or above: it was made for a
-        // batch that was not written, and what this leader has comes earlier.
+        // The empty segment's base offset does not fit. It is too low if a follower of a compacted log starts at a high offset. It is too
+        // high if the segment was created for a failed write and the current leader's batch has a lower offset.
         ReplaceEmptySegment(active, firstOffset);
         return _segments.Active;
     }
@@ -50,7 +50,7 @@ public sealed partial class PartitionLog
         _snapshots.Take(_producers, flush: false);
         if (createFile)
         {
-            // Last of what may find no room: a start would take an empty file for the end of a log that has gone on without it.
+            // The last step that can fail on a full disk. Recovery would treat a leftover empty file as the end of the log.
             next.Records.Create(Config);
         }
 
@@ -67,13 +67,13 @@ public sealed partial class PartitionLog
         MoveEndTo(next);
         empty.DeleteFiles();
 
-        // A snapshot that was taken for it knows nothing of what is written before it now.
+        // The old segment's snapshot would miss the records that are now written below its offset.
         _snapshots.DeleteWhere(offset => offset > baseOffset);
         _producers.EndOffset = baseOffset;
         _snapshots.Take(_producers, flush: false);
     }
 
-    // The end stays the same offset; it is now the beginning of the new segment.
+    // The end offset is unchanged, but its position is now the start of the new segment.
     private void MoveEndTo(Segment segment)
     {
         bool endIsHighWatermark = ReferenceEquals(_highWatermark, _end);
@@ -87,7 +87,7 @@ public sealed partial class PartitionLog
 
     private Segment NewSegment(long baseOffset)
     {
-        // Kafka takes a file that is in the way for the rest of a failed roll, too.
+        // As in Kafka, an existing file of that name is treated as the leftover of a failed roll.
         Segment segment = new(_context, _folder, baseOffset, size: 0, hasTransactionIndex: false, isNew: true)
         {
             RollJitterMs = _context.NextRollJitterMs(Config),

@@ -7,10 +7,8 @@ namespace Compat.Log;
 /// <summary>Removing records: from the end for a follower that diverged, from the start for DeleteRecords.</summary>
 public sealed partial class PartitionLog
 {
-    /// <summary>
-    /// Removes the batch that holds an offset and everything after it. When this returns it is gone from the device, too.
-    /// </summary>
-    /// <param name="offset">The new log end offset, unless it lies within a batch: then that batch's first offset is.</param>
+    /// <summary>Removes the batch that contains an offset and all later batches. The truncation is durable when this returns.</summary>
+    /// <param name="offset">The new log end offset. An offset within a batch is rounded down to the batch's first offset.</param>
     /// <returns>False when the log ends at or before the offset already.</returns>
     /// <exception cref="IOException">The device fails; the log is offline from then on.</exception>
     public bool TruncateTo(long offset)
@@ -22,7 +20,7 @@ public sealed partial class PartitionLog
             ThrowIfClosed();
             if (offset >= _end.Offset)
             {
-                // A leader may have noted its epoch here and never written anything.
+                // A leader may have recorded its epoch here without writing anything.
                 _epochs.TruncateFromEnd(_end.Offset);
                 return false;
             }
@@ -42,12 +40,12 @@ public sealed partial class PartitionLog
         return true;
     }
 
-    /// <summary>Removes all records, from the device, too; the next one gets the given offset.</summary>
+    /// <summary>Durably removes all records. The next record gets the given offset.</summary>
     /// <param name="offset">The new log end offset.</param>
-    /// <param name="logStartOffset">The new log start offset, when it is to lie below the end.</param>
+    /// <param name="logStartOffset">The new log start offset, if it is below the end offset.</param>
     /// <param name="producers">
-    /// What a leader said of its producers, whose log starts at the offset. This log never gets the records of some, and they may still repeat
-    /// their last batch when it leads.
+    /// The producer state of a leader whose log starts at the offset. This log never receives the records of some of those producers, but
+    /// they may retry their last batch once it is the leader.
     /// </param>
     /// <exception cref="IOException">The device fails; the log is offline from then on.</exception>
     public void TruncateFullyAndStartAt(long offset, long? logStartOffset = null, IReadOnlyCollection<ProducerDescription>? producers = null)
@@ -58,8 +56,7 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Moves the log start offset up, so that records below it can no longer be read; their segments go with the next
-    /// retention check.
+    /// Advances the log start offset, so that earlier records are unreadable. The next retention check deletes their segments.
     /// </summary>
     /// <param name="offset">The new log start offset; -1 is the high watermark.</param>
     /// <returns>None and the log start offset, or OffsetOutOfRange for an offset above the high watermark.</returns>
@@ -75,7 +72,7 @@ public sealed partial class PartitionLog
 
             if (start > _logStartOffset)
             {
-                // The files say nothing of it as long as the segment stays.
+                // Only a checkpoint stores the new start offset while the segment exists.
                 MoveStartTo(start);
                 _context.OnRecordsDeleted?.Invoke(this);
             }
@@ -97,18 +94,18 @@ public sealed partial class PartitionLog
                 cut();
             }
 
-            // A loss of power must not bring it back in between or behind what is appended in its place.
+            // A power failure must not restore truncated records among or after newly appended ones.
             _segments.Active.Flush(withIndexes: false);
             _context.Storage.FlushDirectory(_folder.Path);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // How much of it was done is not known, and neither is where the log ends.
+            // The truncation may be partial, so the log end offset is unknown.
             Fail(exception);
             throw new IOException($"{TopicPartition} could not be cut off at offset {offset}.", exception);
         }
 
-        // Records appended from here on are neither on the device nor compacted, even if an earlier checkpoint says so.
+        // Records appended from now on are neither durable nor compacted, although the existing checkpoints cover their offsets.
         if (RecoveryPoint < recoveryPoint || CleanedOffset < cleanedOffset)
         {
             _context.OnCheckpointUndercut?.Invoke(this);
@@ -142,7 +139,7 @@ public sealed partial class PartitionLog
         (int position, long firstCut) = last.FindCut(offset);
         long end = Math.Min(offset, firstCut);
 
-        // The end goes down first, so that no reader is led to what is being cut off.
+        // Lower the end offset first, so that no new reader reaches the records being truncated.
         SetEnd(new LogOffsetMetadata(end, last.BaseOffset, position));
         Volatile.Write(ref _segments, _segments.Without(removed));
         Volatile.Write(ref _logStartOffset, Math.Min(_logStartOffset, end));
@@ -154,7 +151,7 @@ public sealed partial class PartitionLog
 
     private void StartAt(long offset, long logStartOffset, IReadOnlyCollection<ProducerDescription>? producers = null)
     {
-        // What is known of producers is on the device before the records that say it go.
+        // The producer state must be durable before the records that it derives from are deleted.
         _producers.RestartAt(offset, _highWatermark.Offset);
         _producers.Add((producers ?? []).Select(producer => producer.Before(offset, _context.NowMs)).OfType<ProducerState>());
         if (_snapshots.Replace(_producers))
@@ -181,7 +178,7 @@ public sealed partial class PartitionLog
         return next;
     }
 
-    // So that a crash on the way leaves a log that is too long, and none with a hole.
+    // Last to first, so that a crash leaves a log that is too long and never one with a gap.
     private static void DeleteFromTheEnd(Segment[] removed)
     {
         for (int index = removed.Length - 1; index >= 0; index--)

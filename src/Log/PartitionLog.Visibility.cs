@@ -2,7 +2,7 @@ using Compat.Log.Segments;
 
 namespace Compat.Log;
 
-/// <summary>What <see cref="LogVisibility"/> reads.</summary>
+/// <summary>The state that <see cref="LogVisibility"/> reads.</summary>
 public sealed partial class PartitionLog
 {
     internal long NowMs => _context.NowMs;
@@ -24,7 +24,7 @@ public sealed partial class PartitionLog
         return aborted;
     }
 
-    /// <summary>Reads the bounds and the open transactions of one moment, and returns the log end offset.</summary>
+    /// <summary>Reads the offset bounds and the open transactions atomically, and returns the log end offset.</summary>
     internal long ReadBounds(Dictionary<long, long> openSince, out long highWatermark, out long stableOffset)
     {
         lock (_lock)

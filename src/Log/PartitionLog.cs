@@ -11,13 +11,12 @@ using Compat.Wire;
 namespace Compat.Log;
 
 /// <summary>
-/// The log of one partition: batches appended at the end and read by offset, in segments in a directory of its own.
-/// Always <c>LogStartOffset &lt;= LastStableOffset &lt;= HighWatermark &lt;= LogEndOffset</c>.
+/// The log of one partition: segments in a directory, with batches appended at the end and read by offset. Invariant: <c>LogStartOffset
+/// &lt;= LastStableOffset &lt;= HighWatermark &lt;= LogEndOffset</c>.
 /// </summary>
 /// <remarks>
-/// Safe for any number of threads. Everything that changes the log holds its lock; reading takes no lock, because what
-/// readers look at (end, high watermark, segments, indexes) is published whole. The end is published last, after the
-/// records are in the file, and the high watermark never passes it.
+/// Thread-safe. Every change holds the log's lock. Reads take no lock, because the end offset, high watermark, segments and indexes are
+/// published atomically. The end offset is published last, after the records are in the file, and the high watermark never passes it.
 /// </remarks>
 public sealed partial class PartitionLog
 {
@@ -25,14 +24,14 @@ public sealed partial class PartitionLog
     private readonly LogFolder _folder;
     private readonly Lock _lock = new();
 
-    // Held around the other one while segments other than the active one are taken away or replaced, which can take long.
+    // Taken before _lock while closed segments are removed or replaced, which can be slow.
     private readonly Lock _maintenanceLock = new();
     private readonly LeaderEpochCache _epochs;
     private readonly ProducerStates _producers;
     private readonly ProducerSnapshots _snapshots;
     private readonly LogFlusher _flusher;
 
-    // Published whole and read without the lock.
+    // Published atomically and read without the lock.
     private SegmentList _segments;
     private LogOffsetMetadata _end;
     private LogOffsetMetadata _highWatermark;
@@ -72,29 +71,29 @@ public sealed partial class PartitionLog
         _flusher.ScheduleIfUnflushed();
     }
 
-    /// <summary>Opens the log in a directory; one is made when the directory is missing or empty.</summary>
-    /// <param name="context">What all logs of a broker share.</param>
-    /// <param name="directory">The directory of this partition alone.</param>
-    /// <param name="options">What is known of it from elsewhere.</param>
-    /// <exception cref="IOException">The device fails, or the directory holds what cannot be read.</exception>
+    /// <summary>Opens the log in a directory, or creates it if the directory is missing or empty.</summary>
+    /// <param name="context">The services that all logs share.</param>
+    /// <param name="directory">The partition's directory.</param>
+    /// <param name="options">The log's settings and checkpointed offsets.</param>
+    /// <exception cref="IOException">The device fails, or the directory has unreadable content.</exception>
     public static PartitionLog Open(LogContext context, string directory, LogLoadOptions options) => new(context, new LogFolder(directory), options);
 
-    /// <summary>Whose log it is.</summary>
+    /// <summary>The log's partition.</summary>
     public TopicPartition TopicPartition { get; }
 
-    /// <summary>The topic's id; zero when the directory does not say.</summary>
+    /// <summary>The topic's id; zero if the directory does not record it.</summary>
     public Uuid TopicId { get; private set; }
 
     /// <summary>The directory, which is moved aside when the log is deleted.</summary>
     public string DirectoryPath => _folder.Path;
 
-    /// <summary>The first offset that may be read. Records below it are gone or going.</summary>
+    /// <summary>The first readable offset. Records below it are deleted or await deletion.</summary>
     public long LogStartOffset => Volatile.Read(ref _logStartOffset);
 
     /// <summary>The offset that the next record will get.</summary>
     public long LogEndOffset => Volatile.Read(ref _end).Offset;
 
-    /// <summary>The offset below which no record can be lost any more; consumers see what is below it.</summary>
+    /// <summary>The offset below which records are committed and visible to consumers.</summary>
     public long HighWatermark => Volatile.Read(ref _highWatermark).Offset;
 
     /// <summary>The offset below which every record is committed or aborted; at most the high watermark.</summary>
@@ -102,15 +101,15 @@ public sealed partial class PartitionLog
     {
         get
         {
-            // The high watermark first. The other way round a transaction could begin, and the high watermark pass its
-            // first record, between the two.
+            // Read the high watermark first. Otherwise a transaction could begin, and the high watermark pass its first record, between the
+            // two reads.
             long highWatermark = HighWatermark;
             LogOffsetMetadata? unstable = Volatile.Read(ref _firstUnstable);
             return unstable is not null && unstable.Offset < highWatermark ? unstable.Offset : highWatermark;
         }
     }
 
-    /// <summary>The offset up to which the log is known to be on the device; a start after a crash reads what is above.</summary>
+    /// <summary>The offset below which the log is known to be durable. Crash recovery reads the records above it.</summary>
     public long RecoveryPoint => _flusher.RecoveryPoint;
 
     /// <summary>The bytes of all segments, without indexes.</summary>
@@ -122,19 +121,19 @@ public sealed partial class PartitionLog
     /// <summary>The latest leader epoch that has an offset in this log, or -1.</summary>
     public int LatestEpoch => _epochs.Latest;
 
-    /// <summary>Where the records of each leader epoch begin, in ascending order.</summary>
+    /// <summary>The start offset of each leader epoch, in ascending order.</summary>
     public IReadOnlyList<EpochEntry> Epochs => _epochs.Entries;
 
-    /// <summary>Whether the log was closed or deleted; it refuses everything then.</summary>
+    /// <summary>Whether the log was closed or deleted. It then rejects all operations.</summary>
     public bool IsClosed => Volatile.Read(ref _isClosed);
 
     /// <summary>
-    /// Whether the device failed under this log, so that nothing more is written to it: what is in its files is known no
-    /// longer. A full device is no failure.
+    /// Whether the log's device failed. The log then rejects writes, because the content of its files is unknown. A full disk is not a
+    /// failure.
     /// </summary>
     public bool IsFailed => Volatile.Read(ref _isFailed);
 
-    /// <summary>The current settings; a new value counts from the next append or retention check on, <c>flush.ms</c> also for what is there already.</summary>
+    /// <summary>The current settings. A change applies from the next append or retention check. <c>flush.ms</c> also applies to existing records.</summary>
     public LogConfig Config
     {
         get => Volatile.Read(ref _config);
@@ -149,8 +148,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Moves the high watermark up, never beyond the end of the log or what may be acknowledged, and never down. If a flush
-    /// has to come first it is asked for, and <see cref="OnFlushed"/> is the time to try again.
+    /// Advances the high watermark, at most to the log end offset and the acknowledgeable offset. If a flush is needed first, this requests
+    /// it, and the caller retries after <see cref="OnFlushed"/>.
     /// </summary>
     /// <param name="offset">The offset below which all in-sync replicas have every record.</param>
     /// <returns>Whether it moved.</returns>
@@ -163,7 +162,7 @@ public sealed partial class PartitionLog
             offset = acknowledgeable;
         }
 
-        // Nearly every call of a partition without followers that has moved already.
+        // The common case for a partition without followers, whose high watermark has already advanced.
         if (offset <= HighWatermark)
         {
             return false;
@@ -183,7 +182,7 @@ public sealed partial class PartitionLog
         }
     }
 
-    /// <summary>Notes that a leader of this epoch begins at the end of the log (KIP-101).</summary>
+    /// <summary>Records that a leader epoch starts at the log end offset (KIP-101).</summary>
     public void AssignEpoch(int leaderEpoch)
     {
         lock (_lock)
@@ -192,7 +191,7 @@ public sealed partial class PartitionLog
         }
     }
 
-    /// <summary>Says whose log it is where the directory does not, as a loss of power may leave it: without that, Kafka would not open it.</summary>
+    /// <summary>Writes the topic id to a directory that lacks it, as after a power failure. Kafka would not open the log without it.</summary>
     internal void AssignTopicId(Uuid topicId)
     {
         string path = _folder.File(PartitionMetadataFile.FileName);
@@ -212,10 +211,10 @@ public sealed partial class PartitionLog
     public override string ToString() =>
         $"{TopicPartition} in {_folder} [{LogStartOffset}, {LogEndOffset}), high watermark {HighWatermark}";
 
-    // The lock is held, or the log is not public yet.
+    // The caller holds the lock, or the log is not shared yet.
     private void SetHighWatermark(LogOffsetMetadata metadata)
     {
-        // First the high watermark, then the transactions it decides: a reader in between sees the older, lower last stable offset.
+        // Publish the high watermark before completing its transactions. A reader in between sees the older, lower last stable offset.
         Volatile.Write(ref _highWatermark, metadata);
         _producers.OnHighWatermark(metadata.Offset);
         UpdateFirstUnstable();

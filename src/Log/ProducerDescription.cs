@@ -3,7 +3,7 @@ using Compat.Wire.Records;
 
 namespace Compat.Log;
 
-/// <summary>What a partition knows of a producer, as DescribeProducers answers it.</summary>
+/// <summary>A producer's state in a partition, as DescribeProducers returns it.</summary>
 /// <param name="ProducerId">The producer id.</param>
 /// <param name="ProducerEpoch">Its latest epoch.</param>
 /// <param name="LastSequence">The sequence number of its last record, -1 when it is not known.</param>
@@ -30,11 +30,11 @@ public readonly record struct ProducerDescription(
         state.LastSequenceBefore(logStartOffset));
 
     /// <summary>
-    /// What a new replica has to know of the producer before the first record: null if the log tells all. The last records may yet be lost with
-    /// the leader, and the producer sends them again.
+    /// The producer state that a new replica needs before its first record; null if the log has all of it. It excludes the latest records,
+    /// which may still be lost with the leader and then be resent.
     /// </summary>
-    /// <param name="startOffset">Where the replica starts.</param>
-    /// <param name="nowMs">The time, as that of the last append, which is not known.</param>
+    /// <param name="startOffset">The replica's start offset.</param>
+    /// <param name="nowMs">The current time. It stands in for the unknown time of the last append.</param>
     internal ProducerState? Before(long startOffset, long nowMs) => DeletedSequence < 0 && LastSequence >= 0 ? null : ProducerState.FromSnapshot(
         ProducerId,
         ProducerEpoch,

@@ -1,7 +1,7 @@
 namespace Compat.Log;
 
 /// <summary>Adds up the records of logs. Transaction markers and records that compaction removed do not count; aborted records do.</summary>
-/// <param name="mayRead">Asked before each step that reads a file. After false, offsets stand in for the unread records, and a later count continues there.</param>
+/// <param name="mayRead">Called before each file read. After false, offsets approximate the unread records, and a later count resumes there.</param>
 public sealed class RecordCount(Func<bool> mayRead)
 {
     /// <summary>The records so far.</summary>

@@ -1,6 +1,6 @@
 namespace Compat.Log;
 
-/// <summary>What keeps a batch from consumers, whatever their group. Several states may hold, and the lowest bit is the one to name first.</summary>
+/// <summary>The reasons why consumers of any group cannot read a batch. Several may apply, and the lowest bit is reported first.</summary>
 [Flags]
 public enum RecordStates
 {

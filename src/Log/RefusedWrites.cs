@@ -4,7 +4,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Log;
 
-/// <summary>Says that there is no room, in one line a minute for each log directory. Clients try again at once, so that a full device refuses hundreds of writes a second.</summary>
+/// <summary>Logs full-disk errors at most once a minute per log directory. Clients retry immediately, so a full disk rejects hundreds of writes a
+/// second.</summary>
 /// <param name="time">The clock.</param>
 /// <param name="logger">Logs the refusals.</param>
 internal sealed class RefusedWrites(TimeProvider time, ILogger logger)
@@ -14,10 +15,10 @@ internal sealed class RefusedWrites(TimeProvider time, ILogger logger)
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Refusals> _byDirectory = [];
 
-    /// <summary>Notes one that was refused.</summary>
+    /// <summary>Records a rejected write.</summary>
     /// <param name="directory">The log directory.</param>
-    /// <param name="partition">What could not be written.</param>
-    /// <param name="reason">Why.</param>
+    /// <param name="partition">The partition of the write.</param>
+    /// <param name="reason">The error.</param>
     public void Note(string directory, TopicPartition partition, StorageFullException reason)
     {
         int count;

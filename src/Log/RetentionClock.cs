@@ -3,14 +3,14 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Log;
 
 /// <summary>
-/// The clock for what is deleted after a time. It is the wall clock, except after a jump ahead: the monotonic clock shows that the time has
-/// not passed, and what is deleted does not come back. A jump counts once it has lasted, because then it was a correction and not a mistake.
+/// The clock for time-based deletion. It follows the wall clock, but ignores a forward jump relative to the monotonic clock, because
+/// deletion is irreversible. A jump that persists is accepted as a correction.
 /// </summary>
 /// <param name="time">The clock.</param>
 /// <param name="logger">Logs a jump.</param>
 public sealed class RetentionClock(TimeProvider time, ILogger logger)
 {
-    /// <summary>How long the clock has to stay ahead to be believed.</summary>
+    /// <summary>How long a forward jump must persist before it is accepted.</summary>
     public static readonly TimeSpan JumpDelay = TimeSpan.FromHours(1);
 
     // Clocks are adjusted by small steps all the time.

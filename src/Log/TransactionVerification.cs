@@ -1,20 +1,20 @@
 namespace Compat.Log;
 
-/// <summary>A question to the transaction coordinator: whether a partition is part of a producer's transaction.</summary>
+/// <summary>A check with the transaction coordinator of whether a partition is part of a producer's transaction.</summary>
 public sealed class TransactionVerification(long producerId, short producerEpoch, bool raisesEpoch)
 {
     internal long ProducerId => producerId;
 
     internal short ProducerEpoch => producerEpoch;
 
-    /// <summary>Whether every transaction of the producer has an epoch of its own.</summary>
+    /// <summary>Whether the producer's epoch is bumped with every transaction.</summary>
     internal bool RaisesEpoch => raisesEpoch;
 
     internal bool IsVerified { get; set; }
 
-    /// <summary>How many requests wait for an answer. One that fails must not take the answer of another away, as of a client that has asked again.</summary>
+    /// <summary>The number of requests that wait for the result. A failed one must not remove the entry that another needs, such as a retry.</summary>
     internal int Questions { get; set; }
 
-    /// <summary>The one of another epoch of the same producer; null if there is none.</summary>
+    /// <summary>The verification of another epoch of the same producer, or null.</summary>
     internal TransactionVerification? Next { get; set; }
 }

@@ -5,8 +5,8 @@ using Compat.Log.Storage;
 namespace Compat.Log.Checkpoints;
 
 /// <summary>
-/// The text form of Kafka's checkpoints: a line with version 0, a line with the number of entries, and a line an entry
-/// with its fields apart by blanks. A file is replaced as a whole.
+/// The text format of Kafka's checkpoint files: a line with version 0, a line with the entry count, and one line per entry with
+/// space-separated fields. A write replaces the whole file.
 /// </summary>
 internal static class CheckpointFile
 {
@@ -25,10 +25,7 @@ internal static class CheckpointFile
         return text.ToString();
     }
 
-    /// <summary>
-    /// Reads the entries; null when there is no file, or one that is not a whole checkpoint of this version. An empty
-    /// file has no entries.
-    /// </summary>
+    /// <summary>Reads the entries; null if the file is missing, incomplete or of another version. An empty file has no entries.</summary>
     public static List<T>? Read<T>(IStorage storage, string path, Func<string[], T?> parse)
         where T : struct
     {

@@ -5,8 +5,8 @@ using Compat.Log.Storage;
 namespace Compat.Log.Checkpoints;
 
 /// <summary>
-/// The file <c>.kafka_cleanshutdown</c>: it is there when all logs of a directory were closed well, and says in which
-/// broker epoch (KIP-966). A start deletes it, so that a crash during the start is not taken for a clean one.
+/// The file <c>.kafka_cleanshutdown</c> marks a directory whose logs were all closed cleanly, and holds the broker epoch (KIP-966). Startup
+/// deletes it, so that a crash during startup does not look like a clean shutdown.
 /// </summary>
 internal static class CleanShutdownFile
 {
@@ -16,7 +16,7 @@ internal static class CleanShutdownFile
     public static void Write(IStorage storage, string path, long brokerEpoch, bool flush) => storage.ReplaceAllText(
         path, string.Create(CultureInfo.InvariantCulture, $$"""{"version":0,"brokerEpoch":{{brokerEpoch}}}"""), flush);
 
-    /// <summary>The broker epoch that the file says, or null when it does not say one.</summary>
+    /// <summary>The broker epoch in the file, or null if it has none.</summary>
     public static long? ReadBrokerEpoch(IStorage storage, string path)
     {
         try

@@ -4,7 +4,7 @@ using Compat.Wire;
 
 namespace Compat.Log.Checkpoints;
 
-/// <summary>A file with an offset for each partition of a log directory, in Kafka's text form: a line <c>topic partition offset</c> each.</summary>
+/// <summary>A file with one offset per partition of a log directory, in Kafka's format: lines of <c>topic partition offset</c>.</summary>
 /// <param name="context">Storage and logger.</param>
 /// <param name="path">The file.</param>
 /// <param name="offsetOf">The offset of a log; null if the log needs no entry.</param>
@@ -12,10 +12,10 @@ internal sealed class OffsetCheckpoint(LogContext context, string path, Func<Par
 {
     private int? _writtenHash;
 
-    /// <summary>The offsets that the file had at the start, without those of logs that were deleted or moved since.</summary>
+    /// <summary>The offsets in the file at startup, except those of logs that were deleted or moved since.</summary>
     public Dictionary<TopicPartition, long> Loaded { get; } = [];
 
-    /// <summary>Reads the file. A damaged one costs time, not records: logs are then read from their beginning.</summary>
+    /// <summary>Reads the file. A damaged file costs time but loses no records: recovery then reads the whole logs.</summary>
     public void Load()
     {
         List<KeyValuePair<TopicPartition, long>>? entries = context.Storage.FileExists(path) ? CheckpointFile.Read(context.Storage, path, ParseLine) : [];

@@ -4,7 +4,8 @@ using Compat.Wire;
 
 namespace Compat.Log.Checkpoints;
 
-/// <summary>The file <c>partition.metadata</c>: which topic a directory belongs to, so that a topic of the same name made later does not get its records.</summary>
+/// <summary>The file <c>partition.metadata</c> holds the topic id of a directory, so that a recreated topic of the same name does not
+/// inherit its records.</summary>
 internal static class PartitionMetadataFile
 {
     public const string FileName = "partition.metadata";
@@ -13,13 +14,13 @@ internal static class PartitionMetadataFile
     private const string TopicIdKey = "topic_id";
 
     /// <summary>
-    /// Writes the file for a new log, in place: there is nothing older to be kept, and one that a crash has left without
-    /// the id is written again.
+    /// Writes the file of a new log in place. There is no older content to protect, and a file that lacks the id after a crash is
+    /// rewritten.
     /// </summary>
     public static void Write(IStorage storage, string path, Uuid topicId) =>
         storage.WriteAllBytes(path, Encoding.UTF8.GetBytes($"{VersionKey}: 0\n{TopicIdKey}: {topicId}"), flush: false);
 
-    /// <summary>The topic's id, or zero when there is no file or it does not say one.</summary>
+    /// <summary>The topic id, or zero if the file is missing or has none.</summary>
     public static Uuid Read(IStorage storage, string path)
     {
         foreach (string line in (storage.ReadAllText(path) ?? "").Split('\n'))

@@ -4,22 +4,22 @@ using Compat.Wire.Records;
 namespace Compat.Log.Cleaning;
 
 /// <summary>
-/// Copies what stays of a batch: the unchanged bytes when all of it does, otherwise a new batch with the same offsets, sequence
-/// numbers, times and headers when some of it does, and a header alone when only that is needed.
+/// Copies the retained part of a batch. A fully retained batch is copied unchanged. A partly retained one is rebuilt with the same offsets,
+/// sequence numbers, timestamps and headers. An emptied one keeps its header if that is needed.
 /// </summary>
-/// <param name="filter">Decides.</param>
-/// <param name="maxRecordBytes">How many bytes a record of a compressed batch may have.</param>
-/// <param name="newHorizonMs">When tombstones and markers may go that are met for the first time now, ms since 1970 (KIP-534).</param>
+/// <param name="filter">Selects the records to retain.</param>
+/// <param name="maxRecordBytes">The maximum size of a record in a compressed batch.</param>
+/// <param name="newHorizonMs">The delete horizon for tombstones and markers that have none yet, ms since 1970 (KIP-534).</param>
 internal sealed class BatchFilter(CleanerFilter filter, int maxRecordBytes, long newHorizonMs)
 {
-    // Of the batch at hand, for each record whether it stays.
+    // For each record of the current batch, whether it is retained.
     private readonly List<bool> _kept = [];
 
-    /// <summary>The records that were dropped because they have no key.</summary>
+    /// <summary>The number of records dropped because they have no key.</summary>
     public long KeylessRecords { get; private set; }
 
-    /// <summary>Copies what stays of a batch behind what a buffer holds.</summary>
-    /// <returns>How many records stay; the batch may stay without any.</returns>
+    /// <summary>Appends the retained part of a batch to a buffer.</summary>
+    /// <returns>The number of retained records. The batch may be retained without any.</returns>
     public int Copy(in RecordBatch batch, in RetentionDecision decision, IBufferWriter<byte> output)
     {
         if (decision.DropsRecords && !decision.KeepsEmpty)

@@ -6,8 +6,8 @@ using Compat.Wire.Records;
 namespace Compat.Log.Cleaning;
 
 /// <summary>
-/// The segments that a group of segments is copied into: one, unless what stays of the group does not fit one. They are files
-/// with the suffix <c>.cleaned</c> that is never read.
+/// The output of cleaning one group of segments: one segment, or several if the retained records do not fit. The files have the suffix
+/// <c>.cleaned</c> and are never read under that name.
 /// </summary>
 internal sealed class CleanedSegments
 {
@@ -19,10 +19,10 @@ internal sealed class CleanedSegments
     private readonly ArrayBufferWriter<byte> _buffer;
     private Segment _current;
 
-    /// <summary>Begins the first segment.</summary>
+    /// <summary>Creates the first segment.</summary>
     /// <param name="log">The log that is being cleaned.</param>
     /// <param name="config">Its settings.</param>
-    /// <param name="baseOffset">Where the first segment of the group begins.</param>
+    /// <param name="baseOffset">The base offset of the group's first segment.</param>
     /// <param name="bufferBytes">How many bytes to collect before they are written.</param>
     public CleanedSegments(PartitionLog log, LogConfig config, long baseOffset, int bufferBytes)
     {
@@ -34,7 +34,7 @@ internal sealed class CleanedSegments
     }
 
     /// <summary>Adds a batch.</summary>
-    /// <param name="batch">A whole batch of its own.</param>
+    /// <param name="batch">One complete batch.</param>
     /// <param name="aborted">The transaction that it aborts, or null.</param>
     public void Append(ReadOnlySpan<byte> batch, AbortedTransaction? aborted)
     {
@@ -58,7 +58,7 @@ internal sealed class CleanedSegments
     }
 
     /// <summary>Completes the segments and makes them durable.</summary>
-    /// <returns>At least one segment, the last or only one perhaps empty.</returns>
+    /// <returns>At least one segment. The last one may be empty.</returns>
     /// <exception cref="IOException">The device fails.</exception>
     public IReadOnlyList<Segment> Finish()
     {
@@ -66,7 +66,7 @@ internal sealed class CleanedSegments
         return _segments;
     }
 
-    /// <summary>Deletes the files again.</summary>
+    /// <summary>Deletes the files.</summary>
     public void Abandon() => _segments.ForEach(segment => segment.DeleteFiles());
 
     private Segment Begin(long baseOffset)
@@ -74,12 +74,12 @@ internal sealed class CleanedSegments
         Segment segment = _log.NewCleanedSegment(baseOffset);
         _segments.Add(segment);
 
-        // A segment of which nothing stays has a file nevertheless: the log begins where its first one does.
+        // An empty segment still needs a file, because the first segment determines where the log starts.
         segment.Records.Create(_config);
         return segment;
     }
 
-    // Positions and relative offsets are int32; index entries come with what is written.
+    // Positions and relative offsets are int32. The indexes cover only the batches that were already written.
     private bool Fits(in RecordBatchHeader header) => _current.Size + (long)_buffer.WrittenCount == 0
         || (_current.Size + (long)_buffer.WrittenCount + header.SizeInBytes <= int.MaxValue
             && header.LastOffset - _current.BaseOffset <= int.MaxValue

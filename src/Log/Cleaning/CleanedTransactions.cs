@@ -4,20 +4,20 @@ using Compat.Wire.Records;
 namespace Compat.Log.Cleaning;
 
 /// <summary>
-/// The transactions that are open as the cleaner walks a log from its beginning, and how they will end: below the last stable offset all are
-/// decided, and the transaction indexes name the aborted ones. Records of aborted transactions are dropped; a marker may be dropped once no
-/// record of its transaction is left before it.
+/// Tracks open transactions and their outcomes while the cleaner reads a log from its start. All transactions below the last stable offset
+/// are complete, and the transaction indexes list the aborted ones. Aborted records are dropped. A marker may be dropped once no record of
+/// its transaction remains.
 /// </summary>
 internal sealed class CleanedTransactions
 {
-    // Of the transactions that are under way here and were committed, the producers whose batches were seen.
+    // The producers of ongoing transactions that will commit and whose batches were seen.
     private readonly HashSet<long> _committed = [];
     private readonly Dictionary<long, UnderWay> _aborted = [];
 
-    // Those that have not begun yet, by first offset.
+    // Aborted transactions that have not started yet, by first offset.
     private readonly PriorityQueue<AbortedTransaction, long> _toCome = new();
 
-    /// <summary>Makes aborted transactions known before the first of their batches is passed; the same one may come again.</summary>
+    /// <summary>Registers aborted transactions before their first batch is processed. Duplicates are allowed.</summary>
     public void Add(params IEnumerable<AbortedTransaction> aborted)
     {
         foreach (AbortedTransaction transaction in aborted)
@@ -26,10 +26,10 @@ internal sealed class CleanedTransactions
         }
     }
 
-    /// <summary>Makes the aborted transactions known that have records in a segment, as the indexes of it and later ones name them.</summary>
+    /// <summary>Registers the aborted transactions with records in a segment, from its index and those of later segments.</summary>
     /// <param name="segments">The segments of the log.</param>
     /// <param name="index">The segment, which is not the last one.</param>
-    /// <param name="fromOffset">The first offset in it that matters.</param>
+    /// <param name="fromOffset">The first relevant offset in the segment.</param>
     public void AddAbortedIn(SegmentList segments, int index, long fromOffset)
     {
         List<AbortedTransaction> aborted = [];
@@ -42,8 +42,8 @@ internal sealed class CleanedTransactions
         Add(aborted);
     }
 
-    /// <summary>Passes a batch of records.</summary>
-    /// <returns>Whether its transaction was aborted, so that its records can go.</returns>
+    /// <summary>Processes a data batch.</summary>
+    /// <returns>Whether its transaction was aborted, so that its records can be dropped.</returns>
     public bool Pass(in RecordBatch batch)
     {
         BeginUpTo(batch.LastOffset);
@@ -62,10 +62,10 @@ internal sealed class CleanedTransactions
         return false;
     }
 
-    /// <summary>Passes a control batch.</summary>
+    /// <summary>Processes a control batch.</summary>
     /// <param name="batch">The batch.</param>
     /// <param name="aborted">The transaction that its marker aborts, if batches of it are still in the log.</param>
-    /// <returns>Whether nothing of its transaction is left, so that the marker can go in its time.</returns>
+    /// <returns>Whether no batch of its transaction remains, so that the marker can be dropped at its delete horizon.</returns>
     public bool PassControl(in RecordBatch batch, out AbortedTransaction? aborted)
     {
         aborted = null;

@@ -6,26 +6,25 @@ using Compat.Wire.Records;
 namespace Compat.Log.Cleaning;
 
 /// <summary>
-/// Cleans one log: finds the latest offset of each key in its dirty part, and copies the segments up to there without the records that a
-/// later one has made obsolete. If the keys do not fit in memory, it cleans a part, and the next cleaning continues there. Used by one
-/// thread.
+/// Cleans one log. It finds the latest offset of each key in the dirty section and copies the segments up to that offset without the
+/// superseded records. If the keys do not fit in memory, the next run continues with the rest. Used by one thread.
 /// </summary>
-/// <param name="context">What all logs share.</param>
-/// <param name="limits">The memory.</param>
-/// <param name="pace">Told of all that is read and written.</param>
-/// <param name="cancellation">Ends it within a buffer's time.</param>
+/// <param name="context">The services that all logs share.</param>
+/// <param name="limits">The memory limits.</param>
+/// <param name="pace">Throttles reads and writes.</param>
+/// <param name="cancellation">Stops the run after the current batch.</param>
 internal sealed class Cleaner(LogContext context, CleanerLimits limits, CleanerPace pace, CancellationToken cancellation)
 {
     private readonly ArrayBufferWriter<byte> _batch = new();
 
-    /// <summary>What the last cleaning has done.</summary>
+    /// <summary>The statistics of the last run.</summary>
     public CleanerStats Stats { get; private set; } = new();
 
     /// <summary>Cleans a log once.</summary>
-    /// <returns>False when the log was closed or has lost segments meanwhile: what is done is good, the rest is for another time.</returns>
+    /// <returns>False if the log was closed or lost segments meanwhile. Completed work is valid, and a later run does the rest.</returns>
     /// <exception cref="LogCleaningException">Records cannot be read.</exception>
-    /// <exception cref="IOException">The device fails at writing.</exception>
-    /// <exception cref="OperationCanceledException">It was ended.</exception>
+    /// <exception cref="IOException">A write to the device fails.</exception>
+    /// <exception cref="OperationCanceledException">The run was cancelled.</exception>
     public bool Clean(LogToClean dirty)
     {
         Stats = new CleanerStats();
@@ -96,7 +95,7 @@ internal sealed class Cleaner(LogContext context, CleanerLimits limits, CleanerP
             throw;
         }
 
-        // Once this has begun, the files may be all that there is of the records: if it fails, nothing may be deleted.
+        // Once the swap starts, the cleaned files may be the only copy of the records. A failure must not delete them.
         bool isInPlace = dirty.Log.TryReplaceSegments(old, finished, dirty.Cuts);
         if (!isInPlace)
         {

@@ -1,8 +1,8 @@
 namespace Compat.Log.Cleaning;
 
 /// <summary>
-/// Limits all cleaning of a broker together to a number of bytes a second: a thread that exceeds it waits for as long as the rate
-/// then holds again. Safe for any number of threads.
+/// Limits the combined I/O rate of all cleaner threads. A thread that exceeds the rate sleeps until the average is within the limit again.
+/// Thread-safe.
 /// </summary>
 /// <remarks>
 /// Compaction has no other throttle. In measurements, extra pauses doubled the median latency of requests. Earlier writeback and a
@@ -11,7 +11,7 @@ namespace Compat.Log.Cleaning;
 /// <param name="time">The clock.</param>
 internal sealed class CleanerPace(TimeProvider time)
 {
-    /// <summary>For how long bytes are counted before the rate is looked at.</summary>
+    /// <summary>The period over which bytes are counted before the rate is checked.</summary>
     public static readonly TimeSpan Window = TimeSpan.FromMilliseconds(300);
 
     private readonly Lock _lock = new();
@@ -30,14 +30,14 @@ internal sealed class CleanerPace(TimeProvider time)
     /// <summary>All bytes read and written so far.</summary>
     public long TotalBytes => Volatile.Read(ref _totalBytes);
 
-    /// <summary>Counts bytes that were read or written and waits if they were too many.</summary>
-    /// <exception cref="OperationCanceledException">The wait was ended.</exception>
+    /// <summary>Counts bytes that were read or written, and sleeps if they exceed the rate.</summary>
+    /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
     public void Passed(long bytes, CancellationToken cancellation)
     {
         TimeSpan wait = Count(bytes);
         if (wait > TimeSpan.Zero)
         {
-            // The thread is the cleaner's own.
+            // Blocking is safe, because the cleaner has its own thread.
             Task.Delay(wait, time, cancellation).GetAwaiter().GetResult();
         }
     }
@@ -54,7 +54,7 @@ internal sealed class CleanerPace(TimeProvider time)
                 return TimeSpan.Zero;
             }
 
-            // Until the bytes of the window fit the time since it began; the next window begins when the wait is over.
+            // Wait until the window's average is within the rate. The next window starts after the wait.
             TimeSpan wait = TimeSpan.FromSeconds(Math.Min(_bytesInWindow / Math.Max(MaxBytesPerSecond, 1), TimeSpan.FromDays(1).TotalSeconds)) - elapsed;
             wait = wait > TimeSpan.Zero ? wait : TimeSpan.Zero;
             _windowStart = time.GetTimestamp() + (long)(wait.TotalSeconds * time.TimestampFrequency);

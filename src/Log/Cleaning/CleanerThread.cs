@@ -1,6 +1,6 @@
 namespace Compat.Log.Cleaning;
 
-/// <summary>A thread that cleans one log after another, and looks again after a while when there is none to clean.</summary>
+/// <summary>A thread that cleans one log after another, and backs off when none needs cleaning.</summary>
 internal sealed class CleanerThread : IDisposable
 {
     private readonly LogContext _context;
@@ -19,15 +19,15 @@ internal sealed class CleanerThread : IDisposable
         _thread = new Thread(Run) { IsBackground = true, Name = $"log cleaner {number}" };
     }
 
-    /// <summary>What its last cleaning has done.</summary>
+    /// <summary>The statistics of its last run.</summary>
     public CleanerStats Stats => _cleaner.Stats;
 
-    /// <summary>Whether it has ended without being stopped.</summary>
+    /// <summary>Whether an exception ended the thread.</summary>
     public bool IsDead { get; private set; }
 
     public void Start() => _thread.Start();
 
-    /// <summary>Ends it; when this returns it touches no log any more.</summary>
+    /// <summary>Stops the thread. After this returns, it accesses no log.</summary>
     public void Dispose()
     {
         _end.Cancel();
@@ -53,7 +53,7 @@ internal sealed class CleanerThread : IDisposable
         }
         catch (OperationCanceledException)
         {
-            // The end of a wait, or of a cleaning that has left nothing behind.
+            // Cancellation ends a backoff or a run. A cancelled run has deleted its temporary files.
         }
         catch (Exception exception)
         {

@@ -3,13 +3,13 @@ using Compat.Log.Storage;
 namespace Compat.Log.Cleaning;
 
 /// <summary>
-/// Keeps compacted logs small: its threads look for the log with the greatest dirty share and clean it. Logs are read without blocking
-/// appends, and locked only while the result is put in place.
+/// Compacts logs. Each thread selects the log with the highest dirty ratio and cleans it. Reading does not block appends, and a log is
+/// locked only while the cleaned segments are swapped in.
 /// </summary>
-/// <param name="context">What all logs share.</param>
-/// <param name="logs">The logs there are now.</param>
+/// <param name="context">The services that all logs share.</param>
+/// <param name="logs">Returns the current logs.</param>
 /// <param name="onCleaned">Called when a log was cleaned up to its new <see cref="PartitionLog.CleanedOffset"/>.</param>
-/// <param name="options">How to clean.</param>
+/// <param name="options">The cleaner settings.</param>
 public sealed class LogCleaner(
     LogContext context, Func<IEnumerable<PartitionLog>> logs, Action<PartitionLog> onCleaned, LogCleanerOptions options) : IDisposable
 {
@@ -24,25 +24,25 @@ public sealed class LogCleaner(
     private bool _isStarted;
     private bool _isDisposed;
 
-    /// <summary>The greatest share of dirty bytes that the last look found in a log, percent.</summary>
+    /// <summary>The highest dirty ratio of a log at the last check, percent.</summary>
     public int MaxDirtyPercent { get; private set; }
 
-    /// <summary>For how long the record that has waited longest was beyond <c>max.compaction.lag.ms</c> at the last look, seconds.</summary>
+    /// <summary>How long the oldest dirty record had exceeded <c>max.compaction.lag.ms</c> at the last check, seconds.</summary>
     public int MaxCompactionDelaySeconds { get; private set; }
 
-    /// <summary>Since a thread has last looked for a log to clean, ms.</summary>
+    /// <summary>The time since a thread last looked for a log to clean, ms.</summary>
     public long TimeSinceLastRunMs => (long)context.Time.GetElapsedTime(Volatile.Read(ref _lastRunTimestamp)).TotalMilliseconds;
 
-    /// <summary>How much of the memory for keys the last cleaning of a thread has used at most, percent.</summary>
+    /// <summary>The highest key map utilization in the last run of any thread, percent.</summary>
     public int MaxBufferUtilizationPercent => _threads.Select(thread => (int)(100 * thread.Stats.BufferUtilization)).DefaultIfEmpty().Max();
 
-    /// <summary>The share of what was read that was kept in the last cleaning of each thread, percent.</summary>
+    /// <summary>The retained share of the bytes read in the last run of each thread, percent.</summary>
     public int RecopyPercent => (int)(100.0 * _threads.Sum(thread => thread.Stats.BytesWritten) / Math.Max(1, _threads.Sum(thread => thread.Stats.BytesRead)));
 
-    /// <summary>How long the last cleaning of a thread has taken at most, seconds.</summary>
+    /// <summary>The longest duration of the last run of any thread, seconds.</summary>
     public int MaxCleanTimeSeconds => _threads.Select(thread => (int)thread.Stats.Elapsed.TotalSeconds).DefaultIfEmpty().Max();
 
-    /// <summary>Threads that have ended by a mistake.</summary>
+    /// <summary>The number of threads that an exception has ended.</summary>
     public int DeadThreadCount => _threads.Count(thread => thread.IsDead);
 
     /// <summary>All bytes read and written by cleaning.</summary>
@@ -64,8 +64,8 @@ public sealed class LogCleaner(
     public long CleanableBytes(PartitionLog log) => LogToClean.Of(log, context.RetentionClock.NowMs).CleanableBytes;
 
     /// <summary>
-    /// Cleans a log at once and on the calling thread, however little of it is dirty: a test cannot wait until it is due. Returns whether all that can be
-    /// cleaned is clean.
+    /// Cleans a log immediately on the calling thread, regardless of its dirty ratio, so that a test need not wait. Returns whether the
+    /// whole cleanable section is clean.
     /// </summary>
     public bool Clean(PartitionLog log)
     {
@@ -89,14 +89,14 @@ public sealed class LogCleaner(
         return CleanInProgress(new Cleaner(context, _options.LimitsOfThread, _pace, CancellationToken.None), dirty);
     }
 
-    /// <summary>Begins to clean.</summary>
+    /// <summary>Starts the cleaner threads.</summary>
     public void Start()
     {
         _isStarted = true;
         StartThreads();
     }
 
-    /// <summary>Goes on with other settings; what is being cleaned may be begun again.</summary>
+    /// <summary>Applies new settings. Runs in progress may be restarted.</summary>
     public void Reconfigure(LogCleanerOptions options)
     {
         LogCleanerOptions before = _options;
@@ -109,7 +109,7 @@ public sealed class LogCleaner(
         }
     }
 
-    /// <summary>Ends it; when this returns no log is touched any more.</summary>
+    /// <summary>Stops the threads. After this returns, the cleaner accesses no log.</summary>
     public void Dispose()
     {
         lock (_threadsLock)
@@ -121,7 +121,7 @@ public sealed class LogCleaner(
 
     /// <summary>Cleans the log that needs it most, if one does.</summary>
     /// <returns>Whether one was cleaned.</returns>
-    /// <exception cref="OperationCanceledException">The cleaner's thread is to end.</exception>
+    /// <exception cref="OperationCanceledException">The cleaner's thread is stopping.</exception>
     internal bool CleanNext(Cleaner cleaner) => Choose() is { } dirty && CleanInProgress(cleaner, dirty);
 
     private bool CleanInProgress(Cleaner cleaner, LogToClean dirty)
@@ -172,7 +172,7 @@ public sealed class LogCleaner(
         }
         catch (Exception exception) when (exception is ObjectDisposedException || (exception is not OperationCanceledException && dirty.HasLostSegments))
         {
-            // Retention, DeleteRecords or a truncation came first; it is begun again with what is left.
+            // Retention, DeleteRecords or a truncation removed segments. A later run cleans the remaining ones.
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {

@@ -4,14 +4,14 @@ using Compat.Log.Segments;
 namespace Compat.Log.Cleaning;
 
 /// <summary>
-/// The state of a compacted log for one cleaning: a clean part at its beginning, a dirty part that can be cleaned, and a rest that cannot be
-/// cleaned yet because it is undecided, active or too young.
+/// A compacted log as one cleaning run sees it: a clean section, a dirty section that can be cleaned, and an uncleanable tail that is
+/// unstable, active or too recent.
 /// </summary>
 internal sealed class LogToClean
 {
     private LogToClean(PartitionLog log, long nowMs)
     {
-        // The segments last: whatever is truncated after this read is noticed.
+        // Read the segments last, so that any later truncation is detected.
         Log = log;
         Cuts = log.Cuts;
         LogStartOffset = log.LogStartOffset;
@@ -33,13 +33,13 @@ internal sealed class LogToClean
 
     public PartitionLog Log { get; }
 
-    /// <summary>How often the log had been cut off then.</summary>
+    /// <summary>The log's truncation count when this view was created.</summary>
     public int Cuts { get; }
 
-    /// <summary>Where the log began then.</summary>
+    /// <summary>The log start offset when this view was created.</summary>
     public long LogStartOffset { get; }
 
-    /// <summary>Whether segments have been cut off or deleted since, so that what can no longer be read of them is no damage.</summary>
+    /// <summary>Whether segments were truncated or deleted since then. If so, a read failure does not indicate corruption.</summary>
     public bool HasLostSegments => Log.IsClosed || Log.IsFailed || Log.Cuts != Cuts || Log.LogStartOffset != LogStartOffset;
 
     /// <summary>All segments of the log.</summary>
@@ -51,32 +51,32 @@ internal sealed class LogToClean
     /// <summary>The first offset whose key compaction has not seen.</summary>
     public long FirstDirtyOffset { get; }
 
-    /// <summary>How many segments, from the first on, may be cleaned; the active one never may.</summary>
+    /// <summary>The number of leading segments that may be cleaned. It never includes the active segment.</summary>
     public int CleanableCount { get; }
 
     /// <summary>The offset at which the part that cannot be cleaned yet begins.</summary>
     public long FirstUncleanableOffset => Segments[CleanableCount].BaseOffset;
 
-    /// <summary>The bytes of the segments whose keys have been seen.</summary>
+    /// <summary>The bytes of the segments that are already clean.</summary>
     public long CleanBytes { get; }
 
     /// <summary>The bytes of the dirty segments that can be cleaned.</summary>
     public long CleanableBytes { get; }
 
-    /// <summary>The share of the dirty bytes, 0 to 1.</summary>
+    /// <summary>The dirty fraction of the bytes, 0 to 1.</summary>
     public double DirtyRatio => CleanableBytes == 0 ? 0 : (double)CleanableBytes / (CleanBytes + CleanableBytes);
 
-    /// <summary>For how long a record has been waiting beyond <c>max.compaction.lag.ms</c>, ms; 0 when none has.</summary>
+    /// <summary>How long the oldest dirty record has exceeded <c>max.compaction.lag.ms</c>, ms; 0 if it has not.</summary>
     public long MaxDelayMs { get; }
 
-    /// <summary>Whether it is time: enough of it is dirty, or a record has waited for too long.</summary>
+    /// <summary>Whether the log needs cleaning, because of its dirty ratio or the maximum compaction lag.</summary>
     public bool IsDue => CleanableBytes > 0 && (MaxDelayMs > 0 || DirtyRatio > Config.MinCleanableDirtyRatio);
 
-    /// <summary>Looks at a log.</summary>
+    /// <summary>Captures the state of a log.</summary>
     /// <exception cref="IOException">The device fails.</exception>
     public static LogToClean Of(PartitionLog log, long nowMs) => new(log, nowMs);
 
-    // A truncation or DeleteRecords may have passed what was remembered.
+    // A truncation or DeleteRecords may have invalidated the cleaned offset.
     private static long FirstDirtyOf(PartitionLog log)
     {
         long start = log.LogStartOffset;
@@ -85,7 +85,7 @@ internal sealed class LogToClean
 
     private static int CountCleanable(PartitionLog log, SegmentList segments, LogConfig config, long firstDirtyOffset, long nowMs)
     {
-        // Everything below it is decided, and consumers may have seen it.
+        // Only stable records that consumers can already see may be cleaned.
         int count = Math.Min(segments.Count - 1, Math.Max(0, segments.FloorIndex(log.EndFor(FetchIsolation.TransactionCommitted))));
         for (int index = Math.Max(0, segments.FloorIndex(firstDirtyOffset)); config.MinCompactionLagMs > 0 && index < count; index++)
         {
@@ -98,7 +98,7 @@ internal sealed class LogToClean
         return count;
     }
 
-    // Reading it may take a look into the file, which only a limit is worth.
+    // The timestamp may require a file read, so it is only read if a maximum lag is set.
     private static long FirstTimestampOf(Segment segment, LogConfig config) =>
         config.MaxCompactionLagMs < long.MaxValue && segment.RollingTimestamp is var timestamp and > 0 ? timestamp : long.MaxValue;
 }

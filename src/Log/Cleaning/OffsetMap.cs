@@ -3,13 +3,12 @@ using System.IO.Hashing;
 namespace Compat.Log.Cleaning;
 
 /// <summary>
-/// The latest offset of each key, in an amount of memory that is fixed beforehand. A key is known by 128 bits of its hash, so
-/// an entry takes 24 bytes for any key length. Nothing can be removed. Belongs to one thread.
+/// Maps each key to its latest offset, in a fixed amount of memory. It stores a 128-bit hash of the key, so an entry takes 24 bytes for any
+/// key length. Entries cannot be removed. Used by one thread.
 /// </summary>
 /// <remarks>
-/// Two keys of the same hash would count as one, and the older of them would be lost. With 128 bits that does not happen by
-/// chance, and the hash has a new seed for each map, so that it cannot be provoked repeatedly. Kafka uses MD5 for the same
-/// purpose; this is many times as fast and needs no cryptographic library.
+/// A hash collision would lose the older key's record. With 128 bits that does not happen by chance, and each map has a new seed, so it
+/// cannot be provoked repeatedly. Kafka uses MD5. This hash is much faster and needs no cryptographic library.
 /// </remarks>
 internal sealed class OffsetMap
 {
@@ -21,11 +20,11 @@ internal sealed class OffsetMap
     private readonly Slot[] _slots;
     private readonly long _seed;
 
-    /// <summary>Makes an empty map.</summary>
-    /// <param name="memoryBytes">The most memory it may take.</param>
-    /// <param name="loadFactor">How full it may get, 0 to 1: the fuller, the slower.</param>
-    /// <param name="mostKeys">How many keys there can be at most; it takes no more memory than they need.</param>
-    /// <param name="seed">Any number, another one for each map.</param>
+    /// <summary>Creates an empty map.</summary>
+    /// <param name="memoryBytes">The maximum memory.</param>
+    /// <param name="loadFactor">The maximum load factor, 0 to 1. A fuller map is slower.</param>
+    /// <param name="mostKeys">An upper bound on the number of keys. The map allocates no more memory than they need.</param>
+    /// <param name="seed">The hash seed, different for each map.</param>
     public OffsetMap(long memoryBytes, double loadFactor, long mostKeys, long seed)
     {
         _seed = seed;
@@ -34,27 +33,24 @@ internal sealed class OffsetMap
         int slots = (int)Math.Clamp(memoryBytes / BytesPerEntry, FewestSlots, Math.Max(needed, FewestSlots));
         _slots = new Slot[slots];
 
-        // One slot is always free, where the search for a key that is not there ends.
+        // One slot always stays free, so that the search for a missing key terminates.
         Capacity = Math.Clamp((int)(slots * factor), 1, slots - 1);
     }
 
-    /// <summary>The keys that fit.</summary>
+    /// <summary>The maximum number of keys.</summary>
     public int Capacity { get; }
 
-    /// <summary>The keys there are.</summary>
+    /// <summary>The number of keys.</summary>
     public int Count { get; private set; }
 
     /// <summary>The share of the memory that is in use, 0 to 1.</summary>
     public double Utilization => (double)Count / _slots.Length;
 
-    /// <summary>
-    /// The offset up to which every key of the log is in the map; -1 before the first. Records beyond it are not to be judged
-    /// by the map.
-    /// </summary>
+    /// <summary>The offset up to which the map has every key; -1 initially. The map does not apply to later records.</summary>
     public long LatestOffset { get; set; } = -1;
 
-    /// <summary>Notes the latest offset of a key.</summary>
-    /// <returns>False when the key is new and there is no room for it.</returns>
+    /// <summary>Stores the latest offset of a key.</summary>
+    /// <returns>False if the key is new and the map is full.</returns>
     public bool TryPut(ReadOnlySpan<byte> key, long offset)
     {
         UInt128 hash = XxHash128.HashToUInt128(key, _seed);
@@ -74,7 +70,7 @@ internal sealed class OffsetMap
         return true;
     }
 
-    /// <summary>The latest offset that was noted for a key, -1 when there is none.</summary>
+    /// <summary>The latest offset of a key, or -1.</summary>
     public long OffsetOf(ReadOnlySpan<byte> key) => Find(XxHash128.HashToUInt128(key, _seed)).OffsetAndOne - 1;
 
     // The slot of a hash, or the free one where it belongs.
@@ -95,7 +91,7 @@ internal sealed class OffsetMap
         private ulong _high;
         private ulong _low;
 
-        /// <summary>The offset and 1, so that memory that was never written is a free slot.</summary>
+        /// <summary>The offset plus 1, so that zeroed memory is a free slot.</summary>
         public long OffsetAndOne;
 
         public readonly bool IsUsed => OffsetAndOne != 0;

@@ -8,8 +8,8 @@ namespace Compat.Log.Cleaning;
 /// Finds the latest offset of each key in the dirty part of a log, as far as the keys fit. Records of aborted transactions do not count.
 /// </summary>
 /// <param name="map">An empty map.</param>
-/// <param name="maxRecordBytes">How many bytes a record of a compressed batch may have.</param>
-/// <param name="onBatch">Told of each batch that was read.</param>
+/// <param name="maxRecordBytes">The maximum size of a record in a compressed batch.</param>
+/// <param name="onBatch">Called for each batch that was read.</param>
 internal sealed class OffsetMapBuilder(OffsetMap map, int maxRecordBytes, Action<RecordBatch> onBatch)
 {
     private readonly CleanedTransactions _transactions = new();

@@ -1,12 +1,12 @@
 namespace Compat.Log.Cleaning;
 
 /// <summary>
-/// Which segments are copied into one: as many side by side as fit a segment of the configured size, so that segments do not
-/// get smaller and smaller with every cleaning.
+/// Groups adjacent segments that together fit the configured segment size. Each group becomes one segment, so that repeated cleaning does
+/// not leave many small segments.
 /// </summary>
 internal static class SegmentGroups
 {
-    /// <summary>The segments that hold something below an offset, as ranges of the log's list.</summary>
+    /// <summary>The groups of segments that start below an offset, as ranges of the log's segment list.</summary>
     public static IEnumerable<Range> Of(LogToClean dirty, long endOffset)
     {
         int from = 0;

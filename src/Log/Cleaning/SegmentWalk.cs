@@ -3,10 +3,10 @@ using Compat.Wire.Records;
 
 namespace Compat.Log.Cleaning;
 
-/// <summary>Reads whole segments for the cleaner, which must stop at anything unreadable: records that it does not copy are lost.</summary>
+/// <summary>Reads whole segments for the cleaner. Unreadable data stops the run, because skipped records would be lost.</summary>
 internal static class SegmentWalk
 {
-    /// <summary>The batches of a segment from the one that holds an offset on; each is valid until the next one is asked for.</summary>
+    /// <summary>The batches of a segment, starting at the one that contains an offset. Each is valid until the next is read.</summary>
     /// <exception cref="LogCleaningException">The segment is damaged or cannot be read.</exception>
     public static IEnumerable<RecordBatch> Batches(Segment segment, long fromOffset, int chunkBytes)
     {

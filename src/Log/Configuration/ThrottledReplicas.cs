@@ -26,7 +26,7 @@ public sealed class ThrottledReplicas
             ? null
             : "must be the literal '*' or a list of replicas as [partitionId]:[brokerId],[partitionId]:[brokerId],...");
 
-    /// <summary>Reads the elements of a setting that was checked: <c>partition:broker</c> each, or <c>*</c> alone.</summary>
+    /// <summary>Parses the elements of a validated setting: <c>partition:broker</c> pairs, or a single <c>*</c>.</summary>
     public static ThrottledReplicas From(string[] elements)
     {
         string[] given = [.. elements.Where(element => element.Length > 0)];

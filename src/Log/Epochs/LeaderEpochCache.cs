@@ -7,13 +7,13 @@ using Compat.Log.Storage;
 namespace Compat.Log.Epochs;
 
 /// <summary>
-/// Which leader epoch wrote which range of a log, also in the file <c>leader-epoch-checkpoint</c>. Epochs and start offsets both grow. The
-/// file is written when the log is flushed or closed, not at every change: epochs that it lacks are above the recovery point, where a start
-/// after a crash reads the records.
+/// Maps leader epochs to their start offsets, and stores them in <c>leader-epoch-checkpoint</c>. Epochs and start offsets both increase.
+/// The file is written only when the log is flushed or closed. Epochs that it lacks are above the recovery point, so recovery finds them in
+/// the records.
 /// </summary>
 /// <remarks>
-/// The log's lock covers every change of the entries. Reading needs none: the entries are replaced, never changed. The file has a lock of its
-/// own, which is taken after the log's.
+/// The log's lock guards changes. Readers need no lock, because the array is replaced and never modified. The file has its own lock, which
+/// is taken after the log's.
 /// </remarks>
 internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
 {
@@ -51,8 +51,7 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
     }
 
     /// <summary>
-    /// Notes that an epoch begins at an offset. Entries that contradict it are removed: they were never written to, or
-    /// their records have been truncated.
+    /// Records that an epoch starts at an offset. Conflicting entries are removed: their epochs had no records, or those were truncated.
     /// </summary>
     public void Assign(int epoch, long startOffset)
     {
@@ -71,9 +70,9 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
         Replace([.. entries.AsSpan(0, keep), new EpochEntry(epoch, startOffset)]);
     }
 
-    /// <summary>Where the records of an epoch end.</summary>
-    /// <param name="epoch">The epoch asked for.</param>
-    /// <param name="logEndOffset">Where the log ends, which is where its latest epoch ends.</param>
+    /// <summary>The end offset of an epoch.</summary>
+    /// <param name="epoch">The requested epoch.</param>
+    /// <param name="logEndOffset">The log end offset, which is the end of the latest epoch.</param>
     public EpochEndOffset EndOffsetFor(int epoch, long logEndOffset)
     {
         EpochEntry[] entries = Volatile.Read(ref _entries);
@@ -89,7 +88,7 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
 
         int higher = Array.FindIndex(entries, entry => entry.Epoch > epoch);
 
-        // An epoch before all that are known: its records are gone, and the first known ones follow them.
+        // An epoch older than all known ones has no records left, so it ends where the first known epoch starts.
         return new EpochEndOffset(higher == 0 ? epoch : entries[higher - 1].Epoch, entries[higher].StartOffset);
     }
 
@@ -111,7 +110,7 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
         }
     }
 
-    /// <summary>Removes the epochs that end before an offset; the one it lies in begins there from now on.</summary>
+    /// <summary>Removes the epochs that end before an offset. The epoch that contains the offset then starts there.</summary>
     public void TruncateFromStart(long startOffset)
     {
         EpochEntry[] entries = _entries;
@@ -132,13 +131,13 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
     }
 
     /// <summary>
-    /// Writes the file if it is out of date, or was not made durable when it was written. An epoch without records is left out: a
-    /// start forgets it, because its leader is replaced, and every leader that only waits would have its file written.
+    /// Writes the file if it is outdated or not yet durable. An epoch without records is omitted: startup discards it anyway, because the
+    /// leader changes, and every idle leader would otherwise write its file.
     /// </summary>
-    /// <param name="logEndOffset">Where the log ends.</param>
+    /// <param name="logEndOffset">The log end offset.</param>
     /// <param name="flush">
-    /// Whether to return only when it is durable. Without that a file that is there is not replaced before <see cref="PutInPlace"/>:
-    /// what it says of records below the recovery point is nowhere else.
+    /// Whether to wait until the file is durable. Otherwise an existing file is replaced only by <see cref="PutInPlace"/>, because it is
+    /// the only record of the epochs below the recovery point.
     /// </param>
     public void Persist(long logEndOffset, bool flush)
     {
@@ -170,8 +169,8 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
         }
     }
 
-    /// <summary>Puts what was written without a flush, and is durable by now, in place of the file.</summary>
-    /// <returns>Whether there was anything.</returns>
+    /// <summary>Replaces the file with the version that was written without a flush and is now durable.</summary>
+    /// <returns>Whether there was such a version.</returns>
     public bool PutInPlace()
     {
         using Lock.Scope file = FileLock.EnterScope();
@@ -198,7 +197,7 @@ internal sealed class LeaderEpochCache(IStorage storage, LogFolder folder)
         byte[] bytes = Encoding.UTF8.GetBytes(CheckpointFile.Text(entries, FormatLine));
         if (_written is null)
         {
-            // There is nothing older to be kept if this is cut short.
+            // An interrupted write loses nothing, because no older file exists.
             storage.WriteAllBytes(path, bytes, flush);
         }
         else if (flush)

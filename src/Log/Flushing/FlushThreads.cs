@@ -1,12 +1,12 @@
 namespace Compat.Log.Flushing;
 
 /// <summary>
-/// Threads that flush files. A flush blocks its thread for milliseconds, and the thread pool has one thread a core: with flushes on it,
-/// requests would wait for each other's device.
+/// Dedicated threads for flushes. A flush blocks for milliseconds, and the thread pool has one thread per core, so flushes on the pool
+/// would delay unrelated requests.
 /// </summary>
 /// <remarks>
-/// A directory has a few threads and not one, because a file system commits its journal once for all the flushes that
-/// wait for it. They begin when they are needed and end when they were not for a while.
+/// A directory has several threads, because a file system commits its journal once for all waiting flushes. Threads start on demand and end
+/// after an idle period.
 /// </remarks>
 public sealed class FlushThreads : IFlushScheduler
 {
@@ -44,7 +44,7 @@ public sealed class FlushThreads : IFlushScheduler
         queue.Add(flush);
     }
 
-    /// <summary>Stops: what has not begun is not done, and the threads end when what they do is done.</summary>
+    /// <summary>Discards queued flushes. Each thread ends after its current flush.</summary>
     public void Dispose()
     {
         lock (_lock)

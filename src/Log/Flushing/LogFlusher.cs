@@ -7,14 +7,14 @@ using Compat.Log.Storage;
 namespace Compat.Log.Flushing;
 
 /// <summary>
-/// Makes one log durable and keeps its recovery point. One flush runs at a time and answers all requests that wait for it; records that are
-/// appended meanwhile wait for the next one.
+/// Flushes one log and maintains its recovery point. One flush runs at a time and serves all requests that wait for it. Records appended
+/// meanwhile wait for the next flush.
 /// </summary>
 /// <remarks>The flush lock is taken before <c>logLock</c>, the lock of the log's writers, which also guards epochs and the recovery point.</remarks>
 internal sealed class LogFlusher(
     PartitionLog log, LogContext context, LogFolder folder, Lock logLock, LeaderEpochCache epochs, ProducerSnapshots snapshots, bool isReadWhole)
 {
-    // A device without room may have some again soon.
+    // A full disk may have free space again soon.
     private static readonly TimeSpan RefusedFlushRetry = TimeSpan.FromSeconds(1);
 
     private Action? _runRequestedFlush;
@@ -28,7 +28,7 @@ internal sealed class LogFlusher(
     private bool _isFlushRefused;
     private bool _isRetryWaiting;
 
-    // In this order: a request during a flush may be for what the flush does not see.
+    // The order matters: a request adds 1. A request during a flush needs another flush, because it may concern later records.
     private enum FlushRequest
     {
         None,
@@ -37,7 +37,7 @@ internal sealed class LogFlusher(
         UnderWayAndWaiting,
     }
 
-    /// <summary>The offset below which the log is on the device. The log's lock covers every change.</summary>
+    /// <summary>The offset below which the log is durable. The log's lock guards changes.</summary>
     public long RecoveryPoint
     {
         get => Volatile.Read(ref _recoveryPoint);
@@ -47,7 +47,7 @@ internal sealed class LogFlusher(
     /// <summary>Whether the last flush found no disk space.</summary>
     public bool IsRefused => Volatile.Read(ref _isFlushRefused);
 
-    /// <summary>Whether every start reads the whole log, so that only its records have to be durable.</summary>
+    /// <summary>Whether every startup reads the whole log, so that only its records have to be durable.</summary>
     public bool IsReadWhole => isReadWhole;
 
     /// <summary>Held during a flush.</summary>
@@ -66,7 +66,7 @@ internal sealed class LogFlusher(
 
         lock (FlushLock)
         {
-            // What was cut off since the caller looked is not to be flushed, and what is appended in its place not yet.
+            // The log may have been truncated since the caller read the offset, so limit it to the current end.
             (long from, long end, int cuts) = Extent();
             offset = Math.Min(offset, end);
             if (cuts != _cutsOfNames)
@@ -82,7 +82,7 @@ internal sealed class LogFlusher(
 
             try
             {
-                // The list was published before the end, so it holds the segments of all that lies below the offset.
+                // The segment list is published before the end offset, so it covers everything below the offset.
                 FlushSegments(log.Segments, from, offset);
             }
             catch (StorageFullException)
@@ -97,7 +97,7 @@ internal sealed class LogFlusher(
             }
             catch (ObjectDisposedException)
             {
-                // Deleted or closed meanwhile; what is gone need not be durable.
+                // The log was deleted or closed meanwhile, so no flush is needed.
                 return;
             }
 
@@ -108,7 +108,7 @@ internal sealed class LogFlusher(
     /// <summary>Starts a background flush of everything appended so far.</summary>
     public void RequestFlush()
     {
-        // A device without room is not asked all the time.
+        // While the disk is full, only the scheduled retry flushes.
         if (log.IsClosed || log.IsFailed || Volatile.Read(ref _isRetryWaiting))
         {
             return;
@@ -145,7 +145,7 @@ internal sealed class LogFlusher(
         }
     }
 
-    /// <summary>Starts the timer of <c>flush.ms</c>, unless one of at most that length runs. The log's lock is held.</summary>
+    /// <summary>Starts the <c>flush.ms</c> timer, unless an equal or shorter one is running. The caller holds the log's lock.</summary>
     public void ScheduleFlush()
     {
         long flushMs = log.Config.FlushMs;
@@ -155,7 +155,7 @@ internal sealed class LogFlusher(
         }
     }
 
-    /// <summary>Makes a segment durable in the background after a roll; until then a start would read it again.</summary>
+    /// <summary>Flushes a rolled segment in the background. Until then, recovery would have to read it.</summary>
     public void FlushRolled(Segment closed, long endOffset) => context.Flushes.Schedule(DeviceDirectory, () =>
     {
         TryFlush(endOffset);
@@ -193,7 +193,7 @@ internal sealed class LogFlusher(
             epochs.Flush(log, logLock);
         }
 
-        // Not by the recovery point: a deletion moves it past files whose names were never flushed.
+        // The recovery point cannot decide this: a deletion can move it past files whose directory entries were never flushed.
         if (newest > _namesFlushedUpTo)
         {
             if (!isReadWhole)
@@ -207,7 +207,7 @@ internal sealed class LogFlusher(
         }
     }
 
-    // Once: what is in a directory is lost with the directory's own name.
+    // Needed once: a directory's files are lost if its own entry in the parent is lost.
     private void FlushOwnName()
     {
         if (!_isNameFlushed)
@@ -229,7 +229,7 @@ internal sealed class LogFlusher(
     {
         lock (logLock)
         {
-            // Records that were truncated during the flush may have been replaced by appends that the flush has not covered.
+            // A truncation during the flush may have replaced records with appends that the flush did not cover.
             if (cuts == log.Cuts)
             {
                 RecoveryPoint = Math.Max(_recoveryPoint, offset);
@@ -279,7 +279,7 @@ internal sealed class LogFlusher(
         }
     }
 
-    // One retry at a time, however many find no room.
+    // Only one retry is scheduled, however many flushes fail.
     private void RetryLater()
     {
         if (!Interlocked.Exchange(ref _isRetryWaiting, true))
@@ -292,8 +292,8 @@ internal sealed class LogFlusher(
         }
     }
 
-    // With flush.messages=1 the records of a closed segment may be durable before its indexes are written, and then no flush of
-    // records comes by here. A time index that has lost its end would have retention take young records for old.
+    // With flush.messages=1, a closed segment's records may be durable before its indexes are written, so no record flush covers the
+    // indexes. A truncated time index would make retention delete recent records.
     private void TryFlushIndexes(Segment closed)
     {
         try
@@ -306,7 +306,7 @@ internal sealed class LogFlusher(
         }
     }
 
-    // A method of its own, or every append would allocate the closure.
+    // A separate method, so that appends do not allocate the closure.
     private void ScheduleFlush(long flushMs)
     {
         _scheduledFlushMs = flushMs;

@@ -6,16 +6,15 @@ using Compat.Log.Storage;
 namespace Compat.Log.Moving;
 
 /// <summary>
-/// A copy of a log in another log directory, file by file, that follows the log while it is written to. Files that compaction, retention or a
-/// truncation has changed are copied again. The copy is always a prefix of the log, which Apache Kafka can continue from. Used by one thread
-/// at a time.
+/// A file-by-file copy of a log in another log directory, which keeps up with appends. Files that compaction, retention or a truncation has
+/// changed are copied again. The copy is always a prefix of the log, so Apache Kafka can resume from it. Used by one thread at a time.
 /// </summary>
 internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
 {
     private readonly Dictionary<Segment, CopiedSegment> _segments = [];
     private int _cuts = -1;
 
-    /// <summary>The most bytes that are copied at a time.</summary>
+    /// <summary>The maximum number of bytes copied in one step.</summary>
     public const int MaxPieceBytes = 1024 * 1024;
 
     /// <summary>The directory of the copy.</summary>
@@ -33,7 +32,7 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
         }
     }
 
-    /// <summary>The bytes of records that the log has and the copy has not.</summary>
+    /// <summary>The bytes of records that remain to be copied.</summary>
     public long Missing
     {
         get
@@ -51,7 +50,7 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
         }
     }
 
-    /// <summary>The offset up to which the copy has all records, as far as whole segments and its last end tell.</summary>
+    /// <summary>A lower bound for the copy's end offset. It advances at segment boundaries and when the copy catches up.</summary>
     public long EndOffset { get; private set; }
 
     /// <summary>Copies the next piece.</summary>
@@ -61,7 +60,7 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
     {
         if (_cuts != log.Cuts)
         {
-            // Other records may have come in the place of those that were copied.
+            // A truncation may have replaced records that were already copied.
             Restart();
         }
 
@@ -90,7 +89,7 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
         return total;
     }
 
-    /// <summary>Makes what is there durable, and copies what is beside the segments, so that <see cref="Finish"/> has little left to do.</summary>
+    /// <summary>Flushes the copy and copies the other files, so that <see cref="Finish"/> has little left to do.</summary>
     /// <exception cref="IOException">A device fails.</exception>
     public void Prepare()
     {
@@ -98,15 +97,13 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
         CopyOtherFiles();
     }
 
-    /// <summary>
-    /// Copies what is left and makes all of it durable, so that the copy is the log. The log's locks are held, so that nothing changes.
-    /// </summary>
+    /// <summary>Copies the rest and flushes it, so that the copy equals the log. The caller holds the log's locks.</summary>
     /// <exception cref="IOException">A device fails.</exception>
     public void Finish()
     {
         while (CopyPiece() > 0)
         {
-            // Little is left, or the caller would not hold the locks.
+            // Little remains, or the caller would not have taken the locks.
         }
 
         Segment active = log.Segments.Active;
@@ -115,14 +112,14 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
         storage.FlushDirectory(Path);
     }
 
-    /// <summary>Makes the copy's directory with nothing in it but whose it is, by which the next start knows of the move.</summary>
+    /// <summary>Creates the copy's directory with only its topic id, so that the next startup knows of the move.</summary>
     /// <exception cref="IOException">The device fails.</exception>
     public void Mark()
     {
         storage.DeleteDirectory(Path);
         storage.CreateDirectory(Path);
 
-        // Apache Kafka does not start without.
+        // Apache Kafka does not start without this file.
         CopyFile(PartitionMetadataFile.FileName);
     }
 
@@ -159,7 +156,7 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
             if (!_segments.TryGetValue(segment, out CopiedSegment? copied))
             {
                 _segments[segment] = copied = new CopiedSegment();
-                // The name of an empty one says where the log goes on.
+                // Create the file at once: the name of an empty segment records the log end offset.
                 storage.Open(FileOf(segment.BaseOffset, LogFileNames.LogSuffix), StorageOpenMode.Truncate).Dispose();
             }
 
@@ -192,7 +189,7 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
         }
         catch (ObjectDisposedException) when (!log.IsClosed)
         {
-            // It has left the log this moment, which the next look shows.
+            // The segment was just removed from the log. The next step drops it from the copy.
             return 0;
         }
 
@@ -217,7 +214,8 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
         copied.IsWhole = true;
     }
 
-    // Epochs, the topic's id, producers at the log's start, and records that a start has put aside. What segments have was copied with them.
+    // Leader epochs, the topic id, the producer snapshot at the log start, and damaged records that recovery has set aside. The files of
+    // each segment were copied with that segment.
     private void CopyOtherFiles()
     {
         string firstProducers = LogFileNames.Name(log.Segments.First.BaseOffset, LogFileNames.ProducerSnapshotSuffix);
@@ -249,7 +247,7 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
         using IStorageFile target = storage.Open(System.IO.Path.Combine(Path, name), StorageOpenMode.Truncate);
         for (long position = 0; Copy(source, target, position, MaxPieceBytes) is > 0 and var copied; position += copied)
         {
-            // A piece at a time: a file of damaged records may be as long as a segment.
+            // Copy in pieces, because a file of damaged records may be as large as a segment.
         }
 
         target.Flush();

@@ -16,13 +16,13 @@ public sealed class LogMove
     /// <summary>The partition.</summary>
     public TopicPartition TopicPartition => Log.TopicPartition;
 
-    /// <summary>Where it goes.</summary>
+    /// <summary>The target log directory.</summary>
     public LogDirectory Target { get; }
 
-    /// <summary>The bytes that are there already.</summary>
+    /// <summary>The bytes copied so far.</summary>
     public long Size => Copy.Size;
 
-    /// <summary>The records that are not.</summary>
+    /// <summary>The number of offsets that remain to be copied.</summary>
     public long OffsetLag => Math.Max(0, Log.LogEndOffset - Math.Max(Copy.EndOffset, Log.LogStartOffset));
 
     internal PartitionLog Log { get; }
@@ -33,18 +33,18 @@ public sealed class LogMove
 
     internal bool IsCancelled { get; set; }
 
-    /// <summary>Whether the metadata was asked to name the target.</summary>
+    /// <summary>Whether the assignment to the target directory was requested from the controller.</summary>
     internal bool IsAnnounced { get; set; }
 
-    /// <summary>Whether it does.</summary>
+    /// <summary>Whether the metadata has that assignment.</summary>
     internal bool IsConfirmed { get; set; }
 
-    /// <summary>Whether the target had no room at the last look.</summary>
+    /// <summary>Whether the target lacked free space at the last step.</summary>
     internal bool IsWithoutRoom { get; set; }
 
-    /// <summary>When it goes on, by the monotonic clock.</summary>
+    /// <summary>The time of the next step, on the monotonic clock.</summary>
     internal long DueTimestamp { get; set; }
 
-    /// <summary>Whether both directories' checkpoints have the log, since a crash may leave it in either.</summary>
+    /// <summary>Whether both directories' checkpoints list the log, because a crash may leave it in either.</summary>
     internal bool IsArriving { get; set; }
 }

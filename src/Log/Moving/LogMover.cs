@@ -7,12 +7,12 @@ using Compat.Wire;
 namespace Compat.Log.Moving;
 
 /// <summary>
-/// Moves replicas between log directories (KIP-113). The copy is made in the background, a piece at a time, and replaces the log once it lacks
-/// little and the metadata names its directory. One log is copied at a time, since each copy has to keep up with its log until then.
+/// Moves replicas between log directories (KIP-113). It copies a log in the background, in pieces. The copy replaces the log once it has almost
+/// caught up and the metadata names its directory. Only one log is copied at a time, because each copy has to keep up with its log until then.
 /// </summary>
 public sealed class LogMover
 {
-    /// <summary>Most partitions without a log here of which a log directory is remembered.</summary>
+    /// <summary>The maximum number of preferred log directories stored for partitions without a local log.</summary>
     private const int MaxPreferred = 10_000;
 
     private const int LeastPieceBytes = 4096;
@@ -28,38 +28,38 @@ public sealed class LogMover
     private readonly ConcurrentDictionary<TopicPartition, LogDirectory> _preferred = new();
     private readonly ConcurrentDictionary<TopicPartition, CopyWithoutLog> _copiesWithoutLog = new();
 
-    // In the order in which they were asked for.
+    // In request order.
     private readonly List<LogMove> _moveQueue = [];
 
-    // Held while a copy is worked on.
+    // Held during a copy step.
     private readonly Lock _moveLock = new();
     private ITimer? _moveTimer;
 
     internal LogMover(LogContext context, ILogPlaces logs) => (_context, _logs) = (context, logs);
 
-    /// <summary>The most bytes a second that moves copy, <c>replica.alter.log.dirs.io.max.bytes.per.second</c>.</summary>
+    /// <summary>The maximum copy rate: <c>replica.alter.log.dirs.io.max.bytes.per.second</c>.</summary>
     public long MoveBytesPerSecond { get; set; }
 
     /// <summary>
-    /// Called with the log directory that the metadata is to name for a log: where a move goes, before the copy takes the log's place, and where
-    /// the log is when its move has ended before that. <see cref="ConfirmMove"/> is the answer; without this, moves need none. Set once,
-    /// before <see cref="LogManager.Start"/>.
+    /// Called with the log directory that the metadata should name for a log: the target before the copy replaces the log, or the source if
+    /// the move ends earlier. <see cref="ConfirmMove"/> confirms it. Without this callback, moves need no confirmation. Set once, before
+    /// <see cref="LogManager.Start"/>.
     /// </summary>
     public Action<PartitionLog, LogDirectory>? OnAssignment { get; set; }
 
-    /// <summary>The replicas that are on their way.</summary>
+    /// <summary>The moves in progress.</summary>
     public IEnumerable<LogMove> Moves => _moves.Values;
 
     /// <summary>
-    /// Begins to move a partition's log, or ends a move by naming the directory that the log is in. A partition without a log here is made in that
-    /// directory if it comes.
+    /// Starts to move a partition's log, or cancels a move if the log is already in that directory. A partition without a local log is
+    /// later created in that directory.
     /// </summary>
     /// <param name="partition">The partition.</param>
     /// <param name="directory">The full path of a log directory.</param>
     /// <returns>
-    /// INVALID_TOPIC_EXCEPTION for a name that is too long for the directory of a copy, LOG_DIR_NOT_FOUND for a path that is none of log.dirs,
-    /// KAFKA_STORAGE_ERROR for one that is offline, and for a new move while any is: an earlier copy may be in it. REPLICA_NOT_AVAILABLE without
-    /// such a log. INVALID_REPLICA_ASSIGNMENT for a cordoned directory that does not have the log.
+    /// INVALID_TOPIC_EXCEPTION if the name is too long for a future directory. LOG_DIR_NOT_FOUND if the path is not in log.dirs.
+    /// KAFKA_STORAGE_ERROR if it is offline, or for a new move while any directory is offline, since that may hold an earlier copy.
+    /// REPLICA_NOT_AVAILABLE without a local log. INVALID_REPLICA_ASSIGNMENT for a cordoned directory without the log.
     /// </returns>
     public ErrorCode Move(TopicPartition partition, string directory)
     {
@@ -111,11 +111,11 @@ public sealed class LogMover
         }
     }
 
-    /// <summary>The log directory that the metadata is to name for a partition: the one of its log, or the one where its copy is about to replace it.</summary>
+    /// <summary>The log directory that the metadata should name for a partition: the log's, or that of a copy about to replace it.</summary>
     public LogDirectory? AssignedDirectoryOf(TopicPartition partition) =>
         _moves.TryGetValue(partition, out LogMove? move) && move.IsAnnounced ? move.Target : _logs.DirectoryOf(partition);
 
-    /// <summary>Notes that the metadata names a log directory for a partition, so that a copy which is about to arrive there may take the log's place.</summary>
+    /// <summary>Records that the metadata names a log directory for a partition, so that a waiting copy there may replace the log.</summary>
     public void ConfirmMove(TopicPartition partition, Uuid directoryId)
     {
         if (_moves.TryGetValue(partition, out LogMove? move) && move.IsAnnounced && move.Target.DirectoryId == directoryId)
@@ -132,8 +132,8 @@ public sealed class LogMover
     }
 
     /// <summary>
-    /// Ends the work; the next start restarts the copies. Where the metadata may already name the target, the copy is completed: Apache Kafka
-    /// would take it for the log.
+    /// Stops the moves; the next startup restarts them. If the metadata may already name the target, the copy is completed first, because
+    /// Apache Kafka would treat it as the log.
     /// </summary>
     internal void Stop()
     {
@@ -158,7 +158,7 @@ public sealed class LogMover
         }
     }
 
-    // Its copy is deleted by the next look at it, since it may just be written to.
+    // The move's next step deletes the copy, because a write to it may be in progress.
     internal void Cancel(TopicPartition partition)
     {
         if (_moves.TryRemove(partition, out LogMove? move))
@@ -169,8 +169,8 @@ public sealed class LogMover
     }
 
     /// <summary>
-    /// Continues a move that a stop has interrupted. The copy may lack anything, so it is restarted. Where the log itself is missing, the copy
-    /// is kept, and no new log is made in place of the one that may only not be mounted.
+    /// Restarts a move that a shutdown interrupted, because the copy may lack anything. If the log itself is missing, the copy is kept and
+    /// no new log is created: the log's disk may just not be mounted.
     /// </summary>
     internal void Resume(LogDirectory directory, string name, TopicPartition partition, Func<FoundLog, LogConfig?> configOf)
     {
@@ -205,7 +205,7 @@ public sealed class LogMover
         }
     }
 
-    /// <summary>The directory that a move has asked for before the partition had a log here; it counts once.</summary>
+    /// <summary>Removes and returns the directory that a move requested before the partition had a local log.</summary>
     internal LogDirectory? TakePreferred(TopicPartition partition) => _preferred.TryRemove(partition, out LogDirectory? directory) ? directory : null;
 
     /// <summary>Whether a copy is replacing its log in a directory at this moment, so that the directory's checkpoints need the log.</summary>
@@ -227,7 +227,7 @@ public sealed class LogMover
         LogMove move = new(log, source, target, new LogCopy(_context.Storage, log, Path.Combine(target.Path, name)));
         _moves[log.TopicPartition] = move;
 
-        // However long others come first, the next start has to know of it. What fails is met again by the work.
+        // The next startup must know of the move even while it is queued. A failure here recurs in the first step.
         _context.Try(log, move.Copy.Mark);
         lock (_moveQueue)
         {
@@ -265,7 +265,7 @@ public sealed class LogMover
         }
     }
 
-    // The first one that does not wait. When all do, the timer is set for the next.
+    // The first move that is due. If none is, the timer is set for the earliest one.
     private LogMove? NextMove()
     {
         lock (_moveQueue)
@@ -289,7 +289,7 @@ public sealed class LogMover
     private void Wait(LogMove move, TimeSpan pause) =>
         move.DueTimestamp = _context.Time.GetTimestamp() + (long)(pause.TotalSeconds * _context.Time.TimestampFrequency);
 
-    // Returns how long all of them pause.
+    // Returns the pause before the next step of any move.
     private TimeSpan TryStep(LogMove move, out bool isOver)
     {
         isOver = false;
@@ -326,7 +326,7 @@ public sealed class LogMover
             return LongestPause;
         }
 
-        // What the copy takes is missing for appends to the logs that are there.
+        // The copy must fit, or it would take the space that the target's logs need for appends.
         long room = move.Target.Volume().UsableBytes;
         if (room >= 0 && room < move.Copy.Missing)
         {
@@ -340,8 +340,8 @@ public sealed class LogMover
     }
 
     /// <summary>
-    /// Whether the metadata names the target. It has to before the copy takes the log's place: whatever is missing at the next start then, no new log
-    /// is made in the former directory.
+    /// Whether the metadata names the target. It must before the copy replaces the log. Then the next startup never creates a new log in
+    /// the source directory, whichever directory is missing.
     /// </summary>
     private bool IsConfirmed(LogMove move)
     {
@@ -382,13 +382,13 @@ public sealed class LogMover
         Retract(move);
     }
 
-    // A copy of a log that has failed is kept: it may be the best that there is.
+    // The copy of a failed log is kept, because it may be the best remaining data.
     private void Retract(LogMove move)
     {
         (move.IsAnnounced, move.IsConfirmed) = (false, false);
         if (!move.Log.IsClosed || move.Log.IsFailed)
         {
-            // Another move of the log may have taken this one's place, and be announced already.
+            // Another move of the log may have replaced this one and may already be announced.
             OnAssignment?.Invoke(move.Log, AssignedDirectoryOf(move.TopicPartition) ?? move.Source);
         }
 
@@ -414,7 +414,7 @@ public sealed class LogMover
             move.IsArriving = true;
             try
             {
-                // Where the log starts is in no other file.
+                // No other file stores the log start offset.
                 _logs.WriteAllCheckpoints(move.Target);
                 if (!move.Log.TryMoveTo(move.Copy, move.Target.PathOfLog(partition), former))
                 {

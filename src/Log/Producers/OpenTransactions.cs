@@ -29,7 +29,7 @@ internal sealed class OpenTransactions
         (_endedMarkers ??= [])[firstOffset] = markerOffset;
     }
 
-    /// <summary>Forgets the ended transactions whose marker lies below an offset.</summary>
+    /// <summary>Removes the completed transactions whose marker is below an offset.</summary>
     public void Forget(long offset)
     {
         for (int index = (_endedMarkers?.Count ?? 0) - 1; index >= 0; index--)

@@ -2,26 +2,26 @@ using Compat.Wire.Records;
 
 namespace Compat.Log.Producers;
 
-/// <summary>What is remembered of a batch of an idempotent producer, so that a retry gets the same answer.</summary>
+/// <summary>The metadata of an idempotent producer's batch, kept so that a retry gets the same response.</summary>
 /// <param name="LastSequence">The sequence number of its last record.</param>
 /// <param name="LastOffset">The offset of its last record.</param>
-/// <param name="OffsetDelta">Its last offset less its first, which is the same for the sequence numbers.</param>
+/// <param name="OffsetDelta">Its last offset minus its first. The sequence numbers have the same delta.</param>
 /// <param name="Timestamp">Its greatest timestamp, ms.</param>
 public readonly record struct ProducerBatch(int LastSequence, long LastOffset, int OffsetDelta, long Timestamp)
 {
     /// <summary>The sequence number of its first record; they wrap from 2^31-1 to 0.</summary>
     public int FirstSequence => RecordBatch.DecrementSequence(LastSequence, OffsetDelta);
 
-    // Kafka, which reads this in a snapshot, goes on after the same sequence number.
+    // Kafka can read this value in a snapshot, and continues after the same sequence number.
     private const int UnknownDelta = -1;
 
     /// <summary>
-    /// Whether it is one batch. Otherwise it stands for all that a producer appended up to a sequence number, at unknown offsets; more may
-    /// have followed.
+    /// Whether this describes one batch. Otherwise it covers all appends up to a sequence number, at unknown offsets, and more may have
+    /// followed.
     /// </summary>
     public bool IsExact => OffsetDelta != UnknownDelta;
 
-    /// <summary>All that was appended up to a sequence number.</summary>
+    /// <summary>An entry that covers all appends up to a sequence number.</summary>
     internal static ProducerBatch UpTo(int lastSequence, long timestamp) => new(lastSequence, LastOffset: 0, UnknownDelta, timestamp);
 
     /// <summary>Whether a batch with these sequence numbers repeats it.</summary>

@@ -10,9 +10,9 @@ internal static class ProducerCheck
     private const short EpochBumpVersion = 2;
 
     /// <summary>Checks a batch of records.</summary>
-    /// <param name="state">What is known of the producer, or null.</param>
+    /// <param name="state">The producer's state, or null.</param>
     /// <param name="header">The batch.</param>
-    /// <param name="origin">Where it comes from: followers believe their leader, coordinators have no sequence numbers.</param>
+    /// <param name="origin">Its origin. Followers trust their leader, and coordinators have no sequence numbers.</param>
     public static ErrorCode CheckData(ProducerState? state, in RecordBatchHeader header, AppendOrigin origin)
     {
         if (origin == AppendOrigin.Replication || state is null)
@@ -34,11 +34,11 @@ internal static class ProducerCheck
     }
 
     /// <summary>Checks a marker that ends a transaction.</summary>
-    /// <param name="state">What is known of the producer, or null.</param>
+    /// <param name="state">The producer's state, or null.</param>
     /// <param name="header">The batch of the marker.</param>
     /// <param name="coordinatorEpoch">The epoch of the coordinator that wrote it.</param>
-    /// <param name="origin">Where it comes from.</param>
-    /// <param name="transactionVersion">The version of the transaction protocol; from 2 on the epoch must have grown.</param>
+    /// <param name="origin">Its origin.</param>
+    /// <param name="transactionVersion">The version of the transaction protocol. From version 2, the marker must bump the epoch.</param>
     public static ErrorCode CheckMarker(
         ProducerState? state, in RecordBatchHeader header, int coordinatorEpoch, AppendOrigin origin, short transactionVersion)
     {
@@ -55,8 +55,7 @@ internal static class ProducerCheck
         return state.CoordinatorEpoch > coordinatorEpoch ? ErrorCode.TransactionCoordinatorFenced : ErrorCode.None;
     }
 
-    // A producer of which nothing is known may start anywhere: its records may have been deleted (KIP-360). What is known to be repeated never
-    // comes here.
+    // An unknown producer may start at any sequence, because its records may have been deleted (KIP-360). Duplicates were detected earlier.
     private static bool IsInSequence(ProducerState state, in RecordBatchHeader header)
     {
         if (state.Epoch == RecordBatch.NoProducerEpoch || state.MayHaveMissed)
@@ -73,7 +72,7 @@ internal static class ProducerCheck
         return header.BaseSequence == last + 1L || (header.BaseSequence == 0 && last == int.MaxValue);
     }
 
-    // A marker of the same epoch outside of a transaction is the retry of one whose answer was lost.
+    // A marker with the same epoch outside a transaction is a retry after a lost response.
     private static bool IsMarkerEpochValid(ProducerState state, short epoch, short transactionVersion)
     {
         if (transactionVersion < EpochBumpVersion)

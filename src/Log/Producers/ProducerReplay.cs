@@ -3,18 +3,18 @@ using Compat.Wire.Records;
 
 namespace Compat.Log.Producers;
 
-/// <summary>Brings producers to where they stood at an offset: from the latest usable snapshot on by reading the log.</summary>
+/// <summary>Rebuilds the producer state at an offset: it loads the latest usable snapshot and replays the log from there.</summary>
 internal static class ProducerReplay
 {
     /// <summary>
-    /// Sets the state to that at an offset. Records below the log start count as long as their segment is there, since their producer may
-    /// still repeat them.
+    /// Rebuilds the state at an offset. Records below the log start offset count while their segment exists, because their producer may
+    /// still retry them.
     /// </summary>
     /// <param name="producers">The state to set.</param>
-    /// <param name="snapshots">The snapshots of the log; normally there is one at the very offset.</param>
+    /// <param name="snapshots">The log's snapshots. Normally one exists at exactly that offset.</param>
     /// <param name="segments">The segments of the log, ascending.</param>
     /// <param name="offset">The offset.</param>
-    /// <param name="context">The clock, and when a producer expires.</param>
+    /// <param name="context">Supplies the clock and the producer expiration time.</param>
     public static void Load(ProducerStates producers, ProducerSnapshots snapshots, ReadOnlySpan<Segment> segments, long offset, LogContext context)
     {
         snapshots.LoadInto(producers, offset, segments[0].BaseOffset, context.RetentionClock.NowMs, context.ProducerIdExpirationMs);
@@ -42,7 +42,7 @@ internal static class ProducerReplay
 
     private static void Replay(ProducerStates producers, Segment segment, long toOffset)
     {
-        // Records do not say when they were appended. This is an upper limit, and close for producers that may still repeat a batch.
+        // Records do not store their append time. The file's time is an upper bound, and is close for producers that may still retry.
         long writtenMs = segment.LastModifiedMs;
         long fromOffset = producers.EndOffset;
         using BatchReader reader = segment.OpenReader(fromOffset, segment.Size);

@@ -4,10 +4,10 @@ using Compat.Wire.Records;
 namespace Compat.Log.Producers;
 
 /// <summary>
-/// The bytes of a <c>.snapshot</c> file, version 1: an int16 version, the CRC-32C of all that follows it, an int32 count
-/// and entries of 46 bytes, big-endian. Kafka writes an entry a producer, with its last batch. Here it is an entry a batch,
-/// the last batch last: a producer may still send any of them again after a restart, and would be told that it is out of
-/// sequence. Kafka reads the same file, since a later entry of a producer takes the place of an earlier one.
+/// The format of a <c>.snapshot</c> file, version 1, big-endian: an int16 version, the CRC-32C of the rest, an int32 count and 46-byte
+/// entries. Kafka writes one entry per producer, for its last batch. This broker writes one per retained batch, oldest first, so that a
+/// retry of any of them after a restart is not rejected as out of sequence. Kafka can read the file, because a producer's later entry
+/// replaces its earlier one.
 /// </summary>
 internal static class ProducerSnapshot
 {
@@ -36,7 +36,7 @@ internal static class ProducerSnapshot
         return bytes;
     }
 
-    /// <summary>Reads a snapshot; null when it is not whole, of another version, or its checksum is wrong.</summary>
+    /// <summary>Reads a snapshot; null if it is incomplete, has another version or has a wrong checksum.</summary>
     public static List<ProducerState>? Read(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < HeaderSize
@@ -66,7 +66,7 @@ internal static class ProducerSnapshot
     {
         for (int index = 0; index < producer.BatchCount - 1; index++)
         {
-            // Kafka drops each entry by its own time, and must not be left with this one in place of the last.
+            // Kafka expires each entry by its own timestamp, so an earlier entry must not outlive the last one.
             long timestamp = Math.Min(producer.Batch(index).Timestamp, producer.LastAppendMs);
             WriteEntry(rest, producer, producer.Batch(index), timestamp, ProducerState.NoOffset);
             rest = rest[EntrySize..];

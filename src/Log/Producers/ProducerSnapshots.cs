@@ -4,10 +4,10 @@ using Compat.Log.Storage;
 namespace Compat.Log.Producers;
 
 /// <summary>
-/// The <c>.snapshot</c> files of a partition, by offset: one where each segment begins, so that a segment can be
-/// recovered without reading those before it, and one where the log ended when it was closed.
+/// A partition's <c>.snapshot</c> files, by offset. There is one at each segment's base offset, so that recovery need not read earlier
+/// segments, and one at the log end offset of the last close.
 /// </summary>
-/// <remarks>Not safe for several threads; the log's lock covers it.</remarks>
+/// <remarks>Not thread-safe; the log's lock guards it.</remarks>
 internal sealed class ProducerSnapshots(IStorage storage, LogFolder folder)
 {
     // Ascending; a log has about as many as it has segments.
@@ -19,12 +19,12 @@ internal sealed class ProducerSnapshots(IStorage storage, LogFolder folder)
     /// <summary>The offset of the latest snapshot, or -1.</summary>
     public long Latest => _offsets.Count == 0 ? -1 : _offsets[^1];
 
-    /// <summary>Notes a file that a listing of the directory showed.</summary>
+    /// <summary>Registers a file from the directory listing.</summary>
     /// <param name="offset">Its offset.</param>
-    /// <param name="length">Its length in bytes; null when it is not known to be all that was written.</param>
+    /// <param name="length">Its length in bytes; null if the file may be incomplete.</param>
     public void Discovered(long offset, long? length)
     {
-        // Most topics have no idempotent producers; what their snapshots say is known by the length.
+        // Most topics have no idempotent producers, and the length alone identifies an empty snapshot.
         _emptyOffset = length == ProducerSnapshot.HeaderSize ? offset : _emptyOffset;
         Add(offset);
     }
@@ -59,8 +59,8 @@ internal sealed class ProducerSnapshots(IStorage storage, LogFolder folder)
         _emptyOffset = states.Count == 0 ? states.EndOffset : _emptyOffset;
     }
 
-    /// <summary>Writes a durable snapshot at the end offset of producers, in place of one that may be there. None is needed without producers.</summary>
-    /// <returns>Whether there is one, whose name has to be flushed.</returns>
+    /// <summary>Writes a durable snapshot at the state's end offset, and replaces any existing one. Without producers it only deletes.</summary>
+    /// <returns>Whether a file was written, so that the directory has to be flushed.</returns>
     public bool Replace(ProducerStates states)
     {
         DeleteWhere(offset => offset == states.EndOffset);
@@ -75,8 +75,8 @@ internal sealed class ProducerSnapshots(IStorage storage, LogFolder folder)
     }
 
     /// <summary>
-    /// Sets the state to the latest usable snapshot at or before an offset, or to nothing at <paramref name="fallback"/>.
-    /// A damaged snapshot is deleted and the one before it is used: what follows is then read from the log.
+    /// Loads the latest usable snapshot at or before an offset, or else an empty state at <paramref name="fallback"/>. A corrupt snapshot
+    /// is deleted and the previous one is used. The caller replays the rest from the log.
     /// </summary>
     public void LoadInto(ProducerStates states, long atMost, long fallback, long nowMs, long expirationMs)
     {
@@ -110,7 +110,7 @@ internal sealed class ProducerSnapshots(IStorage storage, LogFolder folder)
     public bool IsWhole(long offset) =>
         _offsets.Contains(offset) && ProducerSnapshot.Read(storage.ReadAllBytes(PathOf(offset)) ?? []) is not null;
 
-    /// <summary>Deletes the snapshots that a test chooses by their offset.</summary>
+    /// <summary>Deletes the snapshots whose offset matches a predicate.</summary>
     public void DeleteWhere(Predicate<long> test)
     {
         foreach (long offset in _offsets.FindAll(test))

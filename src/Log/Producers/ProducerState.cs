@@ -3,12 +3,10 @@ using Compat.Wire.Records;
 
 namespace Compat.Log.Producers;
 
-/// <summary>
-/// What one partition knows of one producer id: its epoch, its last five batches, and its transaction if one is open.
-/// </summary>
+/// <summary>One producer's state in one partition: its epoch, its last five batches and its open transaction, if any.</summary>
 internal sealed class ProducerState(long producerId)
 {
-    /// <summary>A producer has at most five requests under way (KIP-98), so a retry is one of the last five batches.</summary>
+    /// <summary>A producer has at most five requests in flight (KIP-98), so a retry is one of the last five batches.</summary>
     public const int BatchesRetained = 5;
 
     public const long NoOffset = -1;
@@ -29,8 +27,7 @@ internal sealed class ProducerState(long producerId)
     public long LastTimestamp { get; private set; } = RecordBatch.NoTimestamp;
 
     /// <summary>
-    /// When the last batch or marker was appended by the broker's clock, ms. Records may have any time, as when old ones are copied, and their
-    /// producer is no less alive.
+    /// The broker's time at the last append, ms. Expiration cannot use record timestamps, because an active producer may copy old records.
     /// </summary>
     public long LastAppendMs { get; private set; }
 
@@ -39,10 +36,10 @@ internal sealed class ProducerState(long producerId)
 
     public bool HasBatches => _count > 0;
 
-    /// <summary>How many batches are remembered.</summary>
+    /// <summary>The number of retained batches.</summary>
     public int BatchCount => _count;
 
-    /// <summary>Whether it may have appended more than is known, so that it may go on at any later sequence number.</summary>
+    /// <summary>Whether the producer may have appended unknown batches, so that any later sequence number is accepted.</summary>
     public bool MayHaveMissed => LastBatch is { IsExact: false };
 
     public bool IsInTransaction => TransactionFirstOffset != NoOffset;
@@ -53,10 +50,10 @@ internal sealed class ProducerState(long producerId)
 
     public long LastOffset => LastBatch?.LastOffset ?? NoOffset;
 
-    /// <summary>A batch that is remembered; the oldest has the index 0.</summary>
+    /// <summary>A retained batch; index 0 is the oldest.</summary>
     public ProducerBatch Batch(int index) => _batches[(_oldest + index) % BatchesRetained];
 
-    /// <summary>Takes over what an entry of a snapshot says, which is one batch, after the entries before it.</summary>
+    /// <summary>Creates the state from a snapshot entry, which describes one batch, and from the producer's earlier entries.</summary>
     public static ProducerState FromSnapshot(
         long producerId, short epoch, int coordinatorEpoch, long transactionFirstOffset, ProducerBatch last, ProducerState? earlier = null)
     {
@@ -81,7 +78,7 @@ internal sealed class ProducerState(long producerId)
         return state;
     }
 
-    /// <summary>The sequence number of the last record in the remembered batches that end before an offset, or none.</summary>
+    /// <summary>The last sequence number of the retained batches that end before an offset, or none.</summary>
     public int LastSequenceBefore(long offset)
     {
         int count = _count;
@@ -100,7 +97,7 @@ internal sealed class ProducerState(long producerId)
         return epoch == Epoch && lastEnded != RecordBatch.NoSequence && ProducerBatch.IsAtOrBefore(sequence, lastEnded);
     }
 
-    /// <summary>The remembered batch that begins at a sequence number, or null.</summary>
+    /// <summary>The retained batch that starts at a sequence number, or null.</summary>
     public ProducerBatch? BatchAt(int firstSequence)
     {
         for (int index = 0; index < _count; index++)
@@ -114,7 +111,7 @@ internal sealed class ProducerState(long producerId)
         return null;
     }
 
-    /// <summary>Forgets the batches from a sequence number on, because the producer uses their numbers again.</summary>
+    /// <summary>Drops the batches from a sequence number on, because the producer reuses their numbers.</summary>
     public void Rewind(int sequence)
     {
         while (LastBatch is { } last && ProducerBatch.IsAtOrBefore(sequence, last.LastSequence))
@@ -123,7 +120,7 @@ internal sealed class ProducerState(long producerId)
         }
     }
 
-    /// <summary>The remembered batch of exactly these sequence numbers, if the epoch is the current one.</summary>
+    /// <summary>Finds the retained batch with these sequence numbers, if the epoch is the current one.</summary>
     public bool TryFindDuplicate(short epoch, int firstSequence, int lastSequence, out ProducerBatch duplicate)
     {
         duplicate = default;
@@ -151,9 +148,9 @@ internal sealed class ProducerState(long producerId)
         LastAppendMs = appendedMs;
     }
 
-    /// <summary>What is left of it when the log ends at an offset; null when none of its last batches lies before that.</summary>
+    /// <summary>The state that remains if the log ends at an offset; null if no retained batch is below it.</summary>
     /// <param name="offset">The offset.</param>
-    /// <param name="mayHaveMissed">Whether it may have appended more that this log never had.</param>
+    /// <param name="mayHaveMissed">Whether the producer may have appended batches that this log never received.</param>
     public ProducerState? Before(long offset, bool mayHaveMissed)
     {
         ProducerState left = new(ProducerId)
@@ -174,12 +171,12 @@ internal sealed class ProducerState(long producerId)
         return left.HasBatches ? left : null;
     }
 
-    /// <summary>Has the last append be no later than now.</summary>
+    /// <summary>Caps the last append time at the current time.</summary>
     public void LimitAppendTime(long nowMs) => LastAppendMs = Math.Min(LastAppendMs, nowMs);
 
     public void BeginTransaction(long firstOffset) => TransactionFirstOffset = firstOffset;
 
-    /// <summary>Adds a marker that was appended: no transaction is open any more.</summary>
+    /// <summary>Applies an appended marker, which ends the open transaction.</summary>
     public void EndTransaction(short epoch, int coordinatorEpoch, long timestamp, long appendedMs)
     {
         SetEpoch(epoch);
@@ -193,7 +190,7 @@ internal sealed class ProducerState(long producerId)
     {
         if (epoch != Epoch)
         {
-            // Sequence numbers of a new epoch begin at 0, so the old ones mean nothing.
+            // Sequence numbers restart at 0 in a new epoch, so the old batches are obsolete.
             _count = 0;
             Epoch = epoch;
         }

@@ -4,17 +4,16 @@ using Compat.Wire.Records;
 namespace Compat.Log.Producers;
 
 /// <summary>
-/// What a partition knows of the producers that append to it with an id: enough to refuse or recognise what they send
-/// again, and to tell which offsets are not decided yet. It is a state replayed from the log and equals the log up to
-/// <see cref="EndOffset"/>.
+/// The state of a partition's idempotent producers. It detects duplicate and out-of-order batches, and tracks the first unstable offset. It
+/// is replayed from the log and reflects the log up to <see cref="EndOffset"/>.
 /// </summary>
-/// <remarks>Not safe for several threads; the log's lock covers it.</remarks>
+/// <remarks>Not thread-safe; the log's lock guards it.</remarks>
 internal sealed class ProducerStates
 {
     private readonly Dictionary<long, ProducerState> _producers = [];
     private readonly OpenTransactions _transactions = new();
 
-    /// <summary>The producers whose transaction is being looked for at its coordinator.</summary>
+    /// <summary>The transaction verifications in progress.</summary>
     public TransactionVerifications Verifications { get; } = new();
 
     /// <summary>The offset up to which the log is reflected here.</summary>
@@ -26,13 +25,10 @@ internal sealed class ProducerStates
     /// <summary>The producers known, in no particular order.</summary>
     public IReadOnlyCollection<ProducerState> Producers => _producers.Values;
 
-    /// <summary>
-    /// The first offset whose fate a reader of committed records cannot know yet, because its transaction is open or its
-    /// marker may still be lost; -1 when there is none.
-    /// </summary>
+    /// <summary>The first offset of a transaction that is open or whose marker is not yet committed; -1 if there is none.</summary>
     public long FirstUnstableOffset => _transactions.FirstUnstableOffset;
 
-    /// <summary>The producer whose transaction has been open since the least offset, or null.</summary>
+    /// <summary>The producer whose open transaction has the lowest first offset, or null.</summary>
     public ProducerState? FirstInTransaction =>
         _producers.Values.Where(state => state.IsInTransaction).MinBy(state => state.TransactionFirstOffset);
 
@@ -43,14 +39,14 @@ internal sealed class ProducerStates
     /// <inheritdoc cref="OpenTransactions.CopyTo"/>
     public void CopyOpenTransactions(Dictionary<long, long> openSince) => _transactions.CopyTo(openSince);
 
-    /// <summary>What is known of a producer, or null.</summary>
+    /// <summary>A producer's state, or null.</summary>
     public ProducerState? Find(long producerId) => _producers.GetValueOrDefault(producerId);
 
     /// <summary>Checks whether a batch may be appended. Nothing changes.</summary>
     /// <param name="batch">The batch; it has a producer id.</param>
-    /// <param name="origin">Where it comes from.</param>
+    /// <param name="origin">Its origin.</param>
     /// <param name="transactionVersion">The transaction protocol's version, for markers.</param>
-    /// <param name="duplicate">The batch it repeats, when the answer is <see cref="ErrorCode.DuplicateSequenceNumber"/>.</param>
+    /// <param name="duplicate">The original batch, if the result is <see cref="ErrorCode.DuplicateSequenceNumber"/>.</param>
     public ErrorCode Check(in RecordBatch batch, AppendOrigin origin, short transactionVersion, out ProducerBatch duplicate)
     {
         duplicate = default;
@@ -98,16 +94,15 @@ internal sealed class ProducerStates
     }
 
     /// <summary>
-    /// The last stable offset that holds once a transaction is ended: the first record of another open one, or what
-    /// follows the marker.
+    /// The last stable offset after a transaction ends: the first offset of another open one, or the offset after the marker.
     /// </summary>
     public long LastStableOffsetAfter(EndedTransaction ended) =>
         _transactions.FirstOpenOffsetOfOthers(ended.ProducerId) ?? ended.LastOffset + 1;
 
-    /// <summary>Notes that markers below an offset can no longer be lost.</summary>
+    /// <summary>Records that markers below an offset are committed.</summary>
     public void OnHighWatermark(long highWatermark) => _transactions.Forget(highWatermark);
 
-    /// <summary>Forgets the producers that have been idle for too long; one with an open transaction never is.</summary>
+    /// <summary>Removes the producers that have been idle for too long. A producer with an open transaction never expires.</summary>
     public void RemoveExpired(long nowMs, long expirationMs)
     {
         foreach (ProducerState state in _producers.Values)
@@ -120,8 +115,7 @@ internal sealed class ProducerStates
     }
 
     /// <summary>
-    /// Takes now for the last append of producers that are said to have appended later, by a clock that was ahead or another broker's snapshot:
-    /// they would not expire.
+    /// Caps append times at the current time. A later time, from a fast clock or another broker's snapshot, would delay expiration.
     /// </summary>
     public void LimitAppendTimes(long nowMs)
     {
@@ -131,7 +125,7 @@ internal sealed class ProducerStates
         }
     }
 
-    /// <summary>Adds what the leader knows of producers of which nothing, or something else, is known here.</summary>
+    /// <summary>Adopts the leader's state for producers that are unknown here or whose state differs.</summary>
     public void Add(IEnumerable<ProducerState> producers)
     {
         foreach (ProducerState state in producers)
@@ -143,7 +137,7 @@ internal sealed class ProducerStates
         }
     }
 
-    /// <summary>Forgets everything and goes on at an offset.</summary>
+    /// <summary>Clears the state and continues at an offset.</summary>
     public void Reset(long offset)
     {
         _producers.Clear();
@@ -153,11 +147,11 @@ internal sealed class ProducerStates
     }
 
     /// <summary>
-    /// Goes on at an offset at which the log begins again without its records. At or below the end the last batch before the offset is
-    /// still the last of its producer. Behind the end there may have been others.
+    /// Continues at the offset where an emptied log restarts. At or below the end offset, a producer's last batch before the offset is
+    /// still its last. Beyond the end offset, it may have appended others.
     /// </summary>
     /// <param name="offset">The offset.</param>
-    /// <param name="committed">The offset below which what the log had is certain to be in that which it goes on with behind its end.</param>
+    /// <param name="committed">The high watermark. If the log restarts beyond its end, only batches below it are sure to be in the leader's log.</param>
     public void RestartAt(long offset, long committed)
     {
         bool isBehindGap = offset > EndOffset;
@@ -170,7 +164,7 @@ internal sealed class ProducerStates
         }
     }
 
-    /// <summary>Forgets everything and takes over what a snapshot at an offset says.</summary>
+    /// <summary>Replaces the state with a snapshot taken at an offset.</summary>
     public void Load(IEnumerable<ProducerState> producers, long offset, long nowMs, long expirationMs)
     {
         Reset(offset);

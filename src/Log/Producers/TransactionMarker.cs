@@ -3,7 +3,7 @@ using Compat.Wire.Records;
 
 namespace Compat.Log.Producers;
 
-/// <summary>What the control record that ends a transaction says (KIP-98).</summary>
+/// <summary>The content of a control record that ends a transaction (KIP-98).</summary>
 /// <param name="IsCommit">Whether it commits; else it aborts.</param>
 /// <param name="CoordinatorEpoch">The epoch of the coordinator that wrote it.</param>
 /// <param name="Timestamp">When it was written, ms.</param>

@@ -3,18 +3,18 @@ using Compat.Wire.Records;
 namespace Compat.Log.Producers;
 
 /// <summary>
-/// The producers whose first batch of a transaction waits for the coordinator to say that the partition is part of it. Without this a batch that
-/// comes late, after the transaction has ended everywhere, would open one here that never ends (KIP-890).
+/// Tracks producers whose first batch of a transaction waits for the coordinator to confirm the partition. Without this, a late batch of a
+/// completed transaction would open a hanging transaction (KIP-890).
 /// </summary>
 /// <remarks>
-/// Not safe for several threads; the log's lock covers it. As many as there are requests under way. A producer has one for each of its epochs: a process
-/// that was fenced, and does not know it, must not stand in the way of the one that has taken its place.
+/// Not thread-safe; the log's lock guards it. The requests in flight bound the number of entries. Each producer epoch has its own entry, so
+/// that a fenced process that is still running cannot block its successor.
 /// </remarks>
 internal sealed class TransactionVerifications
 {
     private readonly Dictionary<long, TransactionVerification> _producers = [];
 
-    /// <summary>The verification that is under way for a producer's epoch, or a new one.</summary>
+    /// <summary>The pending verification of a producer's epoch, or a new one.</summary>
     public TransactionVerification Begin(long producerId, short epoch, bool raisesEpoch)
     {
         TransactionVerification verification = Find(producerId, epoch)
@@ -23,7 +23,7 @@ internal sealed class TransactionVerifications
         return verification;
     }
 
-    /// <summary>Ends a verification. The producer may append if nothing has ended its transaction since the beginning.</summary>
+    /// <summary>Ends a verification. A verified producer may append, unless its transaction ended after the verification began.</summary>
     public void End(TransactionVerification verification, bool isVerified)
     {
         if (Find(verification.ProducerId, verification.ProducerEpoch) != verification)
@@ -45,19 +45,19 @@ internal sealed class TransactionVerifications
     /// <summary>Whether a producer's epoch may append the first batch of its transaction.</summary>
     public bool IsVerified(long producerId, short epoch) => Find(producerId, epoch) is { IsVerified: true };
 
-    /// <summary>Takes note of a transactional batch that was appended.</summary>
+    /// <summary>Removes the verifications that an appended batch makes obsolete.</summary>
     public void OnAppended(in RecordBatch batch)
     {
         if (_producers.ContainsKey(batch.ProducerId))
         {
             (short epoch, bool isMarker) = (batch.ProducerEpoch, batch.IsControl);
 
-            // A marker of the last transaction has the epoch of the next one, if every transaction has its own, and may come after its beginning.
+            // If each transaction bumps the epoch, the previous transaction's marker has the new epoch and may arrive after the verification began.
             Remove(batch.ProducerId, each => each.ProducerEpoch < epoch || (each.ProducerEpoch == epoch && !(each.RaisesEpoch && isMarker)));
         }
     }
 
-    /// <summary>Forgets all.</summary>
+    /// <summary>Removes all verifications.</summary>
     public void Clear() => _producers.Clear();
 
     private TransactionVerification? Find(long producerId, short epoch)

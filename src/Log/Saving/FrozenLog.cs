@@ -16,7 +16,7 @@ public sealed class FrozenLog : IDisposable
 
     private readonly List<FrozenSegment> _segments;
 
-    // Where the batch is that the walk has reached.
+    // The location of the current batch of the enumeration.
     private FrozenSegment? _segment;
     private int _position;
 
@@ -32,19 +32,19 @@ public sealed class FrozenLog : IDisposable
     /// <summary>The broker that has this replica.</summary>
     public int NodeId { get; }
 
-    /// <summary>Whose log it is.</summary>
+    /// <summary>The log's partition.</summary>
     public TopicPartition Partition { get; }
 
-    /// <summary>The topic's id; zero if the directory does not say.</summary>
+    /// <summary>The topic's id; zero if the directory does not record it.</summary>
     public Uuid TopicId { get; }
 
     /// <summary>The log start offset. It may lie inside the first batch.</summary>
     public long StartOffset { get; }
 
-    /// <summary>Whether the last walk left out damaged bytes. An incomplete write at the end is no damage.</summary>
+    /// <summary>Whether the last enumeration skipped damaged bytes. An incomplete write at the end does not count.</summary>
     public bool IsDamaged { get; private set; }
 
-    /// <summary>The intact batches from the start offset on. A batch is valid until the next one is asked for.</summary>
+    /// <summary>The intact batches from the start offset on. A batch is valid until the next one is read.</summary>
     /// <exception cref="IOException">The device fails, or the log was truncated.</exception>
     public IEnumerable<RecordBatch> Batches()
     {

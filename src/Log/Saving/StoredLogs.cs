@@ -31,7 +31,7 @@ public static class StoredLogs
                 continue;
             }
 
-            // This completes a replacement of segments that a kill has interrupted, as the next start would.
+            // This completes a segment swap that a crash interrupted, as the next startup would.
             LogFolder folder = new(Path.Combine(directory, entry.Name));
             var content = LogDirectoryContent.Read(storage, folder);
             List<long> offsets = content.OffsetsOf(LogFileNames.LogSuffix);

@@ -1,8 +1,8 @@
 namespace Compat.Log.Segments;
 
 /// <summary>
-/// Aborted transactions in the order of their markers. A list never changes: one with more entries may share its array, and begins to write behind
-/// the last entry that this one reads. So an append costs no more than its own entries, however many there are.
+/// Aborted transactions in marker order. A list is immutable, but a longer list may share its array and write after its last entry. An
+/// append therefore costs only its own entries.
 /// </summary>
 internal sealed class AbortedTransactions
 {
@@ -11,7 +11,7 @@ internal sealed class AbortedTransactions
 
     private readonly AbortedTransaction[] _items;
 
-    /// <summary>A list of these entries. The array is the list's from now on.</summary>
+    /// <summary>Creates a list that takes ownership of the array.</summary>
     public AbortedTransactions(AbortedTransaction[] items)
         : this(items, items.Length)
     {
@@ -29,7 +29,7 @@ internal sealed class AbortedTransactions
     /// <summary>The entries.</summary>
     public ReadOnlySpan<AbortedTransaction> Span => _items.AsSpan(0, Count);
 
-    /// <summary>This list and more entries behind it. Only the longest list may be continued; one that was cut off has an array of its own.</summary>
+    /// <summary>This list followed by more entries. Only the longest list on an array may be extended, so a truncated list gets its own array.</summary>
     public AbortedTransactions Add(ReadOnlySpan<AbortedTransaction> transactions)
     {
         int count = Count + transactions.Length;

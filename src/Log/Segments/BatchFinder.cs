@@ -11,14 +11,13 @@ internal static class BatchFinder
     private const int MagicPosition = 16;
 
     /// <summary>
-    /// Where the first batch begins that is whole, has a valid checksum and follows an offset, looking at every byte; -1
-    /// when there is none.
+    /// Searches byte by byte for the first complete batch with a valid checksum and a base offset in a range. Returns its position, or -1.
     /// </summary>
     /// <param name="file">The file.</param>
-    /// <param name="from">The first position to look at.</param>
-    /// <param name="end">Where to stop looking.</param>
-    /// <param name="minOffset">The least offset the batch may begin with.</param>
-    /// <param name="maxOffset">The greatest.</param>
+    /// <param name="from">The first position to check.</param>
+    /// <param name="end">The end of the search.</param>
+    /// <param name="minOffset">The lowest base offset to accept.</param>
+    /// <param name="maxOffset">The highest base offset to accept.</param>
     public static int Find(IStorageFile file, int from, int end, long minOffset, long maxOffset)
     {
         byte[] window = ArrayPool<byte>.Shared.Rent(WindowBytes);

@@ -3,9 +3,7 @@ using Compat.Wire.Records;
 
 namespace Compat.Log.Segments;
 
-/// <summary>
-/// Walks the batches of a segment by their headers alone. Headers that lie close together come with one read.
-/// </summary>
+/// <summary>Scans the batch headers of a segment. One read covers all headers that are close together.</summary>
 /// <remarks>Starts before the batch at <c>position</c>; <c>buffer</c> holds at least one header.</remarks>
 internal ref struct BatchHeaderScanner(IStorageFile file, int position, int end, Span<byte> buffer)
 {
@@ -17,18 +15,18 @@ internal ref struct BatchHeaderScanner(IStorageFile file, int position, int end,
     private int _bufferLength;
     private int _next = position;
 
-    /// <summary>The header at hand.</summary>
+    /// <summary>The current header.</summary>
     public RecordBatchHeader Current { get; private set; }
 
-    /// <summary>Where the batch at hand begins.</summary>
+    /// <summary>The start of the current batch.</summary>
     public int Position { get; private set; }
 
-    /// <summary>Where the batch at hand ends; where the scan began when there is none.</summary>
+    /// <summary>The end of the current batch, or the start of the scan if there is none.</summary>
     public readonly int NextPosition => _next;
 
     /// <summary>
-    /// Goes to the next batch. False at the end, and also where no whole batch of a sensible size begins: the caller knows
-    /// by <see cref="NextPosition"/> whether that is the end.
+    /// Advances to the next batch. False at the end, or where no complete batch of a plausible size starts. <see cref="NextPosition"/>
+    /// distinguishes the two.
     /// </summary>
     public bool MoveNext()
     {

@@ -5,17 +5,16 @@ using Compat.Wire.Records;
 namespace Compat.Log.Segments;
 
 /// <summary>
-/// Walks the whole batches of a segment with large reads. A batch is valid until the next one is asked for: they share
-/// one buffer.
+/// Iterates over a segment's complete batches with large reads. They share one buffer, so each is valid until the next is read.
 /// </summary>
 /// <param name="file">The segment's file.</param>
 /// <param name="position">Where the first batch begins.</param>
 /// <param name="end">Where the last one ends.</param>
-/// <param name="chunkBytes">What is read at once.</param>
-/// <param name="onDispose">Gives the file back, if it was lent for this reader.</param>
+/// <param name="chunkBytes">The size of one read.</param>
+/// <param name="onDispose">Releases the file, if it was acquired for this reader.</param>
 internal sealed class BatchReader(IStorageFile file, int position, int end, int chunkBytes = BatchReader.ChunkBytes, Action? onDispose = null) : IDisposable
 {
-    /// <summary>What is read at once; a larger batch is read alone.</summary>
+    /// <summary>The size of one read. A larger batch is read on its own.</summary>
     public const int ChunkBytes = 1 << 20;
 
     private byte[] _buffer = ArrayPool<byte>.Shared.Rent(Math.Clamp(end - position, RecordBatch.HeaderSize, Math.Max(chunkBytes, RecordBatch.HeaderSize)));
@@ -23,25 +22,25 @@ internal sealed class BatchReader(IStorageFile file, int position, int end, int 
     private int _bufferLength;
     private int _next = position;
 
-    /// <summary>The batch at hand.</summary>
+    /// <summary>The current batch.</summary>
     public RecordBatch Current { get; private set; }
 
-    /// <summary>Where the batch at hand begins.</summary>
+    /// <summary>The start of the current batch.</summary>
     public int Position { get; private set; }
 
-    /// <summary>Where the next batch would begin; all before it was read.</summary>
+    /// <summary>The start of the next batch. Everything before it was read.</summary>
     public int NextPosition => _next;
 
-    /// <summary>Where the walk is to end.</summary>
+    /// <summary>The position at which reading ends.</summary>
     public int End => end;
 
-    /// <summary>Why the walk stopped before its end, or null when it did not.</summary>
+    /// <summary>Why the reader stopped early, or null.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>Whether the walk stopped at a batch of the formats before magic 2, which Kafka 4 no longer writes.</summary>
+    /// <summary>Whether the reader stopped at a batch of the formats before magic 2, which Kafka 4 no longer writes.</summary>
     public bool IsOldMagic { get; private set; }
 
-    /// <summary>Goes to the next batch; false at the end or at bytes that are no whole batch.</summary>
+    /// <summary>Advances to the next batch; false at the end or at bytes that are not a complete batch.</summary>
     public bool MoveNext()
     {
         if (_next >= end || Problem is not null)
@@ -57,7 +56,7 @@ internal sealed class BatchReader(IStorageFile file, int position, int end, int 
         RecordBatchHeader header = RecordBatchHeader.Read(_buffer.AsSpan(_next - _bufferStart));
         if (header.Magic != RecordBatch.CurrentMagic)
         {
-            // A torn header reads as zeros, which is not a reason to stop a start.
+            // A torn header reads as zeros, which look like magic 0 but must not stop the startup.
             IsOldMagic = header.SizeInBytes > 0 && header.SizeInBytes <= end - _next && TryFill((int)header.SizeInBytes)
                 && LegacyMessage.IsValid(_buffer.AsSpan(_next - _bufferStart, (int)header.SizeInBytes));
             return Stop($"a batch has magic {header.Magic}");
@@ -92,7 +91,7 @@ internal sealed class BatchReader(IStorageFile file, int position, int end, int 
         return false;
     }
 
-    // Makes the bytes from the next batch on available, in one piece.
+    // Makes the bytes from the next batch on contiguous in the buffer.
     private bool TryFill(int count)
     {
         if (_next >= _bufferStart && _next + count <= _bufferStart + _bufferLength)

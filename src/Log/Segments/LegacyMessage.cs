@@ -3,7 +3,7 @@ using System.IO.Hashing;
 
 namespace Compat.Log.Segments;
 
-/// <summary>Recognises messages of the formats before magic 2, which are not supported, from bytes that only look like one.</summary>
+/// <summary>Distinguishes messages of the unsupported formats before magic 2 from bytes that only resemble one.</summary>
 internal static class LegacyMessage
 {
     private const int CrcPosition = 12;

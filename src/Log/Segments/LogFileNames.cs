@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Compat.Log.Segments;
 
-/// <summary>The names of the files in a partition's directory, as Kafka gives them.</summary>
+/// <summary>Kafka's names for the files in a partition's directory.</summary>
 public static class LogFileNames
 {
     /// <summary>The records of a segment.</summary>
@@ -20,16 +20,16 @@ public static class LogFileNames
     /// <summary>The state of the producers at an offset.</summary>
     public const string ProducerSnapshotSuffix = ".snapshot";
 
-    /// <summary>Records that a start could not keep in the log and would not delete; the broker never reads them.</summary>
+    /// <summary>Records that recovery removed from the log but did not delete. The broker never reads them.</summary>
     public const string DamagedSuffix = ".damaged";
 
-    /// <summary>A file that is to be deleted after a delay; one that a start finds is deleted then.</summary>
+    /// <summary>A file that is deleted after a delay or at the next startup.</summary>
     public const string DeletedSuffix = ".deleted";
 
-    /// <summary>A segment that compaction is still writing; one that a start finds is worthless.</summary>
+    /// <summary>A segment that compaction is still writing. Startup discards it.</summary>
     public const string CleanedSuffix = ".cleaned";
 
-    /// <summary>A whole segment that is about to replace others; a start finishes the replacement.</summary>
+    /// <summary>A complete segment that is about to replace others. Startup finishes the swap.</summary>
     public const string SwapSuffix = ".swap";
 
     /// <summary>The suffixes of all files that belong to a segment.</summary>

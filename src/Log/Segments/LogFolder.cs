@@ -1,8 +1,8 @@
 namespace Compat.Log.Segments;
 
 /// <summary>
-/// The directory of one partition. A log that is deleted moves it aside, so every path is made from here when it is
-/// needed; open handles do not mind.
+/// The directory of one partition. Deleting a log renames it, so every path is built from this object on demand. Open handles are not
+/// affected.
 /// </summary>
 internal sealed class LogFolder(string path)
 {

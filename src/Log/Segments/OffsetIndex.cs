@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Compat.Log.Segments;
 
 /// <summary>
-/// Where in a segment a batch begins, about one entry every <c>index.interval.bytes</c>. An entry is 8 bytes: the last
-/// offset of the batch less the segment's base offset, and the batch's position in the file, both int32 big-endian.
+/// Maps offsets to batch positions, with about one entry every <c>index.interval.bytes</c>. An entry has two big-endian int32 values: the
+/// batch's last offset relative to the segment's base offset, and its position in the file.
 /// </summary>
 internal sealed class OffsetIndex(SegmentFiles files)
     : SegmentIndex(files, LogFileNames.OffsetIndexSuffix, EntrySize)
@@ -37,7 +37,7 @@ internal sealed class OffsetIndex(SegmentFiles files)
         return TryRead(before + 1, entry) ? Parse(entry) : null;
     }
 
-    /// <summary>The greatest position of a batch that is known and at most the one given; 0 when there is none.</summary>
+    /// <summary>The highest indexed position at or below the given one; 0 if there is none.</summary>
     public int FloorPosition(long position)
     {
         Span<byte> entry = stackalloc byte[EntrySize];
@@ -66,7 +66,7 @@ internal sealed class OffsetIndex(SegmentFiles files)
         IsEntry: true);
 }
 
-/// <summary>What an offset index knows of a batch.</summary>
+/// <summary>An entry of the offset index.</summary>
 /// <param name="Offset">The batch's last offset; in a file of Kafka 3 perhaps that of a later batch, see <see cref="Segment"/>.</param>
 /// <param name="Position">Where the batch begins in the segment's file.</param>
 /// <param name="IsEntry">False for the beginning of the segment, which has no entry.</param>

@@ -1,13 +1,13 @@
 namespace Compat.Log.Segments;
 
 /// <summary>
-/// The segments whose file is open. Above a limit, files that have not been used lately are closed, and opened again by their next use. A file
-/// in use stays open, so the limit may be passed by as many as there are threads that read and write.
+/// Tracks the segments with an open file. Above a limit, files that were not used recently are closed, and reopened on their next use. A
+/// file in use stays open, so the count can exceed the limit by the number of reading and writing threads.
 /// </summary>
-/// <remarks>Its lock may be taken within that of a segment's files, never the other way round.</remarks>
+/// <remarks>Its lock may be taken while holding a segment's file lock, never the other way round.</remarks>
 internal sealed class OpenSegments
 {
-    // Each may turn out to be in use; the next file that is opened goes on from there.
+    // Each candidate may be in use. The next open continues the search.
     private const int AttemptsAtOnce = 8;
 
     private readonly Lock _lock = new();
@@ -29,7 +29,7 @@ internal sealed class OpenSegments
         }
     }
 
-    /// <summary>Notes that the file of a segment was opened.</summary>
+    /// <summary>Registers an opened segment file.</summary>
     public LinkedListNode<RecordFile> Add(RecordFile file)
     {
         lock (_lock)
@@ -38,7 +38,7 @@ internal sealed class OpenSegments
         }
     }
 
-    /// <summary>Notes that it was closed.</summary>
+    /// <summary>Unregisters a closed file.</summary>
     public void Remove(LinkedListNode<RecordFile>? segment)
     {
         lock (_lock)
@@ -50,7 +50,7 @@ internal sealed class OpenSegments
         }
     }
 
-    /// <summary>Closes files if too many are open. To be called without the lock of any segment's files.</summary>
+    /// <summary>Closes files if too many are open. The caller must hold no segment's file lock.</summary>
     public void CloseIdle()
     {
         for (int attempt = 0; attempt < AttemptsAtOnce && TakeIdle(Limit) is { } idle; attempt++)
@@ -59,7 +59,7 @@ internal sealed class OpenSegments
         }
     }
 
-    /// <summary>Closes a file although there are not too many; false when all are in use. To be called without the lock of any segment's files.</summary>
+    /// <summary>Closes one file regardless of the limit; false if all are in use. The caller must hold no segment's file lock.</summary>
     public bool TryCloseOne()
     {
         for (int attempt = 0; attempt < AttemptsAtOnce && TakeIdle(0) is { } idle; attempt++)
@@ -73,7 +73,7 @@ internal sealed class OpenSegments
         return false;
     }
 
-    /// <summary>Counts the file of a segment that has left its log and is still being sent. They may have half of the limit.</summary>
+    /// <summary>Counts the file of a removed segment that a response still reads. Such files may use half of the limit.</summary>
     public bool TryKeep()
     {
         lock (_lock)
@@ -84,7 +84,7 @@ internal sealed class OpenSegments
         }
     }
 
-    /// <summary>One that was kept is closed.</summary>
+    /// <summary>Releases a file that <see cref="TryKeep"/> counted.</summary>
     public void LetGo()
     {
         lock (_lock)
@@ -93,7 +93,7 @@ internal sealed class OpenSegments
         }
     }
 
-    // The one that was opened first and not used since it was last looked at here.
+    // Second chance: takes the oldest file that was not used since the last pass.
     private RecordFile? TakeIdle(int limit)
     {
         lock (_lock)

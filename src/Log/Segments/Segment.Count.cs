@@ -2,7 +2,7 @@ using Compat.Wire.Records;
 
 namespace Compat.Log.Segments;
 
-/// <summary>Counting records. An append adds its own. The headers of batches that were in the file before are read once, when somebody asks.</summary>
+/// <summary>Counts records. Appends update the count. The headers of batches that were already in the file are read once, on demand.</summary>
 internal sealed partial class Segment
 {
     private const int HeadersPerStep = 256;
@@ -68,7 +68,7 @@ internal sealed partial class Segment
         return -1;
     }
 
-    /// <summary>Treats the whole file as unread, after its size has changed otherwise than by an append.</summary>
+    /// <summary>Treats the whole file as unread, after a size change other than an append.</summary>
     private void ResetCount()
     {
         Volatile.Write(ref _appendedRecords, 0);
@@ -76,7 +76,7 @@ internal sealed partial class Segment
         _beforeAppends = null;
     }
 
-    /// <summary>The stored tally, or a new one if the stored one has passed the bounds or the file was cut.</summary>
+    /// <summary>The stored tally, or a new one if the stored one has passed the bounds or the file was truncated.</summary>
     private Tally Current(ref Tally? stored, int end, long offset) =>
         stored is { } tally && tally.Cuts == Records.Cuts && tally.Position <= end && tally.NextOffset <= offset ? tally : stored = new Tally(Records.Cuts, BaseOffset);
 

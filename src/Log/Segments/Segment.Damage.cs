@@ -2,21 +2,18 @@ using Compat.Log.Storage;
 
 namespace Compat.Log.Segments;
 
-/// <summary>
-/// Damaged ranges: found by the first read that reaches them, logged once, and skipped by reads of what
-/// lies behind.
-/// </summary>
+/// <summary>Damaged ranges. The first read that reaches one logs it, and reads of later offsets skip it.</summary>
 internal sealed partial class Segment
 {
     // Replaced, never changed; nearly always empty.
     private DamagedRange[] _damages = [];
 
-    /// <summary>The damage that begins at a position, where a batch should.</summary>
+    /// <summary>The damaged range at a position where a batch was expected.</summary>
     /// <param name="file">The segment's file.</param>
     /// <param name="position">Where the batch cannot be read.</param>
     /// <param name="fromOffset">The offset that should follow.</param>
     /// <param name="end">Where the segment ends for the caller.</param>
-    /// <returns>Null when the segment has been cut there meanwhile, so that nothing is wrong.</returns>
+    /// <returns>Null if the segment was truncated meanwhile, which explains the failed read.</returns>
     public DamagedRange? DamageAt(IStorageFile file, int position, long fromOffset, int end)
     {
         if (end > Size)

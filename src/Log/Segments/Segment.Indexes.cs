@@ -6,10 +6,10 @@ namespace Compat.Log.Segments;
 /// <summary>The indexes: in memory while the segment is active, in files afterwards, rebuilt when they are invalid.</summary>
 internal sealed partial class Segment
 {
-    // What an index that is rebuilt outside of recovery goes by; Kafka's default for index.interval.bytes.
+    // The interval for an index that is rebuilt outside recovery: Kafka's default for index.interval.bytes.
     private const int RebuildIntervalBytes = 4096;
 
-    // A segment as large as this whose index file has no entries has lost them.
+    // Above this segment size, an empty index file must have lost its entries.
     private const int MaxBytesWithoutEntry = 1 << 20;
 
     private readonly Lock _indexLock = new();
@@ -64,8 +64,8 @@ internal sealed partial class Segment
     }
 
     /// <summary>
-    /// Writes the indexes to their files, with the greatest timestamp as the time index's last entry: what is known of a
-    /// segment that is no longer active is in its files.
+    /// Writes the indexes to their files. The last time index entry holds the maximum timestamp, so that an inactive segment needs no state
+    /// in memory.
     /// </summary>
     public void PersistIndexes()
     {
@@ -80,7 +80,7 @@ internal sealed partial class Segment
         TimeIndex.Persist(flush: false);
     }
 
-    /// <summary>The segment is no longer appended to: its indexes go to their files and out of memory.</summary>
+    /// <summary>Writes the indexes of a segment that is no longer appended to, and releases their memory.</summary>
     public void OnBecomeInactive()
     {
         Records.ReleaseReserve();
@@ -92,7 +92,7 @@ internal sealed partial class Segment
         }
         else
         {
-            // Of which nothing stayed: Kafka takes a segment for damaged that has no index files.
+            // An emptied segment still needs index files, or Kafka treats it as corrupt.
             OffsetIndex.Persist(flush: false);
             TimeIndex.Persist(flush: false);
         }
@@ -100,7 +100,7 @@ internal sealed partial class Segment
         _tail = null;
     }
 
-    /// <summary>Makes the segment durable: its records, and unless it is still appended to its indexes.</summary>
+    /// <summary>Makes the segment's records durable, and optionally its indexes.</summary>
     public void Flush(bool withIndexes)
     {
         Records.Flush();
@@ -111,7 +111,7 @@ internal sealed partial class Segment
         }
     }
 
-    /// <summary>Makes the index files durable, as far as there are any.</summary>
+    /// <summary>Makes the existing index files durable.</summary>
     public void FlushIndexes()
     {
         OffsetIndex.FlushFile();
@@ -119,8 +119,7 @@ internal sealed partial class Segment
     }
 
     /// <summary>
-    /// Where the batch that holds an offset, or else the first one after it, begins and with which offset; the end of the
-    /// segment when there is none.
+    /// The position and base offset of the batch that contains or follows an offset; the end of the segment if there is none.
     /// </summary>
     public (int Position, long BaseOffset) FindCut(long offset)
     {
@@ -143,7 +142,7 @@ internal sealed partial class Segment
         return (position, ReadHeader(file.File, position).BaseOffset);
     }
 
-    /// <summary>Cuts the segment off at a position where a batch with this offset begins, and goes on being appended to.</summary>
+    /// <summary>Truncates the segment at the position of the batch with this offset. The segment can then be appended to.</summary>
     public void CutAt(long offset, int position)
     {
         EnsureIndexesLoaded();
@@ -219,20 +218,20 @@ internal sealed partial class Segment
         }
         catch (StorageFullException)
         {
-            // Reads continue with the indexes in memory, and a start without the files rebuilds them.
+            // Reads use the indexes in memory, and the next startup rebuilds the missing files.
         }
     }
 
-    // What lies behind damage gets an entry of its own, so that it is found without passing the damage.
+    // The first batch after the damage gets an index entry, so that lookups need not scan the damage.
     private int BehindDamage(int position, long nextOffset)
     {
         _bytesSinceIndexEntry = int.MaxValue;
         return DamageAt(position, nextOffset, Size)?.End ?? Size;
     }
 
-    // Kafka 3 has one entry for all batches that were appended together, as on a follower or by compaction: the offset of the last and
-    // the position of the first. Searches go forward from there, so an entry is true if that leads to the batch with its offset.
-    // None stands for the beginning: that is what the zeros behind the entries of a file look like that was never trimmed.
+    // Kafka 3 writes one entry for all batches of an append, as on a follower or in compaction: the last batch's offset and the first
+    // batch's position. An entry is therefore valid if a forward scan from its position reaches its offset. Position 0 is invalid, because
+    // that is how the zeros at the end of an untrimmed index file read.
     private bool IsTrue(IndexEntry entry)
     {
         if (entry.Position <= 0 || entry.Position >= Size)

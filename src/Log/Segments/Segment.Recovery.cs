@@ -2,12 +2,10 @@ using Compat.Wire.Records;
 
 namespace Compat.Log.Segments;
 
-/// <summary>Reading a segment again after a crash.</summary>
+/// <summary>Crash recovery of a segment.</summary>
 internal sealed partial class Segment
 {
-    /// <summary>
-    /// Reads every batch up to the first that is not whole and valid, and rebuilds the indexes. The file stays as it is.
-    /// </summary>
+    /// <summary>Reads the batches up to the first incomplete or invalid one, and rebuilds the indexes. The file is not changed.</summary>
     /// <param name="indexIntervalBytes">Bytes of records between two index entries.</param>
     /// <param name="onBatch">Called for each valid batch, in order; the batch is valid during the call.</param>
     /// <returns>Where and why the valid prefix ends; null when that is the end of the file.</returns>
@@ -24,7 +22,7 @@ internal sealed partial class Segment
             validBytes, nextOffset, problem, BatchFinder.Find(file.File, validBytes + 1, Size, nextOffset, BaseOffset + int.MaxValue) >= 0);
     }
 
-    /// <summary>Cuts off what lies behind the valid prefix, durably: it must not come back in place of what is appended next.</summary>
+    /// <summary>Durably truncates the file to its valid prefix, so that the removed bytes cannot reappear in place of later appends.</summary>
     public void CutInvalidEnd(InvalidEnd end)
     {
         using SharedFile file = Records.Acquire();
@@ -64,9 +62,9 @@ internal sealed partial class Segment
     }
 }
 
-/// <summary>Where the valid prefix of a segment ends before its file does.</summary>
-/// <param name="Position">The first byte that is not of the prefix.</param>
+/// <summary>The end of a segment's valid prefix, if the file is longer.</summary>
+/// <param name="Position">The first byte after the prefix.</param>
 /// <param name="NextOffset">The offset after its last record.</param>
-/// <param name="Problem">What is wrong there.</param>
-/// <param name="IsFollowedByBatch">Whether valid batches lie behind it, so that it is no torn end but damage.</param>
+/// <param name="Problem">The reason why the prefix ends.</param>
+/// <param name="IsFollowedByBatch">Whether valid batches follow, which indicates corruption and not a torn write.</param>
 internal sealed record InvalidEnd(int Position, long NextOffset, string Problem, bool IsFollowedByBatch);

@@ -9,8 +9,8 @@ internal sealed partial class Segment
     /// <summary>Finds the first batch that holds an offset or comes after it.</summary>
     /// <param name="file">The segment's file.</param>
     /// <param name="offset">The offset.</param>
-    /// <param name="end">Where to stop looking: a position at which a batch ends.</param>
-    /// <param name="position">Where the batch begins; where the damage does, when the offset lies in damage.</param>
+    /// <param name="end">The end of the search, on a batch boundary.</param>
+    /// <param name="position">The start of the batch, or of the damaged range that contains the offset.</param>
     /// <param name="size">Its size in bytes; 0 for damage.</param>
     /// <returns>False when all batches before <paramref name="end"/> lie before the offset.</returns>
     public bool TryFindBatch(IStorageFile file, long offset, int end, out int position, out int size)
@@ -48,10 +48,10 @@ internal sealed partial class Segment
         }
     }
 
-    /// <summary>A walk through the batches from the one that holds an offset on; batches before it may come first.</summary>
+    /// <summary>Opens a reader at or before the batch that contains an offset.</summary>
     /// <param name="fromOffset">The offset.</param>
-    /// <param name="end">Where to stop: a position at which a batch ends.</param>
-    /// <param name="chunkBytes">What is read at once.</param>
+    /// <param name="end">The position to stop at, on a batch boundary.</param>
+    /// <param name="chunkBytes">The size of one read.</param>
     /// <exception cref="ObjectDisposedException">The segment was closed.</exception>
     public BatchReader OpenReader(long fromOffset, int end, int chunkBytes = BatchReader.ChunkBytes)
     {
@@ -67,7 +67,7 @@ internal sealed partial class Segment
         }
     }
 
-    /// <summary>Where a batch that was appended lately and begins with this very offset is; no file is read.</summary>
+    /// <summary>The position of a recently appended batch with exactly this base offset. No file is read.</summary>
     public bool TryFindInTail(long offset, out int position)
     {
         position = 0;
@@ -98,7 +98,7 @@ internal sealed partial class Segment
     }
 
     /// <summary>
-    /// The offset up to which all timestamps lie below one, by the time index; the base offset when it says nothing. An
+    /// An offset below which all timestamps are lower than the given one, from the time index; the base offset if no entry applies. An
     /// index file that contradicts the records is rebuilt.
     /// </summary>
     public long OffsetBelowTimestamp(long timestamp)
@@ -114,12 +114,11 @@ internal sealed partial class Segment
     }
 
     /// <summary>
-    /// The time that retention goes by, checked against the records when it comes from a file: records are not deleted on
-    /// the word of an index alone.
+    /// The retention timestamp. A value from an index file is verified against the records, because it can cause their deletion.
     /// </summary>
     public long ConfirmedRetentionTimestamp()
     {
-        // Not while another thread rebuilds them: the greatest timestamp is that of the batches read by then.
+        // Wait for a concurrent index rebuild, during which the maximum covers only the batches read so far.
         lock (_indexLock)
         {
             if (!TimeIndex.IsInMemory && !IsTrue(Maximum))
@@ -169,7 +168,7 @@ internal sealed partial class Segment
         }
     }
 
-    // The batch at the offset of an entry has the entry's time.
+    // An entry is valid if the batch at its offset has its timestamp.
     private bool IsTrue(TimestampOffset entry)
     {
         if (entry.Timestamp == RecordBatch.NoTimestamp)

@@ -4,8 +4,8 @@ using Compat.Wire.Records;
 namespace Compat.Log.Segments;
 
 /// <summary>
-/// A stretch of a log in one file, with its indexes. Only the last segment of a log is appended to; the log's lock covers
-/// every member that changes it. Reading needs no lock.
+/// One file of a log, with its indexes. Only a log's last segment is appended to. The log's lock guards all changes, and reads need no
+/// lock.
 /// </summary>
 internal sealed partial class Segment
 {
@@ -17,13 +17,13 @@ internal sealed partial class Segment
     private MaximumTimestamp? _maximum;
 
     /// <summary>Describes a segment; no file is opened or created before it is needed.</summary>
-    /// <param name="context">What all logs share.</param>
+    /// <param name="context">The services that all logs share.</param>
     /// <param name="folder">The partition's directory.</param>
-    /// <param name="baseOffset">The least offset the segment may hold.</param>
+    /// <param name="baseOffset">The lowest offset that the segment may contain.</param>
     /// <param name="size">The bytes already in its file.</param>
     /// <param name="hasTransactionIndex">Whether there may be a transaction index.</param>
     /// <param name="isNew">Whether no file of the segment exists yet.</param>
-    /// <param name="suffix">What the names of its files end with until <see cref="RenameFiles"/>.</param>
+    /// <param name="suffix">The suffix of its file names until <see cref="RenameFiles"/>.</param>
     public Segment(LogContext context, LogFolder folder, long baseOffset, int size, bool hasTransactionIndex, bool isNew, string suffix = "")
     {
         _context = context;
@@ -40,16 +40,16 @@ internal sealed partial class Segment
         }
     }
 
-    /// <summary>The least offset the segment may hold; its files are named by it.</summary>
+    /// <summary>The lowest offset that the segment may contain. Its files are named after it.</summary>
     public long BaseOffset => _files.BaseOffset;
 
     /// <summary>The bytes of whole batches in the file.</summary>
     public int Size => Records.Size;
 
-    /// <summary>When the segment was made or opened, wall clock ms.</summary>
+    /// <summary>When the segment was created or opened, wall clock ms.</summary>
     public long CreatedMs { get; private set; }
 
-    /// <summary>What is taken off <c>segment.ms</c> so that segments of many logs do not roll at once, ms.</summary>
+    /// <summary>The time subtracted from <c>segment.ms</c> so that many logs do not roll at once, ms.</summary>
     public long RollJitterMs { get; init; }
 
     /// <summary>Whether the offset index is known to have a file without entries, which then need not be opened.</summary>
@@ -70,13 +70,13 @@ internal sealed partial class Segment
     /// <summary>When the file was last written, wall clock ms.</summary>
     public long LastModifiedMs => _files.LastModifiedMs(LogFileNames.LogSuffix);
 
-    /// <summary>The time that retention goes by: the greatest timestamp, or the last write when there are none.</summary>
+    /// <summary>The timestamp for retention: the maximum timestamp, or the last write time if the records have none.</summary>
     public long RetentionTimestamp => Maximum.Timestamp >= 0 ? Maximum.Timestamp : LastModifiedMs;
 
     /// <summary>The greatest timestamp and the last offset of the batch that has it; no timestamp when the segment has none.</summary>
     public TimestampOffset Maximum => (Volatile.Read(ref _maximum) ?? LoadMaximum()).Value;
 
-    /// <summary>The same, but not in the middle of the indexes being rebuilt, when it is that of the batches read by then.</summary>
+    /// <summary><see cref="Maximum"/>, after any concurrent index rebuild. During a rebuild it covers only the batches read so far.</summary>
     public TimestampOffset SettledMaximum
     {
         get
@@ -89,8 +89,8 @@ internal sealed partial class Segment
     }
 
     /// <summary>
-    /// Appends whole batches whose offsets are set. On an error the segment is as before; what reached the file lies
-    /// beyond its end and is overwritten by the next append.
+    /// Appends complete batches with assigned offsets. An error leaves the segment unchanged: bytes that reached the file are beyond its
+    /// end, and the next append overwrites them.
     /// </summary>
     public void Append(ReadOnlyMemory<byte> batches, LogConfig config)
     {
@@ -125,10 +125,10 @@ internal sealed partial class Segment
             || maxOffset - BaseOffset > int.MaxValue;
     }
 
-    /// <summary>Deletes files that are in the way of a segment that begins: what a failed attempt left.</summary>
+    /// <summary>Deletes files of the same names that a failed attempt to create this segment left.</summary>
     public void DeleteLeftovers() => _files.DeleteAll();
 
-    /// <summary>Gives all files of the segment another suffix: to put them in place, or out of the way until they are deleted.</summary>
+    /// <summary>Changes the suffix of all the segment's files, to swap them in or to mark them for deletion.</summary>
     public void RenameFiles(string newSuffix) => _files.Rename(newSuffix);
 
     /// <summary>Deletes all files of the segment and closes it.</summary>

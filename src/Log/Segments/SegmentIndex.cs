@@ -3,15 +3,14 @@ using Compat.Log.Storage;
 namespace Compat.Log.Segments;
 
 /// <summary>
-/// The sorted entries of fixed size that an index file holds. The index of an active segment is in memory, in the file's
-/// own bytes, and is written when the segment is rolled or closed; after a crash it is rebuilt with the segment, which has
-/// to be read anyway. The index of any other segment is searched in its file. Nothing is preallocated or mapped: ten
-/// thousand idle logs cost ten thousand empty arrays.
+/// An index of sorted, fixed-size entries. The active segment's index is in memory, in the file format, and is written when the segment is
+/// rolled or closed. After a crash it is rebuilt during recovery, which reads the segment anyway. Other segments' indexes are searched in
+/// their files. Nothing is preallocated or mapped, so an idle log costs only empty arrays.
 /// </summary>
-/// <remarks>One thread writes; any number read, also while it writes.</remarks>
+/// <remarks>One writer and any number of concurrent readers.</remarks>
 internal abstract class SegmentIndex(SegmentFiles files, string kind, int entrySize)
 {
-    /// <summary>Entries of a first allocation.</summary>
+    /// <summary>The number of entries in the first allocation.</summary>
     private const int SmallestCapacity = 4;
 
     private const int LargestEntry = TimeIndex.EntrySize;
@@ -32,7 +31,7 @@ internal abstract class SegmentIndex(SegmentFiles files, string kind, int entryS
     /// <summary>Whether a file for the index exists.</summary>
     public bool FileExists => files.Exists(kind);
 
-    /// <summary>Whether no entry more fits in an index of this size.</summary>
+    /// <summary>Whether an index of this size has no space for another entry.</summary>
     public virtual bool IsFull(int maxIndexBytes) => Count >= maxIndexBytes / entrySize;
 
     /// <summary>Removes all entries, in memory.</summary>
@@ -76,12 +75,12 @@ internal abstract class SegmentIndex(SegmentFiles files, string kind, int entryS
         file?.Flush();
     }
 
-    /// <summary>Forgets what is in memory; from now on the file is searched.</summary>
+    /// <summary>Releases the entries in memory. Later searches read the file.</summary>
     public void Unload() => Volatile.Write(ref _bytes, null);
 
     /// <summary>
-    /// Keeps only the first entries. A file that still has more is rewritten when the segment is rolled or closed; a
-    /// crash before that rebuilds it, because what is truncated is the last segment.
+    /// Keeps only the first entries. The file is rewritten when the segment is rolled or closed. After an earlier crash, recovery rebuilds
+    /// it, because a truncated segment is always the last one.
     /// </summary>
     protected void KeepFirst(int count)
     {
@@ -90,7 +89,7 @@ internal abstract class SegmentIndex(SegmentFiles files, string kind, int entryS
         _isDirty = true;
     }
 
-    /// <summary>Adds an entry behind the last one.</summary>
+    /// <summary>Appends an entry.</summary>
     protected void Add(ReadOnlySpan<byte> entry)
     {
         byte[] bytes = _bytes!;
@@ -160,7 +159,7 @@ internal abstract class SegmentIndex(SegmentFiles files, string kind, int entryS
         return at >= 0 && at < entries && file!.Read(entry, at * entrySize) == entrySize;
     }
 
-    // Count down before the array changes, up after it: a reader takes the count first and the array second.
+    // Lower the count before replacing the array, and raise it afterwards: readers read the count first and the array second.
     private void Publish(byte[] bytes, int count)
     {
         if (count < _count)
@@ -172,6 +171,6 @@ internal abstract class SegmentIndex(SegmentFiles files, string kind, int entryS
         Volatile.Write(ref _count, count);
     }
 
-    /// <summary>Whether an entry lies at or before what is looked for.</summary>
+    /// <summary>Whether an entry is at or before the search target.</summary>
     protected delegate bool EntryTest(ReadOnlySpan<byte> entry, long argument);
 }

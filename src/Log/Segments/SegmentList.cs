@@ -11,7 +11,7 @@ internal sealed class SegmentList(Segment[] segments)
     /// <summary>The segment that is appended to.</summary>
     public Segment Active => segments[^1];
 
-    /// <summary>The segment with the least offsets.</summary>
+    /// <summary>The segment with the lowest offsets.</summary>
     public Segment First => segments[0];
 
     /// <summary>The bytes of all segments.</summary>
@@ -40,7 +40,7 @@ internal sealed class SegmentList(Segment[] segments)
 
     public SegmentList Without(IReadOnlyCollection<Segment> removed) => new([.. segments.Where(segment => !removed.Contains(segment))]);
 
-    /// <summary>The list with segments that lie side by side replaced; null when one of them is not in it any more.</summary>
+    /// <summary>The list with adjacent segments replaced; null if one of them is no longer in it.</summary>
     public SegmentList? Replace(IReadOnlyList<Segment> removed, IReadOnlyList<Segment> added)
     {
         int from = Array.IndexOf(segments, removed[0]);

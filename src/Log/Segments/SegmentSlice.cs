@@ -6,8 +6,8 @@ namespace Compat.Log.Segments;
 /// Batches of a segment that are read when they are sent. They stay readable until the slice is disposed, even when the
 /// segment is deleted meanwhile.
 /// </summary>
-/// <param name="file">The segment's file, which knows of the slice by <see cref="RecordFile.AddAnswer"/>.</param>
-/// <param name="cuts">How often the file had been cut when the batches were found; see <see cref="RecordFile.Cuts"/>.</param>
+/// <param name="file">The segment's file, where <see cref="RecordFile.AddAnswer"/> has registered the slice.</param>
+/// <param name="cuts">The file's truncation count (<see cref="RecordFile.Cuts"/>) when the batches were found.</param>
 /// <param name="position">Where the batches begin.</param>
 /// <param name="size">Their bytes.</param>
 internal sealed class SegmentSlice(RecordFile file, int cuts, int position, int size) : IRecordsSource, IDisposable
@@ -21,7 +21,7 @@ internal sealed class SegmentSlice(RecordFile file, int cuts, int position, int 
         ObjectDisposedException.ThrowIf(Volatile.Read(ref _released) != 0, this);
         int read = file.ReadForAnswer(destination, position + offset);
 
-        // After the read: what was cut off may have been replaced by other batches before it.
+        // Check after the read, because truncated batches may have been replaced before it.
         if (read < destination.Length || file.IsCutBelow(position + size, cuts))
         {
             throw new IOException("A segment was truncated while a part of it was being sent.");

@@ -2,17 +2,15 @@ using Compat.Log.Storage;
 
 namespace Compat.Log.Segments;
 
-/// <summary>
-/// A handle that lives as long as it is used: by the segment that opened it, and by current reads and writes.
-/// </summary>
+/// <summary>A reference-counted file handle. The segment that opened it and each running read or write hold a reference.</summary>
 internal sealed class SharedFile(IStorageFile file) : IDisposable
 {
     private int _references = 1;
 
-    /// <summary>The open file; only for a user that has acquired it and not disposed it yet.</summary>
+    /// <summary>The open file. The caller must hold a reference.</summary>
     public IStorageFile File => file;
 
-    /// <summary>Adds a user; false when the last one has gone and the handle is closed.</summary>
+    /// <summary>Adds a reference; false if the handle is already closed.</summary>
     public bool TryAcquire()
     {
         int references = Volatile.Read(ref _references);
@@ -42,7 +40,7 @@ internal sealed class SharedFile(IStorageFile file) : IDisposable
         return isUnused;
     }
 
-    /// <summary>Removes a user; the last one closes the handle.</summary>
+    /// <summary>Releases a reference. The last one closes the handle.</summary>
     public void Dispose()
     {
         if (Interlocked.Decrement(ref _references) == 0)

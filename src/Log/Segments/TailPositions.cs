@@ -1,8 +1,8 @@
 namespace Compat.Log.Segments;
 
 /// <summary>
-/// Where the last few appends to a segment began. A consumer that keeps up asks for just these, and its fetch then needs
-/// neither the index nor a header from the file. Every slot is true whenever it is read, so readers take no lock.
+/// The positions of a segment's latest batches. A consumer that keeps up fetches exactly these, and then needs neither the index nor a
+/// header from the file. Each slot is written atomically, so readers take no lock.
 /// </summary>
 internal sealed class TailPositions
 {
@@ -17,14 +17,14 @@ internal sealed class TailPositions
         Clear();
     }
 
-    /// <summary>Remembers that the batch with this base offset, counted from the segment's, begins at a position.</summary>
+    /// <summary>Records the position of the batch with this relative base offset.</summary>
     public void Add(int relativeOffset, int position)
     {
         Volatile.Write(ref _slots[_next], ((long)relativeOffset << 32) | (uint)position);
         _next = (_next + 1) % Slots;
     }
 
-    /// <summary>The latest remembered batch that begins at or before an offset; false when all begin after it.</summary>
+    /// <summary>The latest recorded batch that starts at or before an offset; false if all start after it.</summary>
     public bool TryFind(long relativeOffset, out int foundOffset, out int position)
     {
         long best = Unused;
@@ -42,7 +42,7 @@ internal sealed class TailPositions
         return best != Unused;
     }
 
-    /// <summary>Forgets everything, because the segment was truncated.</summary>
+    /// <summary>Clears all slots after a truncation.</summary>
     public void Clear()
     {
         for (int slot = 0; slot < Slots; slot++)

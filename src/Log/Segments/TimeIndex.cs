@@ -4,8 +4,8 @@ using Compat.Wire.Records;
 namespace Compat.Log.Segments;
 
 /// <summary>
-/// The greatest timestamp of a segment up to an offset. An entry is 12 bytes, big-endian: the timestamp as int64 and, as
-/// int32, the last offset of the batch that has it, less the segment's base offset. Timestamps and offsets both grow.
+/// Maps offsets to the maximum timestamp up to them. An entry is 12 bytes, big-endian: an int64 timestamp, and the int32 last offset of its
+/// batch relative to the segment's base offset. Timestamps and offsets both increase.
 /// </summary>
 internal sealed class TimeIndex(SegmentFiles files)
     : SegmentIndex(files, LogFileNames.TimeIndexSuffix, EntrySize)
@@ -22,7 +22,7 @@ internal sealed class TimeIndex(SegmentFiles files)
         }
     }
 
-    // The last place is kept for the entry that is written when the segment is rolled.
+    // The last slot is reserved for the entry that is written when the segment is rolled.
     public override bool IsFull(int maxIndexBytes) => Count >= (maxIndexBytes / EntrySize) - 1;
 
     /// <summary>Adds an entry unless its timestamp is no greater than the last one's.</summary>

@@ -3,13 +3,13 @@ using Compat.Log.Storage;
 namespace Compat.Log.Segments;
 
 /// <summary>
-/// The transactions aborted by markers in a segment, in the order of their markers. The file exists only when there are
-/// any. Entries are written at once, or when a full device has room again: the marker that an entry is about is in the log by then and cannot be
-/// taken back. The segment does not count as durable before that.
+/// The transactions that a segment's markers aborted, in marker order. The file exists only if there are any. Entries are written
+/// immediately. On a full disk the write is deferred, because the marker is already in the log and cannot be undone. The segment is not
+/// durable until the write succeeds.
 /// </summary>
 internal sealed class TransactionIndex(SegmentFiles files, bool mayExist)
 {
-    // The last entries, which a full device has refused. Appends, flushes and truncations lock the files for it.
+    // The number of trailing entries that a full disk rejected. Appends, flushes and truncations lock the files to access it.
     private int _unwritten;
 
     // Replaced, never changed: readers hold no lock. Null until the file was read.
@@ -38,8 +38,8 @@ internal sealed class TransactionIndex(SegmentFiles files, bool mayExist)
         }
     }
 
-    /// <summary>Writes what is not in the file yet.</summary>
-    /// <exception cref="StorageFullException">There is still no room for it.</exception>
+    /// <summary>Writes the entries that are not in the file yet.</summary>
+    /// <exception cref="StorageFullException">The disk is still full.</exception>
     public void Persist()
     {
         if (Volatile.Read(ref _unwritten) > 0)
@@ -143,7 +143,7 @@ internal sealed class TransactionIndex(SegmentFiles files, bool mayExist)
         _unwritten = 0;
     }
 
-    // What follows an entry that is cut off or of an unknown version was not written by a log that closed well.
+    // Reading stops at an incomplete entry or an unknown version, which a cleanly closed log never has.
     private AbortedTransactions Load()
     {
         ReadOnlySpan<byte> bytes = files.ReadAllBytes(LogFileNames.TransactionIndexSuffix) ?? [];

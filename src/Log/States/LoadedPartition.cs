@@ -82,7 +82,7 @@ internal sealed class LoadedPartition(SavedTopic topic, int index)
         }
     }
 
-    /// <summary>Passes on what follows the last segment.</summary>
+    /// <summary>Passes on the batches that follow the last segment: an empty one that keeps the end offset, and the missing markers.</summary>
     public void Finish(BatchSink sink, HashSet<long> committedProducers, long nowMs)
     {
         long offset = _saved.End;
@@ -101,7 +101,7 @@ internal sealed class LoadedPartition(SavedTopic topic, int index)
         }
     }
 
-    // An id that was loaded before can meet a later producer with the same low bits. That is safe, because the earlier one's transactions have all ended.
+    // An id from an earlier load can collide with a later producer's low bits. That is safe, because the earlier transactions have all ended.
     private void ReplaceProducer(in RecordBatch batch, Span<byte> bytes)
     {
         RecordBatchHeader header = batch.Header with { ProducerId = RecordBatch.NoProducerId, ProducerEpoch = RecordBatch.NoProducerEpoch, BaseSequence = RecordBatch.NoSequence };

@@ -84,7 +84,7 @@ public delegate int SegmentContent(Span<byte> destination, long position);
 /// <summary>A segment file of a state: whole batches of magic 2.</summary>
 /// <param name="baseOffset">The offset in its name. No batch begins below it.</param>
 /// <param name="length">Its bytes.</param>
-/// <param name="content">Where the writer gets them. A state that was read has none.</param>
+/// <param name="content">Supplies the bytes to the writer. A state that was read has none.</param>
 public sealed class SavedSegment(long baseOffset, long length, SegmentContent? content = null)
 {
     /// <summary>The offset in its name.</summary>

@@ -3,8 +3,8 @@ using Compat.Wire.Records;
 namespace Compat.Log.States;
 
 /// <summary>
-/// Collects batches on disk for a state whose lengths are not known in advance, because state.json comes first. Dispose it after the state is written.
-/// It belongs to one thread at a time.
+/// Collects batches on disk for a state whose lengths are not known in advance, because state.json comes first. Dispose it after the state
+/// is written. Not thread-safe.
 /// </summary>
 public sealed class SegmentSpool : IDisposable
 {

@@ -32,7 +32,7 @@ internal static class StateJsonWriter
         json.WriteString("name", topic.Name);
         json.WriteNumber("replicationFactor", topic.ReplicationFactor);
 
-        // These two name nodes.
+        // These two settings contain node ids.
         var settings = new Dictionary<string, string>(topic.Settings);
         settings.Remove("leader.replication.throttled.replicas");
         settings.Remove("follower.replication.throttled.replicas");

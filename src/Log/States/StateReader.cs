@@ -5,7 +5,7 @@ using static Compat.Log.States.StateFileException;
 
 namespace Compat.Log.States;
 
-/// <summary>Receives whole batches of one partition, in the order of their offsets. It may change them, and the memory is the reader's again afterwards.</summary>
+/// <summary>Receives complete batches of one partition in offset order. It may modify them, but must not keep the memory.</summary>
 public delegate void BatchSink(SavedTopic topic, int partition, Memory<byte> batches);
 
 /// <summary>A state file that has been checked completely. Its memory depends on state.json and the largest batch, not on the segments.</summary>

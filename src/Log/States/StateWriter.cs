@@ -17,7 +17,7 @@ public static class StateWriter
     // Above this, speed matters more than the last few percent of size.
     private const long LargeBytes = 16 << 20;
 
-    /// <summary>The compression that a file's ending asks for; null if it is not the ending of a state.</summary>
+    /// <summary>The compression that a file name's extension selects; null if it is not the extension of a state file.</summary>
     public static CompressionType? CompressionOf(string path)
     {
         return Has(".tar.zst") || Has(".tzst") ? CompressionType.Zstd : Has(".tar.gz") || Has(".tgz") ? CompressionType.Gzip : Has(".tar") ? CompressionType.None : null;

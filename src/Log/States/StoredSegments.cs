@@ -1,6 +1,6 @@
 namespace Compat.Log.States;
 
-/// <summary>Gives the segments of a state that was read their content, so that the state can be written again.</summary>
+/// <summary>Attaches segment content to a state that was read, so that the state can be written again.</summary>
 public sealed class StoredSegments : IDisposable
 {
     private readonly Func<Stream> _open;

@@ -53,7 +53,7 @@ public static class Unpacked
                 return count;
             }
 
-            // GZipStream accepts input that is cut off. After a whole member it stops at a byte that begins no other, so it asks again only if data is missing.
+            // GZipStream accepts truncated input. After a complete member it stops at a byte that starts no new one, so a further read means missing data.
             buffer[0] = _isPadded ? throw CutOff() : (byte)0;
             _isPadded = true;
             return 1;

@@ -1,6 +1,6 @@
 namespace Compat.Log.Timing;
 
-/// <summary>Something that happens when its time in a <see cref="DeadlineQueue"/> has come.</summary>
+/// <summary>An action that runs when its time in a <see cref="DeadlineQueue"/> arrives.</summary>
 public abstract class Deadline : Scheduled
 {
     /// <summary>Called on the timer's thread. It must not throw, and other deadlines of the queue wait until it returns.</summary>

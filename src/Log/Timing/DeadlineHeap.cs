@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Compat.Log.Timing;
 
 /// <summary>
-/// A binary heap by due time. Items know their place, so moving one (a heartbeat does nothing else) costs a few swaps and no memory. The heap
-/// has no clock and no lock: times are numbers of its owner.
+/// A binary heap ordered by due time. Items store their index, so rescheduling one (all that a heartbeat does) costs a few swaps and no
+/// allocation. The heap has no clock and no lock, and its owner defines the time unit.
 /// </summary>
 /// <typeparam name="T">The items.</typeparam>
 public sealed class DeadlineHeap<T>

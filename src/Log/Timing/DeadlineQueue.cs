@@ -1,8 +1,8 @@
 namespace Compat.Log.Timing;
 
 /// <summary>
-/// Deadlines that pass one at a time, in the order of their times. One timer of the time provider serves all of them, armed for the earliest, so
-/// that scheduling and cancelling cost a step in a heap and no system call.
+/// Runs deadlines one at a time, in time order. One timer, armed for the earliest deadline, serves all of them. Scheduling and cancelling
+/// therefore cost a heap operation and no system call.
 /// </summary>
 public sealed class DeadlineQueue : IDisposable
 {
@@ -14,7 +14,7 @@ public sealed class DeadlineQueue : IDisposable
     private bool _isPassing;
     private bool _isDisposed;
 
-    /// <summary>Makes an empty queue that goes by a clock.</summary>
+    /// <summary>Creates an empty queue on a clock.</summary>
     public DeadlineQueue(TimeProvider time)
     {
         _time = time;
@@ -33,7 +33,7 @@ public sealed class DeadlineQueue : IDisposable
         }
     }
 
-    /// <summary>Has <paramref name="deadline"/> pass after <paramref name="delay"/>, unless it is cancelled. It may not be scheduled already.</summary>
+    /// <summary>Runs <paramref name="deadline"/> after <paramref name="delay"/>, unless it is cancelled. It must not be scheduled already.</summary>
     public void Schedule(Deadline deadline, TimeSpan delay)
     {
         lock (_lock)
@@ -58,12 +58,12 @@ public sealed class DeadlineQueue : IDisposable
     {
         lock (_lock)
         {
-            // The timer stays armed: an early look is cheaper than setting it back each time.
+            // The timer stays armed, because an early wakeup is cheaper than rearming it each time.
             return _heap.Cancel(deadline);
         }
     }
 
-    /// <summary>Stops; no deadline passes any more.</summary>
+    /// <summary>Stops the queue. No further deadline runs.</summary>
     public void Dispose()
     {
         lock (_lock)
@@ -108,7 +108,7 @@ public sealed class DeadlineQueue : IDisposable
         }
     }
 
-    // The thread that passes deadlines looks for the next one itself.
+    // While deadlines run, their thread arms the timer itself at the end.
     private void Arm()
     {
         if (_isPassing || _isDisposed || _heap.NextDueAt >= _armedFor)
@@ -119,7 +119,7 @@ public sealed class DeadlineQueue : IDisposable
         _armedFor = _heap.NextDueAt;
         double seconds = Math.Max(0, _armedFor - _time.GetTimestamp()) / (double)_time.TimestampFrequency;
 
-        // Timers count in milliseconds, rounded up so that they do not fire early, and take no wait of months.
+        // Timers count milliseconds. Round up so that it does not fire early, and cap the wait at the timer's limit.
         _timer.Change(TimeSpan.FromMilliseconds(Math.Min(Math.Ceiling(seconds * 1000), int.MaxValue)), Timeout.InfiniteTimeSpan);
     }
 }

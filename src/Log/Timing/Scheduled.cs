@@ -1,6 +1,6 @@
 namespace Compat.Log.Timing;
 
-/// <summary>Something that is to happen at a time, in a <see cref="DeadlineHeap{T}"/>.</summary>
+/// <summary>An item with a due time in a <see cref="DeadlineHeap{T}"/>.</summary>
 public abstract class Scheduled
 {
     /// <summary>True while it waits in a heap.</summary>
@@ -12,6 +12,6 @@ public abstract class Scheduled
     /// <summary>Orders items of the same time: the one that was set first comes first.</summary>
     internal long Order { get; set; }
 
-    /// <summary>The place in the heap, or -1.</summary>
+    /// <summary>The index in the heap, or -1.</summary>
     internal int Index { get; set; } = -1;
 }

@@ -3,8 +3,8 @@ using Compat.Wire.Records;
 
 namespace Compat.Log.Validation;
 
-/// <summary>Why batches are refused.</summary>
+/// <summary>The reason why batches are rejected.</summary>
 /// <param name="Code">The code for the client.</param>
-/// <param name="Message">What is wrong.</param>
-/// <param name="Records">The records at fault, when it is about single ones.</param>
+/// <param name="Message">The error message.</param>
+/// <param name="Records">The invalid records, if the error concerns individual ones.</param>
 internal sealed record AppendProblem(ErrorCode Code, string Message, IReadOnlyList<RecordError>? Records = null);

@@ -5,12 +5,12 @@ using Compat.Wire.Records;
 namespace Compat.Log.Validation;
 
 /// <summary>
-/// Checks what is to be appended as the leader, and makes of it what the topic's settings want: another codec, or the
-/// broker's own time. Offsets are assigned later, under the log's lock; this runs before.
+/// Validates a leader's append and applies the topic's settings: recompression and the log append time. It runs before the log's lock is
+/// taken and offsets are assigned.
 /// </summary>
 internal struct AppendValidator(LogConfig config, long nowMs, AppendOrigin origin, int leaderEpoch)
 {
-    /// <summary>The batches to append: those given, or one that was compressed again.</summary>
+    /// <summary>The batches to append: the given ones, or a recompressed one.</summary>
     public Memory<byte> Batches { get; private set; }
 
     /// <summary>The time that was set in the batches, ms, or -1 when they keep their own.</summary>
@@ -19,7 +19,7 @@ internal struct AppendValidator(LogConfig config, long nowMs, AppendOrigin origi
             ? nowMs
             : RecordBatch.NoTimestamp;
 
-    /// <summary>Checks everything that can be said without knowing the log; null when nothing is wrong.</summary>
+    /// <summary>Runs all checks that need no log state; null if the batches are valid.</summary>
     public AppendProblem? Validate(Memory<byte> batches)
     {
         Batches = batches;
@@ -70,7 +70,7 @@ internal struct AppendValidator(LogConfig config, long nowMs, AppendOrigin origi
         return null;
     }
 
-    // The quorum numbers and dates its batches itself and appends what it has just built; only their frames and epochs are looked at.
+    // The quorum has just built these batches and set their offsets and timestamps, so only their framing and epochs are checked.
     private readonly AppendProblem? ValidateFromRaftLeader(Memory<byte> batches)
     {
         try

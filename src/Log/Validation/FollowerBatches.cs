@@ -3,13 +3,13 @@ using Compat.Wire.Records;
 
 namespace Compat.Log.Validation;
 
-/// <summary>What a follower takes of an answer to its fetch.</summary>
+/// <summary>The batches that a follower accepts from a fetch response.</summary>
 /// <param name="Batches">The whole batches, up to one of a later leader epoch.</param>
-/// <param name="Problem">Why nothing is taken, or null.</param>
+/// <param name="Problem">Why none is accepted, or null.</param>
 internal readonly record struct FollowerBatches(ReadOnlyMemory<byte> Batches, AppendProblem? Problem)
 {
     /// <summary>Checks checksums and that offsets only grow.</summary>
-    /// <param name="batches">The records of the answer.</param>
+    /// <param name="batches">The records of the response.</param>
     /// <param name="leaderEpoch">The epoch in which they were fetched.</param>
     public static FollowerBatches Validate(ReadOnlyMemory<byte> batches, int leaderEpoch)
     {

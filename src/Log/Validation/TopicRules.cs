@@ -3,10 +3,10 @@ using Compat.Wire.Records;
 
 namespace Compat.Log.Validation;
 
-/// <summary>What a topic's settings demand of a batch.</summary>
+/// <summary>The validation rules that follow from a topic's settings.</summary>
 internal static class TopicRules
 {
-    /// <summary>Everything: nothing that a client says is believed.</summary>
+    /// <summary>All rules, because clients are not trusted.</summary>
     public static RecordBatchRules ForClients(LogConfig config) => new()
     {
         IsFromClient = true,
@@ -19,7 +19,8 @@ internal static class TopicRules
         MaxDecompressedMessageBytes = config.MaxDecompressedMessageBytes,
     };
 
-    /// <summary>Coordinators choose codec and time themselves, and write control records; a record that cannot be read or compacted is refused all the same.</summary>
+    /// <summary>Coordinators choose their own codec and timestamps, and may write control records. Records that cannot be read or compacted are still
+    /// rejected.</summary>
     public static RecordBatchRules ForCoordinators(LogConfig config) => new()
     {
         IsCompacted = config.CleanupCompact,

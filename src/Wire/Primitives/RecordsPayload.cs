@@ -1,6 +1,6 @@
 namespace Compat.Wire;
 
-/// <summary>Record batches that are somewhere else until they are sent, for example in a segment file.</summary>
+/// <summary>Record batches that are read only when they are sent, for example from a segment file.</summary>
 public interface IRecordsSource
 {
     /// <summary>The number of bytes; it does not change.</summary>
@@ -12,10 +12,10 @@ public interface IRecordsSource
     void Read(int offset, Span<byte> destination);
 }
 
-/// <summary>An output that can take records without their bytes, and reads them when it sends them.</summary>
+/// <summary>An output that accepts a records source, and reads its bytes only when it sends them.</summary>
 public interface IRecordsOutput
 {
-    /// <summary>Puts the records behind everything written so far.</summary>
+    /// <summary>Puts the records after everything written so far.</summary>
     void Append(IRecordsSource records);
 }
 
@@ -29,14 +29,14 @@ public readonly struct RecordsPayload
     private readonly ReadOnlyMemory<byte> _memory;
     private readonly bool _isPresent;
 
-    /// <summary>Makes a payload of bytes in memory.</summary>
+    /// <summary>Creates a payload of bytes in memory.</summary>
     public RecordsPayload(ReadOnlyMemory<byte> memory)
     {
         _memory = memory;
         _isPresent = true;
     }
 
-    /// <summary>Makes a payload that is read when it is encoded.</summary>
+    /// <summary>Creates a payload that is read when it is encoded.</summary>
     public RecordsPayload(IRecordsSource source)
     {
         _source = source;

@@ -28,7 +28,7 @@ public readonly record struct Uuid(ulong High, ulong Low) : IComparable<Uuid>
     public static Uuid Read(ReadOnlySpan<byte> source) =>
         new(BinaryPrimitives.ReadUInt64BigEndian(source), BinaryPrimitives.ReadUInt64BigEndian(source[8..]));
 
-    /// <summary>Makes an id that is random, none of the reserved ones, and does not begin with '-' in text, so that it can be a command line argument.</summary>
+    /// <summary>Creates a random, unreserved id. Its text does not start with '-', so that it can be a command-line argument.</summary>
     public static Uuid Create(Random random)
     {
         Span<byte> bytes = stackalloc byte[Size];

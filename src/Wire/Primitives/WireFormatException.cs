@@ -1,4 +1,4 @@
 namespace Compat.Wire;
 
-/// <summary>Bytes that are not what the protocol says they are. The only exception that decoders throw.</summary>
+/// <summary>Bytes that violate the protocol. It is the only exception that decoders throw.</summary>
 public sealed class WireFormatException(string message, Exception? innerException = null) : Exception(message, innerException);
