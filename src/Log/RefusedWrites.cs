@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Log;
 
-/// <summary>Logs full-disk errors at most once a minute per log directory. Clients retry immediately, so a full disk rejects hundreds of writes a
+/// <summary>Logs full-disk errors once a minute per log directory. Clients retry immediately, so a full disk rejects hundreds of writes a
 /// second.</summary>
 /// <param name="time">The clock.</param>
 /// <param name="logger">Logs the refusals.</param>

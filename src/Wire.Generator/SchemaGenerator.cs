@@ -18,7 +18,7 @@ public sealed class SchemaGenerator : IIncrementalGenerator
     /// <summary>The name of the step that looks up names, for tests of caching.</summary>
     public const string ResolveStep = "Resolve";
 
-    /// <summary>The name of the step that has a page's meaning alone, for tests of caching.</summary>
+    /// <summary>The name of the step that yields only a page's schema, for tests of caching.</summary>
     public const string PageStep = "Page";
 
     /// <inheritdoc/>

@@ -19,8 +19,8 @@ internal static class TopicRules
         MaxDecompressedMessageBytes = config.MaxDecompressedMessageBytes,
     };
 
-    /// <summary>Coordinators choose their own codec and timestamps, and may write control records. Records that cannot be read or compacted are still
-    /// rejected.</summary>
+    /// <summary>Coordinators choose their codec and timestamps, and may write control records. Unreadable or uncompactable records are
+    /// still rejected.</summary>
     public static RecordBatchRules ForCoordinators(LogConfig config) => new()
     {
         IsCompacted = config.CleanupCompact,

@@ -2,7 +2,7 @@ using Compat.Wire.Generator.Model;
 
 namespace Compat.Wire.Generator.Emission;
 
-/// <summary>Emits what all pages together say: the API keys, the catalog of APIs, the error codes and the reader of metadata records.</summary>
+/// <summary>Emits the code that covers all pages: the API keys, the API catalog, the error codes and the reader of metadata records.</summary>
 public static class CatalogEmitter
 {
     /// <summary>Emits the enum of API keys.</summary>

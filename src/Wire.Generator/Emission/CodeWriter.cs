@@ -64,7 +64,7 @@ internal sealed class CodeWriter
         Close();
     }
 
-    /// <summary>Writes what is inside a condition; without one, as it is.</summary>
+    /// <summary>Writes a body under a condition, or directly if there is none.</summary>
     public void When(string? condition, Action body)
     {
         if (condition is null)

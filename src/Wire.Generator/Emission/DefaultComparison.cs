@@ -2,7 +2,7 @@ using Compat.Wire.Generator.Model;
 
 namespace Compat.Wire.Generator.Emission;
 
-/// <summary>Emits the method that tells whether a structure has only defaults, for those where writing asks for it.</summary>
+/// <summary>Emits the method that tests whether a structure has only default values, where the writer needs it.</summary>
 internal static class DefaultComparison
 {
     public static bool IsNeeded(MessageSchema message, StructSchema declared) =>

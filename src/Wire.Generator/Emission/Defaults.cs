@@ -3,14 +3,14 @@ using Compat.Wire.Generator.Model;
 
 namespace Compat.Wire.Generator.Emission;
 
-/// <summary>The default values of fields: how they are set, and how a value is told from them.</summary>
+/// <summary>Emits the expressions that set and test the default values of fields.</summary>
 internal static class Defaults
 {
-    /// <summary>True for a structure whose object is made when it is first asked for.</summary>
+    /// <summary>True for a structure that is created at its first access.</summary>
     public static bool IsLazy(FieldSchema field) =>
         field.Type == FieldType.Struct && !field.IsArray && field.Tag >= 0 && field.Nullable.IsEmpty;
 
-    /// <summary>The field behind a property whose object is made late.</summary>
+    /// <summary>The backing field of a lazily created property.</summary>
     public static string BackingField(FieldSchema field) => "_" + char.ToLowerInvariant(field.Name[0]) + field.Name.Substring(1);
 
     /// <summary>The initializer of a field's property, or an empty string when C#'s own default is right.</summary>

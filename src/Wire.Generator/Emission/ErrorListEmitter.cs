@@ -50,6 +50,6 @@ internal sealed class ErrorListEmitter(CodeWriter code, MessageSchema response)
 
     private bool HasErrors(FieldSchema field) => response.StructOf(field)?.Fields.Any(HasErrors) ?? field.EnumName == ErrorCode;
 
-    /// <summary>The expressions that say what an error is about.</summary>
+    /// <summary>The expressions for the topic, partition and group of an error.</summary>
     private sealed record Place(string Topic, string TopicId, string Partition, string Group);
 }

@@ -5,7 +5,7 @@ namespace Compat.Wire.Generator.Emission;
 /// <summary>Emits the classes of a page's messages.</summary>
 public static class MessageEmitter
 {
-    /// <summary>Emits one file of C# for a page; null when the page has no message that wants code.</summary>
+    /// <summary>Emits one file of C# for a page; null when the page has no message that needs code.</summary>
     public static string? Emit(PageSchema page)
     {
         CodeWriter code = CodeWriter.Begin("Compat.Wire.Messages");

@@ -2,7 +2,7 @@ using Compat.Wire.Generator.Model;
 
 namespace Compat.Wire.Generator.Emission;
 
-/// <summary>Emits the properties of a class: one a field.</summary>
+/// <summary>Emits the properties of a class: one per field.</summary>
 internal static class PropertyEmitter
 {
     public static void Emit(CodeWriter code, StructContext context)
@@ -23,7 +23,7 @@ internal static class PropertyEmitter
         }
     }
 
-    // A tagged structure is seldom there, so its object is made when somebody asks for it.
+    // A tagged structure is rarely present, so it is created at its first access.
     private static void EmitLazy(CodeWriter code, FieldSchema field, string type)
     {
         string backing = Defaults.BackingField(field);

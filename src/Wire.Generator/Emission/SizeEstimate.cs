@@ -2,7 +2,7 @@ using Compat.Wire.Generator.Model;
 
 namespace Compat.Wire.Generator.Emission;
 
-/// <summary>How small an element of an array can be on the wire and how large it is in memory, for the checks before allocating.</summary>
+/// <summary>An array element's minimum size on the wire and its size in memory, for the checks before an allocation.</summary>
 internal static class SizeEstimate
 {
     private const int ObjectOverhead = 16;

@@ -2,7 +2,7 @@ using Compat.Wire.Generator.Model;
 
 namespace Compat.Wire.Generator.Emission;
 
-/// <summary>What emitting the code of one class needs to know: its fields, its versions, and the message around it.</summary>
+/// <summary>The context for emitting one class: its fields, its versions and its enclosing message.</summary>
 /// <param name="message">The message.</param>
 /// <param name="declared">A structure inside it, or null for the message's own fields.</param>
 internal sealed class StructContext(MessageSchema message, StructSchema? declared = null)
@@ -44,7 +44,7 @@ internal sealed class StructContext(MessageSchema message, StructSchema? declare
 
     private bool IsTagged(FieldSchema field) => !field.TaggedVersions.And(Versions).IsEmpty;
 
-    /// <summary>How the encoding of a field is asked for.</summary>
+    /// <summary>The expression that selects a field's encoding.</summary>
     public string FlexibleOf(FieldSchema field) => field.IsNeverFlexible ? "false" : Flexible;
 
     /// <summary>The structure that a field has.</summary>

@@ -35,7 +35,7 @@ internal sealed class WriteEmitter(CodeWriter code, StructContext context)
             code.When(present, () => WriteField(field, field.PlainVersions));
         }
 
-        // A version without the field may only drop a value that says nothing.
+        // A version without the field may only drop its default value.
         if (known is not null && !field.IsIgnorable)
         {
             string changed = Defaults.IsNotDefault(field);

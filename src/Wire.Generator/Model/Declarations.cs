@@ -1,6 +1,6 @@
 namespace Compat.Wire.Generator.Model;
 
-// What a page says, line by line, before names are looked up.
+// The content of a page, line by line, before names are resolved.
 
 /// <summary>One page.</summary>
 /// <param name="Types">The domain types it declares.</param>
@@ -10,7 +10,7 @@ namespace Compat.Wire.Generator.Model;
 public sealed record PageDeclaration(
     EquatableArray<TypeDeclaration> Types, ApiDeclaration? Api, EquatableArray<MessageDeclaration> Messages, EquatableArray<ErrorSchema> Errors);
 
-/// <summary>A domain type: a name for what a primitive type means.</summary>
+/// <summary>A domain type: a primitive type with a name that gives its meaning.</summary>
 /// <param name="Name">The name that fields use.</param>
 /// <param name="Type">The type on the wire.</param>
 /// <param name="EnumName">The C# enum that fields of the type have, or null.</param>
@@ -22,8 +22,8 @@ public sealed record TypeDeclaration(string Name, FieldType Type, string? EnumNa
 /// <param name="Name">The API's name without Request or Response.</param>
 /// <param name="OnBroker">True when brokers' listeners serve it.</param>
 /// <param name="OnController">True when controllers' listeners serve it.</param>
-/// <param name="IsForwarded">True when brokers have the active controller carry it out.</param>
-/// <param name="Permissions">What a client has to be allowed.</param>
+/// <param name="IsForwarded">True when brokers forward it to the active controller.</param>
+/// <param name="Permissions">The permissions that a client needs.</param>
 /// <param name="AdvertisedFrom">The first version that is advertised when it is not the first of the request; otherwise -1.</param>
 /// <param name="Summary">The comment above the head.</param>
 /// <param name="Span">Where it is declared.</param>
@@ -83,7 +83,7 @@ public sealed record StructDeclaration(
 /// <param name="TagVersions">The versions in which it is tagged; null for all that have the field.</param>
 /// <param name="Default">The default as written, or null when none is.</param>
 /// <param name="IsIgnorable">True when a version without the field drops its value silently.</param>
-/// <param name="IsMapKey">True when it is part of what tells the elements of an array apart.</param>
+/// <param name="IsMapKey">True when it is part of the key of an array element.</param>
 /// <param name="IsNeverFlexible">True when it keeps the older encoding in flexible versions.</param>
 /// <param name="Fields">The fields of its structure, when that is declared in place.</param>
 /// <param name="Span">Where the line is.</param>

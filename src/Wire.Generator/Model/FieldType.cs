@@ -30,20 +30,20 @@ public enum FieldType
     /// <summary>Sixteen bytes.</summary>
     Uuid,
 
-    /// <summary>UTF-8 behind its length.</summary>
+    /// <summary>Length-prefixed UTF-8.</summary>
     String,
 
-    /// <summary>Bytes behind their length.</summary>
+    /// <summary>Length-prefixed bytes.</summary>
     Bytes,
 
-    /// <summary>Record batches behind their length.</summary>
+    /// <summary>Length-prefixed record batches.</summary>
     Records,
 
     /// <summary>A structure of fields.</summary>
     Struct,
 }
 
-/// <summary>What is the same for all fields of a type.</summary>
+/// <summary>The properties of each field type.</summary>
 public static class FieldTypes
 {
     // Pages write each primitive type as its name in lower case.
@@ -79,7 +79,7 @@ public static class FieldTypes
     /// <summary>True when a field of the type, by itself, can be null.</summary>
     public static bool CanBeNull(this FieldType type) => type is FieldType.String or FieldType.Bytes or FieldType.Records or FieldType.Struct;
 
-    /// <summary>Bytes on the wire of a type of fixed size; the fewest bytes of one whose length comes first.</summary>
+    /// <summary>The size on the wire of a fixed-size type, or the minimum size of a length-prefixed one.</summary>
     public static int WireSize(this FieldType type, bool flexible) => type switch
     {
         FieldType.Bool or FieldType.Int8 => 1,

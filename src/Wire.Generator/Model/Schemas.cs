@@ -1,6 +1,6 @@
 namespace Compat.Wire.Generator.Model;
 
-// What a page means once its names are looked up. No places are in it: a page whose comments moved gives an equal model.
+// A page after name resolution. It has no source positions, so moving a comment gives an equal model.
 
 /// <summary>A message that code is emitted for.</summary>
 /// <param name="Kind">What sort of message it is.</param>
@@ -73,7 +73,7 @@ public sealed record FieldSchema(
     /// <summary>True when the field is null unless it is set.</summary>
     public bool IsNullByDefault => Default == "null";
 
-    /// <summary>The versions that have the field in its place among the others.</summary>
+    /// <summary>The versions in which the field is present and not tagged.</summary>
     public VersionRange PlainVersions =>
         TaggedVersions.IsEmpty ? Versions : Versions.And(new VersionRange(0, TaggedVersions.Low - 1));
 }
@@ -119,7 +119,7 @@ public sealed record ApiSchema(
     bool IsLatestUnstable,
     string Summary);
 
-/// <summary>A page that was understood.</summary>
+/// <summary>A resolved page.</summary>
 /// <param name="Name">The page's file name without its extension.</param>
 /// <param name="Api">The row of its API, or null.</param>
 /// <param name="Messages">Its messages.</param>

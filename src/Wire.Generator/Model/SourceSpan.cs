@@ -1,6 +1,6 @@
 namespace Compat.Wire.Generator.Model;
 
-/// <summary>A place on a page.</summary>
+/// <summary>A location on a page.</summary>
 /// <param name="Path">The page's file.</param>
 /// <param name="Line">The line, from 0.</param>
 /// <param name="Column">The column, from 0.</param>

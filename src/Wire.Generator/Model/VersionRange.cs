@@ -5,7 +5,7 @@ namespace Compat.Wire.Generator.Model;
 /// <param name="High">The last version; <see cref="Open"/> when the range has no end.</param>
 public readonly record struct VersionRange(int Low, int High)
 {
-    /// <summary>The end of a range that goes on for ever.</summary>
+    /// <summary>The end of an open-ended range.</summary>
     public const int Open = short.MaxValue;
 
     /// <summary>The range without a version.</summary>

@@ -3,8 +3,8 @@ using Compat.Wire.Generator.Model;
 namespace Compat.Wire.Generator.Parsing;
 
 /// <summary>
-/// Reads the line of a field: <c>Name type versions = default tag 0 key ignorable</c>. Without versions the field is in all that its structure has.
-/// <c>[]</c> before the type makes an array of it; <c>?</c> behind it allows null, <c>?5+</c> only in some versions.
+/// Parses a field line: <c>Name type versions = default tag 0 key ignorable</c>. Without versions, the field exists in all versions of its
+/// structure. <c>[]</c> before the type makes it an array. <c>?</c> after it allows null, and <c>?5+</c> only in those versions.
 /// </summary>
 internal static class FieldLineParser
 {

@@ -2,7 +2,7 @@ using Compat.Wire.Generator.Model;
 
 namespace Compat.Wire.Generator.Parsing;
 
-/// <summary>Reads the lines that begin something: a type, an API, a message or a structure.</summary>
+/// <summary>Parses the first line of a type, an API, a message or a structure.</summary>
 internal sealed class HeadParser(SourceLine line, List<Problem> problems)
 {
     private readonly WordReader _words = new(line, problems);

@@ -2,7 +2,7 @@ using Compat.Wire.Generator.Model;
 
 namespace Compat.Wire.Generator.Parsing;
 
-/// <summary>Cuts a page into lines and words. Comments go from <c>#</c> to the end of the line.</summary>
+/// <summary>Splits a page into lines and words. A comment runs from <c>#</c> to the end of the line.</summary>
 internal sealed class LineReader
 {
     private const int SpacesALevel = 2;

@@ -59,7 +59,7 @@ internal sealed class MessageResolver(MessageDeclaration message, Dictionary<str
     {
         if (_structs.All(other => other.Name != name))
         {
-            // The place is taken first, so that structures stand before those inside them.
+            // Reserve the slot first, so that a structure precedes its nested structures.
             int place = _structs.Count;
             _structs.Add(new StructSchema(name, ClassName(name, fields), versions, default));
             _structs[place] = _structs[place] with { Fields = ResolveFields(fields, versions, name) };

@@ -2,9 +2,9 @@ using Compat.Wire.Generator.Model;
 
 namespace Compat.Wire.Generator.Parsing;
 
-/// <summary>What came of reading a page: what it declares and what is wrong with it.</summary>
+/// <summary>The result of parsing a page: its declarations and its errors.</summary>
 /// <param name="Path">The page's file.</param>
-/// <param name="Page">What could be read.</param>
+/// <param name="Page">The declarations that could be parsed.</param>
 /// <param name="Problems">The mistakes, in the order of lines.</param>
 public sealed record ParsedPage(string Path, PageDeclaration Page, EquatableArray<Problem> Problems);
 
@@ -25,7 +25,7 @@ public sealed class PageParser
     }
 
     /// <summary>Reads a page.</summary>
-    /// <param name="path">The page's file, for the places of problems.</param>
+    /// <param name="path">The page's file, for error locations.</param>
     /// <param name="text">The text of the page.</param>
     public static ParsedPage Parse(string path, string text)
     {
@@ -102,7 +102,7 @@ public sealed class PageParser
         return new(fields);
     }
 
-    // Takes the next line when it is on the level. Lines that are deeper than their parent allows are reported and passed over.
+    // Takes the next line if it is on this level. Lines that are indented too far are reported and skipped.
     private bool TryTakeLine(int level, out SourceLine line)
     {
         while (_next < _lines.Count && _lines[_next].Level > level)

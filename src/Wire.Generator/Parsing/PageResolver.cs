@@ -2,9 +2,9 @@ using Compat.Wire.Generator.Model;
 
 namespace Compat.Wire.Generator.Parsing;
 
-/// <summary>What came of looking up a page's names.</summary>
+/// <summary>The result of resolving a page's names.</summary>
 /// <param name="Page">The page, or null when something is wrong with it.</param>
-/// <param name="Problems">The mistakes, those of reading included.</param>
+/// <param name="Problems">The errors, including those from parsing.</param>
 public sealed record ResolvedPage(PageSchema? Page, EquatableArray<Problem> Problems);
 
 /// <summary>Looks up the types that a page's fields name, and checks that its fields fit together.</summary>

@@ -2,7 +2,7 @@ using Compat.Wire.Generator.Model;
 
 namespace Compat.Wire.Generator.Parsing;
 
-/// <summary>A word of a line and where it stands.</summary>
+/// <summary>A word of a line and its location.</summary>
 internal readonly record struct Word(string Text, SourceSpan Span);
 
 /// <summary>A line of a page that has words.</summary>

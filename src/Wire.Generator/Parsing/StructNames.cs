@@ -2,13 +2,13 @@ using Compat.Wire.Generator.Model;
 
 namespace Compat.Wire.Generator.Parsing;
 
-/// <summary>The structures that a message declares, by name and in place, before their fields are looked at.</summary>
+/// <summary>The named and inline structures that a message declares, before their fields are resolved.</summary>
 internal sealed class StructNames(MessageDeclaration message, Dictionary<string, TypeDeclaration> types, List<Problem> problems)
 {
     private readonly Dictionary<string, StructDeclaration> _structs = [];
     private readonly List<string> _open = [];
 
-    /// <summary>Gathers the names and notes those that are declared twice, are types already, or contain themselves.</summary>
+    /// <summary>Collects the names, and reports structures that are declared twice, are already types or contain themselves.</summary>
     public void Check()
     {
         foreach (StructDeclaration declared in message.Structs)

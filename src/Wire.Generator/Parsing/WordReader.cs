@@ -2,7 +2,7 @@ using Compat.Wire.Generator.Model;
 
 namespace Compat.Wire.Generator.Parsing;
 
-/// <summary>Takes the words of one line in order and notes what is wrong with them.</summary>
+/// <summary>Reads the words of one line in order, and reports their errors.</summary>
 internal sealed class WordReader(SourceLine line, List<Problem> problems)
 {
     private int _next;

@@ -2,8 +2,8 @@ using System.Text;
 
 namespace Compat.Wire;
 
-// Fields whose length comes first: strings, bytes, records, arrays and the tagged section. In the flexible encoding a length is
-// an unsigned varint of the length plus one, and 0 is null; in the older one it is an int16 or int32, and a negative one is null.
+// Length-prefixed fields: strings, bytes, records, arrays and the tagged section. The flexible encoding stores the length plus one as an
+// unsigned varint, with 0 for null. The older encoding uses an int16 or int32, with a negative value for null.
 public ref partial struct WireReader
 {
     /// <summary>The longest string of the protocol, in bytes.</summary>
@@ -65,18 +65,18 @@ public ref partial struct WireReader
 
     /// <summary>Reads the count of an array that cannot be null.</summary>
     /// <param name="flexible">True in the flexible versions of the message.</param>
-    /// <param name="elementSize">The fewest bytes an element takes on the wire.</param>
-    /// <param name="elementCost">Bytes an element takes in memory, its place in the list included, without what is charged when it is read.</param>
+    /// <param name="elementSize">The minimum size of an element on the wire.</param>
+    /// <param name="elementCost">The memory of an element, including its list slot and excluding what reading it charges.</param>
     public int ReadArrayCount(bool flexible, int elementSize, int elementCost)
     {
         int count = ReadNullableArrayCount(flexible, elementSize, elementCost);
         return count == Null ? throw NullFound("array") : count;
     }
 
-    /// <summary>Reads the count of an array that may be null, for which it answers -1.</summary>
+    /// <summary>Reads the count of a nullable array; -1 for null.</summary>
     /// <param name="flexible">True in the flexible versions of the message.</param>
-    /// <param name="elementSize">The fewest bytes an element takes on the wire.</param>
-    /// <param name="elementCost">Bytes an element takes in memory, its place in the list included, without what is charged when it is read.</param>
+    /// <param name="elementSize">The minimum size of an element on the wire.</param>
+    /// <param name="elementCost">The memory of an element, including its list slot and excluding what reading it charges.</param>
     public int ReadNullableArrayCount(bool flexible, int elementSize, int elementCost)
     {
         int count = ReadLength(flexible);
@@ -94,15 +94,15 @@ public ref partial struct WireReader
     }
 
     /// <summary>
-    /// The room to make for a list of <paramref name="count"/> objects: all of it when the bytes left make that likely,
-    /// so that a false count costs no more than a share of the frame. The list grows beyond it as elements are really read.
+    /// The initial capacity for a list of <paramref name="count"/> objects. The remaining bytes cap it, so that a false count costs only a
+    /// fraction of the frame's size. The list grows as elements are read.
     /// </summary>
     public readonly int InitialCapacity(int count) => Math.Min(count, (Remaining / CapacityShare) + 4);
 
-    /// <summary>Reads whether a nullable structure is there: a negative byte is null.</summary>
+    /// <summary>Reads whether a nullable structure is present. A negative byte means null.</summary>
     public bool ReadStructPresence() => ReadInt8() >= 0;
 
-    /// <summary>Passes over the tagged section of a structure that knows no tags.</summary>
+    /// <summary>Skips the tagged section of a structure without known tags.</summary>
     public void SkipTaggedFields()
     {
         uint count = ReadUnsignedVarint();
@@ -132,8 +132,8 @@ public ref partial struct WireReader
             : throw new WireFormatException($"A tagged field says it has {size} bytes, and {Remaining} are left.");
     }
 
-    /// <summary>Checks that a tagged field ended where its size said.</summary>
-    /// <param name="end">The position behind the field.</param>
+    /// <summary>Checks that a tagged field had its declared size.</summary>
+    /// <param name="end">The position after the field.</param>
     public readonly void CheckTaggedEnd(int end)
     {
         if (_position != end)

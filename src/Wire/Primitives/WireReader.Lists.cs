@@ -60,7 +60,7 @@ public ref partial struct WireReader
         }
     }
 
-    // The count was checked against the bytes left, so the room is never more than the frame.
+    // The count was checked against the remaining bytes, so the list is never larger than the frame.
     private static Span<T> MakeRoom<T>(List<T> list, int count)
         where T : unmanaged
     {

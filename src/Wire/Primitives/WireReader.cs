@@ -4,14 +4,14 @@ using System.Runtime.CompilerServices;
 namespace Compat.Wire;
 
 /// <summary>
-/// Reads the protocol's primitive types from one frame. Everything is checked against the bytes that are left before
-/// it is taken or allocated, and every failure is a <see cref="WireFormatException"/>. Byte and record fields are slices of the frame.
+/// Reads the protocol's primitive types from one frame. Every length is checked against the remaining bytes before a read or allocation,
+/// and every failure is a <see cref="WireFormatException"/>. Byte and record fields are slices of the frame.
 /// </summary>
 public ref partial struct WireReader
 {
     /// <summary>
-    /// What decoding one frame may allocate beyond twice the frame's size. A frame of very many very small elements
-    /// takes more memory as objects than as bytes; this is the room for those that are honest.
+    /// The bytes that decoding a frame may allocate beyond twice its size. A valid frame of many small elements needs more memory as
+    /// objects than as bytes.
     /// </summary>
     public const int AllocationAllowance = 4 << 20;
 
@@ -102,7 +102,7 @@ public ref partial struct WireReader
         return _memory.Slice(_position - count, count);
     }
 
-    /// <summary>Passes over the next <paramref name="count"/> bytes.</summary>
+    /// <summary>Skips the next <paramref name="count"/> bytes.</summary>
     public void Skip(int count) => Take(count);
 
     /// <summary>The bytes not yet read, without reading them.</summary>

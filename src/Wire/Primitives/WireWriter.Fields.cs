@@ -3,8 +3,8 @@ using System.Text;
 
 namespace Compat.Wire;
 
-// Fields whose length comes first, in the flexible encoding (unsigned varint of the length plus one, 0 for null)
-// and the older one (int16 or int32, -1 for null).
+// Length-prefixed fields. The flexible encoding stores the length plus one as an unsigned varint, with 0 for null. The older encoding uses
+// an int16 or int32, with -1 for null.
 public ref partial struct WireWriter
 {
     /// <summary>Writes a string.</summary>
@@ -47,14 +47,14 @@ public ref partial struct WireWriter
         }
     }
 
-    /// <summary>Writes bytes behind their length.</summary>
+    /// <summary>Writes length-prefixed bytes.</summary>
     public void WriteBytes(ReadOnlyMemory<byte> value, bool flexible)
     {
         WriteLength(value.Length, flexible);
         WriteRaw(value.Span);
     }
 
-    /// <summary>Writes bytes behind their length, or null.</summary>
+    /// <summary>Writes length-prefixed bytes, or null.</summary>
     public void WriteNullableBytes(ReadOnlyMemory<byte>? value, bool flexible)
     {
         if (value is { } bytes)
@@ -68,7 +68,7 @@ public ref partial struct WireWriter
     }
 
     /// <summary>
-    /// Writes a records field. An <see cref="IRecordsOutput"/> takes a source as it is; for any other output it is read here.
+    /// Writes a records field. An <see cref="IRecordsOutput"/> receives a source unread. For other outputs it is read here.
     /// </summary>
     public void WriteRecords(RecordsPayload value, bool flexible)
     {
@@ -157,11 +157,11 @@ public ref partial struct WireWriter
         }
     }
 
-    /// <summary>Writes the byte that says whether a nullable structure is there.</summary>
+    /// <summary>Writes whether a nullable structure is present.</summary>
     public void WriteStructPresence(bool isPresent) => WriteInt8(isPresent ? (sbyte)1 : (sbyte)-1);
 
     /// <summary>Starts a tagged field whose size is not known yet.</summary>
-    /// <returns>What <see cref="EndTaggedField"/> wants back.</returns>
+    /// <returns>The argument for <see cref="EndTaggedField"/>.</returns>
     public int BeginTaggedField(int tag)
     {
         WriteUnsignedVarint((uint)tag);
@@ -177,7 +177,7 @@ public ref partial struct WireWriter
         int sizeLength = UnsignedVarintSize((uint)size);
         if (sizeLength > 1)
         {
-            // One byte was kept for the size; the rare longer field moves up to make room.
+            // One byte was reserved for the size. The rare longer field is shifted to make space.
             Reserve(sizeLength - 1);
             _span.Slice(start, size).CopyTo(_span[(start + sizeLength - 1)..]);
         }

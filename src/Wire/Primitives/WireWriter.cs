@@ -5,8 +5,8 @@ using System.Runtime.CompilerServices;
 namespace Compat.Wire;
 
 /// <summary>
-/// Writes the protocol's primitive types into an <see cref="IBufferWriter{T}"/>. What it wrote belongs to the output after
-/// <see cref="Flush"/>. A tagged field's size is put in front of it once it is written, so no message is measured first.
+/// Writes the protocol's primitive types to an <see cref="IBufferWriter{T}"/>. The output receives the bytes at <see cref="Flush"/>. A
+/// tagged field's size is filled in after the field is written, so messages need no sizing pass.
 /// </summary>
 public ref partial struct WireWriter
 {
@@ -19,7 +19,7 @@ public ref partial struct WireWriter
     private byte[]? _scratch;
     private int _openSizes;
 
-    /// <summary>Starts writing behind what <paramref name="output"/> holds.</summary>
+    /// <summary>Starts writing at the end of <paramref name="output"/>.</summary>
     public WireWriter(IBufferWriter<byte> output)
     {
         _output = output;
@@ -70,7 +70,7 @@ public ref partial struct WireWriter
     /// <summary>Writes bytes as they are.</summary>
     public void WriteRaw(ReadOnlySpan<byte> bytes) => bytes.CopyTo(Reserve(bytes.Length));
 
-    /// <summary>Hands everything written to the output. Call it once, at the end; the writer may be used on.</summary>
+    /// <summary>Commits the written bytes to the output. Call it at the end. The writer remains usable.</summary>
     public void Flush()
     {
         if (_scratch is null)
@@ -112,7 +112,7 @@ public ref partial struct WireWriter
             return;
         }
 
-        // A size that is still open must stay within reach, so the bytes not yet handed over move on together.
+        // A pending size must still be filled in, so the uncommitted bytes move to a larger buffer together.
         byte[] larger = ArrayPool<byte>.Shared.Rent(Math.Max(_position + count, 2 * _span.Length));
         _span[.._position].CopyTo(larger);
         if (_scratch is not null)

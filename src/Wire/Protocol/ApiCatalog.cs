@@ -8,7 +8,7 @@ public static partial class ApiCatalog
     /// <summary>The APIs in the order of their keys.</summary>
     public static IReadOnlyList<ApiInfo> All => Rows;
 
-    /// <summary>Finds an API by its key; false when the key is none of the protocol's, or of an API that is gone.</summary>
+    /// <summary>Finds an API by its key; false if the key is unknown or its API was removed.</summary>
     public static bool TryGet(ApiKey key, out ApiInfo api)
     {
         int low = 0;
@@ -31,7 +31,7 @@ public static partial class ApiCatalog
     }
 
     /// <summary>The API of a key.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The key is none of the protocol's.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The key is unknown.</exception>
     public static ApiInfo Get(ApiKey key) =>
         TryGet(key, out ApiInfo api) ? api : throw new ArgumentOutOfRangeException(nameof(key), key, "The key is none of the protocol's.");
 
@@ -41,7 +41,7 @@ public static partial class ApiCatalog
 
     /// <summary>
     /// The version of the header in front of a response: 1 for flexible responses and 0 for the others. It is always 0 for ApiVersions,
-    /// whose answer must be readable by a client that asked in a version the broker does not know (KIP-511).
+    /// because a client that sent an unsupported version must be able to read the response (KIP-511).
     /// </summary>
     public static short ResponseHeaderVersion(ApiKey key, short version) =>
         (short)(key != ApiKey.ApiVersions && TryGet(key, out ApiInfo api) && version >= api.FirstFlexibleResponse ? 1 : 0);

@@ -13,21 +13,21 @@ public enum ApiListeners
     Controller = 2,
 }
 
-/// <summary>What the protocol says about an API.</summary>
+/// <summary>The protocol's definition of an API.</summary>
 /// <param name="Key">The API's key.</param>
 /// <param name="MinVersion">The first version with a schema.</param>
 /// <param name="MaxVersion">The last version with a schema, which may be one that still changes.</param>
 /// <param name="AdvertisedMin">
-/// The first version to name in ApiVersions. It is lower than <paramref name="MinVersion"/> for Produce, whose old versions are refused:
-/// older librdkafka turns compression off when they are not named (KAFKA-18659).
+/// The first version that ApiVersions advertises. It is lower than <paramref name="MinVersion"/> for Produce, although the old versions are
+/// rejected: older librdkafka disables compression without them (KAFKA-18659).
 /// </param>
 /// <param name="FirstFlexibleRequest">The first version with a flexible request; <see cref="short.MaxValue"/> for none.</param>
 /// <param name="FirstFlexibleResponse">The first version with a flexible response; <see cref="short.MaxValue"/> for none.</param>
 /// <param name="IsLatestUnstable">True when the last version may still change and is not advertised.</param>
 /// <param name="Listeners">The listeners that serve it.</param>
-/// <param name="IsForwarded">True when every broker takes it and the active controller carries it out (KIP-590).</param>
+/// <param name="IsForwarded">True if every broker accepts it and forwards it to the active controller (KIP-590).</param>
 /// <param name="Permissions">
-/// What Kafka's authorizer is asked for it. Where two stand for the same thing, such as creating on the cluster and on the topic, one is enough.
+/// The permissions that Kafka's authorizer checks. If two are alternatives, such as Create on the cluster and on the topic, one is enough.
 /// </param>
 public readonly record struct ApiInfo(
     ApiKey Key,
@@ -41,9 +41,9 @@ public readonly record struct ApiInfo(
     bool IsForwarded,
     ImmutableArray<Permission> Permissions)
 {
-    /// <summary>The last version that no longer changes, and so the last to name in ApiVersions.</summary>
+    /// <summary>The last stable version, which is the last that ApiVersions advertises.</summary>
     public short LatestStableVersion => IsLatestUnstable ? (short)(MaxVersion - 1) : MaxVersion;
 
-    /// <summary>True when it tells things and changes none.</summary>
+    /// <summary>True if the API only reads state.</summary>
     public bool OnlyDescribes => Permissions.All(permission => permission.Operation is AclOperation.Describe or AclOperation.DescribeConfigs);
 }

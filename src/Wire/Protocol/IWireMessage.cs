@@ -4,7 +4,7 @@ namespace Compat.Wire;
 public interface IWireMessage
 {
     /// <summary>Writes the message in a version.</summary>
-    /// <exception cref="InvalidOperationException">The version is none of the message's, or it cannot carry a field that is set.</exception>
+    /// <exception cref="InvalidOperationException">The version is unsupported, or it cannot carry a field that is set.</exception>
     void Write(ref WireWriter writer, short version);
 }
 
@@ -19,7 +19,7 @@ public interface IWireMessage<TSelf> : IWireMessage
     static abstract short HighestVersion { get; }
 
     /// <summary>Reads the message in a version.</summary>
-    /// <exception cref="WireFormatException">The version is none of the message's, or the bytes are not a message.</exception>
+    /// <exception cref="WireFormatException">The version is unsupported, or the bytes are malformed.</exception>
     static abstract TSelf Read(ref WireReader reader, short version);
 }
 
@@ -56,7 +56,7 @@ public interface IResponse : IWireMessage
     /// <summary>Adds the errors anywhere in the response to a list, which the first error creates. See <see cref="ResponseErrors"/>.</summary>
     void ListErrors(ref List<ResponseError>? errors);
 
-    /// <summary>How long the client has to wait before its next request; stays 0 in a response that cannot say it.</summary>
+    /// <summary>How long the client has to wait before its next request; always 0 in a response without that field.</summary>
     int ThrottleTimeMs { get => 0; set { } }
 }
 
@@ -71,6 +71,6 @@ public interface IEntryResponse<TEntry>
 /// <summary>A record of the metadata log.</summary>
 public interface IMetadataRecord : IWireMessage
 {
-    /// <summary>The number that tells this record from the others.</summary>
+    /// <summary>The number that identifies the record type.</summary>
     short Type { get; }
 }

@@ -1,6 +1,6 @@
 namespace Compat.Wire;
 
-/// <summary>What can be allowed to be done, by the numbers that access rules have on the wire.</summary>
+/// <summary>The operations that an ACL can allow, with their protocol codes.</summary>
 public enum AclOperation : sbyte
 {
     /// <summary>Reading records, or being a member of a group.</summary>
@@ -18,32 +18,32 @@ public enum AclOperation : sbyte
     /// <summary>Changing.</summary>
     Alter = 7,
 
-    /// <summary>Seeing that it is there, and how it is.</summary>
+    /// <summary>Reading a resource's metadata.</summary>
     Describe = 8,
 
-    /// <summary>What brokers and controllers ask of each other.</summary>
+    /// <summary>Requests between brokers and controllers.</summary>
     ClusterAction = 9,
 
-    /// <summary>Seeing settings.</summary>
+    /// <summary>Reading settings.</summary>
     DescribeConfigs = 10,
 
     /// <summary>Changing settings.</summary>
     AlterConfigs = 11,
 
-    /// <summary>Writing records by an idempotent producer; a right to write to any topic is enough as well (KIP-679).</summary>
+    /// <summary>Writing records as an idempotent producer. Write permission on any topic also suffices (KIP-679).</summary>
     IdempotentWrite = 12,
 
     /// <summary>Creating delegation tokens for another user.</summary>
     CreateTokens = 13,
 
-    /// <summary>Seeing the delegation tokens of another user.</summary>
+    /// <summary>Describing the delegation tokens of another user.</summary>
     DescribeTokens = 14,
 
-    /// <summary>Leaving a transaction open for a transaction manager of one's own (KIP-939).</summary>
+    /// <summary>Leaving a transaction open for an external transaction manager (KIP-939).</summary>
     TwoPhaseCommit = 15,
 }
 
-/// <summary>What access rules are about, by the numbers that they have on the wire.</summary>
+/// <summary>The resource types of ACLs, with their protocol codes.</summary>
 public enum AclResourceType : sbyte
 {
     /// <summary>A topic.</summary>

@@ -2,21 +2,21 @@ using System.Text;
 
 namespace Compat.Wire;
 
-/// <summary>What stands in front of every request.</summary>
-/// <param name="Key">The API that is called; it may be one that is not known.</param>
+/// <summary>The header of every request.</summary>
+/// <param name="Key">The API key, which may be unknown.</param>
 /// <param name="Version">The version of the request.</param>
 /// <param name="CorrelationId">The number that the response repeats.</param>
-/// <param name="ClientId">The name the client gives itself, or null.</param>
+/// <param name="ClientId">The client id, or null.</param>
 public readonly record struct RequestHeader(ApiKey Key, short Version, int CorrelationId, string? ClientId)
 {
     private const int StackLimit = 256;
 
     /// <summary>
-    /// Reads the header of a request. Its own version follows from the key and version it begins with. The client id keeps the older
-    /// encoding in every version, so that it can be read before the request is understood.
+    /// Reads a request header. Its version follows from the API key and version at its start. The client id keeps the older encoding in
+    /// every version, so that it is readable even in an unsupported request.
     /// </summary>
     /// <param name="reader">The reader at the first byte of the request.</param>
-    /// <param name="knownClientId">The client id of the request before on the connection; it is given back when it is the same, in place of a new string.</param>
+    /// <param name="knownClientId">The client id of the connection's previous request. If it matches, it is reused instead of a new string.</param>
     /// <exception cref="WireFormatException">The bytes are not a header.</exception>
     public static RequestHeader Read(ref WireReader reader, string? knownClientId = null)
     {

@@ -1,6 +1,6 @@
 namespace Compat.Wire;
 
-/// <summary>An error in a response, with what the structures around it name.</summary>
+/// <summary>An error in a response, with the topic, partition and group of its enclosing structures.</summary>
 public sealed class ResponseError
 {
     /// <summary>Beyond this many errors of one response, only those with a new code are listed.</summary>

@@ -6,7 +6,7 @@ namespace Compat.Wire;
 /// <summary>Responses as they are sent: their length, the header, and the response.</summary>
 public static class ResponseFrame
 {
-    /// <summary>Encodes the answer to a request in a version, which is that of the request unless the request's is not known.</summary>
+    /// <summary>Encodes a response. The version is the request's, unless that one is unsupported.</summary>
     public static byte[] Encode(RequestHeader request, IWireMessage response, short version)
     {
         var output = new ArrayBufferWriter<byte>();

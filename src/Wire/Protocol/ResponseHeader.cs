@@ -1,7 +1,7 @@
 namespace Compat.Wire;
 
-/// <summary>What stands in front of every response.</summary>
-/// <param name="CorrelationId">The number of the request that is answered.</param>
+/// <summary>The header of every response.</summary>
+/// <param name="CorrelationId">The correlation id of the request.</param>
 public readonly record struct ResponseHeader(int CorrelationId)
 {
     /// <summary>Reads the header of a response to a request of this API and version.</summary>

@@ -3,21 +3,21 @@ using Compat.Wire.Records.Codecs;
 
 namespace Compat.Wire.Records;
 
-/// <summary>A codec and how hard it tries (KIP-390).</summary>
+/// <summary>A codec and its compression level (KIP-390).</summary>
 public readonly record struct Compression
 {
     /// <summary>The level of gzip when none is set: the library's own choice.</summary>
     public const int DefaultGzipLevel = -1;
 
-    /// <summary>The level of lz4 when none is set; it alone stands for the fast compressor.</summary>
+    /// <summary>The default lz4 level. It is the only one that selects the fast compressor.</summary>
     public const int DefaultLz4Level = 9;
 
     /// <summary>The level of zstd when none is set.</summary>
     public const int DefaultZstdLevel = 3;
 
     /// <summary>
-    /// The bytes that a batch or another message may inflate to when nothing else is said: 128 MiB. There is no such limit
-    /// in Kafka; it is far beyond what a batch within any sensible max.message.bytes holds.
+    /// The default limit on the decompressed size of a batch or another message: 128 MiB. Kafka has no such limit. It is far above the
+    /// content of a batch within any sensible max.message.bytes.
     /// </summary>
     public const int DefaultMaxDecompressedBytes = 128 * 1024 * 1024;
 
@@ -77,11 +77,11 @@ public readonly record struct Compression
         writer.Finish();
     }
 
-    /// <summary>Decompresses, with no more than a piece in memory beside what goes to <paramref name="destination"/>.</summary>
+    /// <summary>Decompresses to <paramref name="destination"/>, with only one chunk of additional memory.</summary>
     /// <param name="type">The codec.</param>
     /// <param name="source">All the compressed bytes.</param>
     /// <param name="destination">Where the bytes go.</param>
-    /// <param name="maxBytes">How many bytes may come out at most.</param>
+    /// <param name="maxBytes">The maximum size of the output.</param>
     /// <exception cref="WireFormatException">
     /// The bytes are not the codec's, or inflate to more than <paramref name="maxBytes"/>; part of them may have been written.
     /// </exception>

@@ -1,6 +1,6 @@
 namespace Compat.Wire.Records;
 
-/// <summary>What a control record says; the second field of its key.</summary>
+/// <summary>The type of a control record: the second field of its key.</summary>
 public enum ControlRecordType : short
 {
     /// <summary>A type that this version does not know; readers skip it.</summary>

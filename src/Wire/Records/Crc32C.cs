@@ -12,8 +12,8 @@ namespace Compat.Wire.Records;
 /// </summary>
 public static class Crc32C
 {
-    // The instruction has a latency of three cycles and a throughput of one, so three independent streams are run
-    // side by side and joined afterwards. Two lane lengths keep the join cheap for both batches and large buffers.
+    // The instruction has a latency of three cycles and a throughput of one per cycle, so three independent streams are interleaved and
+    // then combined. Two lane lengths keep the combination cheap for both batches and large buffers.
     private const int LongLane = 4096;
     private const int ShortLane = 256;
 

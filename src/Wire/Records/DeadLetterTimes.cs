@@ -1,6 +1,6 @@
 namespace Compat.Wire.Records;
 
-/// <summary>What the broker that writes dead letters and the tool that reads them agree on.</summary>
+/// <summary>The constants shared by the broker's dead-letter writer and the redrive tool.</summary>
 public static class DeadLetterTimes
 {
     /// <summary>How far a producer's clock may be ahead of the broker's for redrive to find its records.</summary>

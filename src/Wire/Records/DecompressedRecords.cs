@@ -4,11 +4,11 @@ using Compat.Wire.Records.Codecs;
 namespace Compat.Wire.Records;
 
 /// <summary>
-/// The records of a compressed batch, decompressed as they are asked for: in memory are the record at hand and what came out with it, however
-/// much the batch inflates to.
+/// The records of a compressed batch, decompressed on demand. Only the current record and the rest of its last chunk are in memory,
+/// whatever the batch's decompressed size.
 /// </summary>
 /// <param name="batch">The batch.</param>
-/// <param name="maxRecordBytes">How many bytes a record may have.</param>
+/// <param name="maxRecordBytes">The maximum size of a record.</param>
 internal sealed class DecompressedRecords(in RecordBatch batch, int maxRecordBytes) : IDisposable
 {
     private readonly CodecReader _reader = CodecReader.Open(batch.CompressionType, batch.Payload, int.MaxValue);
@@ -17,10 +17,10 @@ internal sealed class DecompressedRecords(in RecordBatch batch, int maxRecordByt
     private int _end;
     private bool _isAtEnd;
 
-    /// <summary>Whether more comes out than was given so far. Nothing that was given is valid any more if so.</summary>
+    /// <summary>Whether more output follows. If so, the spans returned earlier are invalid.</summary>
     public bool HasMore() => !_isAtEnd && !_reader.ReadChunk().IsEmpty;
 
-    /// <summary>Passes over bytes that were read, and gives those from there on: at least a whole record, unless there is none.</summary>
+    /// <summary>Skips consumed bytes and returns the rest of the buffer, which has at least one whole record if any remains.</summary>
     /// <exception cref="WireFormatException">The bytes cannot be decompressed, or the record is too large.</exception>
     public ReadOnlySpan<byte> Skip(int count)
     {

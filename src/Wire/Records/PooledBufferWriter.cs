@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Compat.Wire.Records;
 
-/// <summary>A growing array out of the shared pool; what was written lies in one piece. Belongs to one thread.</summary>
+/// <summary>A growable, contiguous buffer from the shared array pool. Not thread-safe.</summary>
 public sealed class PooledBufferWriter : IBufferWriter<byte>, IDisposable
 {
     private const int FirstSize = 4096;

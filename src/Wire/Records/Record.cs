@@ -1,8 +1,7 @@
 namespace Compat.Wire.Records;
 
 /// <summary>
-/// One record of a batch of magic 2, a view over the batch's (decompressed) bytes: valid until the enumerator that gave it
-/// moves on or is disposed.
+/// One record of a batch of magic 2. It is a view of the batch's decompressed bytes, valid until its enumerator advances or is disposed.
 /// </summary>
 public readonly ref struct Record
 {
@@ -24,15 +23,13 @@ public readonly ref struct Record
     /// <summary>The attributes; none is in use.</summary>
     public byte Attributes => _body[0];
 
-    /// <summary>The offset less the batch's base offset.</summary>
+    /// <summary>The offset minus the batch's base offset.</summary>
     public int OffsetDelta { get; }
 
     /// <summary>The offset.</summary>
     public long Offset => _baseOffset + OffsetDelta;
 
-    /// <summary>
-    /// ms since 1970, or -1. With LogAppendTime the append time of the batch, whatever the record itself says.
-    /// </summary>
+    /// <summary>ms since 1970, or -1. With LogAppendTime it is the batch's append time, regardless of the record's own value.</summary>
     public long Timestamp { get; }
 
     /// <summary>The key; empty also when there is none, see <see cref="IsKeyNull"/>.</summary>

@@ -3,15 +3,15 @@ using System.Buffers.Binary;
 namespace Compat.Wire.Records;
 
 /// <summary>
-/// A view of one whole record batch of magic 2 (KIP-98) over memory that stays the caller's. The header is read when the
-/// view is made; patching the memory afterwards does not change <see cref="Header"/>.
+/// A view of one complete record batch of magic 2 (KIP-98) over memory that the caller owns. The constructor reads the header, so patching
+/// the memory afterwards does not change <see cref="Header"/>.
 /// </summary>
 public readonly struct RecordBatch
 {
     /// <summary>The size of a batch without records, bytes.</summary>
     public const int HeaderSize = RecordBatchLayout.Records;
 
-    /// <summary>The bytes before what the batch length counts: base offset and the length itself.</summary>
+    /// <summary>The bytes that the batch length excludes: the base offset and the length field.</summary>
     public const int LogOverhead = RecordBatchLayout.PartitionLeaderEpoch;
 
     /// <summary>The only batch format that is read and written.</summary>
@@ -35,7 +35,7 @@ public readonly struct RecordBatch
     private readonly RecordBatchHeader _header;
 
     /// <summary>Views the batch at the head of <paramref name="memory"/>.</summary>
-    /// <param name="memory">A whole batch of magic 2, with or without bytes behind it.</param>
+    /// <param name="memory">A complete batch of magic 2, optionally followed by other bytes.</param>
     /// <exception cref="WireFormatException">The batch is not whole, not of magic 2, or shorter than its header.</exception>
     public RecordBatch(ReadOnlyMemory<byte> memory)
     {
@@ -56,7 +56,7 @@ public readonly struct RecordBatch
     /// <summary>The whole batch.</summary>
     public ReadOnlyMemory<byte> Memory { get; }
 
-    /// <summary>The records as they stand: compressed, if the batch is.</summary>
+    /// <summary>The raw records, compressed if the batch is.</summary>
     public ReadOnlyMemory<byte> Payload => Memory[HeaderSize..];
 
     /// <summary>The header.</summary>
@@ -132,20 +132,18 @@ public readonly struct RecordBatch
     public int RecordCount => _header.RecordCount;
 
     /// <summary>The records, decompressed if need be, for <c>foreach</c>.</summary>
-    /// <param name="maxRecordBytes">How many bytes a record may have that is decompressed, more is an error.</param>
-    /// <remarks>Reading them throws <see cref="WireFormatException"/> where the bytes are not what the header says.</remarks>
+    /// <param name="maxRecordBytes">The maximum size of a decompressed record. A larger one is an error.</param>
+    /// <remarks>Enumeration throws <see cref="WireFormatException"/> if the bytes do not match the header.</remarks>
     public RecordSequence Records(int maxRecordBytes = Compression.DefaultMaxDecompressedBytes) =>
         new(this, maxRecordBytes);
 
     /// <summary>Whether the stored checksum is that of the bytes it covers.</summary>
     public bool IsCrcValid() => Crc32C.Compute(Memory.Span[RecordBatchLayout.Attributes..]) == _header.Crc;
 
-    /// <summary>
-    /// The size in bytes of the batch at the head of <paramref name="source"/>, as it claims, whether or not all of it is there.
-    /// </summary>
+    /// <summary>The declared size of the batch at the start of <paramref name="source"/>, even if the batch is incomplete.</summary>
     /// <param name="source">Any bytes.</param>
     /// <param name="size">The claimed size, at least <see cref="LogOverhead"/>.</param>
-    /// <returns>False when there are too few bytes to say.</returns>
+    /// <returns>False if the length field is incomplete.</returns>
     /// <exception cref="WireFormatException">The length is negative, or the sum does not fit an int.</exception>
     public static bool TryReadSize(ReadOnlySpan<byte> source, out int size)
     {
@@ -165,12 +163,12 @@ public readonly struct RecordBatch
         return true;
     }
 
-    /// <summary>The sequence number <paramref name="increment"/> further on; after 2^31-1 comes 0.</summary>
+    /// <summary>Adds <paramref name="increment"/> to a sequence number, wrapping from 2^31-1 to 0.</summary>
     /// <param name="sequence">A sequence number, 0 or more.</param>
     /// <param name="increment">How far, 0 or more.</param>
     public static int IncrementSequence(int sequence, int increment) => unchecked(sequence + increment) & int.MaxValue;
 
-    /// <summary>The sequence number <paramref name="decrement"/> before; before 0 comes 2^31-1.</summary>
+    /// <summary>Subtracts <paramref name="decrement"/> from a sequence number, wrapping from 0 to 2^31-1.</summary>
     /// <param name="sequence">A sequence number, 0 or more.</param>
     /// <param name="decrement">How far, 0 or more.</param>
     public static int DecrementSequence(int sequence, int decrement) => unchecked(sequence - decrement) & int.MaxValue;

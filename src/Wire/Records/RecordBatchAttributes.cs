@@ -1,6 +1,6 @@
 namespace Compat.Wire.Records;
 
-/// <summary>The bits of a batch's attributes beside its compression (bits 0 to 2). Bits 7 to 15 are unused.</summary>
+/// <summary>The bits of a batch's attributes other than its compression (bits 0 to 2). Bits 7 to 15 are unused.</summary>
 [Flags]
 public enum RecordBatchAttributes : short
 {

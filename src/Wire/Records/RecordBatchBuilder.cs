@@ -3,8 +3,8 @@ using System.Buffers;
 namespace Compat.Wire.Records;
 
 /// <summary>
-/// Makes one batch of magic 2 out of records. Set the properties, append, build; afterwards it can be used again after
-/// <see cref="Clear"/>. Belongs to one thread. To be disposed: the records are kept in a pooled buffer.
+/// Builds one batch of magic 2: set the properties, append records, then build. <see cref="Clear"/> prepares it for reuse. Not thread-safe.
+/// Dispose it, because it keeps the records in a pooled buffer.
 /// </summary>
 public sealed class RecordBatchBuilder : IDisposable
 {
@@ -13,13 +13,13 @@ public sealed class RecordBatchBuilder : IDisposable
     private long _maxTimestamp;
     private int _lastOffsetDelta;
 
-    /// <summary>Makes an empty builder.</summary>
+    /// <summary>Creates an empty builder.</summary>
     public RecordBatchBuilder()
     {
         Clear();
     }
 
-    /// <summary>The offset of the first record; what a client sends has 0.</summary>
+    /// <summary>The offset of the first record; 0 in a client's batch.</summary>
     public long BaseOffset { get; init; }
 
     /// <summary>The epoch of the leader that writes the batch.</summary>
@@ -46,12 +46,12 @@ public sealed class RecordBatchBuilder : IDisposable
     /// <summary>Whether the records are control records; see <see cref="AppendControl"/>.</summary>
     public bool IsControl { get; init; }
 
-    /// <summary>When tombstones may go (KIP-534), ms since 1970: then the timestamps' deltas count from it.</summary>
+    /// <summary>When tombstones may be removed (KIP-534), ms since 1970. If set, it is the base of the timestamp deltas.</summary>
     public long? DeleteHorizonMs { get; init; }
 
     /// <summary>
-    /// The offset that the batch ends with although its last records are gone, as compaction leaves it: the sequence numbers
-    /// of the batch stay what they were. Null to end with the last record.
+    /// The batch's last offset if compaction has removed its last records, so that its sequence numbers are preserved. Null to end with the
+    /// last record.
     /// </summary>
     public long? LastOffset { get; init; }
 
@@ -112,7 +112,7 @@ public sealed class RecordBatchBuilder : IDisposable
 
     /// <summary>Appends a control record at the next offset.</summary>
     /// <param name="timestamp">ms since 1970.</param>
-    /// <param name="type">What it says.</param>
+    /// <param name="type">The control record type.</param>
     /// <param name="value">Its value, in the encoding of its type.</param>
     /// <exception cref="InvalidOperationException">The batch is not a control batch.</exception>
     public void AppendControl(long timestamp, ControlRecordType type, ReadOnlyMemory<byte> value)
@@ -138,7 +138,7 @@ public sealed class RecordBatchBuilder : IDisposable
         return Build(compressed.Written);
     }
 
-    /// <summary>Writes the batch, compressed, with its checksum, behind what a buffer holds.</summary>
+    /// <summary>Appends the batch, compressed and with its checksum, to a buffer.</summary>
     /// <param name="output">The buffer.</param>
     /// <returns>The batch's size, bytes.</returns>
     public int BuildTo(IBufferWriter<byte> output)
@@ -152,7 +152,7 @@ public sealed class RecordBatchBuilder : IDisposable
         return BuildTo(output, compressed.Written);
     }
 
-    /// <summary>Forgets the records and keeps the settings.</summary>
+    /// <summary>Removes the records and keeps the settings.</summary>
     public void Clear()
     {
         _records.Clear();
@@ -162,10 +162,10 @@ public sealed class RecordBatchBuilder : IDisposable
         Count = 0;
     }
 
-    /// <summary>Gives the buffer back.</summary>
+    /// <summary>Returns the buffer to the pool.</summary>
     public void Dispose() => _records.Dispose();
 
-    // Not by ?: with null, whose type would be Memory, to which null converts as empty.
+    // A plain null in the conditional would convert to empty memory.
     private static ReadOnlyMemory<byte>? Nullable(byte[]? bytes) =>
         bytes is null ? default(ReadOnlyMemory<byte>?) : new ReadOnlyMemory<byte>(bytes);
 

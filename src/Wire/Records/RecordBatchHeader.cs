@@ -4,15 +4,15 @@ using Layout = Compat.Wire.Records.RecordBatchLayout;
 namespace Compat.Wire.Records;
 
 /// <summary>
-/// The 61 bytes at the head of a batch of magic 2 (KIP-98), read as they stand: nothing is checked but that they are
-/// there. Reading a batch of another magic gives meaningless values behind <see cref="Magic"/>.
+/// The 61-byte header of a batch of magic 2 (KIP-98), read without validation except for its length. For another magic, the fields after
+/// <see cref="Magic"/> are meaningless.
 /// </summary>
 public readonly record struct RecordBatchHeader
 {
     /// <summary>The offset of the batch's first record, also when compaction has removed that record.</summary>
     public long BaseOffset { get; init; }
 
-    /// <summary>The bytes of the batch behind the length field; see <see cref="SizeInBytes"/>.</summary>
+    /// <summary>The bytes of the batch after the length field; see <see cref="SizeInBytes"/>.</summary>
     public int BatchLength { get; init; }
 
     /// <summary>The epoch of the leader that wrote the batch, or -1. Not covered by the checksum.</summary>
@@ -24,10 +24,10 @@ public readonly record struct RecordBatchHeader
     /// <summary>The CRC-32C of everything from the attributes to the end of the batch.</summary>
     public uint Crc { get; init; }
 
-    /// <summary>The attributes as they stand.</summary>
+    /// <summary>The raw attributes.</summary>
     public RecordBatchAttributes Attributes { get; init; }
 
-    /// <summary>The last record's offset less the first's.</summary>
+    /// <summary>The last record's offset minus the first's.</summary>
     public int LastOffsetDelta { get; init; }
 
     /// <summary>The timestamp the records' deltas count from, ms since 1970; with a delete horizon, that horizon.</summary>
@@ -67,7 +67,7 @@ public readonly record struct RecordBatchHeader
     /// <summary>Whether <see cref="BaseTimestamp"/> is a delete horizon (KIP-534).</summary>
     public bool HasDeleteHorizon => (Attributes & RecordBatchAttributes.DeleteHorizon) != 0;
 
-    /// <summary>When tombstones and markers of the batch may go, ms since 1970; null without a horizon.</summary>
+    /// <summary>When tombstones and markers of the batch may be removed, ms since 1970; null without a horizon.</summary>
     public long? DeleteHorizonMs => HasDeleteHorizon ? BaseTimestamp : null;
 
     /// <summary>Whether a producer id is set, that is, the batch comes from an idempotent producer.</summary>
@@ -112,7 +112,7 @@ public readonly record struct RecordBatchHeader
         };
     }
 
-    /// <summary>Writes the header as it stands, the checksum included.</summary>
+    /// <summary>Writes the header unchanged, including the checksum.</summary>
     /// <param name="destination">At least <see cref="RecordBatch.HeaderSize"/> bytes.</param>
     public void Write(Span<byte> destination)
     {

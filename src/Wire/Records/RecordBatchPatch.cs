@@ -4,8 +4,8 @@ using Layout = Compat.Wire.Records.RecordBatchLayout;
 namespace Compat.Wire.Records;
 
 /// <summary>
-/// Changes a whole batch of magic 2 in place. Base offset and leader epoch lie outside the checksum, so that a leader can
-/// assign them without touching the records; everything else means computing the checksum again.
+/// Modifies a complete batch of magic 2 in place. The checksum excludes the base offset and the leader epoch, so that a leader can assign
+/// them without reading the records. Any other change requires a new checksum.
 /// </summary>
 public static class RecordBatchPatch
 {
@@ -25,7 +25,7 @@ public static class RecordBatchPatch
     /// Sets timestamp type and maximum timestamp, and the checksum if either is new. With
     /// <see cref="TimestampType.LogAppendTime"/> every record then has <paramref name="maxTimestamp"/> as its timestamp.
     /// </summary>
-    /// <param name="batch">The whole batch and nothing behind it.</param>
+    /// <param name="batch">Exactly one complete batch.</param>
     /// <param name="type">Whether the producer or the broker sets the timestamps.</param>
     /// <param name="maxTimestamp">ms since 1970, or -1.</param>
     public static void SetMaxTimestamp(Span<byte> batch, TimestampType type, long maxTimestamp)
@@ -37,11 +37,11 @@ public static class RecordBatchPatch
     }
 
     /// <summary>Computes and stores the checksum.</summary>
-    /// <param name="batch">The whole batch and nothing behind it.</param>
+    /// <param name="batch">Exactly one complete batch.</param>
     public static void UpdateCrc(Span<byte> batch) =>
         BinaryPrimitives.WriteUInt32BigEndian(batch[Layout.Crc..], Crc32C.Compute(batch[Layout.Attributes..]));
 
-    /// <summary>Sets timestamp type and maximum timestamp but not the checksum; false if neither was new.</summary>
+    /// <summary>Sets timestamp type and maximum timestamp but not the checksum; false if neither changed.</summary>
     internal static bool SetTimestampFields(Span<byte> batch, TimestampType type, long maxTimestamp)
     {
         Span<byte> attributesField = batch[Layout.Attributes..];

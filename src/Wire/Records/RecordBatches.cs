@@ -1,15 +1,15 @@
 namespace Compat.Wire.Records;
 
 /// <summary>
-/// The batches that lie one behind another in memory, for <c>foreach</c>. A batch that is cut off at the end (fewer bytes
-/// than it claims) ends the sequence, as it does for Kafka's clients and logs.
+/// Consecutive batches in memory, for <c>foreach</c>. A truncated last batch (fewer bytes than it declares) ends the sequence, as in
+/// Kafka's clients and logs.
 /// </summary>
 public readonly struct RecordBatches(ReadOnlyMemory<byte> memory)
 {
     /// <summary>Starts at the first batch.</summary>
     public Enumerator GetEnumerator() => new(memory);
 
-    /// <summary>Walks the batches; nothing is allocated.</summary>
+    /// <summary>Enumerates the batches without allocating.</summary>
     public struct Enumerator
     {
         private ReadOnlyMemory<byte> _rest;
@@ -19,13 +19,13 @@ public readonly struct RecordBatches(ReadOnlyMemory<byte> memory)
             _rest = memory;
         }
 
-        /// <summary>The batch at hand.</summary>
+        /// <summary>The current batch.</summary>
         public RecordBatch Current { get; private set; }
 
-        /// <summary>The bytes that have been passed, a cut-off batch not among them.</summary>
+        /// <summary>The bytes consumed so far, excluding a truncated batch.</summary>
         public int Position { get; private set; }
 
-        /// <summary>Goes to the next whole batch.</summary>
+        /// <summary>Advances to the next complete batch.</summary>
         /// <exception cref="WireFormatException">The next batch has an impossible length or another magic than 2.</exception>
         public bool MoveNext()
         {

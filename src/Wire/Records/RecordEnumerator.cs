@@ -1,6 +1,6 @@
 namespace Compat.Wire.Records;
 
-/// <summary>Walks the records of one batch. To be disposed, which <c>foreach</c> does.</summary>
+/// <summary>Enumerates the records of one batch. It must be disposed, which <c>foreach</c> does.</summary>
 public ref struct RecordEnumerator
 {
     private readonly RecordBatchHeader _header;
@@ -27,12 +27,12 @@ public ref struct RecordEnumerator
         _decompressed = new DecompressedRecords(batch, maxRecordBytes);
     }
 
-    /// <summary>The record at hand, valid until the next <see cref="MoveNext"/>.</summary>
+    /// <summary>The current record, valid until the next <see cref="MoveNext"/>.</summary>
     public Record Current { get; private set; }
 
-    /// <summary>Goes to the next record.</summary>
+    /// <summary>Advances to the next record.</summary>
     /// <exception cref="WireFormatException">
-    /// The next record is not one, or the batch has fewer or more records than it claims.
+    /// The next record is malformed, or the batch has fewer or more records than it claims.
     /// </exception>
     public bool MoveNext()
     {
@@ -52,7 +52,7 @@ public ref struct RecordEnumerator
         return true;
     }
 
-    /// <summary>Gives the buffer of a compressed batch back.</summary>
+    /// <summary>Returns the buffer of a compressed batch to the pool.</summary>
     public readonly void Dispose() => _decompressed?.Dispose();
 
     private void Decompress()

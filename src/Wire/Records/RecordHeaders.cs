@@ -12,13 +12,13 @@ public readonly ref struct RecordHeaders
     /// <summary>How many there are.</summary>
     public int Count { get; }
 
-    /// <summary>The headers as they stand in the record, without their count.</summary>
+    /// <summary>The encoded headers, without their count.</summary>
     internal ReadOnlySpan<byte> Bytes { get; }
 
     /// <summary>Starts at the first header.</summary>
     public Enumerator GetEnumerator() => new(this);
 
-    /// <summary>Walks the headers; nothing is allocated.</summary>
+    /// <summary>Enumerates the headers without allocating.</summary>
     public ref struct Enumerator
     {
         private readonly ReadOnlySpan<byte> _bytes;
@@ -31,10 +31,10 @@ public readonly ref struct RecordHeaders
             _left = headers.Count;
         }
 
-        /// <summary>The header at hand.</summary>
+        /// <summary>The current header.</summary>
         public RecordHeaderView Current { get; private set; }
 
-        /// <summary>Goes to the next header.</summary>
+        /// <summary>Advances to the next header.</summary>
         public bool MoveNext()
         {
             if (_left == 0)

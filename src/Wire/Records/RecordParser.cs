@@ -3,18 +3,18 @@ using System.Runtime.CompilerServices;
 namespace Compat.Wire.Records;
 
 /// <summary>
-/// Reads one record of magic 2 out of contiguous bytes; every length is checked against the bytes that are there. What is
-/// to be thrown is made elsewhere, which keeps the code that runs small enough to be fast.
+/// Reads one record of magic 2 from contiguous bytes, and checks every length against the available bytes. Separate methods create the
+/// exceptions, which keeps the hot path small.
 /// </summary>
 internal static class RecordParser
 {
-    /// <summary>The bytes of a record's body at least: attributes, two deltas, two null lengths, no headers.</summary>
+    /// <summary>The minimum size of a record's body: attributes, two deltas, two null lengths and a header count of 0.</summary>
     internal const int MinBodySize = 6;
 
-    /// <summary>Reads the record at <paramref name="position"/> and moves behind it.</summary>
+    /// <summary>Reads the record at <paramref name="position"/> and advances past it.</summary>
     /// <param name="records">The uncompressed records of a batch.</param>
     /// <param name="position">Where the record starts; afterwards, where the next one does.</param>
-    /// <param name="batch">What offset and timestamp are relative to.</param>
+    /// <param name="batch">The header with the base offset and base timestamp.</param>
     /// <exception cref="WireFormatException">The bytes are not a record.</exception>
     internal static Record Parse(ReadOnlySpan<byte> records, scoped ref int position, scoped in RecordBatchHeader batch)
     {
@@ -62,7 +62,7 @@ internal static class RecordParser
     /// <summary>The exception for a record whose fields end elsewhere than its length says.</summary>
     internal static WireFormatException BytesLeft(int left) => new($"A record has {left} bytes more than its fields.");
 
-    /// <summary>The exception for a number of headers that is negative or cannot be.</summary>
+    /// <summary>The exception for a negative or impossibly large header count.</summary>
     internal static WireFormatException BadHeaderCount(int count, long left) =>
         new($"A record claims {count} headers in {left} bytes.");
 
@@ -72,7 +72,7 @@ internal static class RecordParser
     private static WireFormatException BadSize(int size, int left) =>
         new($"A record claims {size} bytes where {left} are left.");
 
-    /// <summary>Passes over a length and as many bytes; returns the length, -1 for null.</summary>
+    /// <summary>Skips a length-prefixed field and returns its length; -1 for null.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int SkipBytes(ReadOnlySpan<byte> source, scoped ref int position)
     {

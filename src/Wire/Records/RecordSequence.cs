@@ -1,8 +1,8 @@
 namespace Compat.Wire.Records;
 
 /// <summary>
-/// The records of a batch, for <c>foreach</c>. A compressed batch is decompressed on the way, into a pooled buffer that is given
-/// back at the end of the loop; beside that next to nothing is allocated.
+/// The records of a batch, for <c>foreach</c>. A compressed batch is decompressed incrementally into a pooled buffer, which is returned at
+/// the end of the loop. Almost nothing else is allocated.
 /// </summary>
 public readonly struct RecordSequence
 {
@@ -16,6 +16,6 @@ public readonly struct RecordSequence
     }
 
     /// <summary>Starts at the first record.</summary>
-    /// <exception cref="WireFormatException">The header claims what cannot be.</exception>
+    /// <exception cref="WireFormatException">The header is invalid.</exception>
     public RecordEnumerator GetEnumerator() => new(_batch, _maxRecordBytes);
 }

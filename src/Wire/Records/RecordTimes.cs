@@ -9,9 +9,9 @@ public static class RecordTimes
     /// <summary>Finds the first record at or after a time and an offset.</summary>
     /// <param name="batch">The batch.</param>
     /// <param name="timestamp">The time, ms since 1970.</param>
-    /// <param name="fromOffset">The least offset.</param>
+    /// <param name="fromOffset">The lowest offset.</param>
     /// <returns>Its time and offset, or null when the batch has none.</returns>
-    /// <exception cref="WireFormatException">The bytes are not what the header says.</exception>
+    /// <exception cref="WireFormatException">The bytes do not match the header.</exception>
     public static (long Timestamp, long Offset)? FirstAtOrAfter(in RecordBatch batch, long timestamp, long fromOffset)
     {
         using CodecReader? reader = batch.CompressionType == CompressionType.None

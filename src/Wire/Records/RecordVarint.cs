@@ -54,7 +54,7 @@ internal static class RecordVarint
 
     internal static long UnZigZag(ulong value) => (long)(value >> 1) ^ -(long)(value & 1);
 
-    /// <summary>The exception for a number that no writer writes.</summary>
+    /// <summary>The exception for an overlong varint.</summary>
     internal static WireFormatException TooLong(int maxSize) => new($"A varint does not fit {maxSize} bytes.");
 
     private static WireFormatException CutOff() => new("A varint is cut off.");

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Compat.Wire.Records.Codecs;
 
-/// <summary>Cuts the pieces into blocks of one size for the codecs that compress block by block.</summary>
+/// <summary>Splits the input into fixed-size blocks for block-based codecs.</summary>
 internal abstract class BlockWriter(int blockSize) : CodecWriter
 {
     private readonly byte[] _block = ArrayPool<byte>.Shared.Rent(blockSize);

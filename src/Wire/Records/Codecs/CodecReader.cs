@@ -1,24 +1,24 @@
 namespace Compat.Wire.Records.Codecs;
 
 /// <summary>
-/// Decompresses the records of a batch piece by piece. However small the input and however much it claims to inflate to,
-/// no more than one piece is in memory and no more than the limit comes out.
+/// Decompresses the records of a batch in chunks. Whatever size the input claims, only one chunk is in memory and the output never exceeds
+/// the limit.
 /// </summary>
 internal abstract class CodecReader(int limit) : IDisposable
 {
-    /// <summary>The size of the pieces of the codecs that have no blocks of their own, bytes.</summary>
+    /// <summary>The chunk size of codecs without their own blocks, bytes.</summary>
     protected const int ChunkSize = 32 * 1024;
 
-    /// <summary>Whether reading failed because more than the limit would have come out.</summary>
+    /// <summary>Whether reading failed because the output would exceed the limit.</summary>
     internal bool IsOverLimit { get; private set; }
 
-    /// <summary>The bytes that may still come out.</summary>
+    /// <summary>The remaining output allowance, bytes.</summary>
     protected int Left { get; private set; } = limit;
 
     /// <summary>Opens the reader of a codec.</summary>
     /// <param name="type">The codec.</param>
     /// <param name="source">The compressed bytes, all of them.</param>
-    /// <param name="limit">How many bytes may come out at most.</param>
+    /// <param name="limit">The maximum size of the output.</param>
     /// <exception cref="WireFormatException">There is no such codec.</exception>
     internal static CodecReader Open(CompressionType type, ReadOnlyMemory<byte> source, int limit) => type switch
     {
@@ -30,8 +30,8 @@ internal abstract class CodecReader(int limit) : IDisposable
         _ => throw new WireFormatException($"There is no compression type {(int)type}."),
     };
 
-    /// <summary>The next piece, valid until the next call; empty at the end, and only there.</summary>
-    /// <exception cref="WireFormatException">The input is not what the codec writes, or inflates beyond the limit.</exception>
+    /// <summary>The next chunk, valid until the next call. It is empty only at the end.</summary>
+    /// <exception cref="WireFormatException">The input is malformed, or inflates beyond the limit.</exception>
     internal ReadOnlySpan<byte> ReadChunk()
     {
         ReadOnlySpan<byte> chunk = ReadNextGuarded();
@@ -47,10 +47,10 @@ internal abstract class CodecReader(int limit) : IDisposable
     /// <inheritdoc/>
     public abstract void Dispose();
 
-    /// <summary>The next piece, or nothing at the end.</summary>
+    /// <summary>The next chunk; empty at the end.</summary>
     protected abstract ReadOnlySpan<byte> ReadNext();
 
-    /// <summary>Remembers that the limit is the reason, and gives the exception to throw.</summary>
+    /// <summary>Records that the limit was exceeded, and returns the exception to throw.</summary>
     protected WireFormatException OverLimit()
     {
         IsOverLimit = true;
@@ -65,7 +65,7 @@ internal abstract class CodecReader(int limit) : IDisposable
         }
         catch (Exception exception) when (exception is not (WireFormatException or OutOfMemoryException))
         {
-            // Each library has its own ways to say that the bytes are not its own; here they all mean the same.
+            // Each library throws its own exception types for malformed input.
             throw new WireFormatException("The records of a batch cannot be decompressed.", exception);
         }
     }

@@ -18,10 +18,10 @@ internal abstract class CodecWriter : IDisposable
         _ => throw new ArgumentOutOfRangeException(nameof(compression), compression.Type, "There is no such codec."),
     };
 
-    /// <summary>Takes the next piece.</summary>
+    /// <summary>Compresses the next piece.</summary>
     internal abstract void Write(ReadOnlySpan<byte> piece);
 
-    /// <summary>Writes what is held back and what ends the stream.</summary>
+    /// <summary>Writes the buffered data and the end of the stream.</summary>
     internal abstract void Finish();
 
     /// <inheritdoc/>

@@ -5,8 +5,8 @@ using System.IO.Compression;
 namespace Compat.Wire.Records.Codecs;
 
 /// <summary>
-/// Where the members of a gzip stream end (RFC 1952). The library does not say it, so this reads them once more, byte by byte; only streams
-/// that are cut off or have more than one member come here.
+/// Finds the ends of a gzip stream's members (RFC 1952). The library does not report them, so this decompresses the stream again, byte by
+/// byte. Only truncated streams and those with several members need it.
 /// </summary>
 internal static class GzipMembers
 {
@@ -63,7 +63,7 @@ internal static class GzipMembers
     private static int TextSize(ReadOnlySpan<byte> source, int at) =>
         at < source.Length && source[at..].IndexOf((byte)0) is var length and >= 0 ? length + 1 : source.Length;
 
-    // The library asks for a byte only when it needs one. Where it needs more than there are, the size is that of the source and one more.
+    // The library reads a byte only when it needs one. For truncated input, the result is one more than the source's length.
     private static int DeflatedSize(ReadOnlyMemory<byte> source)
     {
         byte[] discarded = ArrayPool<byte>.Shared.Rent(32 * 1024);
@@ -85,7 +85,7 @@ internal static class GzipMembers
 
     private sealed class SingleByteStream(ReadOnlyMemory<byte> source) : MemoryReadStream(source)
     {
-        /// <summary>How many bytes were asked for.</summary>
+        /// <summary>The number of bytes requested.</summary>
         public int Taken { get; private set; }
 
         public override int Read(Span<byte> buffer)

@@ -5,12 +5,12 @@ using System.IO.Compression;
 namespace Compat.Wire.Records.Codecs;
 
 /// <summary>
-/// gzip (RFC 1952), one member or several, as Java's clients read it. The library takes an input that is cut off for its end; hence the size in
-/// the last four bytes, which is that of the last member, is held against what came out.
+/// Reads gzip (RFC 1952) with one or more members, as Java's clients do. The library treats truncated input as a normal end. The last four
+/// bytes hold the last member's size, so they are compared with the output size.
 /// </summary>
 internal sealed class GzipReader : CodecReader
 {
-    // Ten bytes of header, two of the emptiest content, checksum and size.
+    // A 10-byte header, 2 bytes of empty content, the checksum and the size.
     private const int MinSize = 20;
 
     private readonly ReadOnlyMemory<byte> _source;
@@ -45,7 +45,7 @@ internal sealed class GzipReader : CodecReader
             : throw new WireFormatException("A gzip stream is cut off.");
     }
 
-    // No bytes at all are what the library makes of no bytes.
+    // The library compresses empty input to empty output, so that is valid.
     private bool IsComplete() => _source.IsEmpty || (_source.Length >= MinSize
         && (BinaryPrimitives.ReadUInt32LittleEndian(_source.Span[^sizeof(uint)..]) == _produced || GzipMembers.AreWhole(_source)));
 }

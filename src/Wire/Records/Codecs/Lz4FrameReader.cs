@@ -5,10 +5,10 @@ using K4os.Hash.xxHash;
 
 namespace Compat.Wire.Records.Codecs;
 
-/// <summary>One lz4 frame. A stored block is handed on without a copy; the library decompresses the others.</summary>
+/// <summary>Reads one lz4 frame. A stored block is returned without a copy, and the library decompresses the others.</summary>
 internal sealed class Lz4FrameReader(ReadOnlyMemory<byte> source, int limit) : CodecReader(limit)
 {
-    // No byte of an lz4 block makes more than 255; a block is rented no larger than its input can fill.
+    // An lz4 block expands by at most 255 times, which caps the buffer that is rented for it.
     private const int MaxExpansion = 255;
 
     private ReadOnlyMemory<byte> _rest = source;
@@ -82,7 +82,7 @@ internal sealed class Lz4FrameReader(ReadOnlyMemory<byte> source, int limit) : C
         length &= ~Lz4Framing.StoredBlock;
         if (length == 0)
         {
-            // A checksum of the content may follow; like Kafka's own reader, leave it: the batch has a checksum.
+            // A content checksum may follow. Kafka's reader ignores it too, because the batch has its own checksum.
             _isFinished = true;
             return default;
         }

@@ -4,7 +4,7 @@ using K4os.Compression.LZ4;
 
 namespace Compat.Wire.Records.Codecs;
 
-/// <summary>One lz4 frame of independent 64 KiB blocks without checksums, as Kafka's own writer makes it.</summary>
+/// <summary>One lz4 frame of independent 64 KiB blocks without checksums, as Kafka's own writer produces it.</summary>
 internal sealed class Lz4FrameWriter : BlockWriter
 {
     private const int BlockSize = 64 * 1024;
@@ -18,7 +18,7 @@ internal sealed class Lz4FrameWriter : BlockWriter
     {
         _output = output;
 
-        // The default level stands for the fast compressor, as in Kafka; all others for the one that tries harder.
+        // As in Kafka, the default level selects the fast compressor, and all others the high-compression one.
         _level = level == Compression.DefaultLz4Level
             ? LZ4Level.L00_FAST
             : (LZ4Level)Math.Clamp(level, (int)LZ4Level.L03_HC, (int)LZ4Level.L12_MAX);

@@ -3,14 +3,14 @@ using K4os.Hash.xxHash;
 namespace Compat.Wire.Records.Codecs;
 
 /// <summary>
-/// The lz4 frame format as far as Kafka uses it: independent blocks, no dictionary. The checksum of the descriptor covers
-/// the descriptor alone, as the format says; the wrong one of magic 0 is not read.
+/// The subset of the lz4 frame format that Kafka uses: independent blocks and no dictionary. The descriptor checksum covers only the
+/// descriptor, as specified. The incorrect checksum of magic 0 is not supported.
 /// </summary>
 internal static class Lz4Framing
 {
     internal const uint Magic = 0x184D2204;
 
-    /// <summary>The bit of a block's length that says that the block is stored, not compressed.</summary>
+    /// <summary>The bit of a block's length that marks an uncompressed block.</summary>
     internal const uint StoredBlock = 0x80000000;
 
     // Descriptor flags: version in bits 6-7, then independent blocks, block checksums, content size, content checksum,

@@ -1,6 +1,6 @@
 namespace Compat.Wire.Records.Codecs;
 
-/// <summary>Memory as the stream that a library wants to read from.</summary>
+/// <summary>Adapts memory to the stream that a compression library reads from.</summary>
 internal class MemoryReadStream(ReadOnlyMemory<byte> memory) : ForwardStream(isForWriting: false)
 {
     private ReadOnlyMemory<byte> _rest = memory;

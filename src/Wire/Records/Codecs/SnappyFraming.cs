@@ -9,7 +9,7 @@ internal static class SnappyFraming
     internal const int HeaderSize = 16;
     internal const int Version = 1;
 
-    /// <summary>The bytes of a block before compression, as the Java library cuts them.</summary>
+    /// <summary>The uncompressed block size that the Java library uses.</summary>
     internal const int BlockSize = 32 * 1024;
 
     internal static ReadOnlySpan<byte> Magic => [0x82, (byte)'S', (byte)'N', (byte)'A', (byte)'P', (byte)'P', (byte)'Y', 0];

@@ -7,7 +7,7 @@ namespace Compat.Wire.Records.Codecs;
 /// <summary>Snappy as blocks in the Java framing, which Java's clients write, or as one raw block, which librdkafka writes.</summary>
 internal sealed class SnappyReader : CodecReader
 {
-    // No element of snappy makes more than 64 bytes out of three, so a larger claim is a lie and nothing is rented for it.
+    // A snappy element expands 3 bytes to at most 64. A larger claimed size is false, and no buffer is rented for it.
     private const int MaxExpansion = 22;
 
     private readonly bool _isFramed;
@@ -68,7 +68,7 @@ internal sealed class SnappyReader : CodecReader
             }
         }
 
-        // The Java library takes fewer bytes than a length has for the end.
+        // The Java library treats a remainder shorter than a length field as the end.
         return _isFramed && _rest.Length < sizeof(int) ? default : _rest;
     }
 

@@ -4,8 +4,7 @@ using ZstdSharp;
 namespace Compat.Wire.Records.Codecs;
 
 /// <summary>
-/// Zstandard frames, one or several. The library refuses windows of more than 128 MiB, and touches of a window only what
-/// has come out.
+/// Reads one or more Zstandard frames. The library rejects windows above 128 MiB, and touches only the part of a window that it has filled.
 /// </summary>
 internal sealed class ZstdReader(ReadOnlyMemory<byte> source, int limit) : CodecReader(limit)
 {

@@ -2,10 +2,10 @@ using System.Buffers.Binary;
 
 namespace Compat.Wire.Records;
 
-/// <summary>The first look at the records of one partition in a Produce request, before any topic is asked.</summary>
+/// <summary>The first check of a partition's records in a Produce request. It needs no topic settings.</summary>
 public static class ProducedRecords
 {
-    // The least that any format of a message has behind its length; a shorter one is no message of any magic.
+    // The minimum length of a message of any magic, excluding the offset and length fields.
     private const int MinLength = 14;
     private const int SizeUpToMagic = RecordBatchLayout.Magic + 1;
     private const short FirstVersionWithZstd = 7;
@@ -15,7 +15,7 @@ public static class ProducedRecords
     /// </summary>
     /// <param name="records">The records field of a partition.</param>
     /// <param name="version">The version of the request, 3 or more.</param>
-    /// <param name="size">The size of the batch; bytes behind it that are not a whole batch are to be ignored.</param>
+    /// <param name="size">The size of the batch. Trailing bytes that are not a complete batch are ignored.</param>
     /// <param name="message">Details for the client; null without an error.</param>
     /// <returns>
     /// CorruptMessage for an impossible length or magic; InvalidRecord for no batch, an old batch or more than one;
@@ -59,7 +59,7 @@ public static class ProducedRecords
             : Refuse(ErrorCode.InvalidRecord, "There must be one record batch, and there are more.", out message);
     }
 
-    /// <summary>Finds a whole batch of any magic at the head; a size of 0 says that there is none. False if it cannot be one.</summary>
+    /// <summary>Finds a complete batch of any magic at the start; the size is 0 if there is none. False if the bytes are invalid.</summary>
     private static bool TryFindBatch(ReadOnlySpan<byte> records, out int size, out string? message)
     {
         size = 0;

@@ -2,7 +2,7 @@ using Compat.Wire.Records.Codecs;
 
 namespace Compat.Wire.Records.Validation;
 
-/// <summary>Makes an accepted batch what the topic asks for: in place where the header is enough, else by recompressing.</summary>
+/// <summary>Applies the topic's settings to an accepted batch: in place if only the header changes, otherwise by recompressing.</summary>
 internal static class RecordBatchRewriter
 {
     internal static RecordBatchVerdict Rewrite(
@@ -18,7 +18,7 @@ internal static class RecordBatchRewriter
         return RecordBatchVerdict.Accepted(memory, maxTimestamp);
     }
 
-    // The records' own bytes do not depend on the codec, so they go from one to the other without being taken apart.
+    // The encoded records do not depend on the codec, so they are transcoded without parsing.
     private static RecordBatchVerdict Recompress(
         Memory<byte> memory, in RecordBatchHeader header, in RecordBatchRules rules, Compression target, long maxTimestamp)
     {
@@ -42,7 +42,7 @@ internal static class RecordBatchRewriter
         return RecordBatchVerdict.Accepted(batch, maxTimestamp, isRebuilt: true);
     }
 
-    /// <summary>False as soon as more has been written than the topic takes.</summary>
+    /// <summary>Returns false as soon as the output exceeds max.message.bytes.</summary>
     private static bool Transcode(
         ReadOnlyMemory<byte> payload,
         CompressionType source,

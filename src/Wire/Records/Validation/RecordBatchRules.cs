@@ -3,7 +3,7 @@ namespace Compat.Wire.Records;
 /// <summary>What a leader checks before it appends a batch: the topic's settings and rules for the sender.</summary>
 public readonly record struct RecordBatchRules
 {
-    /// <summary>Makes rules that demand no more than a well-formed batch from the broker itself.</summary>
+    /// <summary>Creates the rules for the broker's own batches, which only have to be well-formed.</summary>
     public RecordBatchRules()
     {
     }
@@ -26,7 +26,7 @@ public readonly record struct RecordBatchRules
     /// <summary>message.timestamp.after.max.ms: how far ahead a producer's timestamp may lie (KIP-937).</summary>
     public long TimestampAfterMaxMs { get; init; } = long.MaxValue;
 
-    /// <summary>max.message.bytes: the size of a whole batch, both as it comes and as it is stored.</summary>
+    /// <summary>max.message.bytes: the size of a whole batch, both as received and as stored.</summary>
     public int MaxMessageBytes { get; init; } = int.MaxValue;
 
     /// <summary>max.decompressed.message.bytes: how many bytes a record of a compressed batch may have.</summary>

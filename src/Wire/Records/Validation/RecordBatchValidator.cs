@@ -3,21 +3,21 @@ using Compat.Wire.Records.Validation;
 namespace Compat.Wire.Records;
 
 /// <summary>
-/// Checks a batch before a leader appends it, and makes it what the topic's settings ask for. A batch that fits passes
-/// untouched: its records are walked, decompressed piece by piece if need be, but never copied.
+/// Validates a batch before a leader appends it, and applies the topic's settings. A conforming batch passes unchanged: its records are
+/// scanned, and decompressed in chunks if necessary, but never copied.
 /// </summary>
 public static class RecordBatchValidator
 {
-    /// <summary>How many records at fault are listed; a client learns no more from the rest.</summary>
+    /// <summary>The maximum number of invalid records that are listed. More would not help a client.</summary>
     public const int MaxRecordErrors = 1000;
 
     /// <summary>Checks a batch, and sets its timestamps and codec.</summary>
     /// <param name="memory">The batch, changed in place where only its header changes.</param>
-    /// <param name="rules">What is demanded.</param>
+    /// <param name="rules">The rules to apply.</param>
     /// <param name="nowMs">The wall clock, ms since 1970: the append time.</param>
     /// <returns>
-    /// An error of: CorruptMessage (not a batch, or a wrong checksum), MessageTooLarge (as it comes, as it is stored, or
-    /// inflated), UnsupportedCompressionType, InvalidRecord, InvalidTimestamp. Or the batch to append.
+    /// The batch to append, or an error: CorruptMessage (malformed, or a wrong checksum), MessageTooLarge (as received, stored or
+    /// inflated), UnsupportedCompressionType, InvalidRecord or InvalidTimestamp.
     /// </returns>
     public static RecordBatchVerdict Validate(Memory<byte> memory, in RecordBatchRules rules, long nowMs)
     {

@@ -1,6 +1,6 @@
 namespace Compat.Wire.Records;
 
-/// <summary>What became of a batch that was checked before it is appended.</summary>
+/// <summary>The result of validating a batch before an append.</summary>
 public readonly record struct RecordBatchVerdict
 {
     /// <summary>None, or why the batch is refused as a whole.</summary>
@@ -9,12 +9,12 @@ public readonly record struct RecordBatchVerdict
     /// <summary>Details for the client; null without an error.</summary>
     public string? ErrorMessage { get; private init; }
 
-    /// <summary>The records at fault, where single ones are; at most <see cref="RecordBatchValidator.MaxRecordErrors"/>.</summary>
+    /// <summary>The invalid records, if any; at most <see cref="RecordBatchValidator.MaxRecordErrors"/>.</summary>
     public IReadOnlyList<RecordError> RecordErrors { get; private init; }
 
     /// <summary>
-    /// The batch to append: the memory that was given, its timestamps set, or new memory when it had to be recompressed.
-    /// Base offset and leader epoch are still to be assigned. Empty with an error.
+    /// The batch to append: the given memory with its timestamps set, or new memory if it was recompressed. The base offset and leader
+    /// epoch are not assigned yet. Empty after an error.
     /// </summary>
     public Memory<byte> Batch { get; private init; }
 

@@ -4,9 +4,9 @@ using System.Runtime.InteropServices;
 namespace Compat.Wire.Records.Validation;
 
 /// <content>
-/// The way of nearly every record: it lies in one piece and no number in it takes more than three bytes. The position is a
-/// local, so that the processor walks several records at once; where anything is unusual, or wrong, the record is left to
-/// the careful way, which also finds the words for what is wrong.
+/// The fast path for nearly every record: it is within one piece, and none of its varints exceeds three bytes. The position is a
+/// local, so that the processor can overlap several records. An unusual or invalid record falls back to the slow path,
+/// which also produces the error message.
 /// </content>
 internal ref partial struct RecordSkimmer
 {
@@ -55,7 +55,7 @@ internal ref partial struct RecordSkimmer
     {
         if (at > left - MaxShortSize || !TrySkip(ReadShort(ref record, ref at), ref at) || at > left - MaxShortSize)
         {
-            // The last record of a piece may be too close to its end for reading without looking.
+            // The last record of a piece may be too close to its end for reads without bounds checks.
             return false;
         }
 
@@ -81,7 +81,7 @@ internal ref partial struct RecordSkimmer
 
     private static bool TrySkipKey(uint length, ref int at) => TrySkip(length, ref at) && length != 1;
 
-    /// <summary>Reads three bytes at most, which must be there; NotShort, which is odd, if the number has more.</summary>
+    /// <summary>Reads at most three bytes, which must be available. Returns NotShort, which is odd, for a longer varint.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static uint ReadShort(ref byte record, ref int at)
     {

@@ -3,8 +3,8 @@ using Compat.Wire.Records.Codecs;
 namespace Compat.Wire.Records.Validation;
 
 /// <summary>
-/// Goes over the records of a batch, checks every length, and passes over keys, values and headers without looking at them.
-/// A compressed batch is decompressed piece by piece meanwhile; a record may lie in any number of pieces.
+/// Scans the records of a batch, checks every length, and skips keys, values and headers. A compressed batch is decompressed piece by
+/// piece, and a record may span any number of pieces.
 /// </summary>
 internal ref partial struct RecordSkimmer
 {
@@ -22,17 +22,17 @@ internal ref partial struct RecordSkimmer
         _maxSize = int.MaxValue;
     }
 
-    /// <summary>Skims records as they are decompressed, none of which may be larger than a limit. The reader stays the caller's.</summary>
+    /// <summary>Skims records as they are decompressed, and limits the size of each. The caller owns the reader.</summary>
     internal RecordSkimmer(CodecReader source, int maxSize)
     {
         _source = source;
         _maxSize = maxSize;
     }
 
-    /// <summary>The record's offset less the base offset.</summary>
+    /// <summary>The record's offset minus the base offset.</summary>
     internal int OffsetDelta { get; private set; }
 
-    /// <summary>The record's timestamp less the base timestamp.</summary>
+    /// <summary>The record's timestamp minus the base timestamp.</summary>
     internal long TimestampDelta { get; private set; }
 
     /// <summary>Whether the record has no key.</summary>
@@ -40,7 +40,7 @@ internal ref partial struct RecordSkimmer
 
     private readonly long Left => _end - _passed - _position;
 
-    /// <summary>Goes over the next record.</summary>
+    /// <summary>Scans the next record.</summary>
     /// <exception cref="WireFormatException">There is none, or its lengths do not add up.</exception>
     internal void Next()
     {
@@ -108,7 +108,7 @@ internal ref partial struct RecordSkimmer
         }
     }
 
-    /// <summary>Passes over a length and as many bytes; true for the length -1, which is null.</summary>
+    /// <summary>Skips a length-prefixed field; true if it is null (length -1).</summary>
     private bool SkipBytes()
     {
         int length = ReadInt32();

@@ -2,7 +2,7 @@ using Compat.Wire.Records.Codecs;
 
 namespace Compat.Wire.Records.Validation;
 
-/// <summary>The checks of every record of a batch, whose header is already known to be right.</summary>
+/// <summary>Validates every record of a batch whose header is already validated.</summary>
 internal ref struct RecordsCheck
 {
     private readonly RecordBatchHeader _header;
@@ -27,7 +27,7 @@ internal ref struct RecordsCheck
         _latest = Saturate((Int128)nowMs + rules.TimestampAfterMaxMs);
     }
 
-    /// <summary>Walks the records; an accepted verdict carries the greatest timestamp, but no batch.</summary>
+    /// <summary>Checks the records; an accepted verdict carries the greatest timestamp, but no batch.</summary>
     internal static RecordBatchVerdict Check(in RecordBatch batch, in RecordBatchRules rules, long nowMs)
     {
         var check = new RecordsCheck(batch.Header, rules, nowMs);
@@ -87,7 +87,7 @@ internal ref struct RecordsCheck
     private readonly string DescribeTimestamp(long timestamp, string direction, string setting, long limitMs) =>
         $"Timestamp {timestamp} is {Int128.Abs((Int128)timestamp - _nowMs)} ms {direction} the broker's clock, and {setting} allows {limitMs}.";
 
-    /// <summary>Notes the first thing that is wrong with a record.</summary>
+    /// <summary>Records the first problem of a record.</summary>
     private void Refuse(scoped in RecordSkimmer record, int index, long timestamp)
     {
         string message;
