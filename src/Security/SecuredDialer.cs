@@ -5,7 +5,7 @@ using Compat.Security.Tls;
 namespace Compat.Security;
 
 /// <summary>Protects the connections of a dialer: first the TLS handshake, then the SASL login.</summary>
-/// <param name="dialer">Makes the connections.</param>
+/// <param name="dialer">Opens the connections.</param>
 /// <param name="tls">The certificates; null for no encryption.</param>
 /// <param name="logIn">Logs in at a host, as <see cref="SaslClient.LogInAsync"/> does; null for no login.</param>
 public sealed class SecuredDialer(IChannelDialer dialer, TlsSettings? tls, Func<IByteChannel, string, ValueTask<(string? Problem, IRenewableLogin? Login)>>? logIn) : IChannelDialer

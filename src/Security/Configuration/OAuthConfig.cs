@@ -119,13 +119,13 @@ public sealed class OAuthConfig(SettingReader read)
 
 /// <summary>Where the keys of an identity provider are, and how often they are read.</summary>
 /// <param name="Url">sasl.oauthbearer.jwks.endpoint.url.</param>
-/// <param name="Refresh">The time from one reading to the next.</param>
+/// <param name="Refresh">The interval between refreshes.</param>
 /// <param name="Backoff">The delays after failures.</param>
 public sealed record KeysConfig(Uri Url, TimeSpan Refresh, Backoff Backoff);
 
 /// <summary>When a node replaces its own token, as Kafka's clients do.</summary>
-/// <param name="Share">The share of its life after which it is replaced.</param>
-/// <param name="Jitter">The random part of that share.</param>
-/// <param name="LeastPeriod">The shortest time between two.</param>
-/// <param name="Buffer">The time before its end at which it is replaced at the latest.</param>
+/// <param name="Share">The fraction of its lifetime after which it is replaced.</param>
+/// <param name="Jitter">The random part of that fraction.</param>
+/// <param name="LeastPeriod">The minimum time between renewals.</param>
+/// <param name="Buffer">The minimum time between the renewal and the expiry.</param>
 public sealed record TokenRenewalConfig(double Share, double Jitter, TimeSpan LeastPeriod, TimeSpan Buffer);

@@ -5,16 +5,16 @@ using static Compat.Platform.Settings.ConfigRule;
 
 namespace Compat.Security.Configuration;
 
-/// <summary>Whether clients show a certificate.</summary>
+/// <summary>Whether clients present a certificate.</summary>
 public enum ClientCertificates
 {
-    /// <summary>They are not asked.</summary>
+    /// <summary>No certificate is requested.</summary>
     None,
 
-    /// <summary>They may.</summary>
+    /// <summary>A certificate is optional.</summary>
     Requested,
 
-    /// <summary>They have to.</summary>
+    /// <summary>A certificate is required.</summary>
     Required,
 }
 
@@ -27,7 +27,7 @@ public enum ClientCertificates
 /// <param name="KeyPassword">The password of the private key; null if it is that of the store.</param>
 public sealed record StoreConfig(string Type, string? Location, string? Password, string? Certificates, string? Key = null, string? KeyPassword = null)
 {
-    /// <summary>Whether there is anything in it.</summary>
+    /// <summary>Whether a file or PEM content is configured.</summary>
     public bool IsSet => Location is not null || Certificates is not null;
 
     /// <summary>Without the secrets.</summary>

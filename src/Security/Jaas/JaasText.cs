@@ -4,9 +4,9 @@ using Compat.Platform;
 namespace Compat.Security.Jaas;
 
 /// <summary>
-/// Reads the configuration of Java's login modules: <c>module flag name="value" ...;</c>, alone as in <c>sasl.jaas.config</c>, or in a file with a
-/// named section around them. A text that Java accepts has Java's meaning. Another gets a second, tolerant reading, in which unquoted values may contain
-/// slashes and quoted ones line breaks. Messages say where something is wrong and never what is there, because it may be a password.
+/// Parses the configuration of Java's login modules: <c>module flag name="value" ...;</c>, either alone as in <c>sasl.jaas.config</c> or in
+/// the named sections of a file. Text that Java accepts has Java's meaning. Other text is parsed again tolerantly: unquoted values may
+/// contain slashes, and quoted ones line breaks. Errors give the location but never the text, which may be a password.
 /// </summary>
 public static class JaasText
 {

@@ -46,9 +46,9 @@ internal static unsafe partial class Gss
     }
 
     /// <summary>Credentials from a keytab, which the caller releases.</summary>
-    /// <param name="principal">Whose they are.</param>
+    /// <param name="principal">The principal that owns them.</param>
     /// <param name="keytab">The file with the keys.</param>
-    /// <param name="isClient">Whether they are for logins at others. That may ask the KDC, and keeps the tickets in memory.</param>
+    /// <param name="isClient">Whether they are for logins to other nodes. That may contact the KDC, and caches the tickets in memory.</param>
     public static nint Acquire(string principal, string keytab, bool isClient)
     {
         const int Initiate = 1;
@@ -92,7 +92,7 @@ internal static unsafe partial class Gss
         const int Failure = 13 << 16;
         if (major is not (0 or ContinueNeeded))
         {
-            // Only the general failure needs the mechanism's code, and the others may leave it without a meaning.
+            // Only the general failure needs the mechanism's code. For other errors it may be meaningless.
             throw new KerberosException(major == Failure ? Describe(minor, MechanismCode)
                 : minor == 0 ? Describe(major, GssCode)
                 : $"{Describe(major, GssCode)} ({Describe(minor, MechanismCode)})");

@@ -3,7 +3,8 @@ using System.Text;
 
 namespace Compat.Security.Kerberos;
 
-/// <summary>One side of one Kerberos login. It is a handle, because a client may leave in the middle. Its methods throw <see cref="KerberosException"/>.</summary>
+/// <summary>One side of one Kerberos login. It is a handle, because a client may disconnect during the login. Its methods throw
+/// <see cref="KerberosException"/>.</summary>
 internal sealed unsafe class KerberosContext(KerberosIdentity own) : SafeHandle(0, ownsHandle: true)
 {
     /// <summary>The security layer of RFC 4752 that adds nothing to later messages. Kafka has no other one.</summary>
@@ -13,7 +14,7 @@ internal sealed unsafe class KerberosContext(KerberosIdentity own) : SafeHandle(
 
     public override bool IsInvalid => handle == 0 && _credentials == 0;
 
-    /// <summary>Whether the other side has proved its identity.</summary>
+    /// <summary>Whether the peer has proved its identity.</summary>
     public bool IsEstablished { get; private set; }
 
     /// <summary>The client's principal, once an accepted context is established.</summary>

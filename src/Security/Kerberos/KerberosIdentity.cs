@@ -37,7 +37,7 @@ public sealed class KerberosIdentity
     /// <summary>Why Kerberos cannot work on this machine; null if it can.</summary>
     internal static string? MissingLibrary => Gss.IsInstalled ? null : "Kerberos needs Linux with MIT's library libgssapi_krb5.so.2, which the package libgssapi-krb5-2 has";
 
-    /// <summary>Logins at other nodes take turns, so that a silent KDC blocks only one thread.</summary>
+    /// <summary>Serializes logins to other nodes, so that an unresponsive KDC blocks only one thread.</summary>
     internal SemaphoreSlim Turn { get; } = new(1);
 
     /// <summary>The path in a module's option keyTab, which may be a file: URL; null if it has none.</summary>

@@ -7,12 +7,12 @@ using Compat.Security.Configuration;
 
 namespace Compat.Security.OAuth;
 
-/// <summary>A short-lived token that a node signs itself, to say to its identity provider who it is.</summary>
+/// <summary>A short-lived token that a node signs itself to authenticate to its identity provider.</summary>
 internal sealed class Assertion(AssertionConfig config, SettingFiles files, TimeProvider time)
 {
     private const int IdBytes = 16;
 
-    /// <summary>Makes one, or reads the one that is ready. The files may have changed since the last.</summary>
+    /// <summary>Creates an assertion, or reads the pre-generated one. The files are read each time, because they may change.</summary>
     /// <exception cref="FormatException">A file cannot be used.</exception>
     public string Make()
     {
@@ -41,7 +41,7 @@ internal sealed class Assertion(AssertionConfig config, SettingFiles files, Time
         }
     }
 
-    /// <summary>A part of the assertion: what the settings give, the template over that, and what is made each time over both.</summary>
+    /// <summary>Writes the header or payload. The template overrides the settings, and generated members override both.</summary>
     private static byte[] Write(JsonElement template, string part, IReadOnlyList<(string Name, string Value)> given, Action<Utf8JsonWriter> writeMade, string[] made) =>
         JsonText.WriteObject(json =>
         {

@@ -4,15 +4,15 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Security.OAuth;
 
 /// <summary>
-/// Keys that an identity provider serves. They are read again and again, so that a key it has withdrawn is not taken for long. A failure leaves the former
-/// keys in force and is repeated with growing pauses. A token with an unknown key has them read at once, but not again and again.
+/// The keys that an identity provider serves. They are refreshed periodically, so that a withdrawn key is soon rejected. After a failure the
+/// previous keys stay active, and the read is retried with a backoff. A token with an unknown key triggers an immediate, rate-limited refresh.
 /// </summary>
 internal sealed partial class FetchedKeys(KeysConfig config, ProviderClient http, TimeProvider time, ILogger logger) : IKeySource, IDisposable
 {
-    /// <summary>The shortest time between two readings for the sake of unknown keys.</summary>
+    /// <summary>The minimum time between refreshes that unknown keys trigger.</summary>
     internal static readonly TimeSpan LeastPause = TimeSpan.FromSeconds(10);
 
-    // A client waits so long at most; its login has to be over within 30 s.
+    // The longest wait for keys. A client's login has to finish within 30 s.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
@@ -22,7 +22,7 @@ internal sealed partial class FetchedKeys(KeysConfig config, ProviderClient http
     private TaskCompletionSource _wanted = NewSignal();
     private long _wantedAt;
 
-    // The readings are counted: how many have begun and ended, and which one somebody has last asked for.
+    // Counts of the started and finished reads, and the number of the read that was last requested.
     private int _begun;
     private int _ended;
     private int _wantedReading;
@@ -75,8 +75,8 @@ internal sealed partial class FetchedKeys(KeysConfig config, ProviderClient http
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>
-    /// Has the keys read now, unless that has just been done for somebody. True while it is not done: a reading that is under way may have begun before
-    /// the provider had the key.
+    /// Requests a refresh, unless one was just requested. True until that refresh finishes: a read already in progress may have started
+    /// before the provider had the key.
     /// </summary>
     private bool WantUnderLock()
     {
@@ -139,7 +139,7 @@ internal sealed partial class FetchedKeys(KeysConfig config, ProviderClient http
             problem = e.Message;
         }
 
-        // Each trouble once, however often it is tried.
+        // Log an outage once, however often the read is retried.
         if (problem is not null && Problem is null && !_stop.IsCancellationRequested)
         {
             LogNoKeys(logger, config.Url, problem);

@@ -3,7 +3,7 @@ using Compat.Platform;
 
 namespace Compat.Security.OAuth;
 
-/// <summary>The keys of an identity provider, as of now.</summary>
+/// <summary>The current keys of an identity provider.</summary>
 internal interface IKeySource
 {
     /// <summary>Why there are no keys, for the log; null if there are.</summary>
@@ -13,9 +13,9 @@ internal interface IKeySource
     ValueTask<IReadOnlyList<SigningKey>> FindAsync(WebToken token, SigningAlgorithm algorithm);
 }
 
-/// <summary>Keys in a file, which is read again when it has changed. One that cannot be read leaves the previous keys active.</summary>
+/// <summary>Keys in a file, which is reloaded when it changes. If the reload fails, the previous keys stay active.</summary>
 /// <exception cref="IOException">The first read fails.</exception>
-/// <exception cref="FormatException">The file is no key set.</exception>
+/// <exception cref="FormatException">The file is not a key set.</exception>
 internal sealed class KeyFile(SettingFiles files, string path) : IKeySource
 {
     private readonly SettingFiles _files = files;
@@ -34,7 +34,7 @@ internal sealed class KeyFile(SettingFiles files, string path) : IKeySource
             }
             catch (Exception e) when (e is IOException or FormatException)
             {
-                // Perhaps it is being written just now, and has another age afterwards.
+                // The file may be half written. Its modification time then changes again.
                 _loaded = _loaded with { Age = age };
             }
         }

@@ -1,8 +1,8 @@
 namespace Compat.Security.OAuth;
 
-/// <summary>Where a node has its own tokens from.</summary>
+/// <summary>The source of a node's own tokens.</summary>
 public interface ITokenGiver
 {
-    /// <summary>Gets a token, or says in a line without secrets why there is none.</summary>
+    /// <summary>Gets a token, or a one-line reason without secrets.</summary>
     ValueTask<(string? Token, string? Problem)> AskAsync();
 }

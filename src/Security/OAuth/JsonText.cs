@@ -6,7 +6,7 @@ namespace Compat.Security.OAuth;
 /// <summary>Reads and writes the small JSON objects that tokens and identity providers consist of.</summary>
 internal static class JsonText
 {
-    /// <summary>Reads an object; null if the bytes are none.</summary>
+    /// <summary>Parses a JSON object; null if the bytes are anything else.</summary>
     public static JsonElement? TryReadObject(ReadOnlyMemory<byte> bytes)
     {
         try
@@ -34,7 +34,7 @@ internal static class JsonText
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>A member that is a text; null if it is none.</summary>
+    /// <summary>A string member; null if it is missing or has another type.</summary>
     public static string? Text(this JsonElement element, string name) =>
         element.ValueKind == JsonValueKind.Object && element.TryGetProperty(name, out JsonElement value) && value.ValueKind == JsonValueKind.String ? value.GetString() : null;
 }

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Compat.Security.OAuth;
 
-/// <summary>The message by which a client shows its token (RFC 7628): <c>n,a=user,^Aauth=Bearer token^Aname=value^A^A</c>.</summary>
+/// <summary>The message in which a client presents its token (RFC 7628): <c>n,a=user,^Aauth=Bearer token^Aname=value^A^A</c>.</summary>
 /// <param name="Token">The token.</param>
 /// <param name="AuthorizationId">The name that the client claims; null if it leaves that to the token.</param>
 internal sealed record OAuthMessage(string Token, string? AuthorizationId)
@@ -10,7 +10,7 @@ internal sealed record OAuthMessage(string Token, string? AuthorizationId)
     private const char Separator = '\u0001';
     private const string TokenName = "auth";
 
-    /// <summary>Reads a message; null if it is none. Extensions have to be well-formed and mean nothing here (KIP-342).</summary>
+    /// <summary>Parses a message; null if it is malformed. Extensions must be well-formed and are ignored (KIP-342).</summary>
     public static OAuthMessage? TryRead(ReadOnlySpan<byte> message)
     {
         string[] parts = Encoding.UTF8.GetString(message).Split(Separator);
@@ -50,7 +50,7 @@ internal sealed record OAuthMessage(string Token, string? AuthorizationId)
         return Encoding.UTF8.GetBytes(text.Append(Separator).ToString());
     }
 
-    /// <summary>Whether a name and a value may be an extension. The name of the token is none of one's own.</summary>
+    /// <summary>Whether a name and a value have the syntax of an extension. The reserved name <c>auth</c> also passes.</summary>
     public static bool IsExtension(string name, string value) =>
         name.Length > 0 && name.All(char.IsAsciiLetter) && value.Length > 0 && value.All(character => character is >= ' ' and <= '~' or '\t' or '\r' or '\n');
 

@@ -7,11 +7,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Security.OAuth;
 
-/// <summary>Makes what one listener needs for OAUTHBEARER of its settings. Keys that were fetched outlive a change of other settings.</summary>
+/// <summary>Creates a listener's OAUTHBEARER components from its settings. Fetched keys survive a change of other settings.</summary>
 /// <param name="name">The listener.</param>
 /// <param name="files">The files that settings name.</param>
 /// <param name="time">The clock.</param>
-/// <param name="logger">Where it is said that keys cannot be had.</param>
+/// <param name="logger">Logs failures to read the keys.</param>
 public sealed class OAuthParts(string name, SettingFiles files, TimeProvider time, ILogger logger) : IDisposable
 {
     private const string ExtensionPrefix = "extension_";
@@ -22,7 +22,7 @@ public sealed class OAuthParts(string name, SettingFiles files, TimeProvider tim
     private (KeysConfig Config, TlsConfig? Tls)? _keysOf;
     private IKeySource? _keys;
 
-    /// <summary>What checks the tokens of clients.</summary>
+    /// <summary>Creates the validator of clients' tokens.</summary>
     /// <exception cref="FormatException">An option of the login module, or a key set, cannot be used.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
     public ITokenCheck CheckOf(OAuthConfig config, JaasEntry? module)
@@ -44,11 +44,11 @@ public sealed class OAuthParts(string name, SettingFiles files, TimeProvider tim
         return new SignedTokens(config, _keys, time);
     }
 
-    /// <summary>Begins to fetch keys, so that the first client need not wait for them.</summary>
+    /// <summary>Starts to fetch keys, so that the first client need not wait for them.</summary>
     public void Begin() => (_keys as FetchedKeys)?.Begin();
 
-    /// <summary>This node's own tokens, for its logins at others.</summary>
-    /// <exception cref="FormatException">The settings do not say who it is.</exception>
+    /// <summary>The source of this node's own tokens, for its logins to other nodes.</summary>
+    /// <exception cref="FormatException">The settings do not identify the node.</exception>
     public TokenSource TokensOf(OAuthConfig config, JaasEntry? module)
     {
         IReadOnlyDictionary<string, string> options = module?.Options ?? NoOptions;
@@ -65,13 +65,13 @@ public sealed class OAuthParts(string name, SettingFiles files, TimeProvider tim
             : throw new FormatException($"the name of a SASL extension ({prefix}*) has letters only, and its value no special characters");
     }
 
-    /// <summary>Stops looking after keys.</summary>
+    /// <summary>Stops refreshing the keys.</summary>
     public void Dispose() => (_keys as FetchedKeys)?.Dispose();
 
     private ProviderClient ClientOf(TlsConfig? tls, TokenRequestConfig? request = null) =>
         new(tls is null ? null : new TlsSettings($"The identity provider of {name}", tls, isServed: false, files, time, logger), time, request?.ConnectTimeout, request?.ReadTimeout);
 
-    /// <summary>Whom to trust with https, by the options <c>ssl.*</c> of the login module, as in Kafka; without them whom the operating system trusts.</summary>
+    /// <summary>The trust settings for https: the login module's <c>ssl.*</c> options as in Kafka, or else the operating system's.</summary>
     private TlsConfig? TlsOf(Uri url, JaasEntry? module)
     {
         try

@@ -5,8 +5,8 @@ using Compat.Platform;
 namespace Compat.Security.OAuth;
 
 /// <summary>
-/// Makes a node's own tokens, without a signature, from the options of its login module: <c>unsecuredLoginStringClaim_sub="node"</c>. For tests, like those who
-/// take them (<see cref="UnsecuredTokens"/>).
+/// Creates a node's own unsigned tokens from the options of its login module: <c>unsecuredLoginStringClaim_sub="node"</c>. It is for tests,
+/// like its counterpart <see cref="UnsecuredTokens"/>.
 /// </summary>
 internal sealed class OwnTokens : ITokenGiver
 {
@@ -19,7 +19,7 @@ internal sealed class OwnTokens : ITokenGiver
     private readonly TimeProvider _time;
     private readonly long _lifeSeconds;
 
-    /// <exception cref="FormatException">An option has a value that it cannot have, or there is no user.</exception>
+    /// <exception cref="FormatException">An option has an invalid value, or the user is missing.</exception>
     public OwnTokens(IReadOnlyDictionary<string, string> options, TimeProvider time)
     {
         _options = options;
@@ -70,7 +70,7 @@ internal sealed class OwnTokens : ITokenGiver
             }
             else if (name.StartsWith(ListPrefix, StringComparison.Ordinal))
             {
-                // The first character says what stands between the elements.
+                // The first character is the separator.
                 json.WriteStartArray(name[ListPrefix.Length..]);
                 foreach (string element in value.Length > 1 ? value[1..].Split(value[0]) : [])
                 {
@@ -83,7 +83,7 @@ internal sealed class OwnTokens : ITokenGiver
     }
 }
 
-/// <summary>A node's own token in a file, which somebody else renews.</summary>
+/// <summary>A node's own token in a file, which another process renews.</summary>
 internal sealed class TokenFile(SettingFiles files, string path) : ITokenGiver
 {
     public ValueTask<(string? Token, string? Problem)> AskAsync()

@@ -27,7 +27,7 @@ internal sealed class ProviderClient(TlsSettings? tls, TimeProvider time, TimeSp
         SslClientAuthenticationOptions tlsOptions = tls?.ForClient(request.RequestUri!.IdnHost) ?? new();
         tlsOptions.RemoteCertificateValidationCallback = (_, certificate, chain, errors) => (distrust = tls!.FindProblem(certificate, chain, errors, isServer: false)) is null;
 
-        // Requests are about an hour apart. A client for each holds nothing in between, and uses the current trust store.
+        // Requests are about an hour apart. A new client for each holds no resources in between, and uses the current trust store.
         using var http = new HttpClient(new SocketsHttpHandler
         {
             AllowAutoRedirect = false,

@@ -3,13 +3,13 @@ namespace Compat.Security.OAuth;
 /// <summary>The escapes of user names in the messages of OAUTHBEARER and SCRAM (RFC 5801).</summary>
 internal static class SaslName
 {
-    /// <summary>A name without its escapes; null if one of them does not exist.</summary>
+    /// <summary>Unescapes a name; null if it has an invalid escape.</summary>
     public static string? Decode(string text)
     {
         string name = text.Replace("=2C", ",", StringComparison.Ordinal);
         return name.Replace("=3D", "", StringComparison.Ordinal).Contains('=', StringComparison.Ordinal) ? null : name.Replace("=3D", "=", StringComparison.Ordinal);
     }
 
-    /// <summary>A name as it stands in a message.</summary>
+    /// <summary>Escapes a name for a message.</summary>
     public static string Encode(string name) => name.Replace("=", "=3D", StringComparison.Ordinal).Replace(",", "=2C", StringComparison.Ordinal);
 }

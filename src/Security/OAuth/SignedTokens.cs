@@ -2,7 +2,7 @@ using Compat.Security.Configuration;
 
 namespace Compat.Security.OAuth;
 
-/// <summary>Takes tokens that an identity provider has signed, for this cluster (KIP-768).</summary>
+/// <summary>Accepts tokens that an identity provider has signed for this cluster (KIP-768).</summary>
 internal sealed class SignedTokens(OAuthConfig config, IKeySource keys, TimeProvider time) : ITokenCheck
 {
     private static readonly string Known = string.Join(", ", SigningAlgorithm.All.Select(algorithm => algorithm.Name));

@@ -3,15 +3,16 @@ using System.Security.Cryptography;
 namespace Compat.Security.OAuth;
 
 /// <summary>
-/// A way to sign tokens with a key pair (RFC 7518). There are no others: with <c>none</c> anybody could make a token, and with HMAC everybody who can check one.
+/// A public-key algorithm for signing tokens (RFC 7518). No other kind is supported: with <c>none</c> any client could forge a token, and with HMAC any
+/// party that validates one could.
 /// </summary>
 /// <param name="Name">Its name in the header of tokens.</param>
 /// <param name="Hash">The hash function.</param>
-/// <param name="Padding">How RSA fills the signature up; null for elliptic curves.</param>
-/// <param name="Curve">The one curve that goes with it; null for RSA.</param>
+/// <param name="Padding">The RSA padding; null for elliptic curves.</param>
+/// <param name="Curve">The required curve; null for RSA.</param>
 internal sealed record SigningAlgorithm(string Name, HashAlgorithmName Hash, RSASignaturePadding? Padding, string? Curve = null)
 {
-    /// <summary>All that are taken.</summary>
+    /// <summary>All accepted algorithms.</summary>
     public static IReadOnlyList<SigningAlgorithm> All { get; } =
     [
         new("RS256", HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1),

@@ -8,7 +8,7 @@ namespace Compat.Security.OAuth;
 /// <summary>A public key of an identity provider, from its key set (RFC 7517).</summary>
 internal sealed class SigningKey(JsonElement key, string? curve, RSAParameters rsaKey, ECParameters point)
 {
-    /// <summary>The most keys of a set that are used. Each costs time for a token that does not name its key.</summary>
+    /// <summary>The maximum number of keys used from a set. Each costs time for a token without a key id.</summary>
     internal const int MostKeys = 100;
 
     private const int LeastRsaBytes = 2048 / 8;
@@ -16,8 +16,8 @@ internal sealed class SigningKey(JsonElement key, string? curve, RSAParameters r
     private readonly string? _id = key.Text("kid");
     private readonly string? _algorithm = key.Text("alg");
 
-    /// <summary>The keys of a set that can check tokens. Others in it are for other purposes.</summary>
-    /// <exception cref="FormatException">It is no key set.</exception>
+    /// <summary>The keys of a set that can verify tokens. Keys for other purposes are skipped.</summary>
+    /// <exception cref="FormatException">It is not a key set.</exception>
     public static IReadOnlyList<SigningKey> ReadSet(ReadOnlyMemory<byte> json) =>
         JsonText.TryReadObject(json) is { } set && set.TryGetProperty("keys", out JsonElement keys) && keys.ValueKind == JsonValueKind.Array
             ? [.. keys.EnumerateArray().Select(TryRead).OfType<SigningKey>().Limit(MostKeys)]
@@ -30,7 +30,7 @@ internal sealed class SigningKey(JsonElement key, string? curve, RSAParameters r
     /// <summary>Whether a token is signed with it.</summary>
     public bool HasSigned(WebToken token, SigningAlgorithm algorithm)
     {
-        // Made each time, because they are not for several threads.
+        // Created for each call, because the instances are not thread-safe.
         if (algorithm.Padding is { } padding)
         {
             using RSA rsa = RSA.Create(rsaKey);

@@ -4,10 +4,10 @@ using Compat.Security.Configuration;
 
 namespace Compat.Security.OAuth;
 
-/// <summary>A node's own token, which is replaced before it ends. Who needs one while it is fetched waits for it, and no second one is fetched.</summary>
-/// <param name="giver">Where tokens come from.</param>
+/// <summary>A node's own token, which is renewed before it expires. Concurrent callers share one request.</summary>
+/// <param name="giver">The source of the tokens.</param>
 /// <param name="renewal">When they are replaced.</param>
-/// <param name="extensions">What is sent along with them.</param>
+/// <param name="extensions">The SASL extensions that are sent with them.</param>
 /// <param name="time">The clock.</param>
 public sealed class TokenSource(ITokenGiver giver, TokenRenewalConfig renewal, IReadOnlyList<(string Name, string Value)> extensions, TimeProvider time)
 {
@@ -15,7 +15,7 @@ public sealed class TokenSource(ITokenGiver giver, TokenRenewalConfig renewal, I
     private Task<Answer>? _asking;
     private Answer? _held;
 
-    /// <summary>The message that shows the token, or why there is none.</summary>
+    /// <summary>The SASL message that presents the token, or why there is none.</summary>
     public async ValueTask<(byte[]? Message, string? Problem)> ShowAsync()
     {
         Task<Answer> asking;
@@ -26,7 +26,7 @@ public sealed class TokenSource(ITokenGiver giver, TokenRenewalConfig renewal, I
                 return (OAuthMessage.Write(held.Token!, extensions), null);
             }
 
-            // One that has ended without a token is of no use to the next.
+            // A completed request is never reused, because it may have failed.
             asking = _asking is { IsCompleted: false } ? _asking : _asking = Task.Run(AskAsync);
         }
 
@@ -44,7 +44,7 @@ public sealed class TokenSource(ITokenGiver giver, TokenRenewalConfig renewal, I
             : new Answer(token, end, ReplaceAt(now, read.Time("iat") ?? now, end), null);
         lock (_lock)
         {
-            // As long as the former one holds, a failure does no harm.
+            // A failed renewal is harmless while the previous token is valid.
             if (answer.Token is null && _held is { } held && held.End > now)
             {
                 return held;
@@ -55,7 +55,7 @@ public sealed class TokenSource(ITokenGiver giver, TokenRenewalConfig renewal, I
         }
     }
 
-    /// <summary>Kafka's rule: after a share of its life, yet neither at once nor at the last moment, if it lives long enough for that.</summary>
+    /// <summary>Kafka's rule: renew after a fraction of the lifetime, but keep the minimum period and the buffer if the lifetime allows both.</summary>
     private DateTimeOffset ReplaceAt(DateTimeOffset now, DateTimeOffset begin, DateTimeOffset end)
     {
         const int Steps = 1000;
@@ -78,7 +78,7 @@ public sealed class TokenSource(ITokenGiver giver, TokenRenewalConfig renewal, I
     }
 }
 
-/// <summary>A login by a token, which ends and can be proved again with the next token.</summary>
+/// <summary>A token login, which expires and is reauthenticated with the next token.</summary>
 internal sealed class TokenLogin(TokenSource tokens, TimeSpan lifetime) : IRenewableLogin
 {
     public string Mechanism => OAuthConfig.Mechanism;

@@ -5,32 +5,32 @@ using System.Text.Json;
 namespace Compat.Security.OAuth;
 
 /// <summary>
-/// A JSON web token in its compact form (RFC 7515): a header, claims and a signature in Base64, with points between them. It is what somebody sent: nothing in
-/// it is true before it is checked.
+/// A JSON web token in compact form (RFC 7515): a header, claims and a signature in Base64, separated by dots. Its content is untrusted
+/// until it is validated.
 /// </summary>
 internal sealed class WebToken(JsonElement header, JsonElement claims, byte[] signedText, byte[] signature)
 {
     private const int Parts = 3;
 
-    // What comes after it has no place in a date.
+    // The last second that a DateTimeOffset can represent.
     private const double LastSecond = 253_402_300_799;
 
-    /// <summary>How it is signed.</summary>
+    /// <summary>The signature algorithm.</summary>
     public string? Algorithm => header.Text("alg");
 
-    /// <summary>With which key it is signed; null if it does not say.</summary>
+    /// <summary>The id of the signing key; null if the header has none.</summary>
     public string? KeyId => header.Text("kid");
 
-    /// <summary>Whether it may only be taken by those who understand more than this.</summary>
+    /// <summary>Whether the header lists critical extensions, which a validator must understand.</summary>
     public bool HasCriticalHeaders => header.TryGetProperty("crit", out _);
 
-    /// <summary>What the signature is of.</summary>
+    /// <summary>The bytes that the signature covers.</summary>
     public byte[] SignedText => signedText;
 
     /// <summary>The signature; empty if there is none.</summary>
     public byte[] Signature => signature;
 
-    /// <summary>Takes a token apart; null if it is none.</summary>
+    /// <summary>Parses a token; null if it is malformed.</summary>
     public static WebToken? TryRead(string text)
     {
         string[] parts = text.Split('.');
@@ -43,10 +43,10 @@ internal sealed class WebToken(JsonElement header, JsonElement claims, byte[] si
     /// <summary>Writes a token without its signature.</summary>
     public static string Write(ReadOnlySpan<byte> header, ReadOnlySpan<byte> claims) => $"{Base64Url.EncodeToString(header)}.{Base64Url.EncodeToString(claims)}";
 
-    /// <summary>A claim that is a text; null if it is none.</summary>
+    /// <summary>A string claim; null if it is missing or has another type.</summary>
     public string? Text(string claim) => claims.Text(claim);
 
-    /// <summary>A claim that is a text or a list of them; null if there is none, or if it is anything else.</summary>
+    /// <summary>A claim that is a string or a list of strings; null if it is missing or has another type.</summary>
     public IReadOnlyList<string>? Texts(string claim) =>
         !claims.TryGetProperty(claim, out JsonElement value) ? null
         : value.ValueKind == JsonValueKind.String ? [value.GetString()!]
@@ -54,10 +54,10 @@ internal sealed class WebToken(JsonElement header, JsonElement claims, byte[] si
             ? [.. value.EnumerateArray().Select(element => element.GetString()!)]
             : null;
 
-    /// <summary>Whether there is a claim.</summary>
+    /// <summary>Whether a claim is present.</summary>
     public bool Has(string claim) => claims.TryGetProperty(claim, out JsonElement value) && value.ValueKind != JsonValueKind.Null;
 
-    /// <summary>A claim that is a time, in seconds since 1970; null if it is none.</summary>
+    /// <summary>A time claim in seconds since 1970; null if it is missing or invalid.</summary>
     public DateTimeOffset? Time(string claim) =>
         claims.TryGetProperty(claim, out JsonElement value) && value.ValueKind == JsonValueKind.Number && value.TryGetDouble(out double seconds) && seconds >= 0
             ? DateTimeOffset.UnixEpoch.AddSeconds(Math.Min(seconds, LastSecond))

@@ -1,29 +1,29 @@
 namespace Compat.Security.Sasl;
 
-/// <summary>A way for clients to say who they are.</summary>
+/// <summary>A SASL mechanism by which clients authenticate.</summary>
 public interface ISaslMechanism
 {
     /// <summary>Its registered name, such as PLAIN.</summary>
     string Name { get; }
 
-    /// <summary>Begins with one client.</summary>
+    /// <summary>Starts the exchange with one client.</summary>
     ISaslExchange Begin();
 }
 
-/// <summary>One client's messages and the answers to them.</summary>
+/// <summary>The SASL exchange with one client.</summary>
 public interface ISaslExchange
 {
-    /// <summary>Answers the next message. Whatever a client sends is answered, and no exception.</summary>
+    /// <summary>Responds to the next message. Any input gets a reply, never an exception.</summary>
     ValueTask<SaslReply> AnswerAsync(ReadOnlyMemory<byte> message);
 }
 
-/// <summary>The answer to a message of a client.</summary>
-/// <param name="Message">What it is told.</param>
-/// <param name="User">Who it is, once that is proved.</param>
-/// <param name="Refusal">Why it is refused, in the words that it is told; they give nothing away.</param>
-/// <param name="Until">When what it has proved itself by ends; null if never.</param>
-/// <param name="TokenId">The delegation token that this is; null if it is none.</param>
-/// <param name="Doubt">Why it will be refused, for the log, if the message tells it so and it has yet to acknowledge that.</param>
+/// <summary>The reply to a client's SASL message.</summary>
+/// <param name="Message">The bytes to send.</param>
+/// <param name="User">The user, once authenticated.</param>
+/// <param name="Refusal">The error message for the client. It reveals no details.</param>
+/// <param name="Until">When the credential expires; null if never.</param>
+/// <param name="TokenId">The id of the delegation token that was used, or null.</param>
+/// <param name="Doubt">The reason for the rejection, for the log. It may come with an error message that the client must first acknowledge.</param>
 public readonly record struct SaslReply(
     ReadOnlyMemory<byte> Message, string? User = null, string? Refusal = null, DateTimeOffset? Until = null, string? TokenId = null, string? Doubt = null)
 {

@@ -2,7 +2,7 @@ using Compat.Security.Kerberos;
 
 namespace Compat.Security.Sasl;
 
-/// <summary>GSSAPI (RFC 4752): the client shows a Kerberos ticket for this broker's principal.</summary>
+/// <summary>GSSAPI (RFC 4752): the client presents a Kerberos ticket for this broker's principal.</summary>
 /// <param name="own">The broker's principal and keys.</param>
 /// <param name="userOf">The user of a client's principal; null if it has none.</param>
 public sealed class KerberosMechanism(KerberosIdentity own, Func<string, string?> userOf) : ISaslMechanism
@@ -39,7 +39,7 @@ public sealed class KerberosMechanism(KerberosIdentity own, Func<string, string?
             return new(reply);
         }
 
-        // The reason may have a name that the client has sent, of any length.
+        // The reason may contain a client-supplied name of any length.
         private static SaslReply Refuse(string reason) => new(
             default,
             Refusal: $"Authentication failed during authentication due to invalid credentials with SASL mechanism {KerberosIdentity.Mechanism}",

@@ -4,7 +4,7 @@ using Compat.Security.OAuth;
 
 namespace Compat.Security.Sasl;
 
-/// <summary>OAUTHBEARER (RFC 7628, KIP-255): the client shows a token that says who it is.</summary>
+/// <summary>OAUTHBEARER (RFC 7628, KIP-255): the client presents a token that identifies it.</summary>
 public sealed class OAuthMechanism(ITokenCheck check) : ISaslMechanism
 {
     /// <inheritdoc/>
@@ -19,7 +19,7 @@ public sealed class OAuthMechanism(ITokenCheck check) : ISaslMechanism
 
         public async ValueTask<SaslReply> AnswerAsync(ReadOnlyMemory<byte> message)
         {
-            // A client that is told of an error acknowledges it, and only then is refused.
+            // The client first acknowledges an error message, and only then does the login fail.
             if (_error is not null)
             {
                 return SaslReply.Refuse(_error);

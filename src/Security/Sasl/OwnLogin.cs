@@ -4,13 +4,13 @@ using Compat.Security.OAuth;
 
 namespace Compat.Security.Sasl;
 
-/// <summary>By what this node logs in at others: a name and a password, tokens or a keytab. Holds secrets, so it is no record, which would print them.</summary>
+/// <summary>The credentials for logins to other nodes: a password, tokens or a keytab. It is not a record, because a record would print secrets.</summary>
 public sealed class OwnLogin
 {
-    /// <summary>A login by a password.</summary>
+    /// <summary>A login with a password.</summary>
     public OwnLogin(string mechanism, string user, string password) => (Mechanism, User, Password) = (mechanism, user, password);
 
-    /// <summary>A login by tokens, which say who it is.</summary>
+    /// <summary>A login with tokens, which identify the user.</summary>
     public OwnLogin(TokenSource tokens) => (Mechanism, Tokens) = (OAuthConfig.Mechanism, tokens);
 
     /// <summary>A login by Kerberos tickets, which the other nodes map to <paramref name="user"/>.</summary>

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Compat.Security.Sasl;
 
-/// <summary>PLAIN (RFC 4616): the client sends its name and password. There is no second message, so an exchange keeps nothing.</summary>
+/// <summary>PLAIN (RFC 4616): the client sends its name and password in one message, so the exchange is stateless.</summary>
 public sealed class PlainMechanism(IReadOnlyDictionary<string, string> passwords) : ISaslMechanism, ISaslExchange
 {
     private const int Parts = 3;
@@ -14,7 +14,7 @@ public sealed class PlainMechanism(IReadOnlyDictionary<string, string> passwords
     /// <inheritdoc/>
     public ISaslExchange Begin() => this;
 
-    /// <summary>Takes an authorization id, a name and a password, with a zero between them.</summary>
+    /// <summary>Handles an authorization id, a user name and a password, separated by NUL.</summary>
     public ValueTask<SaslReply> AnswerAsync(ReadOnlyMemory<byte> message) => new(Answer(message.Span));
 
     private SaslReply Answer(ReadOnlySpan<byte> message)
@@ -34,7 +34,7 @@ public sealed class PlainMechanism(IReadOnlyDictionary<string, string> passwords
             : new SaslReply(default, user);
     }
 
-    /// <summary>Takes as long for a wrong password as for the right one, and for a user that does not exist: hashes of one length are compared.</summary>
+    /// <summary>Compares hashes of equal length, so that a right password, a wrong one and an unknown user all take the same time.</summary>
     private bool IsRight(string user, string password)
     {
         bool exists = passwords.TryGetValue(user, out string? expected);

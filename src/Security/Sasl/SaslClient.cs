@@ -8,7 +8,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Security.Sasl;
 
-/// <summary>Logs this node in at another one, over a new channel and before its first request.</summary>
+/// <summary>Logs this node in to another one over a new channel, before its first request.</summary>
 public sealed class SaslClient(OwnLogin login, string clientId)
 {
     /// <summary>The start of the problem when the other side has rejected the credentials.</summary>
@@ -20,7 +20,7 @@ public sealed class SaslClient(OwnLogin login, string clientId)
 
     private int _lastCorrelationId;
 
-    /// <summary>Returns why the login failed, or null, and how to keep it if it ends.</summary>
+    /// <summary>Returns why the login failed, or null, and the means to reauthenticate if the session expires.</summary>
     public async ValueTask<(string? Problem, IRenewableLogin? Login)> LogInAsync(IByteChannel channel, string host)
     {
         var reader = new FrameReader(channel);
@@ -152,7 +152,7 @@ public sealed class SaslClient(OwnLogin login, string clientId)
 
         try
         {
-            // The answer outlives the frame.
+            // Copy the bytes, because the response outlives the frame.
             var answer = new WireReader(frame.Memory.ToArray());
             ResponseHeader.Read(ref answer, TRequest.Key, version);
             return TResponse.Read(ref answer, version);

@@ -2,12 +2,12 @@ using System.Security.Cryptography;
 
 namespace Compat.Security.Sasl;
 
-/// <summary>What is kept of a password for SCRAM (RFC 5802): enough to check it, and not to log in with.</summary>
+/// <summary>A stored SCRAM credential (RFC 5802). It can verify a password but is not enough to log in.</summary>
 public readonly record struct ScramCredential(ReadOnlyMemory<byte> Salt, ReadOnlyMemory<byte> StoredKey, ReadOnlyMemory<byte> ServerKey, int Iterations)
 {
     internal const int SaltBytes = 20;
 
-    /// <summary>Makes it from a password.</summary>
+    /// <summary>Derives a credential from a password.</summary>
     public static ScramCredential Of(ScramHash hash, string password, ReadOnlyMemory<byte> salt, int iterations)
     {
         byte[] salted = hash.SaltedPassword(password, salt.Span, iterations);
@@ -23,7 +23,7 @@ public readonly record struct ScramCredential(ReadOnlyMemory<byte> Salt, ReadOnl
 }
 
 /// <summary>A delegation token as a credential.</summary>
-/// <param name="Credential">What checks its password.</param>
-/// <param name="Owner">Who its client is.</param>
-/// <param name="Until">When it ends.</param>
+/// <param name="Credential">The credential for its HMAC.</param>
+/// <param name="Owner">The user that its client authenticates as.</param>
+/// <param name="Until">Its expiry time.</param>
 public readonly record struct TokenCredential(ScramCredential Credential, string Owner, DateTimeOffset Until);

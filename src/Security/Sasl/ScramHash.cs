@@ -3,13 +3,13 @@ using System.Text;
 
 namespace Compat.Security.Sasl;
 
-/// <summary>The hash function of a SCRAM mechanism, and what is made with it of a password (RFC 5802).</summary>
+/// <summary>The hash function of a SCRAM mechanism, and the keys that it derives from a password (RFC 5802).</summary>
 public sealed class ScramHash
 {
-    /// <summary>The fewest iterations of a credential, which is as many as Kafka's tools make.</summary>
+    /// <summary>The minimum iteration count of a credential, and the default of Kafka's tools.</summary>
     public const int LeastIterations = 4096;
 
-    /// <summary>The most iterations of a credential.</summary>
+    /// <summary>The maximum iteration count of a credential.</summary>
     public const int MostIterations = 16384;
 
     private readonly HashAlgorithmName _algorithm;
@@ -43,17 +43,17 @@ public sealed class ScramHash
     /// <summary>The hash of a mechanism by its name.</summary>
     public static ScramHash Of(string mechanism) => mechanism == Sha256.Name ? Sha256 : Sha512;
 
-    /// <summary>What client and broker compute of the password; whoever has it can log in.</summary>
+    /// <summary>SaltedPassword of RFC 5802. It is enough to log in.</summary>
     public byte[] SaltedPassword(string password, ReadOnlySpan<byte> salt, int iterations) =>
         Rfc2898DeriveBytes.Pbkdf2(Encoding.UTF8.GetBytes(password), salt, iterations, _algorithm, Bytes);
 
-    /// <summary>What the client proves to know.</summary>
+    /// <summary>ClientKey: the client proves that it has this key.</summary>
     public byte[] ClientKey(ReadOnlySpan<byte> saltedPassword) => Sign(saltedPassword, "Client Key"u8);
 
-    /// <summary>What the broker keeps to check that proof.</summary>
+    /// <summary>StoredKey: the broker stores it to verify the client's proof.</summary>
     public byte[] StoredKey(ReadOnlySpan<byte> saltedPassword) => Hash(ClientKey(saltedPassword));
 
-    /// <summary>What the broker proves to know.</summary>
+    /// <summary>ServerKey: the broker proves that it has this key.</summary>
     public byte[] ServerKey(ReadOnlySpan<byte> saltedPassword) => Sign(saltedPassword, "Server Key"u8);
 
     /// <summary>The hash of data.</summary>

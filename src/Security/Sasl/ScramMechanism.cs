@@ -5,8 +5,8 @@ using Compat.Security.OAuth;
 namespace Compat.Security.Sasl;
 
 /// <summary>
-/// SCRAM (RFC 5802, 7677): the client proves that it knows the password without sending it. A user that does not exist is asked for a proof like any
-/// other, with a salt that stays the same, so that nobody finds out who exists.
+/// SCRAM (RFC 5802, 7677): the client proves that it knows the password without sending it. An unknown user gets a normal challenge with a
+/// stable salt, so that clients cannot discover which users exist.
 /// </summary>
 /// <param name="hash">SHA-256 or SHA-512.</param>
 /// <param name="find">The credential of a user, or null.</param>
@@ -52,7 +52,8 @@ public sealed class ScramMechanism(ScramHash hash, Func<string, ScramCredential?
             return new(_user is null ? Begin(text) : Finish(text));
         }
 
-        /// <summary>Takes <c>n,,n=user,r=nonce</c>. A client that could bind the channel says y; one that demands it says p, which is not offered.</summary>
+        /// <summary>Handles <c>n,,n=user,r=nonce</c>. The flag y means that the client supports channel binding. The flag p requires it and is
+        /// rejected.</summary>
         private SaslReply Begin(string text)
         {
             string[] parts = text.Split(',');
@@ -81,7 +82,7 @@ public sealed class ScramMechanism(ScramHash hash, Func<string, ScramCredential?
             return new SaslReply(Encoding.UTF8.GetBytes(first));
         }
 
-        /// <summary>Takes <c>c=header,r=nonce,p=proof</c>.</summary>
+        /// <summary>Handles <c>c=header,r=nonce,p=proof</c>.</summary>
         private SaslReply Finish(string text)
         {
             int beforeProof = text.LastIndexOf(",p=", StringComparison.Ordinal);
@@ -102,8 +103,8 @@ public sealed class ScramMechanism(ScramHash hash, Func<string, ScramCredential?
         }
 
         /// <summary>
-        /// librdkafka before 2.6.1 repeats its own part of the nonce. Apache Kafka refuses it since it looks at the nonce at all; here the proof covers what was
-        /// sent, and this broker's part is in it, so that nothing can be replayed.
+        /// librdkafka before 2.6.1 repeats its own part of the nonce, and Apache Kafka versions that check the nonce reject that. Accepting
+        /// it allows no replay, because the proof covers the sent nonce, which includes this broker's part.
         /// </summary>
         private bool IsNonce(string? nonce) => nonce == _nonce || nonce == _clientNonce + _nonce;
     }

@@ -4,22 +4,22 @@ using Compat.Platform;
 namespace Compat.Security.Tls;
 
 /// <summary>
-/// A channel as the stream that <see cref="System.Net.Security.SslStream"/> wants. What is encrypted by its synchronous calls is only held here, so that
-/// these never wait; <see cref="TlsChannel"/> sends it. A connection that waits for a request holds no buffer. Of a large request many records are received
-/// at once, into a buffer that is held only as long as its thread is at work for it: none waits for a client, however slow. Whoever waits for bytes does not
-/// use TLS meanwhile.
+/// Adapts a channel to the stream that <see cref="System.Net.Security.SslStream"/> needs. Its synchronous writes are only buffered here, so
+/// they never block, and <see cref="TlsChannel"/> sends the bytes. An idle connection holds no buffer. For a large request, many TLS
+/// records are read ahead into a buffer that is held only while a thread decrypts it, never while waiting for a slow client. A read that
+/// waits for bytes does not count as a user of TLS meanwhile.
 /// </summary>
 internal sealed class ChannelStream(IByteChannel channel, TlsUse use) : Stream
 {
     private const int SmallestBuffer = 20 * 1024;
 
-    /// <summary>The most that is received ahead of what is decrypted.</summary>
+    /// <summary>The maximum read-ahead of encrypted bytes.</summary>
     internal const int AheadBytes = 128 * 1024;
 
-    /// <summary>Room for any record that has arrived in part, whose bytes are missing from those announced. TLS 1.2 allows 18 KiB and a header.</summary>
+    /// <summary>The margin for a partly received TLS record, whose bytes still count as announced. TLS 1.2 allows 18 KiB and a header.</summary>
     private const int RecordBytes = 20 * 1024;
 
-    /// <summary>Less than this is not worth a buffer of its own.</summary>
+    /// <summary>A smaller read-ahead is not worth a buffer.</summary>
     private const int LeastAheadBytes = 16 * 1024;
 
     // Enough for the header of a record.
@@ -52,16 +52,16 @@ internal sealed class ChannelStream(IByteChannel channel, TlsUse use) : Stream
         set => throw new NotSupportedException();
     }
 
-    /// <summary>How many decrypted bytes the client has announced, and has not sent yet as far as is known here.</summary>
+    /// <summary>The number of plaintext bytes that the client has announced and that are still outstanding.</summary>
     public int AnnouncedBytes { get; set; }
 
     /// <summary>Called before each part of the handshake is sent.</summary>
     public Action? SendingHandshake { get; set; }
 
-    /// <summary>Whether there is something to be decrypted that was received already.</summary>
+    /// <summary>Whether read-ahead bytes are waiting to be decrypted.</summary>
     public bool HasAhead => _ahead is not null;
 
-    /// <summary>Whether nothing is held or on its way.</summary>
+    /// <summary>Whether no output is buffered or being sent.</summary>
     public bool IsQuiet => !_isSending && HeldBytes == 0;
 
     /// <summary>How many encrypted bytes wait to be sent.</summary>
@@ -76,20 +76,20 @@ internal sealed class ChannelStream(IByteChannel channel, TlsUse use) : Stream
         }
     }
 
-    /// <summary>Whether the handshake has named HTTP as its application protocol (ALPN), which no Kafka client does. It only words a refusal.</summary>
+    /// <summary>Whether the handshake offers HTTP as its application protocol (ALPN), which no Kafka client does. Only used in an error message.</summary>
     public bool OffersHttp { get; private set; }
 
-    /// <summary>The first byte that the client sends, which stays to be read; null if it leaves without one.</summary>
+    /// <summary>The client's first byte, which is not consumed; null if the client disconnects without one.</summary>
     public async ValueTask<byte?> PeekAsync()
     {
         await WaitAsync();
         return _firstEnd > _firstStart ? _first[_firstStart] : null;
     }
 
-    /// <summary>From now on nothing is sent but by <see cref="SendHeldAsync"/> and <see cref="TrySendHeld"/>.</summary>
+    /// <summary>From now on, only <see cref="SendHeldAsync"/> and <see cref="TrySendHeld"/> send bytes.</summary>
     public void EndHandshake() => _isHandshakeOver = true;
 
-    /// <summary>Sends what is held without waiting. True if nothing is left.</summary>
+    /// <summary>Sends the buffered output without waiting. True if nothing is left.</summary>
     /// <exception cref="IOException">The channel has failed.</exception>
     public bool TrySendHeld()
     {
@@ -116,7 +116,7 @@ internal sealed class ChannelStream(IByteChannel channel, TlsUse use) : Stream
         }
     }
 
-    /// <summary>Sends what is held. False when the channel has failed.</summary>
+    /// <summary>Sends the buffered output. False if the channel has failed.</summary>
     public async ValueTask<bool> SendHeldAsync()
     {
         byte[]? held;
@@ -146,7 +146,7 @@ internal sealed class ChannelStream(IByteChannel channel, TlsUse use) : Stream
         }
     }
 
-    /// <summary>Gives up what is held and was not sent, and what was received and not decrypted. Called when nothing is under way any more.</summary>
+    /// <summary>Discards unsent output and undecrypted input. Called when no operation is in progress.</summary>
     public void Drop()
     {
         ReleaseAhead();
@@ -157,7 +157,7 @@ internal sealed class ChannelStream(IByteChannel channel, TlsUse use) : Stream
         }
     }
 
-    /// <summary>An empty buffer means to wait until there is something, which takes no buffer of the caller.</summary>
+    /// <summary>A zero-byte read waits until data is available, so that the caller needs no buffer while it waits.</summary>
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         if (buffer.IsEmpty)
@@ -262,7 +262,7 @@ internal sealed class ChannelStream(IByteChannel channel, TlsUse use) : Stream
         }
     }
 
-    // A receive that filled its buffer has most likely left something, so that there is nothing to wait for.
+    // A receive that filled its buffer has probably left more data, so no wait is needed.
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<int> WaitAsync()
     {
@@ -278,8 +278,8 @@ internal sealed class ChannelStream(IByteChannel channel, TlsUse use) : Stream
     }
 
     /// <summary>
-    /// Whether something was received ahead. Never more than what is sure to be decrypted before anything else is waited for, so that no buffer is left
-    /// with a client that stops.
+    /// Reads ahead and returns whether bytes are buffered. It reads only as much as is sure to be decrypted before the next wait, so that a
+    /// stalled client holds no buffer.
     /// </summary>
     private bool TryReceiveAhead()
     {

@@ -2,11 +2,11 @@ using System.Net.Security;
 
 namespace Compat.Security.Tls;
 
-/// <summary>Reads ssl.cipher.suites. Java's names of the suites are those of the standards, as .NET's are.</summary>
+/// <summary>Parses ssl.cipher.suites. Java and .NET both use the standard names of the suites.</summary>
 internal static class CipherSuites
 {
-    /// <summary>The policy for a list with commas; null for the default suites.</summary>
-    /// <exception cref="StoreException">A suite does not exist, or the platform does not let one choose.</exception>
+    /// <summary>The policy for a comma-separated list; null for the default suites.</summary>
+    /// <exception cref="StoreException">A suite is unknown, or the platform does not allow a choice.</exception>
     public static CipherSuitesPolicy? PolicyOf(string list)
     {
         if (list.Length == 0)

@@ -5,7 +5,7 @@ using System.Text;
 
 namespace Compat.Security.Tls;
 
-/// <summary>The name in a certificate as Java writes it (RFC 2253), because access rules and super.users name it so.</summary>
+/// <summary>Formats a certificate's name as Java does (RFC 2253), because ACLs and super.users use that form.</summary>
 internal static class DistinguishedName
 {
     /// <summary>Writes a name: <c>CN=alice,OU=Dev,O=Test</c>.</summary>
@@ -44,7 +44,7 @@ internal static class DistinguishedName
         return string.Join('+', attributes);
     }
 
-    // Those that RFC 2253 names; of all others the type is a number and the value in hexadecimal.
+    // The keywords of RFC 2253. Other attributes are written as an OID with a hexadecimal value.
     private static string? KeywordOf(string type) => type switch
     {
         "2.5.4.3" => "CN",

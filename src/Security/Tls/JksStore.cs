@@ -9,8 +9,8 @@ using Compat.Wire;
 namespace Compat.Security.Tls;
 
 /// <summary>
-/// A key store in Java's own format: entries with a private key and its certificates, or with a trusted certificate, and a hash with the password at the
-/// end. The format only hides the key by a stream of SHA-1 hashes, so that such a file is as secret as the key.
+/// A key store in Java's JKS format: entries with a private key and its chain or with a trusted certificate, followed by a hash that
+/// includes the password. The format only masks the key with a stream of SHA-1 hashes, so the file must be kept as secret as the key.
 /// </summary>
 internal sealed class JksStore
 {
@@ -24,7 +24,7 @@ internal sealed class JksStore
     /// <summary>What Java trusts: the trusted entries, and each key's own certificate without its issuers.</summary>
     public X509Certificate2Collection Trusted { get; } = [];
 
-    /// <summary>Whether bytes begin as such a store does.</summary>
+    /// <summary>Whether bytes start with the JKS magic number.</summary>
     public static bool IsJks(ReadOnlySpan<byte> bytes) => BinaryPrimitives.TryReadUInt32BigEndian(bytes, out uint magic) && magic == Magic;
 
     /// <summary>Reads a store; without a password its hash is not checked, as in Java.</summary>
@@ -109,7 +109,7 @@ internal sealed class JksStore
         return certificate.CopyWithPrivateKey(ecdsa);
     }
 
-    /// <summary>Salt, key and hash lie in one string; each block of the stream is the hash of password and the block before.</summary>
+    /// <summary>The data is the salt, the masked key and a checksum. Each mask block is the hash of the password and the previous block.</summary>
     private static byte[] Unprotect(byte[] protectedKey, byte[] password)
     {
         ReadOnlySpan<byte> data = EncryptedData(protectedKey);

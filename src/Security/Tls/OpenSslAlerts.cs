@@ -7,9 +7,9 @@ using System.Security.Cryptography.X509Certificates;
 namespace Compat.Security.Tls;
 
 /// <summary>
-/// Makes OpenSSL 3 send the TLS alert for a refused client certificate. <see cref="SslStream"/> validates certificates only after OpenSSL has finished the
-/// handshake, and then closes without an alert, which clients take for a network fault and retry forever. This class adds an earlier check inside the handshake.
-/// It never admits a client: <see cref="TlsChannel"/> still validates every certificate.
+/// Makes OpenSSL 3 send the TLS alert for a refused client certificate. <see cref="SslStream"/> validates certificates only after OpenSSL
+/// has finished the handshake, and then closes without an alert, which clients treat as a network fault and retry forever. This class adds
+/// an earlier check inside the handshake. It never admits a client: <see cref="TlsChannel"/> still validates every certificate.
 /// </summary>
 internal sealed partial class OpenSslAlerts
 {

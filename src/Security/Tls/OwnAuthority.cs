@@ -8,10 +8,10 @@ using Compat.Platform;
 namespace Compat.Security.Tls;
 
 /// <summary>
-/// A certificate authority of one machine, for brokers that nobody has given certificates to. It is made once and kept, so that clients that trust it go on
-/// trusting; the certificate of the broker is made again when it ends soon or the machine has other names.
+/// A local certificate authority for brokers without configured certificates. It is created once and kept, so that clients keep trusting
+/// it. The broker's certificate is reissued when it expires soon or the machine's names change.
 /// </summary>
-/// <param name="files">Where its files are read and written.</param>
+/// <param name="files">The file access.</param>
 /// <param name="directory">Their directory.</param>
 /// <param name="time">The clock.</param>
 public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvider time)
@@ -23,11 +23,11 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
 
     private static readonly TimeSpan LifeOfAuthority = TimeSpan.FromDays(3650);
 
-    // Some systems trust no longer ones.
+    // Some systems reject certificates with a longer lifetime.
     private static readonly TimeSpan LifeOfServer = TimeSpan.FromDays(397);
     private static readonly TimeSpan Renewal = TimeSpan.FromDays(30);
 
-    // Five seconds: far longer than another process writes.
+    // Five seconds: far longer than another process needs to write the files.
     private const int MostAttempts = 250;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
@@ -48,7 +48,7 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
     public static bool AreItsFiles(string? keyStore, string? trustStore) =>
         Path.GetFileName(keyStore) == ServerName && trustStore == Path.Combine(Path.GetDirectoryName(keyStore)!, AuthorityName);
 
-    /// <summary>Makes what is missing.</summary>
+    /// <summary>Creates the missing or outdated certificates.</summary>
     /// <param name="names">Host names and addresses by which clients reach the broker.</param>
     /// <exception cref="IOException">A file cannot be read or written.</exception>
     public async Task PrepareAsync(IReadOnlyCollection<string> names)
@@ -56,7 +56,7 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
         names = [.. names.Select(Normalize).OfType<string>()];
         if (!IsComplete(names))
         {
-            // Several brokers may start at once, and clients know one authority.
+            // Several brokers may start at once, and they must share one authority.
             using IDisposable alone = await LockAsync();
             using X509Certificate2 authority = ReadAuthority() ?? MakeAuthority();
             if (!IsGood(authority, names))
@@ -66,12 +66,12 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
         }
     }
 
-    /// <summary>A name as certificates have it; null if no client could ask for it, such as a machine's with more than 63 letters.</summary>
+    /// <summary>A name in the form that certificates use; null if it is not a valid host name, such as one with a label above 63 characters.</summary>
     private static string? Normalize(string name)
     {
         if (IPAddress.TryParse(name, out IPAddress? address))
         {
-            // Without the interface that it is on.
+            // Remove the scope id.
             return new IPAddress(address.GetAddressBytes()).ToString();
         }
 
@@ -129,7 +129,7 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
         DateTimeOffset now = time.GetUtcNow();
         X509Certificate2 authority = request.CreateSelfSigned(now - Tolerance, now + LifeOfAuthority);
 
-        // Its key first: without it the certificate would be of no use.
+        // Write the key first, because the certificate is useless without it.
         files.Write(KeyFile, Encoding.ASCII.GetBytes(key.ExportPkcs8PrivateKeyPem()), isSecret: true);
         files.Write(AuthorityFile, Encoding.ASCII.GetBytes(authority.ExportCertificatePem()), isSecret: false);
         return authority;

@@ -1,4 +1,4 @@
 namespace Compat.Security.Tls;
 
-/// <summary>Why a key or trust store cannot be used, in a line that gives no secret away.</summary>
+/// <summary>A key or trust store cannot be used. The message is one line without secrets.</summary>
 public sealed class StoreException(string message, Exception? inner = null) : Exception(message, inner);

@@ -7,12 +7,12 @@ using Compat.Security.Configuration;
 
 namespace Compat.Security.Tls;
 
-/// <summary>A certificate with its private key, and those that vouch for it.</summary>
+/// <summary>A certificate with its private key, and its issuer chain.</summary>
 internal sealed record KeyAndChain(X509Certificate2 Certificate, X509Certificate2Collection Chain);
 
 /// <summary>
-/// Reads key and trust stores: PEM in a file or in the settings, PKCS12 and JKS. The content says which it is: Java takes a PKCS12 file that is called JKS, and the
-/// reverse, and a PEM file is often given without ssl.keystore.type.
+/// Reads key and trust stores: PEM in a file or in the settings, PKCS12 and JKS. The content determines the format, because Java accepts
+/// PKCS12 declared as JKS and the reverse, and PEM files are often configured without ssl.keystore.type.
 /// </summary>
 internal static partial class StoreReader
 {
@@ -28,7 +28,7 @@ internal static partial class StoreReader
     // The runtime's default is 200 certificates. The size limit of setting files bounds them here.
     private static Pkcs12LoaderLimits Pkcs12Limits => new(Pkcs12LoaderLimits.Defaults) { MaxCertificates = null };
 
-    /// <summary>The key that a node shows, with its certificates.</summary>
+    /// <summary>The key that a node presents, with its certificates.</summary>
     /// <exception cref="StoreException">There is none, or it cannot be read.</exception>
     public static KeyAndChain ReadKey(StoreConfig store, SettingFiles files) => Explain(store, () =>
     {
@@ -37,7 +37,7 @@ internal static partial class StoreReader
             : JksStore.IsJks(bytes) ? JksStore.Read(bytes, store.Password).Key(store.KeyPassword ?? store.Password)
             : KeyAmong(ReadPkcs12(bytes, store.Password, X509KeyStorageFlags.Exportable));
 
-        // Windows uses no key that is only in memory.
+        // Windows cannot use an in-memory key for TLS.
         return OperatingSystem.IsWindows()
             ? found with { Certificate = X509CertificateLoader.LoadPkcs12(found.Certificate.Export(X509ContentType.Pfx), null) }
             : found;
@@ -85,7 +85,7 @@ internal static partial class StoreReader
         string? password = !key.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal) ? null
             : store.KeyPassword ?? throw new StoreException("its key is encrypted, and ssl.key.password is not set");
 
-        // That of the node comes first, unless somebody has put the chain together the other way round.
+        // The node's certificate is normally first, but the chain may be in reverse order.
         X509Certificate2 own = all.Select(certificate => TryAddKey(certificate, key, password)).FirstOrDefault(found => found is not null)
             ?? throw new StoreException(password is null ? "its key is damaged, or not that of a certificate in it" : "the password of its key is wrong (ssl.key.password), or it is not that of a certificate in it");
         return new KeyAndChain(own, [.. all.Where(certificate => !certificate.RawDataMemory.Span.SequenceEqual(own.RawDataMemory.Span))]);
@@ -151,7 +151,7 @@ internal static partial class StoreReader
         return new KeyAndChain(own, [.. all.Where(certificate => certificate != own)]);
     }
 
-    /// <summary>A setting of several lines is one when it arrives here, but its marks have to stand alone.</summary>
+    /// <summary>A multi-line setting arrives as one line, but each PEM boundary needs its own line.</summary>
     private static string Unfold(string text) => Mark().Replace(text.Replace("\\n", "\n", StringComparison.Ordinal), "\n$0\n");
 
     private static T Explain<T>(StoreConfig store, Func<T> read)
@@ -162,7 +162,7 @@ internal static partial class StoreReader
         }
         catch (Exception e) when (e is StoreException or CryptographicException or IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException or InvalidOperationException)
         {
-            // A file that cannot be read is named already.
+            // An I/O error already names the file.
             throw new StoreException(e is IOException ? e.Message : $"{store}: {e.Message.TrimEnd('.')}", e);
         }
     }

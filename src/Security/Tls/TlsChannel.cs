@@ -11,7 +11,7 @@ namespace Compat.Security.Tls;
 /// <summary>A channel with TLS around another one, on either side of the connection.</summary>
 public sealed class TlsChannel : IByteChannel
 {
-    /// <summary>So much is encrypted before it is sent: some records, each of at most 16 KiB.</summary>
+    /// <summary>The bytes that are encrypted before a send: several TLS records of at most 16 KiB each.</summary>
     internal const int PieceBytes = 64 * 1024;
 
     private const byte HandshakeRecord = 22;
@@ -47,16 +47,17 @@ public sealed class TlsChannel : IByteChannel
     /// <inheritdoc/>
     public bool TryOpen() => true;
 
-    /// <summary>Answers the handshake of a client. One that does not speak TLS gets no answer: the alert would be a length to it, and cost it 352 MB.</summary>
+    /// <summary>Runs the server's handshake. A plaintext client gets no alert, because it would read that as a length and allocate 352 MB.</summary>
     public async ValueTask<Principal?> AuthenticateAsync()
     {
         switch (await _stream.PeekAsync())
         {
             case null:
-                // Somebody looked whether the port is open.
+                // A port probe.
                 return null;
             case >= (byte)'A' and <= (byte)'Z':
-                // No length of a Kafka request begins like this. Closing with unread bytes would reset the connection before a browser has read the response.
+                // This is an HTTP method, not a Kafka request length. Closing with unread bytes would reset the connection before a browser has read the
+                // response.
                 await _channel.SendAsync(["HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nContent-Length: 36\r\nConnection: close\r\n\r\nThis port needs TLS. Use https://.\r\n"u8.ToArray()]);
                 await _channel.ReceiveAsync(new byte[16 * 1024]);
                 Refusal = "it does not speak TLS, which this listener does (HTTP clients need https://)";
@@ -78,7 +79,7 @@ public sealed class TlsChannel : IByteChannel
         return principal;
     }
 
-    /// <summary>Begins the handshake with another node; null if it succeeds, else why not.</summary>
+    /// <summary>Runs the client's handshake with another node; null if it succeeds, otherwise the reason.</summary>
     public async ValueTask<string?> ConnectAsync(string host) =>
         await ShakeHandsAsync(() => _tls.AuthenticateAsClientAsync(_settings.ForClient(host))) ? null : Refusal;
 
@@ -101,7 +102,7 @@ public sealed class TlsChannel : IByteChannel
         }
     }
 
-    /// <summary>Decrypts everything that was received together before it returns: what waits after that is the connection, with no buffer.</summary>
+    /// <summary>Decrypts all read-ahead bytes before it returns, so that the connection holds no buffer while it waits.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<int> ReceiveAnnouncedAsync(Memory<byte> buffer)
     {
@@ -131,8 +132,8 @@ public sealed class TlsChannel : IByteChannel
     }
 
     /// <summary>
-    /// Takes all but the last byte at most, and holds what it has encrypted and the channel did not take: whoever asked sends the rest by
-    /// <see cref="SendAsync"/>, which waits until nothing is held.
+    /// Accepts at most all but the last byte, and buffers encrypted bytes that the channel did not accept. The caller therefore always
+    /// sends the rest with <see cref="SendAsync"/>, which waits until the buffer is empty.
     /// </summary>
     public int TrySend(ReadOnlySpan<byte> bytes)
     {
@@ -189,7 +190,7 @@ public sealed class TlsChannel : IByteChannel
         }
     }
 
-    /// <summary>Called when nothing is under way any more.</summary>
+    /// <summary>Called when no operation is in progress.</summary>
     public void Dispose()
     {
         Abort();
@@ -227,7 +228,7 @@ public sealed class TlsChannel : IByteChannel
         }
     }
 
-    /// <summary>Tells the other side that nothing was cut off, if nobody is sending or at work just now.</summary>
+    /// <summary>Sends close_notify, unless a send, an encryption or a decryption is in progress.</summary>
     private void SayGoodbye()
     {
         if (!_isReady || !_stream.IsQuiet || !_use.TryEnd())
@@ -237,7 +238,7 @@ public sealed class TlsChannel : IByteChannel
 
         try
         {
-            // It only writes to the stream, which holds what is written.
+            // It only writes to the stream, which buffers the bytes.
             if (_tls.ShutdownAsync().IsCompletedSuccessfully)
             {
                 _stream.TrySendHeld();
@@ -245,7 +246,7 @@ public sealed class TlsChannel : IByteChannel
         }
         catch (Exception e) when (IsEndOfConnection(e))
         {
-            // Nobody is left to be told.
+            // The peer is already gone.
         }
     }
 
@@ -267,7 +268,7 @@ public sealed class TlsChannel : IByteChannel
     private static bool IsEndOfConnection(Exception e) =>
         e is IOException or AuthenticationException or ObjectDisposedException or InvalidOperationException or NotSupportedException or System.ComponentModel.Win32Exception;
 
-    // The innermost one says what the TLS library said.
+    // The innermost exception has the TLS library's message.
     private string Explain(Exception e)
     {
         string reason = e.GetBaseException().Message;

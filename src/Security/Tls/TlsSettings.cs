@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Security.Tls;
 
 /// <summary>
-/// What a listener needs for TLS, for its own clients and to connect to the same listener of other nodes. Stores that change are read again, so that a
-/// new certificate needs no restart; one that cannot be read leaves the former in force.
+/// A listener's TLS state, for its own clients and for connections to the same listener of other nodes. Changed stores are reloaded, so a
+/// new certificate needs no restart. If a reload fails, the previous stores stay active.
 /// </summary>
 public sealed partial class TlsSettings
 {
@@ -26,14 +26,14 @@ public sealed partial class TlsSettings
     private readonly ILogger _logger;
     private readonly Func<string, Func<string, string?>> _parseRules;
 
-    // Guards the changes of what is wanted and loaded.
+    // Guards changes of _wanted and _loaded.
     private readonly Lock _lock = new();
     private volatile Loaded _loaded;
     private volatile Wanted _wanted;
     private long _lookedAt;
 
     /// <summary>Reads the stores. A listener passes <c>parseRules</c>, which turns ssl.principal.mapping.rules into a function from name to user.</summary>
-    /// <exception cref="StoreException">One cannot be used.</exception>
+    /// <exception cref="StoreException">A store cannot be used.</exception>
     public TlsSettings(string listener, TlsConfig config, bool isServed, SettingFiles files, TimeProvider time, ILogger logger, Func<string, Func<string, string?>>? parseRules = null)
     {
         _parseRules = parseRules ?? (_ => name => name);
@@ -48,20 +48,20 @@ public sealed partial class TlsSettings
         WarnIfNotInForce();
     }
 
-    /// <summary>The trust store as of now.</summary>
+    /// <summary>The current trust store.</summary>
     internal TrustAnchors Anchors => _loaded.Anchors;
 
-    /// <summary>ssl.client.auth as of now.</summary>
+    /// <summary>The current ssl.client.auth.</summary>
     public ClientCertificates ClientCertificates => _loaded.Config.ClientCertificates;
 
-    /// <summary>What the next client is shown.</summary>
+    /// <summary>The options for the next client's handshake.</summary>
     public SslServerAuthenticationOptions ForServer()
     {
         MaybeReload();
         return _loaded.Server;
     }
 
-    /// <summary>What is shown to another node.</summary>
+    /// <summary>The options for a handshake with another node.</summary>
     public SslClientAuthenticationOptions ForClient(string host)
     {
         MaybeReload();
@@ -80,7 +80,7 @@ public sealed partial class TlsSettings
     /// <summary>Checks that a change of the settings could be applied.</summary>
     /// <param name="config">The new settings.</param>
     /// <param name="isBetweenNodes">Whether nodes connect to this listener, and so have to keep trusting its certificate.</param>
-    /// <exception cref="StoreException">It could not.</exception>
+    /// <exception cref="StoreException">The change cannot be applied.</exception>
     public void Validate(TlsConfig config, bool isBetweenNodes)
     {
         Loaded changed = Load(config);
@@ -100,7 +100,7 @@ public sealed partial class TlsSettings
         }
     }
 
-    /// <summary>Who shows a certificate; null if the rules know no name for it.</summary>
+    /// <summary>The principal of a certificate; null if no mapping rule matches its name.</summary>
     public Principal? PrincipalOf(X509Certificate? certificate)
     {
         if (certificate is null || _loaded.Config.ClientCertificates == ClientCertificates.None)
@@ -112,7 +112,7 @@ public sealed partial class TlsSettings
         return _loaded.UserOf(name) is { } mapped ? new Principal(Principal.Anonymous.Type, mapped) : null;
     }
 
-    /// <summary>When the certificate of this node ended, or will begin; null if it is in force. Nobody trusts it then.</summary>
+    /// <summary>When this node's certificate expired or becomes valid; null if it is valid now. Otherwise no peer trusts it.</summary>
     public string? WhyNotInForce()
     {
         DateTime now = _time.GetUtcNow().UtcDateTime;
@@ -122,7 +122,7 @@ public sealed partial class TlsSettings
             : null;
     }
 
-    /// <summary>Why the certificate of the other side is not good enough; null if it is, or need not be there.</summary>
+    /// <summary>Why the peer's certificate is rejected; null if it is accepted, or is absent and optional.</summary>
     public string? FindProblem(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors, bool isServer)
     {
         Loaded loaded = _loaded;
@@ -159,11 +159,11 @@ public sealed partial class TlsSettings
     }
 
     /// <summary>
-    /// Reads the stores, unless something else is wanted by now. The ages are those before the files are read. One that is still being written then has another
-    /// age afterwards, and is read again.
+    /// Reloads the stores, unless a newer request has superseded this one. The modification times were taken before the read, so a file
+    /// that was still being written is reloaded again later.
     /// </summary>
-    /// <param name="wanted">What to read.</param>
-    /// <param name="before">What has to be wanted still; null if that does not matter, since the settings have changed.</param>
+    /// <param name="wanted">The settings and file versions to load.</param>
+    /// <param name="before">The request that must still be current; null after a change of the settings, which always applies.</param>
     private void Reload(Wanted wanted, Wanted? before)
     {
         lock (_lock)
@@ -247,6 +247,6 @@ public sealed partial class TlsSettings
         public bool TrustsItself => Server.ServerCertificateContext is { } own && Anchors.TrustsServer(own.TargetCertificate, [.. own.IntermediateCertificates]);
     }
 
-    /// <summary>The settings that should be in force, and which state of their files was read or tried.</summary>
+    /// <summary>The settings that should be active, and the versions of their files that were loaded or tried.</summary>
     private sealed record Wanted(TlsConfig Config, long AgeOfKeys, long AgeOfTrusted);
 }

@@ -15,7 +15,7 @@ internal sealed class TrustAnchors(X509Certificate2Collection? anchors)
     internal const string ClientAuthentication = "1.3.6.1.5.5.7.3.2";
     private const X509ChainStatusFlags NoTrustedRoot = X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot;
 
-    /// <summary>The anchors whose names clients are sent to choose their certificate; null if there are none, or too many for a handshake.</summary>
+    /// <summary>The anchors whose names are sent to clients for choosing a certificate; null if there are none, or too many for a handshake.</summary>
     public X509Certificate2Collection? Advertised => anchors?.Sum(anchor => anchor.SubjectName.RawData.Length + sizeof(ushort)) <= MaxNameBytes ? anchors : null;
 
     /// <summary>A new policy for building chains to the anchors.</summary>
@@ -41,11 +41,11 @@ internal sealed class TrustAnchors(X509Certificate2Collection? anchors)
     /// <summary>The faults of a client's certificate, given the issuers that the client sent.</summary>
     public X509ChainStatusFlags FaultsOfClient(X509Certificate2 certificate, X509Certificate2Collection issuers) => FaultsOf(certificate, issuers, ClientAuthentication);
 
-    /// <summary>Whether a server's certificate with these issuers is trusted, for whatever host.</summary>
+    /// <summary>Whether a server's certificate with these issuers is trusted, ignoring the host name.</summary>
     public bool TrustsServer(X509Certificate2 certificate, X509Certificate2Collection issuers) =>
         FaultsOf(certificate, issuers, ServerAuthentication) == X509ChainStatusFlags.NoError;
 
-    /// <summary>The faults that remain of a chain that the runtime has refused. Only the part up to the first anchor counts.</summary>
+    /// <summary>The remaining faults of a chain that the runtime has rejected. Only the part up to the first anchor counts.</summary>
     public X509ChainStatusFlags FaultsOf(X509Chain chain)
     {
         X509ChainStatusFlags below = X509ChainStatusFlags.NoError;
