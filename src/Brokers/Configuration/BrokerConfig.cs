@@ -19,7 +19,7 @@ namespace Compat.Brokers.Configuration;
 /// </summary>
 public sealed class BrokerConfig
 {
-    /// <summary>The value of authorizer.class.name that turns ACLs on.</summary>
+    /// <summary>The value of authorizer.class.name that enables ACLs.</summary>
     public const string AuthorizerClass = AuthorizerConfig.StandardAuthorizer;
 
     private readonly StaticSettings _static;
@@ -91,7 +91,7 @@ public sealed class BrokerConfig
     /// <inheritdoc cref="ListenerConfig"/>
     public ListenerConfig Listeners { get; }
 
-    /// <summary>How listeners are protected; null if all are PLAINTEXT.</summary>
+    /// <summary>The security settings of the listeners; null if all are PLAINTEXT.</summary>
     internal SecurityConfig? Security { get; }
 
     /// <summary>The settings of authorization; null if all requests are allowed.</summary>
@@ -118,7 +118,7 @@ public sealed class BrokerConfig
     /// <inheritdoc cref="BrokersConfig"/>
     public BrokersConfig Brokers { get; }
 
-    /// <summary>The settings of groups that set nothing themselves.</summary>
+    /// <summary>The defaults for all groups.</summary>
     public GroupCoordinatorConfig Groups { get; }
 
     /// <inheritdoc cref="TransactionCoordinatorConfig"/>
@@ -142,26 +142,26 @@ public sealed class BrokerConfig
     /// <summary>The ZooKeeper at which this broker finds its cluster; null if the settings name none, or configure KRaft.</summary>
     public ZooKeeperConfig? ZooKeeper => _static.UsesZooKeeper ? new ZooKeeperConfig(Read) : null;
 
-    /// <summary>One line for each given name that no setting or no listener has.</summary>
+    /// <summary>One warning for each name that matches no setting or no listener.</summary>
     public IReadOnlyList<string> Warnings => [.. _static.Warnings, .. ListenerPrefixes.FindUnused(_static, Listeners)];
 
-    /// <summary>What was given at start, this broker's own defaults included, by name.</summary>
+    /// <summary>The startup values by name, including this broker's own defaults.</summary>
     public IReadOnlyDictionary<string, string> Static => _static.Values;
 
-    /// <summary>What the cluster sets for all brokers.</summary>
+    /// <summary>The dynamic defaults for all brokers.</summary>
     public IReadOnlyDictionary<string, string> DynamicDefaults { get; }
 
-    /// <summary>What the cluster sets for this broker.</summary>
+    /// <summary>The dynamic values for this broker.</summary>
     public IReadOnlyDictionary<string, string> DynamicOwn { get; }
 
-    /// <summary>Where the settings were given that the broker started with.</summary>
+    /// <summary>The origin of each startup value.</summary>
     internal SettingOrigins Origins => _static.Origins;
 
     /// <summary>All settings by name.</summary>
     internal ConfigValues Values { get; }
 
     /// <summary>Reads and checks a broker's configuration.</summary>
-    /// <exception cref="ConfigException">A value is not valid, or contradicts another; the message is one line for the user.</exception>
+    /// <exception cref="ConfigException">A value is invalid or contradicts another. The message is one line for the user.</exception>
     public static BrokerConfig Load(ConfigInputs inputs)
     {
         StaticSettings settings = StaticSettings.From(inputs);
@@ -177,24 +177,24 @@ public sealed class BrokerConfig
     }
 
     /// <summary>The configuration with other dynamic values.</summary>
-    /// <param name="defaults">What the cluster sets for all brokers.</param>
-    /// <param name="own">What the cluster sets for this broker; it wins.</param>
+    /// <param name="defaults">The dynamic defaults for all brokers.</param>
+    /// <param name="own">The dynamic values for this broker, which override the defaults.</param>
     /// <exception cref="ConfigException">A value is not valid, or contradicts another.</exception>
     public BrokerConfig WithDynamic(IReadOnlyDictionary<string, string> defaults, IReadOnlyDictionary<string, string> own) =>
-        // The name service is asked once, at the start: its answer may change, and the node's place in the quorum must not.
+        // Host names are resolved only at startup. DNS results may change, but the node's role in the quorum must not.
         new(_static, defaults, own, (_, _) => !Quorum.HasUnknownVoters);
 
     /// <summary>Whether a listener accepts logins with a SASL mechanism.</summary>
     public bool HasMechanism(string listener, string mechanism) => Security?.ByListener.GetValueOrDefault(listener)?.Sasl?.Enabled.Contains(mechanism) == true;
 
-    /// <summary>The settings of a topic with these values of its own.</summary>
+    /// <summary>The settings of a topic with the given overrides.</summary>
     public LogConfig OfTopic(IReadOnlyDictionary<string, string> own) => new(Values.ForTopic(own));
 
     /// <summary>Whether the user has set a value.</summary>
     public bool IsSet(string name) => Values.IsSet(name);
 
-    /// <summary>The configuration in the cluster that a discovery has found.</summary>
-    /// <exception cref="ConfigException">The settings do not suit a broker among others.</exception>
+    /// <summary>The configuration for a discovered cluster.</summary>
+    /// <exception cref="ConfigException">The settings are invalid for a broker in a cluster.</exception>
     internal BrokerConfig With(DiscoveredQuorum discovered) => new(_static.With(discovered), DynamicDefaults, DynamicOwn, (_, _) => false);
 
     /// <summary>The configuration with another static value.</summary>
@@ -208,7 +208,7 @@ public sealed class BrokerConfig
     private bool IsFromEnvironment(string name) => IsStatic(name) && Origins.Find(name)?.StartsWith("environment", StringComparison.Ordinal) == true;
 
     /// <summary>
-    /// A stronger source also hides the weaker ones' synonyms: a dynamic log.retention.hours beats a log.retention.ms of
+    /// A source also hides the synonyms in weaker sources: a dynamic log.retention.hours overrides log.retention.ms in
     /// server.properties.
     /// </summary>
     private Dictionary<string, string> Overlay()

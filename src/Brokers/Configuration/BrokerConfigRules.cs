@@ -2,12 +2,12 @@ using Compat.Platform.Settings;
 
 namespace Compat.Brokers.Configuration;
 
-/// <summary>What has to hold between settings, as Apache Kafka demands it at start and of every dynamic change.</summary>
+/// <summary>The constraints between settings that Apache Kafka checks at startup and at each dynamic change.</summary>
 internal static class BrokerConfigRules
 {
     private const long MinDedupeBytesPerThread = 1024 * 1024;
 
-    /// <summary>Checks everything.</summary>
+    /// <summary>Checks all constraints.</summary>
     /// <exception cref="ConfigException">A rule is violated.</exception>
     public static void Check(ConfigValues values)
     {

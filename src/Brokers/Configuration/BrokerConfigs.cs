@@ -24,8 +24,8 @@ public static class BrokerConfigs
     public static ConfigCatalog Catalog { get; } = BuildCatalog();
 
     /// <summary>
-    /// The settings that mean the same in other units, the strongest first, for example <c>log.retention.ms</c>,
-    /// <c>log.retention.minutes</c> and <c>log.retention.hours</c>; otherwise only the name itself.
+    /// The synonyms of a setting in other units, by precedence, for example <c>log.retention.ms</c>, <c>log.retention.minutes</c>
+    /// and <c>log.retention.hours</c>. For other settings it is only the name itself.
     /// </summary>
     public static IReadOnlyList<string> SynonymsOf(string name)
     {

@@ -7,7 +7,7 @@ using Compat.Replication.Metadata;
 
 namespace Compat.Brokers.Configuration;
 
-/// <summary>Tells the controller what is valid and in force, by the definitions and the broker's configuration.</summary>
+/// <summary>Validates settings and computes effective values for the controller, from the definitions and the broker's configuration.</summary>
 /// <param name="broker">The broker's configuration.</param>
 public sealed class ConfigValidator(DynamicBrokerConfig broker) : IConfigValidator
 {
@@ -39,7 +39,7 @@ public sealed class ConfigValidator(DynamicBrokerConfig broker) : IConfigValidat
             new EffectiveConfig(entry.Name, entry.VisibleValue, (sbyte)entry.Source, IsReadOnly: false, entry.IsSensitive)),
     ];
 
-    /// <summary>What is wrong with the name of a broker resource, which must be the id of the broker that is asked, or empty.</summary>
+    /// <summary>Checks the name of a broker resource, which must be empty or this broker's id.</summary>
     internal static ConfigProblem? CheckBrokerName(string name, int nodeId) =>
         name.Length == 0 ? null : ConfigProblem.OfNodeId(name, nodeId, _ => $"Unexpected broker id, expected {nodeId}, but received {name}");
 

@@ -4,12 +4,12 @@ using Compat.Platform.Settings;
 
 namespace Compat.Brokers.Configuration;
 
-/// <summary>The values that a broker was given, as text. Its readers supply them to the declarations of settings.</summary>
+/// <summary>A broker's configured values as text, with readers that supply them to the declarations of settings.</summary>
 /// <param name="values">The values by name.</param>
 /// <param name="profile">The names whose value is this broker's own default rather than the user's choice.</param>
 internal sealed class ConfigValues(IReadOnlyDictionary<string, string> values, IReadOnlySet<string> profile)
 {
-    /// <summary>Reads the broker's settings, and topic and group settings as the broker supplies them.</summary>
+    /// <summary>Reads broker settings, and the broker's defaults for topic and group settings.</summary>
     public SettingReader Read => new(Find);
 
     /// <summary>Reads a topic's own values over the broker's. An invalid value counts as not set.</summary>
@@ -22,7 +22,7 @@ internal sealed class ConfigValues(IReadOnlyDictionary<string, string> values, I
         : value);
 
     /// <summary>Reads a listener's own values, <c>listener.name.{prefix}.{setting}</c>, over the broker's.</summary>
-    /// <param name="prefixes">The listener, or the listener and a mechanism; the strongest first.</param>
+    /// <param name="prefixes">The listener, or the listener and a mechanism, by precedence.</param>
     public SettingReader ForListener(params string[] prefixes) => new(definition =>
         prefixes.Select(prefix => Given(NameForListener(prefix, definition.Name))).FirstOrDefault(text => text is not null) is { } own ? definition.Parse(own) : Find(definition));
 
@@ -36,13 +36,13 @@ internal sealed class ConfigValues(IReadOnlyDictionary<string, string> values, I
     /// <summary>The value as text, or the default; null when there is neither.</summary>
     public string? Text(string name) => values.TryGetValue(name, out string? value) ? value : BrokerConfigs.Catalog[name].Default;
 
-    /// <summary>The text that was given for a name, which may have a listener's prefix; null if none was.</summary>
+    /// <summary>The configured text for a name, which may have a listener prefix; null if it is not set.</summary>
     public string? Given(string name) => values.GetValueOrDefault(name);
 
     /// <summary>A number by name, for rules that concern several settings; null if it has no value.</summary>
     public long? Number(string name) => ValueOf(BrokerConfigs.Catalog[name]);
 
-    /// <summary>The same for a list.</summary>
+    /// <summary>A list by name.</summary>
     public string[] List(string name) => ConfigText.SplitList(Text(name) ?? "");
 
     /// <summary>The full name of a setting for one listener.</summary>
@@ -51,8 +51,8 @@ internal sealed class ConfigValues(IReadOnlyDictionary<string, string> values, I
     /// <summary>Whether a listener has a value of its own.</summary>
     public bool IsSetForListener(string listener, string name) => values.ContainsKey(NameForListener(listener, name));
 
-    /// <summary>The values a setting has for single listeners (<c>listener.name.{name}.{setting}</c>), by listener name in upper case.</summary>
-    /// <exception cref="ConfigException">One is not valid.</exception>
+    /// <summary>The per-listener values of a setting (<c>listener.name.{name}.{setting}</c>), by listener name in upper case.</summary>
+    /// <exception cref="ConfigException">A value is invalid.</exception>
     public Dictionary<string, T> ByListener<T>(string name)
     {
         const string Prefix = SettingNames.ListenerPrefix;

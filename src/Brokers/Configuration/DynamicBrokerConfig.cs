@@ -20,7 +20,7 @@ public sealed partial class DynamicBrokerConfig(BrokerConfig initial, ILogger<Dy
     /// </summary>
     public event Action<BrokerConfig, BrokerConfig>? Changed;
 
-    /// <summary>The configuration now.</summary>
+    /// <summary>The current configuration.</summary>
     public BrokerConfig Current => _current;
 
     /// <inheritdoc/>
@@ -67,8 +67,8 @@ public sealed partial class DynamicBrokerConfig(BrokerConfig initial, ILogger<Dy
     }
 
     /// <summary>
-    /// Values another broker, or Apache Kafka, may have accepted but this one cannot have are left out, because a broker has to
-    /// start whatever the log says.
+    /// Omits values that another broker or Apache Kafka accepted but this one cannot use. A broker must start with any metadata
+    /// log.
     /// </summary>
     private Dictionary<string, string> Usable(bool isDefault, IReadOnlyDictionary<string, string> values)
     {

@@ -24,7 +24,7 @@ public static class HostAndPort
     /// <summary>An IPv6 address gets brackets, which separate its colons from the port's.</summary>
     public static string WithBrackets(string host) => host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host;
 
-    /// <summary>The reverse.</summary>
+    /// <summary>Removes the brackets of an IPv6 address.</summary>
     public static string WithoutBrackets(string host) => host.StartsWith('[') && host.EndsWith(']') ? host[1..^1] : host;
 
     /// <summary>Whether a text has only the characters of a host name or address: letters, digits and <c>- . _ % :</c>.</summary>

@@ -5,15 +5,15 @@ using Compat.Platform.Settings;
 
 namespace Compat.Brokers.Configuration.Description;
 
-/// <summary>All settings of a resource with the values in force and where they come from, ordered by name.</summary>
+/// <summary>Lists a resource's settings with their effective values and sources, ordered by name.</summary>
 /// <param name="broker">The broker's configuration.</param>
 internal sealed class ConfigDescriber(BrokerConfig broker)
 {
     /// <summary>
-    /// A topic's settings as DescribeConfigs tells them. Of the broker's settings of the same meaning, those before the one in the
-    /// topic's own unit are left out with Kafka: where only <c>log.retention.hours</c> is set, <c>retention.ms</c> counts as a default.
+    /// A topic's settings for DescribeConfigs. As in Kafka, broker synonyms that precede the one in the topic's unit are omitted:
+    /// if only <c>log.retention.hours</c> is set, <c>retention.ms</c> counts as a default.
     /// </summary>
-    /// <param name="own">What the topic sets itself.</param>
+    /// <param name="own">The topic's overrides.</param>
     public IEnumerable<ConfigEntry> Topic(IReadOnlyDictionary<string, string> own) => EffectiveTopic(own).Select(entry =>
     {
         int set = entry.Source == ConfigSource.Topic ? 1 : 0;
@@ -21,24 +21,24 @@ internal sealed class ConfigDescriber(BrokerConfig broker)
         return entry with { Chain = [.. entry.Chain.Limit(set), .. entry.Chain.Drop(set).SkipWhile(value => value.Name != sameUnit)] };
     });
 
-    /// <summary>A topic's settings with everything that they may come from, as CreateTopics tells them.</summary>
-    /// <param name="own">What the topic sets itself.</param>
+    /// <summary>A topic's settings with all their synonyms, for CreateTopics.</summary>
+    /// <param name="own">The topic's overrides.</param>
     public IEnumerable<ConfigEntry> EffectiveTopic(IReadOnlyDictionary<string, string> own) =>
         Described(TopicConfigs.Catalog, own, ConfigSource.Topic);
 
     /// <summary>A group's settings.</summary>
-    /// <param name="own">What the group sets itself.</param>
+    /// <param name="own">The group's overrides.</param>
     public IEnumerable<ConfigEntry> Group(IReadOnlyDictionary<string, string> own) =>
         Described(GroupConfigs.Catalog, own, ConfigSource.Group);
 
     /// <summary>The settings of a subscription to client metrics.</summary>
-    /// <param name="own">What the subscription sets.</param>
+    /// <param name="own">The subscription's values.</param>
     public IEnumerable<ConfigEntry> ClientMetrics(IReadOnlyDictionary<string, string> own) =>
         ClientMetricsConfig.Catalog.Public.Select(definition => own.TryGetValue(definition.Name, out string? value)
             ? new ConfigEntry(definition.Name, definition, value, [new ConfigSynonymValue(definition.Name, value, ConfigSource.ClientMetrics)])
             : new ConfigEntry(definition.Name, definition, definition.Default, []));
 
-    /// <summary>This broker's settings, and the unknown ones that were given to it.</summary>
+    /// <summary>This broker's settings, including configured names that are unknown.</summary>
     public IEnumerable<ConfigEntry> Broker()
     {
         IEnumerable<string> unknown = broker.Static.Keys.Concat(broker.DynamicDefaults.Keys).Concat(broker.DynamicOwn.Keys)
@@ -47,17 +47,17 @@ internal sealed class ConfigDescriber(BrokerConfig broker)
         return names.Concat(unknown).Distinct().Order(StringComparer.Ordinal).Select(BrokerEntry);
     }
 
-    /// <summary>What the cluster sets for all brokers.</summary>
+    /// <summary>The dynamic defaults for all brokers.</summary>
     public IEnumerable<ConfigEntry> BrokerDefaults() => broker.DynamicDefaults.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair =>
         new ConfigEntry(pair.Key, SettingNames.Find(pair.Key), pair.Value, [new ConfigSynonymValue(pair.Key, pair.Value, ConfigSource.DynamicDefaultBroker)]));
 
-    /// <summary>Settings that only a running broker can be given are shown once they were given.</summary>
+    /// <summary>Dynamic-only settings are listed only if they are set.</summary>
     private bool IsDescribed(ConfigDefinition definition) =>
         !definition.IsDynamicOnly || broker.DynamicOwn.ContainsKey(definition.Name) || broker.DynamicDefaults.ContainsKey(definition.Name);
 
     private ConfigEntry BrokerEntry(string name)
     {
-        // What is listed before the setting itself are stronger synonyms, whose value it does not have.
+        // Entries before the setting itself are synonyms of higher precedence, which do not supply its value.
         ConfigSynonymValue[] chain = [.. Chain(BrokerConfigs.SynonymsOf(name)).SkipWhile(value => value.Name != name)];
         ConfigDefinition? definition = SettingNames.Find(name);
         string? value = definition is null || !BrokerConfigs.Catalog.Contains(name) ? chain[0].Value : broker.Values.Text(name);
@@ -87,7 +87,7 @@ internal sealed class ConfigDescriber(BrokerConfig broker)
     private static string Inherit(ConfigDefinition definition, ConfigSynonymValue value) =>
         definition.Synonyms.First(synonym => synonym.Name == value.Name).Convert(value.Value);
 
-    /// <summary>All values given under any of the names, the strongest first: by source, then in the order of the names.</summary>
+    /// <summary>All values under any of the names, by precedence: first by source, then in the order of the names.</summary>
     private IEnumerable<ConfigSynonymValue> Chain(IReadOnlyList<string> names)
     {
         foreach ((IReadOnlyDictionary<string, string> values, ConfigSource source) in Layers())

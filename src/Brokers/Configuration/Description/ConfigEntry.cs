@@ -3,23 +3,23 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Configuration.Description;
 
-/// <summary>One value of a chain: the first is in force, the next would be if it were gone.</summary>
-/// <param name="Name">The setting it was given under.</param>
-/// <param name="Value">The value, as it was given.</param>
-/// <param name="Source">By whom.</param>
+/// <summary>One value in a chain of synonyms. The first is effective, and each later one is the fallback.</summary>
+/// <param name="Name">The name under which it was set.</param>
+/// <param name="Value">The value as it was written.</param>
+/// <param name="Source">Its source.</param>
 internal readonly record struct ConfigSynonymValue(string Name, string Value, ConfigSource Source);
 
-/// <summary>A setting of a resource as DescribeConfigs tells it.</summary>
+/// <summary>One setting in a DescribeConfigs response.</summary>
 /// <param name="Name">The setting.</param>
-/// <param name="Definition">What is known about it; null for a name that no setting has.</param>
-/// <param name="Value">The value in force.</param>
-/// <param name="Chain">All values that were given, the strongest first.</param>
+/// <param name="Definition">Its definition; null for an unknown name.</param>
+/// <param name="Value">The effective value.</param>
+/// <param name="Chain">All configured values, by precedence.</param>
 internal sealed record ConfigEntry(string Name, ConfigDefinition? Definition, string? Value, IReadOnlyList<ConfigSynonymValue> Chain)
 {
     /// <summary>Where the value comes from.</summary>
     public ConfigSource Source => Chain.Count == 0 ? ConfigSource.Default : Chain[0].Source;
 
-    /// <summary>True when the value must not be shown: a password, or nobody knows what.</summary>
+    /// <summary>True if the value must be hidden: a password, or an unknown setting that might be one.</summary>
     public bool IsSensitive => Definition?.IsSensitive ?? true;
 
     /// <summary>True when the setting cannot be changed while the broker runs.</summary>
@@ -28,7 +28,7 @@ internal sealed record ConfigEntry(string Name, ConfigDefinition? Definition, st
     /// <summary>The value to show.</summary>
     public string? VisibleValue => IsSensitive ? null : Value;
 
-    /// <summary>The entry of an answer.</summary>
+    /// <summary>Converts it to a response entry.</summary>
     public DescribeConfigsResponse.DescribeConfigsResourceResult ToResult(bool includeSynonyms, bool includeDocumentation) => new()
     {
         Name = Name,
@@ -48,7 +48,7 @@ internal sealed record ConfigEntry(string Name, ConfigDefinition? Definition, st
         Source = (sbyte)value.Source,
     };
 
-    // As it was understood, not as it was typed: tools compare it with what they want.
+    // Values are normalized, because tools compare them with their desired values.
     private string? Shown(string? text) =>
         Definition is not null && ConfigText.TryParse(Definition.Type, text, out object? value, out _) ? ConfigText.Format(value) : text;
 }

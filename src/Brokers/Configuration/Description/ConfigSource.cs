@@ -3,27 +3,27 @@ namespace Compat.Brokers.Configuration.Description;
 /// <summary>Where a value comes from, with the numbers of DescribeConfigs.</summary>
 internal enum ConfigSource : sbyte
 {
-    /// <summary>The topic itself.</summary>
+    /// <summary>A topic override.</summary>
     Topic = 1,
 
-    /// <summary>What the cluster sets for the broker.</summary>
+    /// <summary>A dynamic value for this broker.</summary>
     DynamicBroker = 2,
 
-    /// <summary>What the cluster sets for all brokers.</summary>
+    /// <summary>A dynamic default for all brokers.</summary>
     DynamicDefaultBroker = 3,
 
-    /// <summary>What the broker started with.</summary>
+    /// <summary>A startup value.</summary>
     StaticBroker = 4,
 
-    /// <summary>Nobody set it.</summary>
+    /// <summary>The default value.</summary>
     Default = 5,
 
     /// <summary>The level of a logger.</summary>
     BrokerLogger = 6,
 
-    /// <summary>The subscription itself.</summary>
+    /// <summary>A value of a client-metrics subscription.</summary>
     ClientMetrics = 7,
 
-    /// <summary>The group itself.</summary>
+    /// <summary>A group override.</summary>
     Group = 8,
 }

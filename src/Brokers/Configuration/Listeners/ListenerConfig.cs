@@ -3,7 +3,7 @@ using Compat.Platform.Settings;
 
 namespace Compat.Brokers.Configuration.Listeners;
 
-/// <summary>Where clients connect and what they are told about it.</summary>
+/// <summary>The listeners and their advertised addresses.</summary>
 public sealed class ListenerConfig
 {
     /// <exception cref="ConfigException">A setting contradicts itself or another.</exception>
@@ -39,21 +39,21 @@ public sealed class ListenerConfig
     public IReadOnlyList<ListenerEndpoint> ControllerListeners { get; }
 
     /// <summary>
-    /// The addresses that <c>advertised.listeners</c> gives, by listener name. A client of a listener that is not in here is told the address and
-    /// port it dialled; where the host is null, the address it dialled and the port given here.
+    /// The addresses in <c>advertised.listeners</c>, by listener name. A listener without an entry advertises the address and
+    /// port that the client connected to. An entry with a null host advertises that address with the entry's port.
     /// </summary>
     public IReadOnlyDictionary<string, ListenerEndpoint> Advertised { get; }
 
-    /// <summary>The same for the listeners of the controller role, which controllers and brokers connect to.</summary>
+    /// <summary>The advertised addresses of the controller listeners.</summary>
     public IReadOnlyDictionary<string, ListenerEndpoint> AdvertisedControllers { get; }
 
     /// <summary>The listener that other brokers use.</summary>
     public string InterBrokerListenerName { get; }
 
-    /// <summary>listener.security.protocol.map: how connections to each listener are protected, by its name in upper case.</summary>
+    /// <summary>listener.security.protocol.map: the protocol of each listener, by name in upper case.</summary>
     internal IReadOnlyDictionary<string, SecurityProtocol> Protocols { get; }
 
-    /// <summary>How connections to controllers are protected.</summary>
+    /// <summary>The security protocol of connections to controllers.</summary>
     public SecurityProtocol ControllerProtocol { get; }
 
     private static string InterBrokerName(ListenerSettings settings, ConfigValues values, Dictionary<string, SecurityProtocol> protocols)

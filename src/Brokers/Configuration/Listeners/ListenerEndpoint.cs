@@ -7,17 +7,17 @@ namespace Compat.Brokers.Configuration.Listeners;
 
 /// <summary>A listener, or the address that one advertises.</summary>
 /// <param name="Name">Its name in upper case.</param>
-/// <param name="Protocol">How it protects connections.</param>
+/// <param name="Protocol">Its security protocol.</param>
 /// <param name="Host">Host name or address without brackets; null for every address of the machine.</param>
-/// <param name="Port">0 to 65535; 0 takes a free one.</param>
+/// <param name="Port">0 to 65535; 0 selects a free port.</param>
 public sealed record ListenerEndpoint(string Name, SecurityProtocol Protocol, string? Host, int Port)
 {
-    /// <summary>True if it stands for every address of the machine, which nobody can connect to.</summary>
+    /// <summary>True for a wildcard address, which clients cannot connect to.</summary>
     public bool IsEveryAddress => Host is null or "0.0.0.0" or "::";
 
     /// <summary>
-    /// The addresses to listen on when they can be told without asking a name server: one that stands for all of them (on both stacks), both
-    /// loopback addresses for <c>localhost</c>, or the address that the host is. Null when the host is a name to be resolved.
+    /// The addresses to bind, if they need no DNS lookup: the dual-stack wildcard, both loopback addresses for <c>localhost</c>,
+    /// or a literal address. Null if the host name must be resolved.
     /// </summary>
     public IReadOnlyList<IPAddress>? BindAddresses => Host switch
     {
@@ -26,6 +26,6 @@ public sealed record ListenerEndpoint(string Name, SecurityProtocol Protocol, st
         _ => IPAddress.TryParse(Host, out IPAddress? address) ? [address] : null,
     };
 
-    /// <summary>The endpoint as <c>listeners</c> writes it.</summary>
+    /// <summary>The endpoint in the syntax of <c>listeners</c>.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Name}://{HostAndPort.WithBrackets(Host ?? "")}:{Port}");
 }

@@ -14,7 +14,7 @@ internal sealed class ListenerParser(string setting, IReadOnlyDictionary<string,
     /// <summary>The endpoints of a list.</summary>
     /// <param name="entries">The entries.</param>
     /// <param name="distinctPorts">Whether two endpoints may share a port only as IPv4 and IPv6.</param>
-    /// <exception cref="ConfigException">An entry cannot be read, or two of them contradict each other.</exception>
+    /// <exception cref="ConfigException">An entry is malformed, or two entries conflict.</exception>
     public IReadOnlyList<ListenerEndpoint> Parse(IReadOnlyList<string> entries, bool distinctPorts)
     {
         ListenerEndpoint[] endpoints = [.. entries.Select(Parse)];

@@ -2,11 +2,11 @@ using Compat.Platform.Settings;
 
 namespace Compat.Brokers.Configuration.Listeners;
 
-/// <summary>What has to hold between the settings about listeners.</summary>
+/// <summary>The constraints between listener settings.</summary>
 internal static class ListenerRules
 {
-    /// <summary>Checks them all.</summary>
-    /// <exception cref="ConfigException">One does not hold.</exception>
+    /// <summary>Checks all constraints.</summary>
+    /// <exception cref="ConfigException">A constraint is violated.</exception>
     public static void Check(ListenerConfig config, ListenerSettings settings, ConfigValues values, NodeConfig node)
     {
         CheckControllers(config, settings, values, node);
@@ -30,7 +30,7 @@ internal static class ListenerRules
 
         string[] controllerNames = settings.ControllerNames;
 
-        // Naming controller listeners is what a configuration for Apache Kafka does; then they have to exist.
+        // A configuration for Apache Kafka names its controller listeners. They must then exist.
         if (values.IsSet("controller.listener.names") && config.ControllerListeners.Count != controllerNames.Length)
         {
             string missing = controllerNames.First(name => config.ControllerListeners.All(endpoint => endpoint.Name != name));
@@ -54,10 +54,10 @@ internal static class ListenerRules
         }
     }
 
-    /// <summary>Checks that whoever is told an address can connect to it.</summary>
+    /// <summary>Checks that no wildcard address is advertised.</summary>
     /// <param name="config">The listeners.</param>
     /// <param name="hasOthers">Whether there are other nodes.</param>
-    /// <exception cref="ConfigException">An address stands for every address.</exception>
+    /// <exception cref="ConfigException">A wildcard address would be advertised.</exception>
     public static void CheckHosts(ListenerConfig config, bool hasOthers)
     {
         IEnumerable<ListenerEndpoint> advertised = config.Advertised.Values.Concat(config.AdvertisedControllers.Values);
@@ -66,7 +66,7 @@ internal static class ListenerRules
             throw new ConfigException("advertised.listeners", endpoint.ToString(), "clients need an address they can connect to, not one that stands for every address");
         }
 
-        // A broker alone tells its clients the address that they dialled. Of several each has to say where it is.
+        // A standalone broker advertises the address that each client connected to. A broker in a cluster needs a fixed one.
         if (hasOthers && config.Advertised.Count == 0 && config.Listeners.FirstOrDefault(IsMetaAddress) is { } bound)
         {
             throw new ConfigException("listeners", bound.ToString(),

@@ -4,8 +4,8 @@ using Compat.Brokers.Platform;
 namespace Compat.Brokers.Configuration.Listeners;
 
 /// <summary>
-/// Tells whether an address in controller.quorum.bootstrap.servers is this node's own. A controller that names only itself founds a cluster,
-/// as in the configuration that comes with Apache Kafka. One that names another controller must wait for it.
+/// Tells whether an address in controller.quorum.bootstrap.servers is this node's own. A controller that names only itself
+/// creates a cluster, as in the configuration that comes with Apache Kafka. One that names another controller must wait for it.
 /// </summary>
 internal static class OwnController
 {

@@ -5,15 +5,15 @@ using Compat.Platform.Settings;
 namespace Compat.Brokers.Configuration.Resources;
 
 /// <summary>
-/// Checks the settings a broker, or all of them, would have beside what they started with (KIP-226). As in Apache
-/// Kafka a name that no setting has is taken, because plugins bring settings of their own.
+/// Validates the dynamic settings of one broker or of all brokers (KIP-226). As in Apache Kafka, unknown names are accepted,
+/// because plugins have their own settings.
 /// </summary>
 public static class BrokerConfigChange
 {
     /// <summary>The problem with the settings, or null.</summary>
     /// <param name="isDefault">Whether they are for all brokers rather than for this one.</param>
-    /// <param name="values">The dynamic settings as they would be.</param>
-    /// <param name="current">The configuration now.</param>
+    /// <param name="values">The dynamic settings after the change.</param>
+    /// <param name="current">The current configuration.</param>
     public static ConfigProblem? Check(bool isDefault, IReadOnlyDictionary<string, string> values, BrokerConfig current) =>
         CheckNames(isDefault, values.Keys)
         ?? CheckValues(() =>
@@ -27,7 +27,7 @@ public static class BrokerConfigChange
             CheckThreads(current.Values, changed.Values);
         });
 
-    /// <summary>The problem with one setting, whatever else is set, or null.</summary>
+    /// <summary>The problem with one setting, regardless of the others, or null.</summary>
     public static ConfigProblem? CheckAlone(bool isDefault, string name, string value) =>
         CheckNames(isDefault, [name]) ?? CheckValues(() => Parse(name, value));
 
@@ -57,8 +57,8 @@ public static class BrokerConfigChange
 
     private static void Parse(string name, string value) => SettingNames.Find(name)?.Parse(value);
 
-    // So that a slip of the hand does not start a hundred threads, nor end all of them. Settings without effect here are checked as well: what
-    // this broker takes is to be what the cluster's other brokers can take.
+    // A typo must not start a hundred threads or stop all of them. Settings without effect here are checked too, because the
+    // cluster's other brokers must be able to use every accepted value.
     private static void CheckThreads(ConfigValues current, ConfigValues changed)
     {
         foreach (string name in BrokerConfigs.Catalog.All.Where(definition => definition.IsThreadCount).Select(definition => definition.Name))

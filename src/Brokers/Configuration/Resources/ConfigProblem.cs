@@ -3,15 +3,15 @@ using Compat.Wire;
 
 namespace Compat.Brokers.Configuration.Resources;
 
-/// <summary>Why a change of settings is refused.</summary>
-/// <param name="Code">INVALID_CONFIG for a bad value, INVALID_REQUEST for a request that makes no sense.</param>
+/// <summary>The reason for rejecting a change of settings.</summary>
+/// <param name="Code">INVALID_CONFIG for a bad value, INVALID_REQUEST for a malformed request.</param>
 /// <param name="Message">One line for the user.</param>
 public readonly record struct ConfigProblem(ErrorCode Code, string Message)
 {
-    /// <summary>A value the setting cannot have, or a setting that does not exist.</summary>
+    /// <summary>An invalid value or an unknown setting.</summary>
     public static ConfigProblem Config(string message) => new(ErrorCode.InvalidConfig, message);
 
-    /// <summary>A request that makes no sense.</summary>
+    /// <summary>A malformed request.</summary>
     public static ConfigProblem Request(string message) => new(ErrorCode.InvalidRequest, message);
 
     /// <summary>The problem with a resource name that must be this node's id, or null.</summary>

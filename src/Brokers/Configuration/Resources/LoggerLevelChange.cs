@@ -3,7 +3,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Configuration.Resources;
 
-/// <summary>Changes the levels of this broker's loggers (KIP-412): all that one resource asks for, or nothing.</summary>
+/// <summary>Changes the levels of this broker's loggers (KIP-412). The changes of one resource are applied all or none.</summary>
 /// <param name="levels">The levels.</param>
 /// <param name="nodeId">This node.</param>
 internal sealed class LoggerLevelChange(LoggerLevels levels, int nodeId)
@@ -13,7 +13,7 @@ internal sealed class LoggerLevelChange(LoggerLevels levels, int nodeId)
     private const sbyte Append = 2;
     private const sbyte Subtract = 3;
 
-    /// <summary>Carries out a change, or returns why it cannot be.</summary>
+    /// <summary>Applies a change, or returns the problem with it.</summary>
     public ConfigProblem? Apply(IncrementalAlterConfigsRequest.AlterConfigsResource resource, bool validateOnly)
     {
         ConfigProblem? problem = CheckName(resource.ResourceName) ?? CheckConfigs(resource.Configs);

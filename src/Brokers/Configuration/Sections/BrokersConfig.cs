@@ -6,7 +6,7 @@ using static Compat.Platform.Settings.ConfigTime;
 
 namespace Compat.Brokers.Configuration;
 
-/// <summary>The settings for a broker's dealings with the controller.</summary>
+/// <summary>The settings for a broker's requests to the controller.</summary>
 public sealed class BrokersConfig(SettingReader read)
 {
     public TimeSpan RequestTimeout { get; } = Milliseconds(read.Int("request.timeout.ms", 30_000, null,

@@ -39,8 +39,8 @@ public sealed class QuorumConfig
     /// <summary>True if a discovery has found the other controllers. Brokers may then join at any time, and the leader chooses the voters.</summary>
     public bool IsDiscovered { get; }
 
-    /// <summary>Checks what has to hold between these settings and the node's own.</summary>
-    /// <exception cref="ConfigException">Something does not hold.</exception>
+    /// <summary>Checks these settings against the node's id and roles.</summary>
+    /// <exception cref="ConfigException">The settings are inconsistent.</exception>
     internal void Check(NodeConfig node, ListenerSettings settings, bool joinsByItself)
     {
         bool isVoter = Voters.Any(voter => voter.NodeId == node.NodeId);

@@ -29,7 +29,7 @@ public sealed class RegistryConfig(SettingReader read)
     /// <summary>The registry's listeners. The name of each is its scheme, http or https.</summary>
     public IReadOnlyList<ListenerEndpoint> Listeners { get; private set; } = [];
 
-    /// <summary>Whether the user has not asked for the listener, so that the broker also starts without it.</summary>
+    /// <summary>Whether the listener is only a default, so that the broker also starts without it.</summary>
     public bool IsOptional { get; private set; }
 
     /// <summary>The security of the client listener that the registry follows; null if that is PLAINTEXT.</summary>

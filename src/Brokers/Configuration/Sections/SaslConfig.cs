@@ -36,7 +36,7 @@ internal sealed class SaslConfig(SettingReader read, SettingReader broker)
     public TimeSpan? MaxSession { get; } = read.Long("connections.max.reauth.ms", 0, null,
         "Time in milliseconds after which a client must reauthenticate; 0 disables reauthentication.") is > 0 and var maxMs ? ConfigTime.Milliseconds(maxMs) : null;
 
-    /// <summary>What this broker offers, in the order in which Kafka names it.</summary>
+    /// <summary>The supported mechanisms, in Kafka's order.</summary>
     public static IReadOnlyList<string> Mechanisms => [.. OwnLogin.Mechanisms, KerberosIdentity.Mechanism];
 
     /// <summary><c>listener.name.{listener}.{mechanism}.sasl.jaas.config</c> by mechanism.</summary>
@@ -45,7 +45,7 @@ internal sealed class SaslConfig(SettingReader read, SettingReader broker)
     /// <summary>sasl.jaas.config without a mechanism, of the listener or of all listeners; null if it is not set.</summary>
     public JaasSetting? SharedJaas { get; private set; }
 
-    /// <summary>The mechanism by which this node logs in at the same listener of others; null if it does not.</summary>
+    /// <summary>The mechanism that this node uses to log in to the same listener of other nodes; null if it does not connect.</summary>
     public string? ClientMechanism { get; private set; }
 
     /// <summary>How tokens are validated and requested; null without OAUTHBEARER.</summary>
@@ -106,6 +106,6 @@ internal sealed class SaslConfig(SettingReader read, SettingReader broker)
 /// <param name="IsFromEnvironment">Whether an environment variable set it.</param>
 internal sealed record JaasSetting(string Name, string Text, bool IsFromEnvironment)
 {
-    /// <summary>Without the secrets.</summary>
+    /// <summary>Omits the secrets.</summary>
     public override string ToString() => Name;
 }

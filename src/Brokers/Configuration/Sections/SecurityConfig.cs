@@ -7,7 +7,7 @@ using Compat.Security.Kerberos;
 
 namespace Compat.Brokers.Configuration;
 
-/// <summary>How listeners protect their connections. A configuration with only PLAINTEXT listeners has none.</summary>
+/// <summary>The security settings of the listeners. A configuration with only PLAINTEXT listeners has none.</summary>
 internal sealed class SecurityConfig(SettingReader read)
 {
     private const string BrokerMechanismSetting = "sasl.mechanism.inter.broker.protocol";
@@ -55,12 +55,12 @@ internal sealed class SecurityConfig(SettingReader read)
 
     private static TlsConfig TlsOf(ConfigValues values, string listener, SecurityProtocol protocol)
     {
-        // With SASL the client has a name already, so only the listener's own setting asks for a certificate too (KIP-684).
+        // SASL already identifies the client, so only the listener's own setting requests a certificate too (KIP-684).
         var tls = new TlsConfig(values.ForListener(listener));
         return protocol == SecurityProtocol.Ssl || values.IsSetForListener(listener, "ssl.client.auth") ? tls : tls with { ClientCertificates = ClientCertificates.None };
     }
 
-    /// <summary>The mechanism by which this node logs in at others; null if it knows no other node and the listener does not offer the mechanism.</summary>
+    /// <summary>The mechanism for logins to other nodes; null if the settings name no other node and the listener does not offer the mechanism.</summary>
     private string? MechanismOfNodes(string listener, IReadOnlyList<string> enabled, QuorumConfig quorum)
     {
         (string setting, string mechanism) = listener == quorum.ListenerName ? (ControllerMechanismSetting, _controllerMechanism) : (BrokerMechanismSetting, _brokerMechanism);
@@ -69,14 +69,14 @@ internal sealed class SecurityConfig(SettingReader read)
             return enabled.Contains(mechanism) ? mechanism : null;
         }
 
-        // GSSAPI is the default, which most clusters that have it have only forgotten to change.
+        // GSSAPI is the default, so it is usually an oversight. It must therefore be enabled explicitly.
         return (mechanism == KerberosIdentity.Mechanism ? enabled : SaslConfig.Mechanisms).Contains(mechanism)
             ? mechanism
             : throw new ConfigException(setting, mechanism, $"nodes log in at each other by {string.Join(", ", SaslConfig.Mechanisms)}, if sasl.enabled.mechanisms has it");
     }
 }
 
-/// <summary>How one listener protects its connections.</summary>
+/// <summary>The security settings of one listener.</summary>
 /// <param name="ListenerName">The listener's name in upper case.</param>
 /// <param name="Protocol">Its security protocol.</param>
 /// <param name="IsBetweenNodes">Whether nodes connect to each other by it, now or after another node has joined.</param>

@@ -5,7 +5,7 @@ using static Compat.Platform.Settings.ConfigRule;
 
 namespace Compat.Brokers.Configuration;
 
-/// <summary>The settings for the data that a start loads.</summary>
+/// <summary>The settings for seed data.</summary>
 public sealed class SeedConfig(SettingReader read)
 {
     public const string FromSetting = "init.from";

@@ -1,6 +1,6 @@
 namespace Compat.Brokers.Configuration.Sources;
 
-/// <summary>A value given to a setting, and by what.</summary>
+/// <summary>A setting's value with its origin.</summary>
 /// <param name="Name">The setting, in any letter case.</param>
 /// <param name="Value">The value as text.</param>
 /// <param name="Origin">Where it was given, in words for a message, for example <c>line 3 of server.properties</c>.</param>

@@ -2,7 +2,7 @@ using Compat.Brokers.Platform;
 
 namespace Compat.Brokers.Configuration.Sources;
 
-/// <summary>Everything a broker's configuration is made from, the weakest first.</summary>
+/// <summary>All sources of a broker's configuration, the weakest first.</summary>
 public sealed record ConfigInputs
 {
     /// <summary>Where the process runs.</summary>

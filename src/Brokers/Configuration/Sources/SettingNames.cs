@@ -7,13 +7,13 @@ namespace Compat.Brokers.Configuration.Sources;
 /// <summary>Matches the names that users type with the names of broker settings.</summary>
 internal static class SettingNames
 {
-    /// <summary>What the name of a setting for one listener begins with.</summary>
+    /// <summary>The prefix of per-listener settings.</summary>
     public const string ListenerPrefix = "listener.name.";
 
     /// <summary>The name in lower case if that is a setting, or else as it was typed.</summary>
     public static string Canonical(string name) => name.Any(char.IsAsciiLetterUpper) && name.ToLowerInvariant() is var lower && Find(lower) is not null ? lower : name;
 
-    /// <summary>The definition behind a name, which may have the prefix of a listener; null if there is none.</summary>
+    /// <summary>The definition of a name, which may have a listener prefix; null if there is none.</summary>
     public static ConfigDefinition? Find(string name) =>
         BrokerConfigs.Catalog.TryGet(StaticSettings.BaseNameOf(name), out ConfigDefinition? definition) ? definition : null;
 

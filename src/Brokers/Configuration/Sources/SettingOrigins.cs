@@ -2,13 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace Compat.Brokers.Configuration.Sources;
 
-/// <summary>Where settings were given: what a message names, its reader has to find.</summary>
-/// <param name="origins">The settings in force with their origins, in words for a message.</param>
+/// <summary>Records where each setting was given, so that the reader of an error message can find it.</summary>
+/// <param name="origins">The origin of each effective setting, worded for a message.</param>
 internal sealed class SettingOrigins(IReadOnlyDictionary<string, string> origins)
 {
     private const string Default = "default";
 
-    /// <summary>The origins of what was given and, for this broker's own defaults, that they are such.</summary>
+    /// <summary>Combines the origins of the given settings with a marker for this broker's own defaults.</summary>
     public static SettingOrigins Of(IEnumerable<ConfigAssignment> given, IEnumerable<string> defaults)
     {
         Dictionary<string, string> origins = new(StringComparer.Ordinal);
@@ -25,10 +25,10 @@ internal sealed class SettingOrigins(IReadOnlyDictionary<string, string> origins
         return new SettingOrigins(origins);
     }
 
-    /// <summary>Where a setting was given; null if nowhere.</summary>
+    /// <summary>The origin of a setting; null if the user did not set it.</summary>
     public string? Find(string name) => origins.GetValueOrDefault(name) is { } origin && origin != Default ? origin : null;
 
-    /// <summary>The message with the origin of every setting that it names: of its subject behind the name, and of the others at the end.</summary>
+    /// <summary>Adds the origins of the settings that a message names: after the name for its subject, and at the end for the others.</summary>
     public string AddTo(string message)
     {
         List<string> others = [];

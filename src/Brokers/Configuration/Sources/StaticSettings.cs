@@ -4,10 +4,10 @@ using Compat.Replication.Controller;
 
 namespace Compat.Brokers.Configuration.Sources;
 
-/// <summary>The settings a broker starts with, each value checked by itself.</summary>
-/// <param name="Values">What was set, over this broker's own defaults.</param>
+/// <summary>The startup settings of a broker. Each value is validated individually.</summary>
+/// <param name="Values">The configured values over this broker's own defaults.</param>
 /// <param name="Profile">The names that only have this broker's own default.</param>
-/// <param name="Origins">Where they were given.</param>
+/// <param name="Origins">The origin of each value.</param>
 /// <param name="Warnings">One line for each unknown name, and for each path that is taken literally.</param>
 internal sealed record StaticSettings(
     IReadOnlyDictionary<string, string> Values, IReadOnlySet<string> Profile, SettingOrigins Origins, IReadOnlyList<string> Warnings)
@@ -15,11 +15,11 @@ internal sealed record StaticSettings(
     /// <summary>Whether zookeeper.connect is set and no KRaft setting is.</summary>
     public bool UsesZooKeeper { get; private init; }
 
-    /// <summary>What the discovery has found; null before that, and without ZooKeeper.</summary>
+    /// <summary>The result of the discovery; null before it has run, and without ZooKeeper.</summary>
     public DiscoveredQuorum? Discovered { get; private init; }
 
-    /// <summary>Lays the sources over each other: file, then environment, then command line.</summary>
-    /// <exception cref="ConfigException">A value is not one the setting can have.</exception>
+    /// <summary>Merges the sources. The environment overrides the file, and the command line overrides both.</summary>
+    /// <exception cref="ConfigException">A value is invalid.</exception>
     public static StaticSettings From(ConfigInputs inputs)
     {
         Dictionary<string, ConfigAssignment> given = new(StringComparer.Ordinal);
@@ -109,10 +109,7 @@ internal sealed record StaticSettings(
         }
     }
 
-    /// <summary>
-    /// The setting behind <c>listener.name.{name}.{setting}</c> or <c>listener.name.{name}.{mechanism}.{setting}</c>, which
-    /// holds for one listener only.
-    /// </summary>
+    /// <summary>Removes the prefix from <c>listener.name.{name}.{setting}</c> or <c>listener.name.{name}.{mechanism}.{setting}</c>.</summary>
     internal static string BaseNameOf(string name)
     {
         if (!name.StartsWith(SettingNames.ListenerPrefix, StringComparison.Ordinal))
@@ -124,7 +121,7 @@ internal sealed record StaticSettings(
         return BrokerConfigs.Catalog.Contains(baseName) ? baseName : SettingNames.AfterPoint(baseName);
     }
 
-    /// <summary>broker.id alone names the node, as it did before KRaft, and otherwise is the same as node.id.</summary>
+    /// <summary>If only broker.id is set, it supplies node.id, as before KRaft. If it is not set, it equals node.id.</summary>
     private static void AddNodeId(Dictionary<string, ConfigAssignment> given, Dictionary<string, string> values, HashSet<string> profile)
     {
         if (given.TryGetValue("broker.id", out ConfigAssignment? brokerId) && profile.Remove("node.id"))
@@ -140,8 +137,8 @@ internal sealed record StaticSettings(
     }
 
     /// <summary>
-    /// When only addresses to advertise were given, the broker listens on every address: on their ports if they came from
-    /// the environment, as Apache Kafka's image does, and on 9092 otherwise, as Apache Kafka does.
+    /// If only advertised.listeners is set, the broker binds all addresses. It uses the advertised ports if they come from the
+    /// environment, like Apache Kafka's image, and otherwise 9092, like Apache Kafka.
     /// </summary>
     private static void AddListeners(Dictionary<string, ConfigAssignment> given, Dictionary<string, string> values, HashSet<string> profile)
     {
