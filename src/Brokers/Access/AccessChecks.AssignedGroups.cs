@@ -24,7 +24,7 @@ internal sealed partial class AccessChecks
         AddByNames(ApiKey.ShareGroupHeartbeat);
         AddWhole(ApiKey.ConsumerGroupHeartbeat, (request, rights) =>
         {
-            // The group resolves a regular expression by itself, also after this request.
+            // The group resolves a regular expression itself, also after this request has completed.
             rights.Context.SeesTopic = rights.SeesLater(AclOperation.Describe, AclResourceType.Topic);
             return CheckNamed(request, rights);
         });

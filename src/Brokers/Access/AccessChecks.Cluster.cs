@@ -6,7 +6,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Access;
 
-/// <content>Administration of the cluster: the APIs whose check does not follow from their page, settings and delegation tokens.</content>
+/// <content>Cluster administration: settings, delegation tokens, and APIs whose check does not follow from their schema page.</content>
 internal sealed partial class AccessChecks
 {
     /// <summary>Settings of brokers, loggers and client metrics belong to the cluster.</summary>
@@ -19,7 +19,7 @@ internal sealed partial class AccessChecks
 
     private void AddCluster(bool isController)
     {
-        // Kafka repeats the error of these two for each partition.
+        // For these two APIs, Kafka repeats the error in each partition.
         Add<ElectLeadersRequest, ElectLeadersResponse>((request, rights, handler) => CheckCluster(rights) == ErrorCode.None
             ? handler.HandleAsync(request, rights.Context)
             : new(request.AddErrors(new() { ErrorCode = rights.Context.ApiVersion == 0 ? ErrorCode.None : OfCluster }, OfCluster, OfCluster.Message())));
@@ -27,8 +27,8 @@ internal sealed partial class AccessChecks
             ? handler.HandleAsync(request, rights.Context)
             : new(request.AddErrors(new() { ErrorCode = OfCluster, ErrorMessage = OfCluster.Message() }, OfCluster, OfCluster.Message())));
 
-        // Brokers tell their addresses to any client, as Metadata does. Controllers do not. A broker's clients need Describe.
-        // A forwarded registry request names its user, so only brokers may send it.
+        // Brokers return their addresses to any client, as in Metadata. Controllers do not. Listing a broker's clients needs
+        // Describe. A forwarded registry request names its user, so only brokers may send it.
         Add<DescribeClusterRequest, DescribeClusterResponse>(async (request, rights, handler) =>
         {
             if ((isController ? !rights.MayToCluster(AclOperation.Alter) : request.IncludeClients && !rights.MayToCluster(AclOperation.Describe))

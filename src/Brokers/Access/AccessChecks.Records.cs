@@ -4,7 +4,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Access;
 
-/// <content>Writing and reading records. Where everything is allowed, the request goes on as it is.</content>
+/// <content>Producing and fetching. A request without denials reaches its handler unchanged.</content>
 internal sealed partial class AccessChecks
 {
     private const short FirstFetchWithReplicaState = 15;
@@ -41,7 +41,7 @@ internal sealed partial class AccessChecks
             ProduceResponse? response = request.TopicData.Count == 0 ? new() : await handler.HandleAsync(request, rights.Context);
             if (request.Acks == 0)
             {
-                // There is no other way to tell a producer that waits for no answer.
+                // A producer with acks=0 reads no response, so closing the connection is the only way to report the error.
                 rights.Context.CloseConnection(refused.Errors.All(error => error == ErrorCode.UnknownTopicId)
                     ? "it produced with acks=0 to a topic that is not known here"
                     : "it may not write to a topic, and waits for no answer that could say so");

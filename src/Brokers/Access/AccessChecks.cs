@@ -32,7 +32,7 @@ internal sealed partial class AccessChecks
         AddTransactions();
     }
 
-    /// <summary>The handler behind its check, or the handler itself if its API needs no permission.</summary>
+    /// <summary>Wraps a handler in its check. Returns the handler itself if its API needs no permission.</summary>
     /// <exception cref="InvalidOperationException">The API needs permissions and has no check.</exception>
     public ApiHandler Guard(ApiHandler handler)
     {

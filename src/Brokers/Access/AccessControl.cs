@@ -9,10 +9,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Access;
 
-/// <summary>What checks of requests have in common: the authorizer, the metadata, and the lines about refusals.</summary>
+/// <summary>The state that all authorization checks share: the authorizer, the metadata and the log of denials.</summary>
 internal sealed partial class AccessControl(Authorizer authorizer, Func<MetadataImage> image, bool createsTopics, TimeProvider time, ILogger<AccessControl> logger)
 {
-    /// <summary>The denials of one request that can be warnings, so that it leaves room for the client's next requests.</summary>
+    /// <summary>Limits the warnings for one request, so that it does not use up the warnings for the client's next requests.</summary>
     internal const int WarningsPerRequest = 5;
 
     private readonly WarningLimiter _warnings = new(time);

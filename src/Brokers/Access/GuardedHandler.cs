@@ -3,12 +3,12 @@ using Compat.Wire;
 
 namespace Compat.Brokers.Access;
 
-/// <summary>Carries out of a request what its client may do, and answers the rest.</summary>
+/// <summary>Passes the allowed part of a request to its handler, and adds errors for the rest.</summary>
 internal delegate ValueTask<TResponse?> AccessCheck<TRequest, TResponse>(TRequest request, Rights rights, ApiHandler<TRequest, TResponse> handler)
     where TRequest : class, IWireMessage<TRequest>, IRequest
     where TResponse : class, IWireMessage<TResponse>, IResponse;
 
-/// <summary>A handler that only gets what the client may ask for.</summary>
+/// <summary>Authorizes each request before its handler sees it.</summary>
 internal sealed class GuardedHandler<TRequest, TResponse>(ApiHandler<TRequest, TResponse> inner, AccessControl control, AccessCheck<TRequest, TResponse> check)
     : FrontHandler<TRequest, TResponse>(inner)
     where TRequest : class, IWireMessage<TRequest>, IRequest

@@ -7,25 +7,25 @@ using Compat.Wire;
 
 namespace Compat.Brokers.Access;
 
-/// <summary>What the client of a request may do.</summary>
-/// <param name="control">Decides.</param>
+/// <summary>The permissions of a request's client.</summary>
+/// <param name="control">Evaluates the ACLs.</param>
 /// <param name="context">The request.</param>
 internal readonly struct Rights(AccessControl control, RequestContext context)
 {
-    /// <summary>The name of the only resource of its type.</summary>
+    /// <summary>The name of the cluster resource.</summary>
     public const string Cluster = "kafka-cluster";
 
     public RequestContext Context => context;
 
-    /// <summary>The metadata as of now.</summary>
+    /// <summary>The current metadata.</summary>
     public MetadataImage Image => control.Image;
 
-    /// <summary>Whether the broker creates topics that clients ask for.</summary>
+    /// <summary>Whether the broker creates missing topics automatically.</summary>
     public bool CreatesTopics => control.CreatesTopics;
 
     private ConnectionInfo Client => context.Connection;
 
-    /// <summary>Whether the request's version has ids in place of names, so that the id of all zeros is an unknown one.</summary>
+    /// <summary>Whether the request's version names topics by id. The zero id is then an unknown topic.</summary>
     private bool NamesTopicsById => context.ApiKey switch
     {
         ApiKey.Produce or ApiKey.Fetch => context.ApiVersion >= 13,
@@ -34,7 +34,7 @@ internal readonly struct Rights(AccessControl control, RequestContext context)
         _ => false,
     };
 
-    /// <summary>Whether the client may do what it asks for; a refusal is noted.</summary>
+    /// <summary>Whether the operation is allowed. A denial is logged.</summary>
     public bool May(AclOperation operation, AclResourceType type, string name)
     {
         bool isAllowed = Sees(operation, type, name);
@@ -55,24 +55,24 @@ internal readonly struct Rights(AccessControl control, RequestContext context)
         _ => ErrorCode.ClusterAuthorizationFailed,
     };
 
-    /// <summary>The same for a topic.</summary>
+    /// <summary><see cref="Check"/> for a topic.</summary>
     public ErrorCode CheckTopic(AclOperation operation, string name) => Check(operation, AclResourceType.Topic, name);
 
-    /// <summary>The same for a group.</summary>
+    /// <summary><see cref="Check"/> for a group.</summary>
     public ErrorCode CheckGroup(AclOperation operation, string name) => Check(operation, AclResourceType.Group, name);
 
-    /// <summary>Whether it may do something to the cluster.</summary>
+    /// <summary>Whether an operation on the cluster is allowed.</summary>
     public bool MayToCluster(AclOperation operation) => May(operation, AclResourceType.Cluster, Cluster);
 
     /// <summary>
-    /// Why the client may not do something to a topic that it names by name or id; None if it may. An id that is not known yet is refused as well, because
-    /// the request would otherwise reach a topic that appears before it is carried out.
+    /// The error for an operation on a topic given by name or id, or None if it is allowed. An unknown id is rejected too,
+    /// because the topic could appear between this check and the handler.
     /// </summary>
     public ErrorCode FindRefusal(AclOperation operation, string? name, Uuid id) =>
         (id != Uuid.Zero || NamesTopicsById) && !control.Image.Topics.TryGet(id, out _) ? ErrorCode.UnknownTopicId
         : MayToTopic(operation, name, id) ? ErrorCode.None : ErrorCode.TopicAuthorizationFailed;
 
-    /// <summary>Whether it may do something to a topic that it names by name or id. An id that does not exist has nothing to hide.</summary>
+    /// <summary>Whether an operation on a topic given by name or id is allowed. An unknown id reveals nothing, so it is allowed.</summary>
     public bool MayToTopic(AclOperation operation, string? name, Uuid id = default)
     {
         if (id != Uuid.Zero)
@@ -83,21 +83,21 @@ internal readonly struct Rights(AccessControl control, RequestContext context)
         return name is null || May(operation, AclResourceType.Topic, name);
     }
 
-    /// <summary>The same as <see cref="May"/>, where an answer just leaves out what is not allowed.</summary>
+    /// <summary>Like <see cref="May"/>, but logs no denial. It is for filtering responses.</summary>
     public bool Sees(AclOperation operation, AclResourceType type, string name) =>
         control.Authorizer.Allows(Client.Principal, Client.RemoteEndPoint.Address, operation, type, name);
 
-    /// <summary>The same for questions that come after the request, which is not kept for them.</summary>
+    /// <summary>Like <see cref="Sees"/>, for checks after the request has completed. The function does not retain the request.</summary>
     public Func<string, bool> SeesLater(AclOperation operation, AclResourceType type)
     {
         (AccessControl rules, Principal client, IPAddress address) = (control, Client.Principal, Client.RemoteEndPoint.Address);
         return name => rules.Authorizer.Allows(client, address, operation, type, name);
     }
 
-    /// <summary>Whether it may do something to any resource of a type.</summary>
+    /// <summary>Whether the operation is allowed on at least one resource of the type.</summary>
     public bool MayToAny(AclOperation operation, AclResourceType type) => control.Authorizer.AllowsOnAny(Client.Principal, Client.RemoteEndPoint.Address, operation, type);
 
-    /// <summary>Which of the operations that a resource has are allowed, as bits; what was not asked for stays so.</summary>
+    /// <summary>Reduces a bit set of operations to the allowed ones. The value for "not requested" is returned unchanged.</summary>
     public int Limit(int operations, AclResourceType type, string name)
     {
         int allowed = 0;
@@ -109,7 +109,7 @@ internal readonly struct Rights(AccessControl control, RequestContext context)
         return operations > 0 ? allowed : operations;
     }
 
-    /// <summary>Notes that the client may read what the request names, by the rules as of now.</summary>
+    /// <summary>Records that the current ACLs let the client read the request's topics.</summary>
     public void GrantReading() => context.Grant = new Grant(Client.Principal, Client.RemoteEndPoint.Address, control.Authorizer.Rules);
 
     private sealed record Grant(Principal Principal, IPAddress Host, AccessRulesImage Rules);

@@ -5,7 +5,7 @@ using Compat.Wire;
 
 namespace Compat.Brokers.Cluster;
 
-/// <summary>The cluster as the handlers that describe it see it. Each call of <see cref="Image"/> is one moment.</summary>
+/// <summary>The cluster state for the handlers that describe it. Each read of <see cref="Image"/> returns a snapshot.</summary>
 internal sealed class ClusterView(string clusterId, Func<MetadataImage> image, NodeAddress addressOf)
 {
     public string ClusterId => clusterId;
@@ -15,7 +15,7 @@ internal sealed class ClusterView(string clusterId, Func<MetadataImage> image, N
     public NodeAddress AddressOf => addressOf;
 
     /// <summary>
-    /// The node that clients send what is the controller's. Every broker forwards it, so any one will do that the client can reach; -1 if none is there.
+    /// The broker to report as controller, or -1 if there is none. Every broker forwards controller requests, so any reachable one serves.
     /// </summary>
     public int ControllerId(MetadataImage image, ConnectionInfo connection)
     {
@@ -32,8 +32,8 @@ internal sealed class ClusterView(string clusterId, Func<MetadataImage> image, N
 }
 
 /// <summary>
-/// Describes partitions for one client at one moment. Brokers that have no listener where the client came by do not
-/// exist for it. Lists that are equal are shared between partitions: an answer for ten thousand partitions has few.
+/// Describes the partitions of one image for one client. Brokers without the client's listener count as absent. Partitions share
+/// equal lists, so a response with ten thousand partitions allocates few of them.
 /// </summary>
 internal sealed class PartitionView(MetadataImage image, ClusterView cluster, ConnectionInfo connection)
 {
@@ -42,7 +42,7 @@ internal sealed class PartitionView(MetadataImage image, ClusterView cluster, Co
     private ImmutableArray<int> _lastShared;
     private List<int> _lastList = [];
 
-    /// <summary>Whether clients of this listener can reach the broker, be it fenced or not.</summary>
+    /// <summary>Whether clients of this listener can reach the broker, even if it is fenced.</summary>
     public bool IsReachable(int brokerId)
     {
         if (!_isReachable.TryGetValue(brokerId, out bool reachable))
@@ -57,15 +57,15 @@ internal sealed class PartitionView(MetadataImage image, ClusterView cluster, Co
     /// <summary>Whether the broker is unfenced, and clients of this listener can reach it.</summary>
     public bool IsAlive(int brokerId) => image.Cluster.TryGetBroker(brokerId, out BrokerRegistration? broker) && !broker.Fenced && IsReachable(brokerId);
 
-    /// <summary>The error of a partition whose leader cannot be named, or none.</summary>
+    /// <summary>The error for a partition without a reachable leader, or None.</summary>
     /// <param name="partition">The partition.</param>
-    /// <param name="saysListenerNotFound">Whether the client knows LISTENER_NOT_FOUND: from Metadata v6 on.</param>
+    /// <param name="saysListenerNotFound">Whether the client supports LISTENER_NOT_FOUND (Metadata v6 and later).</param>
     public ErrorCode LeaderError(PartitionRegistration partition, bool saysListenerNotFound) =>
         IsReachable(partition.Leader) ? ErrorCode.None
         : saysListenerNotFound && image.Cluster.Brokers.ContainsKey(partition.Leader) ? ErrorCode.ListenerNotFound
         : ErrorCode.LeaderNotAvailable;
 
-    /// <summary>The brokers as a list to be written and never changed.</summary>
+    /// <summary>The brokers as a shared list, which the caller must not modify.</summary>
     public List<int> Share(ImmutableArray<int> brokers)
     {
         if (brokers.IsEmpty)
@@ -81,7 +81,7 @@ internal sealed class PartitionView(MetadataImage image, ClusterView cluster, Co
         return _lastList;
     }
 
-    /// <summary>The replicas that cannot serve: unknown, fenced, unreachable, or in a directory that is lost.</summary>
+    /// <summary>The replicas that are unknown, fenced, unreachable or in a failed directory.</summary>
     public List<int> OfflineReplicas(PartitionRegistration partition)
     {
         List<int>? offline = null;

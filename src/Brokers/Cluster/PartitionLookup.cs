@@ -5,10 +5,10 @@ using Compat.Wire;
 
 namespace Compat.Brokers.Cluster;
 
-/// <summary>Finds the partitions that requests name, or the error that says why one cannot be served here.</summary>
+/// <summary>Finds the local partitions that requests name, or returns the error for the client.</summary>
 internal sealed class PartitionLookup(PartitionRegistry partitions, Func<MetadataImage> image, NodeAddress addressOf)
 {
-    /// <summary>The metadata as of now.</summary>
+    /// <summary>The current metadata.</summary>
     public MetadataImage Image => image();
 
     /// <summary>Finds a partition that this broker leads by its topic's name.</summary>
@@ -28,7 +28,7 @@ internal sealed class PartitionLookup(PartitionRegistry partitions, Func<Metadat
         return code == ErrorCode.None && needsLeader ? Lead(code, ref partition) : code;
     }
 
-    /// <summary>Finds a partition of which this broker has a replica, leading or not, by its topic's name.</summary>
+    /// <summary>Finds a local leader or follower replica by topic name.</summary>
     public ErrorCode FindReplica(string topic, int index, out Partition? partition)
     {
         if (partitions.TryGet(topic, index, out partition))
@@ -36,12 +36,12 @@ internal sealed class PartitionLookup(PartitionRegistry partitions, Func<Metadat
             return ErrorCode.None;
         }
 
-        // Known to the cluster but not here: the client's metadata is old, or ours is about to change.
+        // If the partition exists only on other brokers, the client's metadata is stale, or ours is about to change.
         bool exists = Image.Topics.TryGet(topic, out TopicImage? found) && found.Partition(index) is not null;
         return exists ? ErrorCode.NotLeaderOrFollower : ErrorCode.UnknownTopicOrPartition;
     }
 
-    /// <summary>Finds a partition of which this broker has a replica, leading or not, by its topic's id.</summary>
+    /// <summary>Finds a local leader or follower replica by topic id.</summary>
     public ErrorCode FindReplica(Uuid topicId, int index, out Partition? partition)
     {
         if (partitions.TryGet(topicId, index, out partition))
@@ -57,7 +57,7 @@ internal sealed class PartitionLookup(PartitionRegistry partitions, Func<Metadat
     /// <summary>The leader of a partition and its epoch, as far as this broker knows (KIP-951); null when there is none.</summary>
     public (int Id, int Epoch)? FindLeader(string topic, Uuid topicId, int index)
     {
-        // A replica here hears of an election before the image is shown to anybody.
+        // A local replica learns of an election before the image is published.
         PartitionRegistration? partition = Replica(topic, topicId, index)?.Registration ?? Registration(topic, topicId, index);
 
         // Kafka sends an epoch without a leader. librdkafka then reads uninitialized memory and may crash.
@@ -65,8 +65,8 @@ internal sealed class PartitionLookup(PartitionRegistry partitions, Func<Metadat
     }
 
     /// <summary>
-    /// Where the client of a connection finds a leader that it is told of (KIP-951); null when the broker is not there, or not
-    /// where the client came by.
+    /// The address of a new leader for the client of a connection (KIP-951); null if the broker is unknown, fenced or lacks that
+    /// listener.
     /// </summary>
     public (string Host, int Port, string? Rack)? FindNode(int brokerId, ConnectionInfo connection) =>
         Image.Cluster.TryGetBroker(brokerId, out BrokerRegistration? broker) && !broker.Fenced

@@ -9,9 +9,9 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// ListOffsets: finds offsets by time. v2 has the isolation level, v4 leader epochs (KIP-320), v7 the record with
-/// the greatest timestamp (KIP-734), v8 the earliest local offset (KIP-405), v9 the latest one in remote storage
-/// (KIP-1005), v10 the timeout, v11 the earliest offset that waits to be uploaded (KIP-1023). There is no remote storage here.
+/// ListOffsets: finds offsets by timestamp. v2 adds the isolation level, v4 leader epochs (KIP-320), v7 the maximum timestamp
+/// (KIP-734), v8 the earliest local offset (KIP-405), v9 the latest tiered offset (KIP-1005), v10 a timeout, and v11 the earliest
+/// offset pending upload (KIP-1023). This broker has no remote storage.
 /// </summary>
 internal sealed class ListOffsetsHandler(PartitionLookup partitions) : ApiHandler<ListOffsetsRequest, ListOffsetsResponse>(ListOffsetsRequest.UpToV11)
 {
@@ -22,7 +22,7 @@ internal sealed class ListOffsetsHandler(PartitionLookup partitions) : ApiHandle
     private const long LatestTiered = -5;
     private const long EarliestPendingUpload = -6;
 
-    /// <summary>A tool that debugs: it sees what consumers do not.</summary>
+    /// <summary>The replica id of debugging tools, which also see uncommitted records.</summary>
     private const int DebuggingReplicaId = -2;
     private const int ConsumerReplicaId = -1;
     private const short FirstWithLeaderEpoch = 4;
@@ -57,7 +57,7 @@ internal sealed class ListOffsetsHandler(PartitionLookup partitions) : ApiHandle
             return (ErrorCode.UnsupportedVersion, null);
         }
 
-        // Tools may ask any replica, everybody else the leader.
+        // Debugging tools may query any replica. All other clients must query the leader.
         ErrorCode code = partitions.FindInEpoch(
             topic, wanted.PartitionIndex, wanted.CurrentLeaderEpoch, needsLeader: request.ReplicaId != DebuggingReplicaId, out Partition? partition);
         if (code != ErrorCode.None)
@@ -65,14 +65,14 @@ internal sealed class ListOffsetsHandler(PartitionLookup partitions) : ApiHandle
             return (code, null);
         }
 
-        // A broker of another version, or a tool, sees all there is; consumers see what is committed.
+        // Consumers see only committed records. Older brokers and debugging tools see the whole log.
         PartitionLog log = partition!.Log;
         bool isConsumer = request.ReplicaId == ConsumerReplicaId;
         bool isStale = isConsumer && partition.IsHighWatermarkStale;
         long bound = log.EndFor(!isConsumer ? FetchIsolation.LogEnd : request.IsolationLevel == 1 ? FetchIsolation.TransactionCommitted : FetchIsolation.HighWatermark);
         OffsetByTimestamp? found = Find(log, wanted.Timestamp, bound, partition.LeaderEpoch);
 
-        // A new leader may not know yet what was committed before it: an end that goes back is worse than none (KIP-207).
+        // A new leader's high watermark may be stale. An error is better than an end offset that moves backward (KIP-207).
         bool isBeyond = wanted.Timestamp == Latest || (found is null && wanted.Timestamp is >= 0 or MaxTimestamp);
         return isStale && isBeyond
             ? (version >= FirstWithOffsetNotAvailable ? ErrorCode.OffsetNotAvailable : ErrorCode.LeaderNotAvailable, null)

@@ -10,16 +10,16 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// Metadata: the brokers, and topics with their partitions and leaders. v0 asks for all topics by an empty list, from
-/// v1 on by null. From v4 on the client says whether topics may be created; before, they may. A topic that is created is
-/// answered with its leaders, not with an error and a hope. From v10 on topics have ids, from v12 on they can be asked for by
-/// them. v8-10 tell what the client may do to the cluster. v13 has an error of its own for clients that reached the wrong cluster.
-/// While a broker has vanished of whom the metadata does not know that yet, answers wait for it, a second at most.
+/// Metadata: returns the brokers, and the topics with their partitions and leaders. An empty list requests all topics in v0, and
+/// null does from v1. From v4 the client can forbid automatic creation. A topic that the request creates is returned with its
+/// leaders instead of a retriable error. v10 adds topic ids, and v12 can request topics by id. v8-10 have the cluster's
+/// authorized operations. v13 adds a top-level error for clients that reached the wrong cluster. If a broker has disappeared and
+/// the metadata does not show that yet, responses wait for up to a second.
 /// </summary>
 /// <param name="cluster">The cluster.</param>
-/// <param name="creator">Creates topics that are asked for, or null if that is switched off.</param>
-/// <param name="vanished">The brokers that are gone and that the image does not know of; null for none ever.</param>
-/// <param name="quotas">How many topics a client may have created; null for any number.</param>
+/// <param name="creator">Creates missing topics; null if automatic creation is disabled.</param>
+/// <param name="vanished">Tracks brokers that have disappeared before the image shows it; null disables the wait.</param>
+/// <param name="quotas">Limits the topics that a client creates; null for no limit.</param>
 internal sealed class MetadataHandler(ClusterView cluster, AutoTopicCreator? creator, VanishedBrokers? vanished = null, ClientQuotas? quotas = null)
     : ApiHandler<MetadataRequest, MetadataResponse>(MetadataRequest.UpToV13)
 {
@@ -47,7 +47,7 @@ internal sealed class MetadataHandler(ClusterView cluster, AutoTopicCreator? cre
         string[] missing = MissingTopics(request, context.ApiVersion);
         if (missing.Length > 0 && quotas?.TopicChanges(context, firstStrictVersion: 0) is { } mayCreate)
         {
-            // The controller says how many partitions a topic gets, so here it counts as one. Whoever may not have it yet is told to wait, and asks again.
+            // The controller chooses the partition count, so each topic counts as one here. A client over its quota is throttled and retries.
             missing = [.. missing.Where(_ => mayCreate(1))];
         }
 
@@ -66,7 +66,7 @@ internal sealed class MetadataHandler(ClusterView cluster, AutoTopicCreator? cre
     private static bool AsksForAll(MetadataRequest request, short version) =>
         request.Topics is null || (version == 0 && request.Topics.Count == 0);
 
-    // Topic ids are in the request from v10 on, but nobody could answer to them before v12.
+    // The request has topic ids from v10, but brokers support them only from v12.
     private static bool IsInvalid(MetadataRequest request, short version) => request.Topics is { } topics && topics.Any(
         topic => version < FirstWithTopicIds ? topic.Name is null || topic.TopicId != Uuid.Zero : topic.Name is null && topic.TopicId == Uuid.Zero);
 
@@ -104,8 +104,8 @@ internal sealed class MetadataHandler(ClusterView cluster, AutoTopicCreator? cre
     }
 
     /// <summary>
-    /// The brokers that are not fenced. With all of them fenced, as after a cut around the controller, that says nothing of who is there, and all
-    /// are named: librdkafka that is told of no broker forgets those it knows and never asks again.
+    /// Adds the unfenced brokers. If all are fenced, as when the controller is cut off, it adds all of them: after an empty list,
+    /// librdkafka forgets the brokers it knows and never asks again.
     /// </summary>
     private void AddBrokers(MetadataResponse response, MetadataImage image, RequestContext context)
     {
@@ -125,7 +125,7 @@ internal sealed class MetadataHandler(ClusterView cluster, AutoTopicCreator? cre
         }
     }
 
-    /// <summary>The description of the topics in one answer.</summary>
+    /// <summary>Describes the topics of one response.</summary>
     private sealed class Description(
         ClusterView cluster,
         MetadataImage image,
@@ -200,7 +200,7 @@ internal sealed class MetadataHandler(ClusterView cluster, AutoTopicCreator? cre
             return context.ApiVersion == 0 ? WithoutDeadReplicas(described) : described;
         }
 
-        /// <summary>Clients of version 0 look every replica up among the brokers of the answer.</summary>
+        /// <summary>Clients of v0 look up every replica among the brokers of the response.</summary>
         private MetadataResponse.MetadataResponsePartition WithoutDeadReplicas(MetadataResponse.MetadataResponsePartition partition)
         {
             List<int> alive = partition.ReplicaNodes.FindAll(_view.IsAlive);

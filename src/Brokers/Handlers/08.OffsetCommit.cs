@@ -7,8 +7,8 @@ using AnsweredPartition = Compat.Wire.Messages.OffsetCommitResponse.OffsetCommit
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// OffsetCommit: keeps offsets of a group. Partitions that do not exist are refused one by one. v2-4 carry a retention time, since v5
-/// the broker's holds (KIP-211); v7 knows static members; v10 names topics by id, of which the unknown are UNKNOWN_TOPIC_ID.
+/// OffsetCommit: stores a group's offsets. Unknown partitions fail individually. v2-4 carry a retention time, and from v5 the
+/// broker's setting applies (KIP-211). v7 adds static members. v10 names topics by id, and an unknown id gets UNKNOWN_TOPIC_ID.
 /// </summary>
 internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<MetadataImage> image)
     : ApiHandler<OffsetCommitRequest, OffsetCommitResponse>(OffsetCommitRequest.UpToV10)

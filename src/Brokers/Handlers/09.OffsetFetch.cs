@@ -11,9 +11,8 @@ using FetchedTopic = Compat.Wire.Messages.OffsetFetchResponse.OffsetFetchRespons
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// OffsetFetch: the committed offsets of groups; -1 and no error where there is none, even when the group does not exist. v2
-/// can ask for all offsets and has an error for the whole, v7 can insist on stable offsets (KIP-447), v8 asks for several groups
-/// (KIP-709), v10 names topics by id.
+/// OffsetFetch: returns committed offsets. A missing offset or group gives -1 without an error. v2 can request all offsets and
+/// has a top-level error. v7 can require stable offsets (KIP-447), v8 takes several groups (KIP-709), and v10 names topics by id.
 /// </summary>
 /// <remarks>
 /// After NOT_COORDINATOR a consumer of librdkafka reads nothing until its next rebalance, so it is disconnected instead. Its consumers ask for
@@ -95,7 +94,7 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
         }
         else
         {
-            // What was committed for a former topic of the name is none of this one's.
+            // The topic id excludes offsets that were committed for a deleted topic of the same name.
             asked.Topics?.ForEach(topic => topic.TopicId = topics.TryGet(topic.Name, out TopicImage? found) ? found.Id : Uuid.Zero);
         }
 
@@ -107,7 +106,7 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
 
         if (version >= TopicIdVersion && asked.Topics is null)
         {
-            // A topic that cannot be named is not shown.
+            // A topic that no longer exists has no id, so it is omitted.
             fetched.Topics.RemoveAll(topic => !TryIdentify(topic, topics));
         }
 

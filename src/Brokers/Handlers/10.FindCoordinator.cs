@@ -11,25 +11,24 @@ using Found = Compat.Wire.Messages.FindCoordinatorResponse.Coordinator;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// FindCoordinator: tells which broker coordinates a group. The first who asks has the coordinator's topic created and is answered
-/// when it is there. v1 asks for a type of coordinator (<see cref="CoordinatorType"/>; share since v6, KIP-932). A type that does not exist
-/// here is INVALID_REQUEST, since clients ask again after COORDINATOR_NOT_AVAILABLE until their time is over. v4 asks for
-/// several keys at once (KIP-699).
+/// FindCoordinator: returns the coordinator of a group or transactional id. The first request creates the coordinator's topic and
+/// waits for it. v1 adds the <see cref="CoordinatorType"/>, and v6 the share type (KIP-932). An unsupported type gets
+/// INVALID_REQUEST, because clients retry COORDINATOR_NOT_AVAILABLE until they time out. v4 takes several keys (KIP-699).
 /// </summary>
-/// <param name="coordinators">The coordinators that there are.</param>
+/// <param name="coordinators">This broker's coordinators.</param>
 /// <param name="topics">Creates their topics.</param>
-/// <param name="image">The metadata as of now.</param>
-/// <param name="addressOf">Where clients reach a broker.</param>
+/// <param name="image">The current metadata.</param>
+/// <param name="addressOf">Finds a broker's address for a client.</param>
 internal sealed class FindCoordinatorHandler(CoordinatorList coordinators, AutoTopicCreator topics, Func<MetadataImage> image, NodeAddress addressOf)
     : ApiHandler<FindCoordinatorRequest, FindCoordinatorResponse>(FindCoordinatorRequest.UpToV6)
 {
     private const short BatchedVersion = 4;
     private const short ShareVersion = 6;
 
-    // What clients make of an answer without a node.
+    // The node id and port in a response without a coordinator.
     private const int NoNode = -1;
 
-    // What Kafka sends, without an error, where others send nothing.
+    // Kafka sends this message on success, where other APIs send null.
     private const string NoErrorText = "NONE";
 
     public override async ValueTask<FindCoordinatorResponse?> HandleAsync(FindCoordinatorRequest request, RequestContext context)
@@ -55,7 +54,7 @@ internal sealed class FindCoordinatorHandler(CoordinatorList coordinators, AutoT
         };
     }
 
-    /// <summary>What is wrong with the whole request, if anything; has the internal topic created otherwise.</summary>
+    /// <summary>Creates the coordinator's topic if it is missing. Returns the error of the whole request, or None.</summary>
     private async ValueTask<ErrorCode> PrepareAsync(CoordinatorType type, RequestContext context)
     {
         if ((type != CoordinatorType.Share || context.ApiVersion >= ShareVersion) && coordinators.Find(type) is { } coordinator)

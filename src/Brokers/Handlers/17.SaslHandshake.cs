@@ -7,16 +7,16 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// SaslHandshake, v0-1, of a client that is let in already: begins to authenticate it again if its login ends (KIP-368). Otherwise it is refused with
-/// ILLEGAL_SASL_STATE and no mechanisms, from which clients of a PLAINTEXT listener tell their users that the broker does not expect SASL, and the
-/// connection stays usable. The first login is the matter of <see cref="SaslLogin"/>.
+/// SaslHandshake on an established connection: starts reauthentication if the session can expire (KIP-368). Otherwise it returns
+/// ILLEGAL_SASL_STATE without mechanisms, and the connection stays usable. Clients of a PLAINTEXT listener then report that the
+/// broker does not expect SASL. <see cref="SaslLogin"/> handles the first login.
 /// </summary>
 internal sealed class SaslHandshakeHandler(UnsupportedFeatures unsupported)
     : ApiHandler<SaslHandshakeRequest, SaslHandshakeResponse>(SaslHandshakeRequest.UpToV1)
 {
     public override async ValueTask<SaslHandshakeResponse?> HandleAsync(SaslHandshakeRequest request, RequestContext context)
     {
-        // In v0 the messages would follow without a header, among requests that have one.
+        // In v0, the SASL messages would follow without a header, mixed with requests that have one.
         if (context is { ApiVersion: > 0, Connection.Session: SaslSession session })
         {
             (SaslHandshakeResponse response, string? refusal) = await session.ChooseAsync(request);

@@ -7,11 +7,10 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// ApiVersions: what this broker can do. The list is made from the handlers. v3 names the client's software
-/// (KIP-511) and the features (KIP-584), v5 checks that the client reached the node it meant (KIP-1242). A version
-/// that is unknown is answered in v0 with UNSUPPORTED_VERSION and the list, so that the client can choose again.
+/// ApiVersions: lists the APIs and versions of the handlers. v3 adds the client's software (KIP-511) and the features (KIP-584).
+/// v5 checks that the client reached the intended node (KIP-1242). An unknown version gets a v0 response with UNSUPPORTED_VERSION
+/// and the list, so that the client can choose another.
 /// </summary>
-/// <summary>Answers with the handlers that <paramref name="handlers"/> has once all are made.</summary>
 internal sealed partial class ApiVersionsHandler(Func<ApiHandlers> handlers, IBrokerIdentity identity)
     : ApiHandler<ApiVersionsRequest, ApiVersionsResponse>(ApiVersionsRequest.UpToV5)
 {
@@ -24,7 +23,7 @@ internal sealed partial class ApiVersionsHandler(Func<ApiHandlers> handlers, IBr
     internal override object? AnswerUnknownVersion() =>
         new ApiVersionsResponse { ErrorCode = ErrorCode.UnsupportedVersion, ApiKeys = ListApis() };
 
-    /// <summary>Answers a request, also of a client that is not logged in.</summary>
+    /// <summary>Builds the response. It is also called before a client has authenticated.</summary>
     internal ApiVersionsResponse Answer(ApiVersionsRequest request, short version, ConnectionInfo connection)
     {
         if (!IsValid(request, version))
@@ -106,7 +105,7 @@ internal sealed partial class ApiVersionsHandler(Func<ApiHandlers> handlers, IBr
     private static partial Regex SoftwareText();
 }
 
-/// <summary>What a broker says of itself and its cluster.</summary>
+/// <summary>The ids and features that ApiVersions reports.</summary>
 internal interface IBrokerIdentity
 {
     /// <summary>The id of the cluster.</summary>
@@ -115,12 +114,12 @@ internal interface IBrokerIdentity
     /// <summary>node.id.</summary>
     int NodeId { get; }
 
-    /// <summary>The features this broker knows, with the lowest and highest level of each (KIP-584).</summary>
+    /// <summary>The supported features, with the lowest and highest level of each (KIP-584).</summary>
     IEnumerable<(string Name, short Min, short Max)> SupportedFeatures { get; }
 
-    /// <summary>The levels that the cluster has agreed on; 0 means off.</summary>
+    /// <summary>The cluster's finalized feature levels; 0 means disabled.</summary>
     IEnumerable<(string Name, short Level)> FinalizedFeatures { get; }
 
-    /// <summary>The metadata offset at which the levels were last changed; -1 before any was.</summary>
+    /// <summary>The metadata offset of the last change of the levels; -1 if there is none.</summary>
     long FinalizedFeaturesEpoch { get; }
 }

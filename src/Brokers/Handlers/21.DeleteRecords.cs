@@ -9,9 +9,8 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// DeleteRecords: moves the log start offset of partitions forward (KIP-107). -1 means up to the high watermark.
-/// The records are gone for readers at once, and from the disk segment by segment. Answered when all replicas that are alive
-/// have deleted them.
+/// DeleteRecords: advances the log start offset (KIP-107); -1 means the high watermark. Readers lose the records immediately, and
+/// the disk space is freed by whole segments. The response waits until all live replicas have advanced too.
 /// </summary>
 internal sealed class DeleteRecordsHandler(PartitionLookup partitions)
     : ApiHandler<DeleteRecordsRequest, DeleteRecordsResponse>(DeleteRecordsRequest.UpToV2)
@@ -58,7 +57,7 @@ internal sealed class DeleteRecordsHandler(PartitionLookup partitions)
             return (ErrorCode.InvalidTopicException, -1);
         }
 
-        // Records of a topic that is only compacted go when others of their key come.
+        // In a topic that is only compacted, records are removed only by newer records with the same key.
         LogConfig config = partition.Log.Config;
         return config.CleanupCompact && !config.CleanupDelete ? (ErrorCode.PolicyViolation, -1) : partition.DeleteRecordsBefore(offset);
     }

@@ -8,9 +8,9 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// OffsetForLeaderEpoch: where the records of a leader epoch end, by which a client finds out whether records it has
-/// read were lost with a leader (KIP-320). v3 names the replica that asks. A client that knows a later epoch than a leader
-/// which may have been replaced is sent to look for the leader, not told that its records are gone.
+/// OffsetForLeaderEpoch: returns the end offset of a leader epoch, so that a client can detect truncation (KIP-320). v3 adds the
+/// replica id. If a client asks for an unknown epoch and this leader may have been replaced, it gets NOT_LEADER_OR_FOLLOWER. It
+/// would otherwise conclude that its records are lost.
 /// </summary>
 internal sealed class OffsetForLeaderEpochHandler(PartitionLookup partitions)
     : ApiHandler<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>(OffsetForLeaderEpochRequest.UpToV4)

@@ -9,9 +9,9 @@ using TopicResult = Compat.Wire.Messages.AddPartitionsToTxnResponse.AddPartition
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// AddPartitionsToTxn: tells the coordinator where a producer is about to write in its transaction. One partition that does not exist keeps
-/// all others of the request out. v2 knows PRODUCER_FENCED. v4 is for brokers (KIP-890): several transactions, and whether partitions are only to be
-/// verified. v5 adds them for clients that leave it to the partition's leader.
+/// AddPartitionsToTxn: registers the partitions that a transaction is about to write. If one partition is unknown, none is added.
+/// v2 adds PRODUCER_FENCED. v4 is for brokers (KIP-890): it takes several transactions and can verify without adding. In v5, a
+/// leader adds partitions for clients that do not add them themselves.
 /// </summary>
 internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator transactions, Func<MetadataImage> image)
     : ApiHandler<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>(AddPartitionsToTxnRequest.UpToV5)
@@ -22,8 +22,8 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator transacti
     private const short EpochBumpProtocol = 2;
 
     /// <summary>
-    /// How long a broker's request waits for a transaction to end, ms. A broker asks for all of its producers at once, and one whose last transaction
-    /// cannot end must not hold up the others.
+    /// The longest wait of a broker's request for the previous transaction to end. A broker batches all its producers in one
+    /// request, and one stuck transaction must not block the others.
     /// </summary>
     private const int MaxWaitOfBrokersMs = 10;
 
@@ -38,7 +38,7 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator transacti
             };
         }
 
-        // None waits for another: each may have to wait until its last transaction has ended.
+        // They run concurrently, because each may wait for its previous transaction to end.
         Task<List<TopicResult>>[] results =
         [
             .. request.Transactions.Select(each =>

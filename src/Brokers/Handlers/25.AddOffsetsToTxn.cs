@@ -9,7 +9,7 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// AddOffsetsToTxn: adds the partition that keeps a group's offsets to a transaction, before the first TxnOffsetCommit. v2 knows PRODUCER_FENCED.
+/// AddOffsetsToTxn: adds the group's partition of the offsets topic to a transaction, before the first TxnOffsetCommit. v2 adds PRODUCER_FENCED.
 /// </summary>
 internal sealed class AddOffsetsToTxnHandler(
     TransactionCoordinator transactions, GroupCoordinator groups, AutoTopicCreator topics, Func<MetadataImage> image)
@@ -21,7 +21,7 @@ internal sealed class AddOffsetsToTxnHandler(
     {
         if (!image().Topics.TryGet(groups.Topic, out _))
         {
-            // A producer may add offsets of a group before anybody has looked for its coordinator.
+            // A producer may add a group's offsets before any client has looked up a group coordinator.
             await topics.CreateAsync([groups.Topic], context.ConnectionClosed);
         }
 

@@ -7,16 +7,16 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// WriteTxnMarkers: ends transactions in partitions that this broker leads, for a transaction coordinator, which may be a
-/// Kafka broker of the same cluster, or for an administrator (kafka-transactions.sh abort). Answered when the markers are
-/// committed. v2 names the version of the transaction protocol (KIP-1228).
+/// WriteTxnMarkers: appends transaction markers to partitions that this broker leads, and responds when they are committed. The
+/// sender is a transaction coordinator, possibly an Apache Kafka broker, or kafka-transactions.sh abort. v2 adds the transaction
+/// version (KIP-1228).
 /// </summary>
 internal sealed class WriteTxnMarkersHandler(TransactionEndings endings)
     : ApiHandler<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(WriteTxnMarkersRequest.UpToV2)
 {
     public override async ValueTask<WriteTxnMarkersResponse?> HandleAsync(WriteTxnMarkersRequest request, RequestContext context)
     {
-        // All are appended before one is waited for: the time is that of the request.
+        // All appends start before the first is awaited, so that their waits overlap.
         List<Ending> ending =
         [
             .. from marker in request.Markers
@@ -28,7 +28,7 @@ internal sealed class WriteTxnMarkersHandler(TransactionEndings endings)
         ];
         var response = new WriteTxnMarkersResponse();
 
-        // Kafka's coordinator reads one result a producer.
+        // Kafka's coordinator expects one result per producer.
         foreach (IGrouping<long, Ending> producer in ending.GroupBy(each => each.ProducerId))
         {
             var result = new WriteTxnMarkersResponse.WritableTxnMarkerResult { ProducerId = producer.Key };

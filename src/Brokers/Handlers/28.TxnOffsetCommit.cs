@@ -10,8 +10,8 @@ using AnsweredPartition = Compat.Wire.Messages.OffsetCommitResponse.OffsetCommit
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// TxnOffsetCommit: offsets of a group that count once the producer's transaction is committed. v3 names the member and its generation
-/// (KIP-447), v4 knows TRANSACTION_ABORTABLE, v5 adds the group's partition to the transaction by itself (KIP-890), v6 names topics by id.
+/// TxnOffsetCommit: stores offsets that take effect when the producer's transaction commits. v3 adds the member and its generation (KIP-447),
+/// and v4 TRANSACTION_ABORTABLE. v5 adds the group's partition to the transaction implicitly (KIP-890). v6 names topics by id.
 /// </summary>
 internal sealed class TxnOffsetCommitHandler(GroupCoordinator groups, PartitionLookup partitions, TransactionGate transactions)
     : ApiHandler<TxnOffsetCommitRequest, TxnOffsetCommitResponse>(TxnOffsetCommitRequest.UpToV6)
@@ -52,7 +52,7 @@ internal sealed class TxnOffsetCommitHandler(GroupCoordinator groups, PartitionL
         return answer;
     }
 
-    /// <summary>Makes sure that the partition which keeps the group's offsets is part of the transaction.</summary>
+    /// <summary>Ensures that the group's partition of the offsets topic is part of the transaction.</summary>
     private async ValueTask<ErrorCode> EnterAsync(TxnOffsetCommitRequest request, RequestContext context)
     {
         if (request.GroupId.Length == 0)
@@ -72,7 +72,7 @@ internal sealed class TxnOffsetCommitHandler(GroupCoordinator groups, PartitionL
             request.TransactionalId, request.ProducerId, request.ProducerEpoch, [partition!], client);
         return errors.GetValueOrDefault(partition!.TopicPartition) switch
         {
-            // Clients would look for the group's coordinator again, and it is the transaction's that cannot answer.
+            // These errors concern the transaction coordinator, but the client would look up the group coordinator again.
             ErrorCode.NetworkException or ErrorCode.CoordinatorNotAvailable or ErrorCode.NotCoordinator or ErrorCode.ConcurrentTransactions
                 => ErrorCode.CoordinatorLoadInProgress,
             var error => error,

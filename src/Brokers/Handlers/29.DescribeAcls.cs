@@ -6,8 +6,8 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// DescribeAcls: the access rules that a filter means, by the resources they are about. What does not exist finds nothing. Without an authorizer it is
-/// SECURITY_DISABLED.
+/// DescribeAcls: returns the ACLs that match a filter, grouped by resource. An invalid filter value matches nothing. Without an
+/// authorizer it returns SECURITY_DISABLED.
 /// </summary>
 internal sealed class DescribeAclsHandler(Func<AccessRulesImage>? rules)
     : ApiHandler<DescribeAclsRequest, DescribeAclsResponse>(DescribeAclsRequest.UpToV3)

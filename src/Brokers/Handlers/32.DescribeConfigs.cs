@@ -10,9 +10,9 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// DescribeConfigs: every setting of topics, brokers, loggers, client-metrics subscriptions and groups, with the
-/// value in force and where it comes from. Synonyms when asked for; types from v3, documentation from v3 when asked for.
-/// One result for each resource, in the order of the request.
+/// DescribeConfigs: returns the effective value and source of each setting of topics, brokers, loggers, client-metrics
+/// subscriptions and groups. Synonyms are optional. v3 adds types and optional documentation. The results are in the order of the
+/// request's resources.
 /// </summary>
 internal sealed class DescribeConfigsHandler(Func<MetadataImage> currentImage, DynamicBrokerConfig broker, LoggerLevels loggers)
     : ApiHandler<DescribeConfigsRequest, DescribeConfigsResponse>(DescribeConfigsRequest.UpToV4)
@@ -42,7 +42,7 @@ internal sealed class DescribeConfigsHandler(Func<MetadataImage> currentImage, D
         return result;
     }
 
-    /// <summary>Clients send null for everything; an empty list means the same.</summary>
+    /// <summary>Null and an empty list both request all settings.</summary>
     private static bool IsAskedFor(
         DescribeConfigsResponse.DescribeConfigsResourceResult entry, DescribeConfigsRequest.DescribeConfigsResource resource) =>
         resource.ConfigurationKeys is not { Count: > 0 } keys || keys.Contains(entry.Name);

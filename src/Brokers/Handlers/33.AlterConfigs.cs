@@ -7,9 +7,9 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// AlterConfigs: replaces all settings of each resource; what a request does not name is removed. Superseded by
-/// IncrementalAlterConfigs (KIP-339). One result for each resource; a resource changes as a whole or not at all. The settings
-/// of a broker are changed by that broker alone, which knows what is valid for it.
+/// AlterConfigs: replaces all settings of each resource, and removes those that the request omits. IncrementalAlterConfigs
+/// supersedes it (KIP-339). Each resource changes atomically and has its own result. A broker's settings must be sent to that
+/// broker, because only it can validate them.
 /// </summary>
 internal sealed class AlterConfigsHandler(ApiHandler<AlterConfigsRequest, AlterConfigsResponse> controller, int nodeId)
     : ApiHandler<AlterConfigsRequest, AlterConfigsResponse>(AlterConfigsRequest.UpToV2)
@@ -29,7 +29,7 @@ internal sealed class AlterConfigsHandler(ApiHandler<AlterConfigsRequest, AlterC
         return responses is null ? null : new AlterConfigsResponse { Responses = responses };
     }
 
-    /// <summary>Refuses the settings of another broker, log directories that this one lacks, and what a listener cannot use; null for everything else.</summary>
+    /// <summary>Rejects another broker's settings, unknown log directories and unusable listener settings; otherwise null.</summary>
     private AlterConfigsResponse.AlterConfigsResourceResponse? Refuse(AlterConfigsRequest.AlterConfigsResource resource) =>
         resource.ResourceType == (sbyte)ConfigResourceType.Broker
         && (ConfigValidator.CheckBrokerName(resource.ResourceName, nodeId)

@@ -7,15 +7,15 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// AlterReplicaLogDirs: moves replicas of this broker to other log directories (KIP-113). Answered once the move has begun; naming the
-/// directory that a replica is in ends its move. DescribeLogDirs shows how far it is.
+/// AlterReplicaLogDirs: moves local replicas to other log directories (KIP-113), and responds once the move has started. Naming a
+/// replica's current directory cancels its move. DescribeLogDirs shows the progress.
 /// </summary>
 internal sealed class AlterReplicaLogDirsHandler(LogManager logs, Func<MetadataImage> image, int nodeId)
     : ApiHandler<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>(AlterReplicaLogDirsRequest.UpToV2)
 {
     public override ValueTask<AlterReplicaLogDirsResponse?> HandleAsync(AlterReplicaLogDirsRequest request, RequestContext context)
     {
-        // Of several directories for one replica the last counts.
+        // If a request names several directories for one replica, the last one applies.
         Dictionary<TopicPartition, string> directories = [];
         foreach (AlterReplicaLogDirsRequest.AlterReplicaLogDir directory in request.Dirs)
         {

@@ -8,9 +8,9 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// DescribeLogDirs: the log directories with the sizes of the logs in them; all logs for null, and those asked for
-/// otherwise. A replica on its way to another directory is named in both. A directory that failed is named with KAFKA_STORAGE_ERROR.
-/// From v4 on with the room on its volume, from v5 on with whether it is cordoned (KIP-1066).
+/// DescribeLogDirs: lists the log directories with the sizes of the requested logs, or of all logs for null. A moving replica
+/// appears in both directories. A failed directory has KAFKA_STORAGE_ERROR. v4 adds the volume's total and free space, and v5
+/// whether the directory is cordoned (KIP-1066).
 /// </summary>
 internal sealed class DescribeLogDirsHandler(LogManager logs)
     : ApiHandler<DescribeLogDirsRequest, DescribeLogDirsResponse>(DescribeLogDirsRequest.UpToV5)
@@ -39,7 +39,7 @@ internal sealed class DescribeLogDirsHandler(LogManager logs)
         return logs.Logs.Where(log => wanted.Contains(log.TopicPartition));
     }
 
-    // Where they are going to, beside where they are.
+    // A moving replica is also listed in its target directory.
     private void AddMoves(DescribeLogDirsResponse response, DescribeLogDirsRequest request)
     {
         foreach (LogMove move in logs.Mover.Moves)
@@ -91,7 +91,7 @@ internal sealed class DescribeLogDirsHandler(LogManager logs)
                 PartitionIndex = log.TopicPartition.Partition,
                 PartitionSize = log.Size,
 
-                // How far a replica is behind what is committed; nothing is behind itself.
+                // The distance to the high watermark, which is never negative.
                 OffsetLag = Math.Max(0, log.HighWatermark - log.LogEndOffset),
             }),
         ],

@@ -6,8 +6,8 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// SaslAuthenticate, v0-2, of a client that is let in already: authenticates it again after a SaslHandshake (KIP-368), and is refused with
-/// ILLEGAL_SASL_STATE otherwise.
+/// SaslAuthenticate on an established connection: reauthenticates the client after a SaslHandshake (KIP-368). Otherwise it
+/// returns ILLEGAL_SASL_STATE.
 /// </summary>
 internal sealed class SaslAuthenticateHandler() : ApiHandler<SaslAuthenticateRequest, SaslAuthenticateResponse>(SaslAuthenticateRequest.UpToV2)
 {

@@ -6,8 +6,8 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// CreateDelegationToken: makes a token by which others log in as its owner (KIP-48). A client that is not authenticated, or has come by such a token
-/// itself, gets none. v3 names the requester beside the owner (KIP-373).
+/// CreateDelegationToken: creates a token that lets others log in as its owner (KIP-48). A client that is anonymous or logged in
+/// by token cannot create one. v3 adds the requester (KIP-373).
 /// </summary>
 internal sealed class CreateDelegationTokenHandler(QuorumController controller)
     : ApiHandler<CreateDelegationTokenRequest, CreateDelegationTokenResponse>(CreateDelegationTokenRequest.UpToV3)

@@ -7,8 +7,8 @@ using Described = Compat.Wire.Messages.DescribeDelegationTokenResponse.Described
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// DescribeDelegationToken: the tokens that have one of the named users as owner, requester or renewer, with their passwords. No list means all tokens, an empty
-/// one none. v3 names the requester beside the owner (KIP-373).
+/// DescribeDelegationToken: returns the tokens that a named user owns, requested or may renew, with their passwords. A null list
+/// selects all tokens, and an empty list none. v3 adds the requester (KIP-373).
 /// </summary>
 internal sealed class DescribeDelegationTokenHandler(Func<MetadataImage> image, DelegationTokenRules? rules)
     : ApiHandler<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse>(DescribeDelegationTokenRequest.UpToV3)

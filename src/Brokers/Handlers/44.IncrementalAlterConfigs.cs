@@ -9,15 +9,14 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// IncrementalAlterConfigs: sets, deletes, appends to and subtracts from single settings (KIP-339). The levels of
-/// this node's loggers (KIP-412) change here and are not kept; everything else is the controller's, but a broker passes on the settings
-/// of no other broker. One result for each resource, in the order of the request; a resource changes as a
-/// whole or not at all.
+/// IncrementalAlterConfigs: sets, deletes, appends to and subtracts from single settings (KIP-339). Logger levels (KIP-412)
+/// change locally and are not stored. The controller handles everything else, but a broker does not forward another broker's
+/// settings. Each resource changes atomically, and the results are in the order of the request.
 /// </summary>
-/// <param name="controller">Who decides.</param>
+/// <param name="controller">Passes changes to the controller.</param>
 /// <param name="loggers">The loggers of this process.</param>
 /// <param name="nodeId">The id of this node.</param>
-/// <param name="isBroker">False on the listeners of controllers, which take the settings of every broker.</param>
+/// <param name="isBroker">False on a controller's listener, which accepts the settings of any broker.</param>
 internal sealed class IncrementalAlterConfigsHandler(
     ApiHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> controller, LoggerLevels loggers, int nodeId, bool isBroker = true)
     : ApiHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(IncrementalAlterConfigsRequest.UpToV1)

@@ -6,9 +6,9 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// ListPartitionReassignments: the partitions that are moving to other brokers, of the topics asked for or of all.
-/// Topics that do not exist and partitions that do not move are left out. The active controller is asked, because a broker's image may
-/// not have a move yet that the client has just begun.
+/// ListPartitionReassignments: lists the ongoing reassignments of some or all topics. Unknown topics and other partitions are
+/// omitted. The active controller serves it, because a broker's image may not yet have a reassignment that the client has just
+/// started.
 /// </summary>
 internal sealed class ListPartitionReassignmentsHandler(ClusterView cluster)
     : ApiHandler<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>(ListPartitionReassignmentsRequest.UpToV0)

@@ -7,7 +7,7 @@ using AnsweredPartition = Compat.Wire.Messages.OffsetDeleteResponse.OffsetDelete
 
 namespace Compat.Brokers.Handlers;
 
-/// <summary>OffsetDelete: deletes offsets of topics that the group does not read now (KIP-496).</summary>
+/// <summary>OffsetDelete: deletes a group's offsets for topics that it does not subscribe to (KIP-496).</summary>
 internal sealed class OffsetDeleteHandler(GroupCoordinator groups, Func<MetadataImage> image)
     : ApiHandler<OffsetDeleteRequest, OffsetDeleteResponse>(OffsetDeleteRequest.UpToV0)
 {
@@ -16,7 +16,7 @@ internal sealed class OffsetDeleteHandler(GroupCoordinator groups, Func<Metadata
         var response = new OffsetDeleteResponse();
         List<AnsweredPartition> pending = Sort(request, response);
 
-        // Asked even when nothing is left to delete: the group may not exist, which is the more important answer.
+        // The coordinator is called even if no partition remains, because the error for a missing group takes precedence.
         OffsetDeleteResponse deleted = await groups.DeleteOffsetsAsync(request).ConfigureAwait(false);
         if (deleted.ErrorCode != ErrorCode.None)
         {

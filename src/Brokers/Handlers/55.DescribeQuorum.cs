@@ -7,8 +7,8 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// DescribeQuorum: leader, epoch, high watermark and voters of the metadata quorum, which is the one partition that can
-/// be asked for. From v1 on with when voters were heard, from v2 on with their directories and addresses.
+/// DescribeQuorum: returns the leader, epoch, high watermark and voters of the metadata partition, the only valid one. v1 adds
+/// fetch timestamps, and v2 directory ids and addresses.
 /// </summary>
 internal sealed class DescribeQuorumHandler(IMetadataQuorum quorum)
     : ApiHandler<DescribeQuorumRequest, DescribeQuorumResponse>(DescribeQuorumRequest.UpToV2)

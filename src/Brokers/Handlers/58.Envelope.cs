@@ -10,17 +10,16 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// Envelope: carries out what a client asked another broker for (KIP-590). The request inside is answered as if the client had
-/// come here; what is wrong with the envelope itself is an error of its own, and NOT_CONTROLLER, also if the office was lost
-/// meanwhile, makes the broker look for the active controller.
+/// Envelope: processes a request that a broker forwards for its client (KIP-590), as if the client had sent it here. Problems
+/// with the envelope itself have a separate error code. NOT_CONTROLLER makes the broker look for the active controller. It is
+/// also returned if this controller resigns during the request.
 /// </summary>
-/// <summary>Carries out requests by the handlers that <paramref name="handlers"/> has once all are made.</summary>
 internal sealed class EnvelopeHandler(QuorumController controller, Func<ApiHandlers> handlers)
     : ApiHandler<EnvelopeRequest, EnvelopeResponse>(EnvelopeRequest.UpToV0)
 {
     /// <summary>
-    /// A broker sends the requests of all its clients over one connection, and none before the same client's last one is answered. Those of
-    /// different clients have no order.
+    /// A broker forwards for all its clients over one connection, with at most one request in flight per client. Requests of
+    /// different clients need no order.
     /// </summary>
     internal override bool MayRunBeside(RequestKind earlier) => earlier is EnvelopeHandler;
 

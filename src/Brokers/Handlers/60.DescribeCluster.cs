@@ -11,9 +11,9 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// DescribeCluster: the cluster's id, the node to send what is the controller's, and the brokers where this client can
-/// reach them. From v1 on a client can ask for controllers, which listeners for clients do not answer (KIP-919); from v2 on
-/// also for brokers that are fenced (KIP-1073). Tagged fields of our own ask for this broker's clients, or carry a request to its schema registry or its console.
+/// DescribeCluster: returns the cluster id, the node for controller requests, and the brokers' addresses for this client. v1 can
+/// ask for controllers, which client listeners reject (KIP-919). v2 can include fenced brokers (KIP-1073). Our own tagged fields
+/// list this broker's clients, or carry a request to its schema registry or its console.
 /// </summary>
 internal sealed class DescribeClusterHandler(
     ClusterView cluster,

@@ -8,7 +8,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Handlers;
 
-/// <summary>DescribeProducers: which idempotent and transactional producers a partition remembers (KIP-664).</summary>
+/// <summary>DescribeProducers: lists the idempotent and transactional producers in a partition's state (KIP-664).</summary>
 internal sealed class DescribeProducersHandler(PartitionLookup partitions)
     : ApiHandler<DescribeProducersRequest, DescribeProducersResponse>(DescribeProducersRequest.UpToV0)
 {
@@ -30,7 +30,7 @@ internal sealed class DescribeProducersHandler(PartitionLookup partitions)
     private DescribeProducersResponse.PartitionResponse Describe(string topic, int index)
     {
         Partition? partition = null;
-        // Any replica answers, so that those of a partition can be compared.
+        // Followers respond too, so that the replicas of a partition can be compared.
         ErrorCode code = TopicName.IsValid(topic) ? partitions.FindReplica(topic, index, out partition) : ErrorCode.InvalidTopicException;
         return new()
         {

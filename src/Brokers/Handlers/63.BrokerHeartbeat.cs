@@ -7,9 +7,9 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// BrokerHeartbeat: hears that a broker lives and what it wants, and says whether it is fenced and may stop (KIP-631). From
-/// v1 on it names the log directories that failed (KIP-858), from v2 on those that take no replicas (KIP-1066). When the
-/// connection breaks the broker's process is taken to be gone.
+/// BrokerHeartbeat: renews a broker's session, and returns whether it is fenced and may shut down (KIP-631). v1 adds failed log
+/// directories (KIP-858), and v2 cordoned ones (KIP-1066). If the connection breaks, the controller assumes that the broker's
+/// process has ended.
 /// </summary>
 internal sealed class BrokerHeartbeatHandler(QuorumController controller)
     : ApiHandler<BrokerHeartbeatRequest, BrokerHeartbeatResponse>(BrokerHeartbeatRequest.UpToV2)
@@ -37,8 +37,8 @@ internal sealed class BrokerHeartbeatHandler(QuorumController controller)
 
     private void Lose(ConnectionInfo connection)
     {
-        // A broker reconnects after a long wait for a response. Then this controller is the slow one, so the session timeout decides.
-        // A stopping node closes its connections while its controller is still active, which says nothing about the brokers.
+        // A broker reconnects after a long wait for a response. Then this controller is the slow one, so the session timeout
+        // decides. A stopping node closes its connections while its controller is still active, although the brokers are healthy.
         if (_brokers.TryRemove(connection.Id, out LastHeartbeat? broker) && broker.IsAnswered && !connection.IsStopped)
         {
             _ = controller.ConnectionLostAsync(broker.BrokerId, broker.BrokerEpoch, connection.Id).AsTask();

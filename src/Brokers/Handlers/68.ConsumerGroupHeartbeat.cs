@@ -6,10 +6,10 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// ConsumerGroupHeartbeat: makes the client a member of a group whose partitions the broker assigns, and keeps it there (KIP-848). v1 has
-/// patterns and makes the client choose its member id. Advertised even when the cluster has the protocol off: then the answer is UNSUPPORTED_VERSION, with
-/// which the Java client and librdkafka end at once, and franz-go goes on with the classic protocol. Without the API, librdkafka looks for another
-/// coordinator without end.
+/// ConsumerGroupHeartbeat: joins a group with broker-side assignment and renews the membership (KIP-848). v1 adds regular
+/// expressions and client-generated member ids. The API is advertised even if the protocol is disabled, and then returns
+/// UNSUPPORTED_VERSION. The Java client and librdkafka stop at that error, and franz-go falls back to the classic protocol.
+/// Without the API, librdkafka would look for another coordinator forever.
 /// </summary>
 internal sealed class ConsumerGroupHeartbeatHandler(GroupCoordinator groups, GroupProtocolSwitch protocol, UnsupportedFeatures unsupported)
     : ApiHandler<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>(ConsumerGroupHeartbeatRequest.UpToV1)

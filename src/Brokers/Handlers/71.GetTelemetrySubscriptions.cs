@@ -5,8 +5,8 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// GetTelemetrySubscriptions: tells a client which metrics to push, and how often (KIP-714). The API is advertised while there is a subscription and
-/// somewhere to show the metrics.
+/// GetTelemetrySubscriptions: tells a client which metrics to push, and how often (KIP-714). The API is advertised while there is
+/// a subscription and an endpoint that exports the metrics.
 /// </summary>
 internal sealed class GetTelemetrySubscriptionsHandler(ClientTelemetry telemetry)
     : ApiHandler<GetTelemetrySubscriptionsRequest, GetTelemetrySubscriptionsResponse>(GetTelemetrySubscriptionsRequest.UpToV0)

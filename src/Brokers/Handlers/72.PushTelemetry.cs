@@ -4,7 +4,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Handlers;
 
-/// <summary>PushTelemetry: takes the metrics of a client, which /metrics shows (KIP-714).</summary>
+/// <summary>PushTelemetry: accepts a client's metrics for /metrics (KIP-714).</summary>
 internal sealed class PushTelemetryHandler(ClientTelemetry telemetry)
     : ApiHandler<PushTelemetryRequest, PushTelemetryResponse>(PushTelemetryRequest.UpToV0)
 {

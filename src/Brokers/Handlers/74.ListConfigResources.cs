@@ -6,8 +6,8 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// ListConfigResources: what has, or may have, settings (KIP-1142). v0 lists subscriptions to client metrics; v1 the types asked for, all of
-/// them when none is named. A type that is not listed is answered with UNSUPPORTED_VERSION.
+/// ListConfigResources: lists the resources that can have settings (KIP-1142). v0 lists client-metrics subscriptions. v1 lists
+/// the requested types, or all types for an empty list. An unknown type gets UNSUPPORTED_VERSION.
 /// </summary>
 internal sealed class ListConfigResourcesHandler(Func<MetadataImage> currentImage)
     : ApiHandler<ListConfigResourcesRequest, ListConfigResourcesResponse>(ListConfigResourcesRequest.UpToV1)

@@ -7,11 +7,11 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// DescribeTopicPartitions: topics in the order of their names, partition by partition in pages (KIP-966). An answer that
-/// is full names where the next one begins. Nothing is created.
+/// DescribeTopicPartitions: returns pages of partitions, ordered by topic name (KIP-966). A full page has a cursor for the next
+/// one. It creates no topics.
 /// </summary>
 /// <param name="cluster">The cluster.</param>
-/// <param name="maxPartitions">max.request.partition.size.limit: most partitions of an answer, 1 or more.</param>
+/// <param name="maxPartitions">max.request.partition.size.limit: the maximum number of partitions per response, at least 1.</param>
 internal sealed class DescribeTopicPartitionsHandler(ClusterView cluster, int maxPartitions)
     : ApiHandler<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>(DescribeTopicPartitionsRequest.UpToV0)
 {
@@ -34,7 +34,7 @@ internal sealed class DescribeTopicPartitionsHandler(ClusterView cluster, int ma
         string from = request.Cursor?.TopicName ?? string.Empty;
         bool isForAll = request.Topics.Count == 0;
 
-        // What the client may not see must not show in the pages either, nor in where they end.
+        // Topics that the client may not see must affect neither the pages nor the cursor.
         IEnumerable<string> names = isForAll
             ? image.Topics.ByName.Keys.Where(name => context.SeesTopic?.Invoke(name) != false)
             : request.Topics.Select(topic => topic.Name).Distinct();
@@ -50,14 +50,14 @@ internal sealed class DescribeTopicPartitionsHandler(ClusterView cluster, int ma
         return page.Response;
     }
 
-    /// <summary>An answer that fills up.</summary>
+    /// <summary>Builds one response, up to the partition limit.</summary>
     private sealed class Page(MetadataImage image, PartitionView view, int limit)
     {
         private int _left = limit;
 
         public DescribeTopicPartitionsResponse Response { get; } = new();
 
-        /// <summary>Adds what there is room for; false if the rest, or all of it, is for the next page.</summary>
+        /// <summary>Adds the partitions that fit. Returns false if some are left for the next page.</summary>
         public bool TryAdd(string name, int firstPartition)
         {
             if (_left == 0)

@@ -12,9 +12,9 @@ using PartitionData = Compat.Wire.Messages.ShareFetchResponse.PartitionData;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// ShareFetch: gives a member of a share group records that nobody else has (KIP-932), and takes note of what it says of those that it had. Waits up to
-/// MaxWaitMs until there is one. The first request of a session names its partitions, later ones what has changed. An answer names the partitions
-/// that its request added, also those without records. v2 renews locks (KIP-1222), for which it reads nothing, and can count records instead of batches (KIP-1206).
+/// ShareFetch: acquires available records for a member of a share group, and applies its acknowledgements (KIP-932). It waits up to MaxWaitMs
+/// for a record. A session's first request names its partitions, and later ones name the changes. A response includes the partitions that its
+/// request added, even without records. v2 can renew locks without reading (KIP-1222), and can limit by records instead of batches (KIP-1206).
 /// </summary>
 internal sealed class ShareFetchHandler(
     PartitionLookup lookup, ShareSupport support, DeadlineQueue deadlines, BurstWork deferred, TimeProvider time, int fetchMaxBytes)
@@ -39,7 +39,7 @@ internal sealed class ShareFetchHandler(
 
         if (error == ErrorCode.ShareSessionLimitReached)
         {
-            // The client asks again at once.
+            // The delay slows the client, which retries immediately.
             var pause = TimeSpan.FromMilliseconds(Math.Max(0, request.MaxWaitMs));
             await Task.Delay(pause, time, context.ConnectionClosed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -49,7 +49,7 @@ internal sealed class ShareFetchHandler(
             return request.ErrorResponse(context.ApiVersion, error, error.Message());
         }
 
-        // Every error of the whole request comes before this point: a client takes it to mean that its acknowledgements have failed.
+        // No top-level error may follow this point, because the client would conclude that its acknowledgements failed.
         List<AcknowledgedPartition> acknowledged = [.. Acknowledgements(request)];
         Task acknowledging = support.AcknowledgeAsync(session!, acknowledged, request.IsRenewAck, context.SeesTopic);
         bool isLast = request.ShareSessionEpoch == ShareSessions.FinalEpoch;
@@ -110,7 +110,7 @@ internal sealed class ShareFetchHandler(
         {
             MayRead = context.SeesTopic,
 
-            // Kafka answers with the first partition whose state is loaded. That leaves the others to workers that start at the same time.
+            // Kafka responds with the first partition whose state is loaded. That leaves the others to workers that start at the same time.
             ReadsOnePartition = targets.Exists(target => _reader.NeedsLoading(session.GroupId, target)),
         };
         ShareRead read = _reader.Read(plan);

@@ -7,7 +7,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Handlers;
 
-/// <summary>ShareAcknowledge: takes note of what a member of a share group says of its records, without reading more. v2 renews locks (KIP-1222).</summary>
+/// <summary>ShareAcknowledge: applies a share group member's acknowledgements without fetching. v2 renews locks (KIP-1222).</summary>
 internal sealed class ShareAcknowledgeHandler(PartitionLookup lookup, ShareSupport support)
     : ApiHandler<ShareAcknowledgeRequest, ShareAcknowledgeResponse>(ShareAcknowledgeRequest.UpToV2)
 {

@@ -9,9 +9,9 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// StreamsGroupHeartbeat: makes the client a member of an application of Kafka Streams, and keeps it there (KIP-1071). The broker makes the application's
-/// internal topics before it answers who joins, so that this member has its tasks at once. v1 has the acceptable lag as a long and tells which client tags are
-/// missing. Advertised even when the cluster has the protocol off: the client ends with UNSUPPORTED_VERSION.
+/// StreamsGroupHeartbeat: joins a Kafka Streams application's group and renews the membership (KIP-1071). The broker creates the internal topics
+/// before it responds to a join, so that the member gets its tasks immediately. v1 has the acceptable lag as a long and reports missing client
+/// tags. The API is advertised even if the protocol is disabled, so that the client stops with UNSUPPORTED_VERSION.
 /// </summary>
 internal sealed class StreamsGroupHeartbeatHandler(
     GroupCoordinator groups, GroupProtocolSwitch protocol, AutoTopicCreator topics, UnsupportedFeatures unsupported)
@@ -34,7 +34,7 @@ internal sealed class StreamsGroupHeartbeatHandler(
             return heartbeat.Response;
         }
 
-        // The application waits until somebody else has created them.
+        // The application waits until another user creates the denied topics.
         string[] denied = [.. heartbeat.MissingTopics.Select(topic => topic.Name).Where(topic => context.MayCreateTopic?.Invoke(topic) == false)];
         if (denied.Length > 0)
         {
@@ -44,7 +44,7 @@ internal sealed class StreamsGroupHeartbeatHandler(
         IReadOnlyDictionary<string, string> failures = await topics.CreateAsync(heartbeat.MissingTopics);
         if (failures.Count == 0)
         {
-            // Joining twice is joining once. To others the next heartbeat brings their tasks.
+            // A join is idempotent, so it is repeated to get the tasks. Other members get theirs with the next heartbeat.
             return request.MemberEpoch == 0 ? (await groups.StreamsHeartbeatAsync(request, context.ForGroups())).Response : heartbeat.Response;
         }
 

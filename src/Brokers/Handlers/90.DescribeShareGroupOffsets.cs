@@ -13,7 +13,7 @@ using TopicResponse = Compat.Wire.Messages.DescribeShareGroupOffsetsResponse.Des
 
 namespace Compat.Brokers.Handlers;
 
-/// <summary>DescribeShareGroupOffsets: from which offset share groups read. v1 tells how many records they still have before them.</summary>
+/// <summary>DescribeShareGroupOffsets: returns the start offsets of share groups. v1 adds the lag.</summary>
 internal sealed class DescribeShareGroupOffsetsHandler(GroupCoordinator groups, Func<MetadataImage> image, LogEnds logEnds)
     : ApiHandler<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(DescribeShareGroupOffsetsRequest.UpToV1)
 {
@@ -73,7 +73,7 @@ internal sealed class DescribeShareGroupOffsetsHandler(GroupCoordinator groups, 
             StartOffset = state.StartOffset,
             LeaderEpoch = state.LeaderEpoch,
 
-            // Unknown before the group has read, and when it begins behind the end.
+            // The lag is unknown before the group's first read, and if its start offset is after the log end.
             Lag = state.StartOffset < 0 || end < state.StartOffset || state.DeliveryCompleteCount < 0 ? -1 : end - state.StartOffset - state.DeliveryCompleteCount,
         };
 }

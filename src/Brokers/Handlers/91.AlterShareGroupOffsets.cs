@@ -10,8 +10,8 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// AlterShareGroupOffsets: has a share group without members go on at other offsets. One past the end is the end: a group that is further than the log has
-/// lost records.
+/// AlterShareGroupOffsets: sets the start offsets of an empty share group. An offset after the log end is reduced to the end,
+/// because a group that is ahead of the log looks like one that has lost records.
 /// </summary>
 internal sealed class AlterShareGroupOffsetsHandler(GroupCoordinator groups, Func<MetadataImage> image, LogEnds logEnds)
     : ApiHandler<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(AlterShareGroupOffsetsRequest.UpToV0)

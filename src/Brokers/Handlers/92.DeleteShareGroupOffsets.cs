@@ -8,7 +8,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Handlers;
 
-/// <summary>DeleteShareGroupOffsets: has a share group without members forget how far it is in topics.</summary>
+/// <summary>DeleteShareGroupOffsets: deletes an empty share group's state for the named topics.</summary>
 internal sealed class DeleteShareGroupOffsetsHandler(GroupCoordinator groups, Func<MetadataImage> image)
     : ApiHandler<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>(DeleteShareGroupOffsetsRequest.UpToV0)
 {

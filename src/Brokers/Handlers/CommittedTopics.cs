@@ -5,7 +5,7 @@ using AnsweredPartition = Compat.Wire.Messages.OffsetCommitResponse.OffsetCommit
 
 namespace Compat.Brokers.Handlers;
 
-/// <summary>The topics that offsets are committed for: what does not exist is refused before the coordinator is asked.</summary>
+/// <summary>Rejects the unknown topics and partitions of an offset commit before it reaches the coordinator.</summary>
 internal static class CommittedTopics
 {
     /// <summary>Fails the partitions that do not exist and removes them from the request. Returns the results that the caller must fill in.</summary>
@@ -31,7 +31,7 @@ internal static class CommittedTopics
         return pending;
     }
 
-    /// <summary>Takes over the coordinator's answers, which are in the order of what it was asked.</summary>
+    /// <summary>Copies the coordinator's results, which are in the order of the request.</summary>
     public static void Fill(List<AnsweredPartition> pending, OffsetCommitResponse committed)
     {
         int next = 0;

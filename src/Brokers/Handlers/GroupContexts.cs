@@ -6,7 +6,7 @@ using Compat.Coordination.Groups.Common;
 
 namespace Compat.Brokers.Handlers;
 
-/// <summary>What a request's context is to the group coordinator.</summary>
+/// <summary>Converts a request's context for the group coordinator.</summary>
 internal static class GroupContexts
 {
     private const int Groups = 8;

@@ -26,7 +26,7 @@ internal static class GroupDescriptionApis
             return new() { Groups = described };
         }),
 
-        // v1 tells members of the classic protocol from the others (KIP-848).
+        // v1 distinguishes members of the classic protocol (KIP-848).
         ConsumerGroupDescribeRequest.UpToV1.Serve(async (request, context) =>
         {
             ConsumerGroupDescribeResponse response = consumer.Obstacle is null

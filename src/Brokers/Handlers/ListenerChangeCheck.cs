@@ -8,8 +8,8 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// Refuses a change of this node's TLS or SASL settings that it could not apply, and that would stop its next start. The controller cannot check this, because
-/// the stores are files of this node.
+/// Rejects TLS or SASL changes that this node could not apply and that would stop its next start. The controller cannot check
+/// them, because the stores are local files.
 /// </summary>
 /// <param name="settings">This node's settings.</param>
 /// <param name="findProblem">Why a listener could not use the changed settings, or null.</param>

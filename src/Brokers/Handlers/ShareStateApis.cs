@@ -45,7 +45,7 @@ internal static class ShareStateApis
             Fill)),
     ];
 
-    /// <summary>Fills a response that mirrors its request with the coordinator's answers, which are in the same order.</summary>
+    /// <summary>Fills a response that mirrors its request with the coordinator's results, which are in the same order.</summary>
     private static async ValueTask<TResponse> FillAsync<TResponse, TResult>(
         TResponse response, Func<TResponse, IEnumerable<TResult>> resultsOf, IEnumerable<ValueTask<ShareStateAnswer>> calls, Action<TResult, ShareStateAnswer> fill)
     {

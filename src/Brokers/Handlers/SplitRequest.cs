@@ -1,12 +1,12 @@
 namespace Compat.Brokers.Handlers;
 
-/// <summary>A request of several parts, some of which this node answers itself while the controller answers the others.</summary>
+/// <summary>Splits a request into parts that this node handles itself and parts for the controller.</summary>
 internal static class SplitRequest
 {
-    /// <summary>Answers all parts in the order of the request; null when the controller's answer is missing.</summary>
+    /// <summary>Returns the results in the order of the request; null if the controller's response is missing.</summary>
     /// <param name="parts">The parts.</param>
-    /// <param name="answerHere">Answers a part, or returns null for one that the controller answers.</param>
-    /// <param name="askController">Has the controller answer the others, in their order.</param>
+    /// <param name="answerHere">Handles a part locally, or returns null to leave it to the controller.</param>
+    /// <param name="askController">Sends the other parts to the controller, in order.</param>
     public static async ValueTask<List<TAnswer>?> AnswerAsync<TPart, TAnswer>(
         List<TPart> parts, Func<TPart, TAnswer?> answerHere, Func<List<TPart>, ValueTask<List<TAnswer>?>> askController)
         where TAnswer : class

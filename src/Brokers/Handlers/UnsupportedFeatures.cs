@@ -5,9 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Handlers;
 
-/// <summary>
-/// Tells the log which client asks for a feature that this broker lacks. The answer alone is not enough: many clients show only a timeout.
-/// </summary>
+/// <summary>Logs clients that request an unsupported feature. The error response is not enough, because many clients show only a timeout.</summary>
 internal sealed partial class UnsupportedFeatures(TimeProvider time, ILogger<UnsupportedFeatures> logger)
 {
     public const string ConsumerGroups = "the group protocol of KIP-848 (group.protocol=consumer)";
