@@ -6,7 +6,7 @@ namespace Compat.Brokers.Faults;
 /// <summary>The responses of faults that fail a whole request.</summary>
 internal static class ErrorAnswers
 {
-    /// <summary>The APIs for which there is such an answer.</summary>
+    /// <summary>The APIs that support such a response.</summary>
     public static IReadOnlyList<ApiKey> Apis { get; } =
     [
         ApiKey.Produce, ApiKey.Fetch, ApiKey.ListOffsets, ApiKey.OffsetCommit, ApiKey.OffsetFetch, ApiKey.FindCoordinator, ApiKey.JoinGroup, ApiKey.Heartbeat,

@@ -3,8 +3,8 @@ using Compat.Wire;
 namespace Compat.Brokers.Faults;
 
 /// <summary>
-/// Something that a broker does wrong because a test wants to see what its clients make of it: which requests it hits, how often, and what becomes of
-/// them. It concerns clients only, never other brokers. Safe to use from any thread.
+/// An injected failure for testing clients: which requests it hits, how often, and with what effect. It never affects requests
+/// from other brokers. It is thread-safe.
 /// </summary>
 public sealed class Fault
 {
@@ -18,7 +18,7 @@ public sealed class Fault
     private int _matches;
     private int _hits;
 
-    /// <summary>Its number in its list, from 1 on; 0 until it is added.</summary>
+    /// <summary>Its number in its list, starting at 1; 0 until it is added.</summary>
     public int Id { get; internal set; }
 
     /// <summary>The API of the requests it hits; null for any.</summary>
@@ -36,30 +36,28 @@ public sealed class Fault
     /// <summary>A topic that the requests name; null for any, and for requests that name none.</summary>
     public string? Topic { get; init; }
 
-    /// <summary>The <c>client.id</c> of those who send them; null for any.</summary>
+    /// <summary>The <c>client.id</c> of the requests; null for any.</summary>
     public string? ClientId { get; init; }
 
-    /// <summary>The id of the broker that they are sent to; null for any of those that share the list.</summary>
+    /// <summary>The id of the receiving broker; null for any broker that shares the list.</summary>
     public int? Broker { get; init; }
 
-    /// <summary>What becomes of the requests.</summary>
+    /// <summary>The effect on the requests.</summary>
     public required FaultEffect Effect { get; init; }
 
     /// <summary>The error of <see cref="FaultEffect.Answer"/>.</summary>
     public ErrorCode Error { get; init; }
 
-    /// <summary>
-    /// The partitions that <see cref="FaultEffect.Answer"/> is about, while the others of the request are carried out; null for the whole request.
-    /// </summary>
+    /// <summary>The partitions that <see cref="FaultEffect.Answer"/> fails, while the others are processed; null for the whole request.</summary>
     public IReadOnlyList<int>? Partitions { get; init; }
 
-    /// <summary>How much later a request is carried out with <see cref="FaultEffect.Delay"/>.</summary>
+    /// <summary>The delay of <see cref="FaultEffect.Delay"/>.</summary>
     public TimeSpan Delay { get; init; }
 
-    /// <summary>How many bytes of the answer arrive with <see cref="FaultEffect.CutAnswer"/>.</summary>
+    /// <summary>The number of response bytes that <see cref="FaultEffect.CutAnswer"/> sends.</summary>
     public int AnswerBytes { get; init; }
 
-    /// <summary>How many matching requests it spares before the first that it hits.</summary>
+    /// <summary>The number of matching requests that pass before the first hit.</summary>
     public int After
     {
         get => _after;
@@ -70,7 +68,7 @@ public sealed class Fault
         }
     }
 
-    /// <summary>How many requests it hits at most; null for no limit.</summary>
+    /// <summary>The maximum number of hits; null for no limit.</summary>
     public int? Times
     {
         get => _times;
@@ -81,19 +79,19 @@ public sealed class Fault
         }
     }
 
-    /// <summary>The share of the matching requests that it hits, above 0 and up to 1.</summary>
+    /// <summary>The fraction of matching requests that it hits, above 0 and at most 1.</summary>
     public double Probability => _probability;
 
     /// <summary>How many requests it has hit.</summary>
     public int Hits => Volatile.Read(ref _hits);
 
-    /// <summary>Whether it hits no request any more, and holds none.</summary>
+    /// <summary>Whether it has reached its limit of hits and holds no request.</summary>
     public bool IsOver => Hits >= Times && (Effect != FaultEffect.Hold || _released.Task.IsCompleted);
 
-    /// <summary>Completes when requests that it holds, and all that come later, may go on.</summary>
+    /// <summary>Completes when the fault is released, so that held and later requests proceed.</summary>
     public Task Released => _released.Task;
 
-    /// <summary>Hits only a share of the requests, and the same ones whenever the seed and the requests are the same.</summary>
+    /// <summary>Hits only a fraction of the requests. The same seed and requests give the same hits.</summary>
     public void HitByChance(double probability, int seed)
     {
         if (probability is not (> 0 and <= 1))
@@ -108,7 +106,7 @@ public sealed class Fault
         }
     }
 
-    /// <summary>Waits until it has hit so many requests.</summary>
+    /// <summary>Waits until it has hit the given number of requests.</summary>
     public async Task WaitForHitsAsync(int hits, CancellationToken cancellation = default)
     {
         while (true)
@@ -128,10 +126,10 @@ public sealed class Fault
         }
     }
 
-    /// <summary>Lets the requests go on that it holds. It holds no others from then on.</summary>
+    /// <summary>Releases the held requests, and stops holding new ones.</summary>
     public void Release() => _released.TrySetResult();
 
-    /// <summary>Counts a request that it is about, and says whether it hits it.</summary>
+    /// <summary>Counts a matching request, and returns whether the fault hits it.</summary>
     public bool TryHit()
     {
         TaskCompletionSource hit;

@@ -1,26 +1,26 @@
 namespace Compat.Brokers.Faults;
 
-/// <summary>What becomes of a request that a fault hits.</summary>
+/// <summary>The effect of a fault on a request.</summary>
 public enum FaultEffect
 {
-    /// <summary>It is answered with an error and not carried out.</summary>
+    /// <summary>The request gets an error response and is not processed.</summary>
     Answer,
 
-    /// <summary>It is carried out later.</summary>
+    /// <summary>The request is processed after a delay.</summary>
     Delay,
 
-    /// <summary>It is neither carried out nor answered.</summary>
+    /// <summary>The request is not processed and gets no response.</summary>
     Drop,
 
-    /// <summary>It is not carried out, and its connection ends.</summary>
+    /// <summary>The request is not processed, and its connection is closed.</summary>
     Close,
 
-    /// <summary>It is carried out, and its connection ends in place of the answer.</summary>
+    /// <summary>The request is processed, and its connection is closed before the response.</summary>
     LoseAnswer,
 
-    /// <summary>It is carried out, and its connection ends within the answer.</summary>
+    /// <summary>The request is processed, and its connection is closed in the middle of the response.</summary>
     CutAnswer,
 
-    /// <summary>It waits until the fault is released, and is carried out then.</summary>
+    /// <summary>The request is processed after the fault is released.</summary>
     Hold,
 }

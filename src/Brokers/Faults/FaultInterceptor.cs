@@ -6,7 +6,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Faults;
 
-/// <summary>Finds the fault that hits a request of a broker's client.</summary>
+/// <summary>Finds the fault that hits a client's request.</summary>
 /// <param name="faults">The faults.</param>
 /// <param name="broker">The broker's id.</param>
 /// <param name="topicOf">The name of a topic id, or null.</param>
@@ -54,17 +54,17 @@ internal sealed class FaultInterceptor(
         return null;
     }
 
-    /// <summary>Has some partitions of a request fail; null if it has none of them, or is spared.</summary>
+    /// <summary>Fails some partitions of a request. Returns null if the request names none of them, or the fault does not hit.</summary>
     /// <param name="fault">The fault.</param>
-    /// <param name="handler">What carries out the others.</param>
+    /// <param name="handler">Processes the other partitions.</param>
     /// <param name="request">The request.</param>
-    /// <param name="failed">A copy, of which those that fail are kept.</param>
+    /// <param name="failed">A copy of the request, which is reduced to the failing partitions.</param>
     private FaultyRequest? HitPartitions(Fault fault, ApiHandler handler, object request, object failed)
     {
         bool isNamed = PartitionErrors.Keep(failed, topicOf, IsMeant);
         if (request is FetchRequest { SessionEpoch: > 0 } within)
         {
-            // A fetch within a session does not name all that it reads. A client whose session has ended names everything in its next one, which is hit.
+            // An incremental fetch does not name all its partitions. Ending the session makes the client send a full fetch, which is then hit.
             return (isNamed || sessionOf(within).Any(IsMeant)) && !fault.IsOver ? new FaultyRequest(_newSession, handler, new FetchRequest(), time) : null;
         }
 
@@ -80,7 +80,7 @@ internal sealed class FaultInterceptor(
 
         if (request is FetchRequest fetch)
         {
-            // An error is told at once, and no session may know less than the client.
+            // The error must not wait. The session ends too, because it would lack partitions that the client has added.
             (fetch.MaxWaitMs, fetch.SessionEpoch) = (0, FinalFetchEpoch);
         }
 
@@ -92,6 +92,6 @@ internal sealed class FaultInterceptor(
     private bool IsAbout(object request, short version, string topic) =>
         new RequestNames((IRequest)request, version, topicOf).Topics.Contains(topic) || sessionOf(request).Any(partition => partition.Topic == topic);
 
-    // The first request of a connection, by which its software is known.
+    // ApiVersions is the request that reveals a connection's software, so the connection does not have the name yet.
     private static bool IsOfBroker(object request) => request is ApiVersionsRequest { ClientSoftwareName: PeerOptions.SoftwareName };
 }

@@ -1,9 +1,9 @@
 namespace Compat.Brokers.Faults;
 
-/// <summary>The faults of a broker, or of all brokers of a cluster together. The first that hits a request decides.</summary>
+/// <summary>The faults of one broker, or of a whole cluster. The first fault that hits a request applies.</summary>
 public sealed class FaultList
 {
-    /// <summary>The most faults at a time. Those that are over make room for others.</summary>
+    /// <summary>The maximum number of faults. Finished faults are removed when the list is full.</summary>
     public const int Limit = 1000;
 
     private readonly Lock _lock = new();
@@ -13,7 +13,7 @@ public sealed class FaultList
     /// <summary>The faults in the order in which they were added.</summary>
     public IReadOnlyList<Fault> All => _all;
 
-    /// <summary>Whether there is none, which is all that a request has to know in most brokers.</summary>
+    /// <summary>Whether the list is empty. In most brokers, requests check only this.</summary>
     internal bool IsEmpty => _all.Length == 0;
 
     /// <summary>Whether all brokers of the cluster share it.</summary>
@@ -22,8 +22,8 @@ public sealed class FaultList
     /// <summary>The id of the fault that was added last.</summary>
     public int LastId => Volatile.Read(ref _lastId);
 
-    /// <summary>Checks that a fault is possible.</summary>
-    /// <exception cref="ArgumentException">It can hit nothing, because there is no such answer.</exception>
+    /// <summary>Checks that a fault is supported.</summary>
+    /// <exception cref="ArgumentException">The API does not support such an error response.</exception>
     public static void Check(Fault fault)
     {
         if (fault.Effect == FaultEffect.Answer && !fault.IsForRegistry && !ErrorAnswers.Exist(fault.Api))
@@ -39,9 +39,9 @@ public sealed class FaultList
 
     /// <summary>Adds a fault, which is active at once.</summary>
     /// <param name="fault">The fault.</param>
-    /// <param name="leastId">The lowest id that it may get, so that its copies in other lists have the same.</param>
+    /// <param name="leastId">The lowest id that it may get, so that its copies in other lists have the same id.</param>
     /// <exception cref="ArgumentException">It fails <see cref="Check"/>.</exception>
-    /// <exception cref="InvalidOperationException">There are too many.</exception>
+    /// <exception cref="InvalidOperationException">The list is full.</exception>
     public void Add(Fault fault, int leastId = 1)
     {
         Check(fault);
@@ -53,7 +53,7 @@ public sealed class FaultList
         }
     }
 
-    /// <summary>Removes a fault. Requests that it holds go on.</summary>
+    /// <summary>Removes a fault and releases the requests that it holds.</summary>
     public void Remove(Fault fault)
     {
         lock (_lock)

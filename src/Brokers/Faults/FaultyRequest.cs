@@ -5,7 +5,7 @@ using Compat.Brokers.Transport;
 
 namespace Compat.Brokers.Faults;
 
-/// <summary>A request that a fault has hit. Those after it on its connection wait for it, as behind a slow broker.</summary>
+/// <summary>A request that a fault has hit. Later requests on its connection wait for it, as with a slow broker.</summary>
 internal class FaultyRequest(Fault fault, ApiHandler handler, object request, TimeProvider time) : InterceptedRequest
 {
     /// <inheritdoc/>
@@ -17,13 +17,13 @@ internal class FaultyRequest(Fault fault, ApiHandler handler, object request, Ti
     /// <summary>What the fault does.</summary>
     public FaultEffect Effect => fault.Effect;
 
-    /// <summary>Whether the client does not get the answer, or not all of it.</summary>
+    /// <summary>Whether the client loses all or part of the response.</summary>
     public bool TakesAnswer => fault.Effect is FaultEffect.LoseAnswer or FaultEffect.CutAnswer;
 
     /// <summary>The request.</summary>
     public object Request => request;
 
-    /// <summary>Why its connection ends, for the log.</summary>
+    /// <summary>The logged reason for closing the connection.</summary>
     protected string Reason => $"a fault was asked for: {fault.Effect} of {handler.Key}";
 
     /// <inheritdoc/>
@@ -38,7 +38,7 @@ internal class FaultyRequest(Fault fault, ApiHandler handler, object request, Ti
                 context.Complete(answer);
                 break;
             case FaultEffect.Answer or FaultEffect.Close:
-                // Kafka too has no other way to tell a producer of an error that waits for no answer.
+                // A producer with acks=0 reads no response, so Kafka also reports its errors by closing the connection.
                 context.CloseConnection(Reason);
                 context.Complete(null);
                 break;
@@ -66,7 +66,7 @@ internal class FaultyRequest(Fault fault, ApiHandler handler, object request, Ti
             return;
         }
 
-        // Nothing is answered after it: no request begins on a connection that ends, and none was beside this one.
+        // No other response follows: a closing connection starts no request, and none ran concurrently with this one.
         var context = (RequestContext)request;
         context.CloseConnection(Reason);
         if (fault.Effect == FaultEffect.CutAnswer)
@@ -94,7 +94,7 @@ internal class FaultyRequest(Fault fault, ApiHandler handler, object request, Ti
         }
         else
         {
-            // The client has given up.
+            // The connection has closed.
             context.Complete(null);
         }
     }

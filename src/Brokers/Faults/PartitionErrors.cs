@@ -3,7 +3,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Faults;
 
-/// <summary>Divides requests by their partitions, and puts their answers together again.</summary>
+/// <summary>Splits requests by partition, and merges their responses.</summary>
 internal static class PartitionErrors
 {
     /// <summary>The APIs whose requests can fail for single partitions.</summary>
@@ -12,10 +12,10 @@ internal static class PartitionErrors
     /// <summary>Whether requests of an API can fail for single partitions.</summary>
     public static bool Exist(ApiKey? api) => api is { } key && Apis.Contains(key);
 
-    /// <summary>Takes all partitions out of a request but those that are wanted. Returns whether there are any.</summary>
+    /// <summary>Removes the unwanted partitions from a request. Returns whether any partition remains.</summary>
     /// <param name="request">The request, which is changed.</param>
-    /// <param name="nameOf">The name of a topic by its id; null if there is none.</param>
-    /// <param name="isWanted">Whether a partition is.</param>
+    /// <param name="nameOf">Finds a topic's name by its id; null if it is unknown.</param>
+    /// <param name="isWanted">Selects the partitions to keep.</param>
     public static bool Keep(object request, Func<Uuid, string?> nameOf, Func<TopicPartition, bool> isWanted)
     {
         return request switch
@@ -42,7 +42,7 @@ internal static class PartitionErrors
         }
     }
 
-    /// <summary>Adds the partitions of one answer to another of the same API.</summary>
+    /// <summary>Adds the partitions of one response to another of the same API.</summary>
     public static void Add(object errors, object answer)
     {
         switch (errors, answer)
@@ -65,7 +65,7 @@ internal static class PartitionErrors
         }
     }
 
-    // A client may not expect a topic twice.
+    // Entries are merged, because a client may not expect a topic twice.
     private static void Add<TTopic, TPartition>(
         List<TTopic> from, List<TTopic> to, Func<TTopic, (string? Name, Uuid Id)> nameOf, Func<TTopic, List<TPartition>> partitionsOf)
     {
@@ -82,7 +82,7 @@ internal static class PartitionErrors
         }
     }
 
-    // A handler may have filled in both, whichever of them the version has.
+    // A handler may have set both name and id, although a version encodes only one.
     private static bool IsSame((string? Name, Uuid Id) one, (string? Name, Uuid Id) other) =>
         one.Id != Uuid.Zero && other.Id != Uuid.Zero ? one.Id == other.Id : one.Name == other.Name;
 }

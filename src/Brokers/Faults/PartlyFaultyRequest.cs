@@ -4,11 +4,11 @@ using Compat.Wire;
 
 namespace Compat.Brokers.Faults;
 
-/// <summary>A request of which some partitions are answered with an error and the others are carried out.</summary>
-/// <param name="fault">What was asked for.</param>
-/// <param name="handler">What carries out the rest.</param>
-/// <param name="failed">The request with the partitions that fail alone.</param>
-/// <param name="rest">The request with the others.</param>
+/// <summary>A request in which some partitions fail and the others are processed.</summary>
+/// <param name="fault">The fault.</param>
+/// <param name="handler">Processes the other partitions.</param>
+/// <param name="failed">The request with only the failing partitions.</param>
+/// <param name="rest">The request with the other partitions.</param>
 /// <param name="time">For delays.</param>
 internal sealed class PartlyFaultyRequest(Fault fault, ApiHandler handler, object failed, object rest, TimeProvider time)
     : FaultyRequest(fault, handler, rest, time)
@@ -24,7 +24,7 @@ internal sealed class PartlyFaultyRequest(Fault fault, ApiHandler handler, objec
         var context = (RequestContext)request;
         if (ErrorAnswers.To(failed, context.ApiVersion, _error) is not { } errors)
         {
-            // A producer that waits for no answer learns of an error by the end of its connection.
+            // A producer with acks=0 learns of an error only when its connection closes.
             context.CloseConnection(Reason);
         }
         else if (context.Response is { } answer)

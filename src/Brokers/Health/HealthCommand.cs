@@ -22,7 +22,7 @@ public static class HealthCommand
         return problem is null;
     }
 
-    /// <summary>Asks a broker's client listeners. A controller listener says nothing about the broker role, and does not serve its requests.</summary>
+    /// <summary>Probes a broker's client listeners. A controller listener serves other APIs and does not show the state of the broker role.</summary>
     private static async ValueTask<string?> AskListenersAsync(BrokerConfig config, CancellationToken cancellation)
     {
         IReadOnlyList<ListenerEndpoint> listeners = config.Node.IsBroker ? config.Listeners.Listeners : config.Listeners.ControllerListeners;

@@ -8,18 +8,18 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Health;
 
-/// <summary>Asks a node what clients ask first, over a connection of its own.</summary>
+/// <summary>Probes a node with a client's first requests, over a new connection.</summary>
 internal static class KafkaProbe
 {
     private const sbyte Controllers = 2;
 
     /// <summary>
-    /// Tries a listener: null when it serves, else why it does not, in a line. Without a password it can ask a SASL listener for its versions only, and at a TLS
-    /// listener it connects and leaves, since a broker listens only once it serves.
+    /// Returns null if a listener works, and otherwise the problem in one line. Without credentials, a SASL listener gets only
+    /// ApiVersions. A TLS listener gets only a TCP connection, which is enough because a broker listens only when it is ready.
     /// </summary>
     /// <param name="listener">The listener.</param>
     /// <param name="cancellation">Ends the attempt.</param>
-    /// <param name="isBroker">Whether it is a broker's, and not a controller's.</param>
+    /// <param name="isBroker">False for a controller's listener.</param>
     public static async Task<string?> TryAsync(ListenerEndpoint listener, CancellationToken cancellation, bool isBroker = true)
     {
         using var dialer = new SocketChannelDialer(new SocketOptions(-1, -1, 0));

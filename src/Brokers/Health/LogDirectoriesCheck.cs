@@ -2,9 +2,9 @@ using Compat.Log.Storage;
 
 namespace Compat.Brokers.Health;
 
-/// <summary>Every log directory is online, and a file can be written to it now.</summary>
+/// <summary>Checks that every log directory is online and writable.</summary>
 /// <param name="directories">The directories by path, with the failure of those that are offline.</param>
-/// <param name="storage">Where they are.</param>
+/// <param name="storage">The file system.</param>
 internal sealed class LogDirectoriesCheck(Func<IEnumerable<(string Path, Exception? Failure)>> directories, IStorage storage)
 {
     /// <summary>The file that is written; Kafka ignores unknown files.</summary>

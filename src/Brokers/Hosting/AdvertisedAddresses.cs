@@ -8,9 +8,9 @@ using Compat.Client.Peers;
 namespace Compat.Brokers.Hosting;
 
 /// <summary>
-/// What clients are told of where to reach this broker: what advertised.listeners says, or else the address that they
-/// dialled, with one name for the two loopback addresses. So a broker without that setting works from this machine and from a
-/// container's network alike. Of several nodes all are told what is registered, where a listener without a host has the machine's name.
+/// The addresses that this broker advertises. advertised.listeners applies if it is set. Otherwise a client gets the address that
+/// it connected to, with one name for both loopback addresses, so that both local and container clients work without that
+/// setting. In a cluster, all clients get the registered address, where a listener without a host has the machine's name.
 /// </summary>
 internal sealed class AdvertisedAddresses
 {
@@ -20,8 +20,8 @@ internal sealed class AdvertisedAddresses
     private readonly IReadOnlyDictionary<string, ListenerEndpoint> _bound;
     private readonly Lazy<string> _machine;
 
-    /// <param name="config">What is advertised, and who the others are.</param>
-    /// <param name="bound">The listeners for clients, with the ports that were taken.</param>
+    /// <param name="config">The advertised listeners and the other nodes.</param>
+    /// <param name="bound">The client listeners with their bound ports.</param>
     /// <param name="findMachineName">Finds the name by which others reach the machine, or null.</param>
     public AdvertisedAddresses(BrokerConfig config, IEnumerable<ListenerEndpoint> bound, Func<string?> findMachineName)
     {
@@ -33,7 +33,7 @@ internal sealed class AdvertisedAddresses
     /// <inheritdoc cref="BrokerOptions.IsLocalClient"/>
     public Func<IPAddress, IPAddress, bool>? IsLocalClient { get; init; }
 
-    /// <summary>The host and port that the client of a connection is told.</summary>
+    /// <summary>The host and port to advertise on a connection.</summary>
     public (string Host, int Port) For(ConnectionInfo connection)
     {
         IPEndPoint dialled = connection.LocalEndPoint;
@@ -43,8 +43,8 @@ internal sealed class AdvertisedAddresses
             : (IsLocalClient?.Invoke(connection.RemoteEndPoint.Address, dialled.Address) == true ? Localhost : host, dialled.Port);
     }
 
-    /// <summary>What the cluster's metadata says of a listener, of clients or of controllers, for those who dialled nothing.</summary>
-    /// <exception cref="BrokerStartException">The others could not find this machine.</exception>
+    /// <summary>The address of a client or controller listener to register in the cluster metadata.</summary>
+    /// <exception cref="BrokerStartException">Other nodes could not resolve this machine's name.</exception>
     public BrokerEndpoint Of(ListenerEndpoint bound)
     {
         (string? host, int port) = Configured(bound.Name);
@@ -52,7 +52,7 @@ internal sealed class AdvertisedAddresses
             bound.Name, host ?? (bound.IsEveryAddress ? _machine.Value : bound.Host!), port == 0 ? bound.Port : port, (short)bound.Protocol);
     }
 
-    /// <summary>What the settings say of where others reach a listener; the voters' setting names that of the controllers.</summary>
+    /// <summary>The configured address of a listener. controller.quorum.voters supplies that of the controller listener.</summary>
     private (string? Host, int Port) Configured(string listenerName)
     {
         if (_config.Listeners.Advertised.TryGetValue(listenerName, out ListenerEndpoint? advertised)
@@ -68,7 +68,7 @@ internal sealed class AdvertisedAddresses
 
     private string FindMachine(Func<string?> findName)
     {
-        // Nobody can join a controller that does not listen for others, so no name server is waited for.
+        // No node can join a controller without a listener, so the DNS lookup is skipped.
         if (_config.Node.IsController && _config.Listeners.ControllerListeners.Count == 0)
         {
             return Localhost;
@@ -85,11 +85,11 @@ internal sealed class AdvertisedAddresses
     private static bool IsLoopback(string host) =>
         host.Equals(Localhost, StringComparison.OrdinalIgnoreCase) || (IPAddress.TryParse(host, out IPAddress? address) && IPAddress.IsLoopback(address));
 
-    // Whoever dials localhost comes over IPv4 one time and over IPv6 another, and has to be told the same: librdkafka drops a connection
-    // when the broker's address changes, and sends again what is under way on it.
+    // A client of localhost may alternate between IPv4 and IPv6, and must always get the same address. librdkafka drops a
+    // connection when the broker's address changes, and resends the requests in flight.
     private static string HostOf(IPAddress address, bool isOnBothStacks) =>
         address.AddressFamily != AddressFamily.InterNetworkV6 || !IPAddress.IsLoopback(address) ? address.ToString()
         : isOnBothStacks ? IPAddress.Loopback.ToString()
-        // Clients that put host and port together with a colon cannot read an address that has colons itself.
+        // Clients that join host and port with a colon cannot parse an IPv6 address.
         : Localhost;
 }

@@ -12,12 +12,12 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Brokers.Hosting;
 
 /// <summary>
-/// What carries out the APIs on this node. An API that is not in the list is not advertised. Whether brokers or controllers serve it, and whether
-/// brokers forward it, its schema page says.
+/// The API handlers of this node. Only APIs in this list are advertised. Each API's schema page declares whether brokers or
+/// controllers serve it, and whether brokers forward it.
 /// </summary>
 internal static class ApiHandlerList
 {
-    /// <summary>Makes the handlers of the listeners for clients and brokers.</summary>
+    /// <summary>Creates the handlers of the broker listeners.</summary>
     public static ApiHandlers Create(BrokerParts parts)
     {
         BrokerConfig config = parts.Options.Config;
@@ -49,7 +49,7 @@ internal static class ApiHandlerList
         ]);
     }
 
-    /// <summary>Makes the handlers of the controllers' listeners.</summary>
+    /// <summary>Creates the handlers of the controller listeners.</summary>
     public static ApiHandlers CreateForController(BrokerParts parts)
     {
         ApiHandlers? handlers = null;
@@ -69,7 +69,7 @@ internal static class ApiHandlerList
 
     private static ListenerChangeCheck? ListenerChanges(BrokerParts parts) => parts.Security is { } security ? new(parts.Config, security.FindProblem) : null;
 
-    /// <summary>Puts the handlers behind checks of rights if there is an authorizer.</summary>
+    /// <summary>Wraps the handlers in authorization checks if there is an authorizer.</summary>
     private static ApiHandlers Guard(BrokerParts parts, bool isController, IEnumerable<ApiHandler> handlers)
     {
         if (parts.Authorizer is not { } authorizer)
@@ -82,7 +82,7 @@ internal static class ApiHandlerList
         return new ApiHandlers(handlers.Select(new AccessChecks(control, isController).Guard));
     }
 
-    /// <summary>The handlers of all APIs that brokers and controllers carry out alike, as far as such listeners serve them.</summary>
+    /// <summary>The handlers that are the same on brokers and controllers, filtered by the listener type.</summary>
     private static IEnumerable<ApiHandler> Common(BrokerParts parts, ApiListeners listeners, Func<ApiHandlers> handlers)
     {
         BrokerConfig config = parts.Options.Config;

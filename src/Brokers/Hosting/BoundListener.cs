@@ -6,14 +6,12 @@ using Compat.Brokers.Transport;
 
 namespace Compat.Brokers.Hosting;
 
-/// <summary>A listener of the configuration with the sockets that it is bound to.</summary>
-/// <param name="Endpoint">What was asked for, with the port that was taken.</param>
-/// <param name="Sockets">One socket an address; localhost has two addresses.</param>
+/// <summary>A configured listener with its bound sockets.</summary>
+/// <param name="Endpoint">The configured endpoint, with the bound port.</param>
+/// <param name="Sockets">One socket per address; localhost has two.</param>
 internal sealed record BoundListener(ListenerEndpoint Endpoint, IReadOnlyList<IChannelListener> Sockets)
 {
-    /// <summary>
-    /// Binds every address of a listener. A port of 0 becomes one that is free on all of them.
-    /// </summary>
+    /// <summary>Binds every address of a listener. Port 0 selects a port that is free on all of them.</summary>
     /// <exception cref="BrokerStartException">The port is in use, or the host is not this machine.</exception>
     public static BoundListener Bind(ListenerEndpoint endpoint, INetwork network)
     {
@@ -29,8 +27,8 @@ internal sealed record BoundListener(ListenerEndpoint Endpoint, IReadOnlyList<IC
         }
     }
 
-    /// <summary>Lets clients connect, who are refused before.</summary>
-    /// <exception cref="BrokerStartException">Another process listens there by now.</exception>
+    /// <summary>Starts listening. Until then, connections are refused.</summary>
+    /// <exception cref="BrokerStartException">Another process has started to listen on the port since it was bound.</exception>
     public void Listen()
     {
         try
@@ -65,7 +63,7 @@ internal sealed record BoundListener(ListenerEndpoint Endpoint, IReadOnlyList<IC
     public static string Explain(SocketException e, ListenerEndpoint endpoint) => e.SocketErrorCode switch
     {
         SocketError.AddressAlreadyInUse => $"port {endpoint.Port} is in use",
-        // Hyper-V, and with it Docker Desktop and WSL 2, takes whole ranges of ports at each start of the machine.
+        // Hyper-V, which Docker Desktop and WSL 2 use, reserves whole port ranges at each boot.
         SocketError.AccessDenied when OperatingSystem.IsWindows() =>
             $"Windows keeps port {endpoint.Port} for something else: see netsh interface ipv4 show excludedportrange protocol=tcp",
         SocketError.AccessDenied => $"port {endpoint.Port} needs privileges that this process does not have",

@@ -3,10 +3,10 @@ using Compat.Brokers.Configuration.Listeners;
 
 namespace Compat.Brokers.Hosting;
 
-/// <summary>Starting again in the same process.</summary>
+/// <summary>This part prepares a restart in the same process.</summary>
 public sealed partial class Broker
 {
-    /// <summary>The options of a broker that takes this running one's place. A port that was chosen freely stays, so that clients find it.</summary>
+    /// <summary>The options for a broker that replaces this running one. Automatically selected ports are kept, so that clients can reconnect.</summary>
     public BrokerOptions OptionsForRestart()
     {
         BrokerConfig config = Config;

@@ -16,7 +16,7 @@ namespace Compat.Brokers.Hosting;
 /// <summary>This part builds the connection servers of the client and controller listeners.</summary>
 public sealed partial class Broker
 {
-    /// <summary>What large requests may take together unless queued.max.request.bytes is set.</summary>
+    /// <summary>The memory limit for all large requests, unless queued.max.request.bytes is set.</summary>
     private const long MostRequestMemoryBytes = 256 * 1024 * 1024;
 
     private void CreateClientServer(BrokerParts parts, ApiHandlers handlers)
@@ -40,7 +40,7 @@ public sealed partial class Broker
 
     private ConnectionServer CreateServer(ApiHandlers handlers, bool isForClients, IRequestObserver? observer = null, IRequestInterceptor? interceptor = null)
     {
-        // Whoever comes by a controller's listener is a node, or an administrator.
+        // Only nodes and administrators use a controller listener, so it has no quotas.
         BrokerLifecycle lifecycle = Parts.Lifecycle;
         var dispatcher = new RequestDispatcher(
             handlers, _options.Time, Parts.DeferredWork, RequestObservers.Join(_monitoring?.Requests, observer), interceptor, isForClients ? Parts.Quotas : null)
@@ -55,7 +55,7 @@ public sealed partial class Broker
             server.Quota = _connectionQuotas = new ConnectionQuotas(Parts.Quotas.Table, () => server.Connections.Limits, _options.Time, Parts.Quotas.Windows);
             _dispatcher = dispatcher;
 
-            // Waiting requests end too. A JoinGroup would wait for members that have gone to the new coordinator.
+            // Waiting requests end too. A JoinGroup would otherwise wait for members that have moved to the new coordinator.
             lifecycle.Withdrawn += () =>
             {
                 foreach (Connection connection in server.Connections.Connections)
@@ -88,7 +88,7 @@ public sealed partial class Broker
     private IReadOnlyList<BoundListener> Bind(IReadOnlyList<ListenerEndpoint> endpoints) =>
         [.. endpoints.Select(endpoint => BoundListener.Bind(endpoint, _network!))];
 
-    /// <summary>Clients may have half of the files that the broker may open; the other half is for logs, other nodes and the runtime.</summary>
+    /// <summary>Clients may use half of the broker's file descriptors. The other half is for logs, other nodes and the runtime.</summary>
     private void ApplyLimits(DynamicBrokerConfig config, ConnectionTable connections)
     {
         int files = _options.MaxOpenFiles / 2;

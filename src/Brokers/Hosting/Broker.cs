@@ -18,10 +18,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Hosting;
 
-/// <summary>
-/// One broker: everything between a client's connection and the files. Any number of them live in one process, as long
-/// as each has ports and directories of its own.
-/// </summary>
+/// <summary>One broker, from its listeners to its logs. A process can run any number of them, each with its own ports and directories.</summary>
 public sealed partial class Broker : IAsyncDisposable
 {
     private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(2);
@@ -46,7 +43,7 @@ public sealed partial class Broker : IAsyncDisposable
     private RequestDispatcher? _dispatcher;
     private bool _isListening;
 
-    /// <summary>Makes a broker that does nothing before it is started.</summary>
+    /// <summary>Creates a broker. It does nothing until it is started.</summary>
     public Broker(BrokerOptions options)
     {
         _options = options is { Faults: null, Config.Metrics.TakesFaults: true } ? options with { Faults = new FaultList() } : options;
@@ -56,10 +53,10 @@ public sealed partial class Broker : IAsyncDisposable
     /// <summary>The configuration it was started with.</summary>
     public BrokerConfig Config => _options.Config;
 
-    /// <summary>The listeners with the ports that they are bound to; empty before the start.</summary>
+    /// <summary>The client listeners with their bound ports; empty before the start.</summary>
     public IReadOnlyList<ListenerEndpoint> Listeners => [.. _listeners.Select(listener => listener.Endpoint)];
 
-    /// <summary>The listeners of the controller role with the ports that they are bound to; empty before the start.</summary>
+    /// <summary>The controller listeners with their bound ports; empty before the start.</summary>
     public IReadOnlyList<ListenerEndpoint> ControllerListeners => [.. _controllerListeners.Select(listener => listener.Endpoint)];
 
     /// <summary>The addresses for a client's bootstrap.servers: one for each listener.</summary>
@@ -88,10 +85,10 @@ public sealed partial class Broker : IAsyncDisposable
     /// <summary>The options it was created with.</summary>
     public BrokerOptions Options => _options;
 
-    /// <summary>The id of the cluster, which the data directories remember.</summary>
+    /// <summary>The cluster id, which is stored in the data directories.</summary>
     public string ClusterId => Parts.ClusterId;
 
-    /// <summary>Completes when the broker cannot go on, with the reason.</summary>
+    /// <summary>Completes with the cause of a fatal error.</summary>
     public Task<Exception> Fatal => Parts.Fatal;
 
     /// <summary>The parts, once started.</summary>
@@ -110,10 +107,10 @@ public sealed partial class Broker : IAsyncDisposable
     private BrokerEndpoint? PeerEndpoint => Parts.Endpoints.FirstOrDefault(endpoint => endpoint.ListenerName == Config.Listeners.InterBrokerListenerName);
 
     /// <summary>
-    /// Starts: takes the ports and the data directories, replays the metadata, opens the logs, and then serves. Until then clients are refused, so
-    /// that they try another broker at once. Kafka does the same.
+    /// Binds the ports, locks the data directories, replays the metadata, opens the logs, and then serves. As in Kafka,
+    /// connections are refused until then, so that clients try another broker immediately.
     /// </summary>
-    /// <exception cref="BrokerStartException">It cannot start; the message is one line for the user.</exception>
+    /// <exception cref="BrokerStartException">The start failed. The message is one line for the user.</exception>
     public async Task StartAsync(CancellationToken cancellationToken = default)
     {
         try
@@ -144,7 +141,7 @@ public sealed partial class Broker : IAsyncDisposable
             _progress = new StartProgress(_parts, dialer, _options.Loggers.CreateLogger<StartProgress>());
             _starting = new CancellationTokenSource();
             _ = _progress.ReportAsync(_starting.Token);
-            // Controllers have to hear each other, and brokers them, before any of them is ready.
+            // The controller listeners open first, because no node becomes ready without a working quorum.
             if (_controllerListeners.Count > 0)
             {
                 ApiHandlers ofController = ApiHandlerList.CreateForController(_parts);
@@ -154,12 +151,12 @@ public sealed partial class Broker : IAsyncDisposable
 
             BrokerParts parts = _parts;
             _discovery?.OnOpened(parts.ClusterId, () => parts.Image);
-            // Beside the start: they need the parts, but not that these have started.
+            // The handlers are built in parallel with the start. They need the parts to exist, but not to run.
             Task<ApiHandlers> handlers = Task.Run(() => ApiHandlerList.Create(parts), CancellationToken.None);
             await parts.StartAsync(cancellationToken);
             CreateClientServer(parts, _handlers = await handlers);
 
-            // Not before the registration: a controller takes a refused connection as proof that this broker's previous process is gone.
+            // This must follow the registration: a controller takes a refused connection as proof that this broker's previous process has ended.
             if (_options.Gate is { } gate && PeerEndpoint is { } advertised && gate.Add(advertised) is { } replicas)
             {
                 Accept(Server, _handlers, [_listeners.First(listener => listener.Endpoint.Name == Config.Listeners.InterBrokerListenerName) with { Sockets = [replicas] }]);
@@ -183,8 +180,8 @@ public sealed partial class Broker : IAsyncDisposable
         }
     }
 
-    /// <summary>Opens the listeners for clients and the schema registry, and reports ready. The start does it, unless it has a <see cref="StartGate"/>.</summary>
-    /// <exception cref="BrokerStartException">Another process has taken a port meanwhile.</exception>
+    /// <summary>Opens the client and registry listeners, and reports ready. The start calls this unless it has a <see cref="StartGate"/>.</summary>
+    /// <exception cref="BrokerStartException">Another process has taken a port since it was bound.</exception>
     public void Listen()
     {
         BrokerParts parts = Parts;
@@ -210,7 +207,7 @@ public sealed partial class Broker : IAsyncDisposable
         _discovery?.OnReady();
     }
 
-    /// <summary>Warns of given names that no setting has. Of several brokers with the same settings one is enough.</summary>
+    /// <summary>Logs the warnings about unknown settings. If several brokers share their settings, call it on only one.</summary>
     public void WarnOfUnknownSettings()
     {
         foreach (string warning in Config.Warnings)
@@ -222,22 +219,22 @@ public sealed partial class Broker : IAsyncDisposable
     /// <summary>The version of this build.</summary>
     public static string Version => StartLine.Version;
 
-    /// <summary>The line that a start says, after so long.</summary>
+    /// <summary>The ready line for a start that took the given time.</summary>
     public string DescribeStart(TimeSpan age) => StartLine.Describe(this, age);
 
-    /// <summary>What it is doing, in a line.</summary>
+    /// <summary>The broker's current state in one line.</summary>
     public async ValueTask<string> DescribeAsync() => _isListening && _server is { } server && _parts is { } parts
         ? $"Serving {server.Connections.Count} connections and {parts.Logs.Count} partitions"
         : $"Not ready, {await DescribeStartAsync(default)}";
 
     /// <summary>
-    /// Stops in order: hands over what it leads if there are others, takes no more requests, answers those under way, closes the connections, and
-    /// then the logs, so that the next start finds everything as it is.
+    /// Shuts down cleanly: transfers leadership if there are other brokers, stops reading requests, completes those in flight,
+    /// closes the connections, and then closes the logs. The next start needs no recovery.
     /// </summary>
     public ValueTask DisposeAsync() => EndAsync(isWholeCluster: false);
 
-    /// <summary>Stops in that order.</summary>
-    /// <param name="isWholeCluster">Whether all others stop with it, so that there is nobody to hand over to.</param>
+    /// <summary>Shuts down like <see cref="DisposeAsync"/>.</summary>
+    /// <param name="isWholeCluster">Whether all other brokers stop too, so that none can take over.</param>
     public async ValueTask EndAsync(bool isWholeCluster)
     {
         _starting?.Cancel();
@@ -250,8 +247,8 @@ public sealed partial class Broker : IAsyncDisposable
         {
             await (_parts?.Console.StopAsync() ?? Task.CompletedTask);
 
-            // While it still serves, so that whoever asks is sent to the new leaders. Without others it has nobody to send clients
-            // to: told that nobody leads, some give up for good, where a connection that ends has them come back.
+            // With successors, leadership moves while the broker still serves, so that clients learn the new leaders. Without them, the
+            // connections close first: some clients give up if a partition has no leader, but reconnect after a closed connection.
             bool hasSuccessors = _parts is { Lifecycle.HasSuccessors: true };
             if (hasSuccessors && !isWholeCluster)
             {

@@ -13,13 +13,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Hosting;
 
-/// <summary>What a broker is made from: its configuration, and everything that it would otherwise take from the machine.</summary>
+/// <summary>A broker's configuration and its dependencies on the machine.</summary>
 public sealed record BrokerOptions
 {
     /// <summary>The configuration.</summary>
     public required BrokerConfig Config { get; init; }
 
-    /// <summary>Where files are.</summary>
+    /// <summary>The file system.</summary>
     public required IStorage Storage { get; init; }
 
     /// <summary>The files that settings name.</summary>
@@ -28,7 +28,7 @@ public sealed record BrokerOptions
     /// <summary>The clock.</summary>
     public required TimeProvider Time { get; init; }
 
-    /// <summary>Makes a source of randomness; each part of the broker has one of its own.</summary>
+    /// <summary>Creates a random number generator. Each part of the broker has its own.</summary>
     public required Func<Random> CreateRandom { get; init; }
 
     /// <summary>Where events are logged.</summary>
@@ -37,7 +37,7 @@ public sealed record BrokerOptions
     /// <summary>The levels of its loggers, which clients may change.</summary>
     public LoggerLevels LoggerLevels { get; init; } = new(LogLevel.Information);
 
-    /// <summary>Makes what counts requests for /metrics; null for nothing.</summary>
+    /// <summary>Creates the request counter for /metrics; null disables it.</summary>
     public Func<IRequestMeter>? CreateRequestMeter { get; init; }
 
     /// <summary>Creates the server of metrics.port, at the first request. A broker with that port does not start without it.</summary>
@@ -52,7 +52,7 @@ public sealed record BrokerOptions
     /// <summary>The cluster id if neither cluster.id nor a data directory has one; null for a random id.</summary>
     public string? NewClusterId { get; init; }
 
-    /// <summary>Decides from a client's address and the dialled one whether a listener without an advertised address tells that client localhost.</summary>
+    /// <summary>Whether a listener without an advertised address advertises localhost, given the client's address and the local one.</summary>
     public Func<IPAddress, IPAddress, bool>? IsLocalClient { get; init; }
 
     /// <summary>Creates the discovery for zookeeper.connect from these options and the broker's dialer. Without it the broker runs alone.</summary>
@@ -61,31 +61,31 @@ public sealed record BrokerOptions
     /// <summary>Keeps the client listeners closed after the start, until <see cref="Broker.Listen"/>; null opens them at once.</summary>
     public StartGate? Gate { get; init; }
 
-    /// <summary>Whether the data is thrown away afterwards, so that nothing needs to be flushed when the broker stops.</summary>
+    /// <summary>Whether the data is discarded afterwards, so that a shutdown needs no flush.</summary>
     public bool IsEphemeral { get; init; }
 
-    /// <summary>How many files and connections it may have open at once: its share of what the process may.</summary>
+    /// <summary>This broker's share of the process's limit on open files and connections.</summary>
     public int MaxOpenFiles { get; init; } = OpenFiles.Limit;
 
-    /// <summary>What it does wrong because a test wants to see that; null for nothing, unless <c>faults.enable</c> lets tests say so over HTTP.</summary>
+    /// <summary>The injected faults; null for none, unless <c>faults.enable</c> accepts them over HTTP.</summary>
     public FaultList? Faults { get; init; }
 
-    /// <summary>Puts something in front of what finds faults.</summary>
+    /// <summary>Wraps the interceptor that applies faults.</summary>
     internal Func<IRequestInterceptor, IRequestInterceptor> Intercept { get; init; } = static faults => faults;
 
     /// <summary>The clock of the group coordinator, whose timers a test may delay; null for <see cref="Time"/>.</summary>
     internal TimeProvider? GroupTime { get; init; }
 
-    /// <summary>Makes a second observer of clients' requests beside the metrics; null for none.</summary>
+    /// <summary>Creates an additional observer of client requests; null for none.</summary>
     internal Func<BrokerParts, IRequestObserver>? ObserveRequests { get; init; }
 
-    /// <summary>The name by which others find the machine; null if it has none.</summary>
+    /// <summary>Finds the machine's host name; null if it has no usable one.</summary>
     internal Func<string?> FindMachineName { get; init; } = HostMachine.FindName;
 
-    /// <summary>Opens the network that it listens on and reaches others by.</summary>
+    /// <summary>Opens the network for listeners and outgoing connections.</summary>
     internal Func<NetworkConfig, INetwork> OpenNetwork { get; init; } = static config =>
         new SocketNetwork(new SocketOptions(config.ReceiveBufferBytes, config.SendBufferBytes, config.ListenBacklog));
 
-    /// <summary>Starts what flushes beside the requests.</summary>
+    /// <summary>Starts the scheduler of background flushes.</summary>
     internal Func<IFlushScheduler> StartFlushes { get; init; } = static () => new FlushThreads();
 }

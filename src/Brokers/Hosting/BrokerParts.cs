@@ -22,8 +22,8 @@ using Compat.Replication.Quorum;
 namespace Compat.Brokers.Hosting;
 
 /// <summary>
-/// The modules of a broker, made by hand in the order in which they need each other, and started and stopped in order. What many handlers take
-/// has a short name here.
+/// The modules of a broker. They are created, started and stopped in dependency order. Objects that many handlers need have
+/// shortcuts here.
 /// </summary>
 internal sealed class BrokerParts : IAsyncDisposable
 {
@@ -32,7 +32,7 @@ internal sealed class BrokerParts : IAsyncDisposable
     public BrokerParts(
         BrokerOptions options, IChannelDialer dialer, IReadOnlyList<BoundListener> listeners, IReadOnlyList<BoundListener> controllerListeners)
     {
-        // Before anything is taken that would have to be given back: the machine may have no name.
+        // This comes first, because it fails if the machine has no name, and nothing needs to be released yet.
         _node = new NodeContext(options, dialer, listeners, controllerListeners);
         Storage = new StorageModule(_node);
         Metadata = new MetadataModule(_node, Storage);
@@ -59,7 +59,7 @@ internal sealed class BrokerParts : IAsyncDisposable
         Config.Changed += (_, after) => Apply(after);
         Apply(options.Config);
 
-        // The order matters: settings are in force before logs are opened or made by them, and a snapshot is of what all have followed.
+        // The order matters: settings apply before logs are opened or created, and a snapshot covers only metadata that the others have applied.
         IMetadataPublisher?[] publishers =
             [Membership.Registrar, Membership.Voters, Config, Partitions, Replication.Directories, Coordinators, Metadata.Snapshots, Lifecycle, Metadata.Events];
         foreach (IMetadataPublisher publisher in publishers.OfType<IMetadataPublisher>())
@@ -88,16 +88,16 @@ internal sealed class BrokerParts : IAsyncDisposable
 
     public ConsoleHost Console { get; }
 
-    /// <summary>What protects the listeners; null if all are PLAINTEXT.</summary>
+    /// <summary>TLS and SASL for the listeners; null if all are PLAINTEXT.</summary>
     public SecurityModule? Security => _node.Security;
 
-    /// <summary>What clients may use.</summary>
+    /// <summary>The client quotas.</summary>
     public ClientQuotas Quotas { get; }
 
-    /// <summary>What clients push about themselves.</summary>
+    /// <summary>The metrics that clients push.</summary>
     public ClientTelemetry Telemetry { get; }
 
-    /// <summary>Says who may do what; null if everybody may do everything.</summary>
+    /// <summary>Evaluates the ACLs; null if all requests are allowed.</summary>
     public Authorizer? Authorizer { get; }
 
     public BrokerOptions Options => _node.Options;
@@ -120,10 +120,10 @@ internal sealed class BrokerParts : IAsyncDisposable
     public TransactionCoordinator Transactions => Coordination.Transactions;
     public AutoTopicCreator TopicCreator => Coordination.TopicCreator;
 
-    /// <summary>Completes when the broker cannot go on, with the reason.</summary>
+    /// <summary>Completes with the cause of a fatal error.</summary>
     public Task<Exception> Fatal => _node.Fatal;
 
-    /// <summary>Replays the metadata, opens the logs, and takes the lead of the partitions; ends with the reason when that cannot be.</summary>
+    /// <summary>Replays the metadata, opens the logs and starts the replicas. It throws the cause if that fails.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         Security?.Start();
@@ -147,7 +147,7 @@ internal sealed class BrokerParts : IAsyncDisposable
         }
         finally
         {
-            // Even if the device of the metadata log fails, the other logs are closed well.
+            // The other logs close cleanly even if the metadata log's device has failed.
             Storage.Stop(Lifecycle.BrokerEpoch);
             Requests.Stop();
             Security?.Stop();

@@ -1,10 +1,10 @@
-// Tests of users that catch it name this namespace, which was the library's.
+// This is the namespace of earlier releases, and users' tests name it when they catch the exception.
 namespace Compat.Server.Hosting;
 
-/// <summary>Why a broker cannot start, as one line for the user: a port in use, a data directory that is taken, ...</summary>
+/// <summary>A broker cannot start, for example because a port or data directory is in use. The message is one line for the user.</summary>
 public sealed class BrokerStartException : Exception
 {
-    /// <summary>Makes the exception with the line for the user.</summary>
+    /// <summary>Creates the exception with the message for the user.</summary>
     public BrokerStartException(string message, Exception? innerException = null)
         : base(message, innerException)
     {

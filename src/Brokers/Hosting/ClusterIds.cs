@@ -3,16 +3,16 @@ using Compat.Wire;
 
 namespace Compat.Brokers.Hosting;
 
-/// <summary>The id of the cluster: what the data directories remember, else what the configuration says, else a new one.</summary>
+/// <summary>Finds the cluster id: the one in the data directories, else the configured one, else a new one.</summary>
 internal static class ClusterIds
 {
     /// <summary>Finds the id.</summary>
-    /// <exception cref="BrokerStartException">The configuration says another than the data directories, or none although there are other nodes.</exception>
-    /// <exception cref="LogDirectoryException">A data directory says nothing usable.</exception>
+    /// <exception cref="BrokerStartException">The configured id differs from the stored one, or a node with peers has none.</exception>
+    /// <exception cref="LogDirectoryException">A data directory's id cannot be read.</exception>
     public static string Find(BrokerOptions options)
     {
         string? configured = options.Config.Node.ClusterId;
-        // The metadata says what all logs are, so that its directory is asked first if it has one of its own.
+        // A separate metadata directory is read first, because the metadata defines all other logs.
         string[] metadata = options.Config.Storage.MetadataLogDir is { } own ? [own] : [];
         foreach (string directory in metadata.Concat(options.Config.Storage.LogDirs))
         {

@@ -15,7 +15,7 @@ public sealed partial class ConsoleHost
 {
     private const int MaxIdleChannels = 16;
 
-    /// <summary>Has a broker's console answer a request. If the broker does not answer, the response has a problem.</summary>
+    /// <summary>Sends a request to a broker's console. If the broker does not respond, the response has a problem.</summary>
     public async Task<RegistryResponse> AskAsync(int brokerId, RegistryRequest request, TimeSpan timeout, CancellationToken cancellation)
     {
         if (brokerId == NodeId)

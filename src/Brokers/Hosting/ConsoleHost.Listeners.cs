@@ -6,9 +6,9 @@ using Compat.Security.Tls;
 
 namespace Compat.Brokers.Hosting;
 
-/// <summary>What a listener asks of its clients.</summary>
-/// <param name="HasTls">Whether it speaks TLS.</param>
-/// <param name="OwnAuthority">The certificate to trust, if <c>--secure</c> has made it.</param>
+/// <summary>A listener's requirements for its clients.</summary>
+/// <param name="HasTls">Whether it uses TLS.</param>
+/// <param name="OwnAuthority">The certificate to trust, if <c>--secure</c> created it.</param>
 /// <param name="NeedsCertificate">Whether clients must have certificates.</param>
 /// <param name="Mechanisms">Its SASL mechanisms, the one that most likely works first.</param>
 public sealed record ListenerDemands(bool HasTls, string? OwnAuthority, bool NeedsCertificate, List<string> Mechanisms);
@@ -16,7 +16,7 @@ public sealed record ListenerDemands(bool HasTls, string? OwnAuthority, bool Nee
 /// <summary>This part describes listeners, for the console's example programs.</summary>
 public sealed partial class ConsoleHost
 {
-    /// <summary>What a listener asks of a user's clients.</summary>
+    /// <summary>A listener's requirements for a user's clients.</summary>
     public ListenerDemands DemandsOf(string listener, string user)
     {
         ListenerSecurityConfig? security = Config.Security?.ByListener.GetValueOrDefault(listener);

@@ -8,7 +8,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Hosting;
 
-/// <summary>A setting as DescribeConfigs shows it, so without secrets, and what that response lacks.</summary>
+/// <summary>A setting as DescribeConfigs returns it, without secrets, plus details that the response lacks.</summary>
 public sealed class DescribedSetting(DescribeConfigsResponse.DescribeConfigsResourceResult entry, ConfigDefinition? definition, string? origin, string? inherited)
 {
     /// <summary>The effective value, and all given values with the strongest first.</summary>
@@ -20,7 +20,7 @@ public sealed class DescribedSetting(DescribeConfigsResponse.DescribeConfigsReso
     /// <summary>Where a static broker setting was given, such as a line of a file.</summary>
     public string? Origin => origin;
 
-    /// <summary>What a topic would have without its own value.</summary>
+    /// <summary>The value that a topic would have without its override.</summary>
     public string? Inherited => inherited;
 }
 

@@ -14,7 +14,7 @@ using static Compat.Wire.Messages.DescribeClusterResponse;
 
 namespace Compat.Brokers.Hosting;
 
-/// <summary>What the web console uses of its broker. The console itself is in src/Web, and exists only while it has requests.</summary>
+/// <summary>The broker services that the web console uses. The console itself is in src/Web, and exists only while it has requests.</summary>
 public sealed partial class ConsoleHost
 {
     /// <summary>The client id and the software name of the console's own Kafka requests.</summary>
@@ -92,7 +92,7 @@ public sealed partial class ConsoleHost
     /// <summary>Counts bytes of records against a user's consumer_byte_rate, and returns how long they must wait.</summary>
     public TimeSpan CountRead(Principal principal, long bytes) => _parts.Quotas.Count(QuotaNames.Reading, principal, ClientId, bytes);
 
-    /// <summary>Has the schema registry answer a request, on whichever broker leads its topic.</summary>
+    /// <summary>Sends a request to the schema registry, on whichever broker leads its topic.</summary>
     public Task<RegistryResponse> AskRegistryAsync(RegistryRequest request, CancellationToken cancellation) =>
         HasSchemas && _parts.Registry.Open() is { } registry
             ? registry.AnswerAsync(request, cancellation)

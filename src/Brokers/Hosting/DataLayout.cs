@@ -13,7 +13,7 @@ public static class DataLayout
     /// <summary>Compares the brokers of a start with those that have used the data directory. Returns a warning, or null.</summary>
     /// <param name="configs">The brokers of this start.</param>
     /// <param name="storage">The files.</param>
-    /// <param name="isDefaultDirectory">Whether the user named no directory. People try one broker and three there in turn, so that is only a warning.</param>
+    /// <param name="isDefaultDirectory">Whether the user named no directory. Users try one broker and then three there, so a mismatch is only a warning.</param>
     /// <exception cref="BrokerStartException">The start would be empty, although the directory has topics.</exception>
     public static string? Check(IReadOnlyList<BrokerConfig> configs, IStorage storage, bool isDefaultDirectory = false)
     {

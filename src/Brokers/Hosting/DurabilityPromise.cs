@@ -3,7 +3,7 @@ using Compat.Log.Configuration;
 
 namespace Compat.Brokers.Hosting;
 
-/// <summary>What an acknowledgement promises, in words, as the start-up line and the health page say it.</summary>
+/// <summary>Describes the durability of acknowledged records, for the ready line and the health page.</summary>
 internal static class DurabilityPromise
 {
     /// <summary>The promise for topics that set neither <c>flush.messages</c> nor <c>flush.ms</c> themselves.</summary>

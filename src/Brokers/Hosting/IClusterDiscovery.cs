@@ -10,15 +10,15 @@ namespace Compat.Brokers.Hosting;
 /// </summary>
 public interface IClusterDiscovery : IChannelDialer, IAsyncDisposable
 {
-    /// <summary>Decides the broker's place, before it takes a port or a directory.</summary>
+    /// <summary>Determines the broker's id and peers, before it binds a port or locks a directory.</summary>
     /// <exception cref="BrokerStartException">The broker must not start.</exception>
     Task<DiscoveredQuorum> FindAsync(CancellationToken cancellation);
 
-    /// <summary>The data directories belong to the cluster now, and the controller listens.</summary>
+    /// <summary>Called when the data directories have the cluster id and the controller listens.</summary>
     /// <param name="clusterId">The cluster's id.</param>
     /// <param name="image">Returns the current metadata.</param>
     void OnOpened(string clusterId, Func<MetadataImage> image);
 
-    /// <summary>The broker serves clients.</summary>
+    /// <summary>Called when the broker serves clients.</summary>
     void OnReady();
 }

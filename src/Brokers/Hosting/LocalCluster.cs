@@ -12,16 +12,16 @@ using Compat.Wire;
 namespace Compat.Brokers.Hosting;
 
 /// <summary>
-/// <c>--brokers N</c>: a whole cluster in one process. From one configuration it makes one for each broker: the node ids and the ports of
-/// all listeners follow each other, and each has a directory of its own, named by its id, under the data directories.
+/// <c>--brokers N</c>: a whole cluster in one process. It derives each broker's configuration from a common one. Node ids and
+/// ports are consecutive, and each broker has a subdirectory of each data directory, named by its id.
 /// </summary>
 /// <remarks>
-/// They talk over sockets like processes of their own, so that clients and tools see no difference. The controllers' ports come
-/// after the brokers' unless a listener for them is configured.
+/// The brokers communicate over sockets like separate processes, so clients and tools see no difference. The controllers' ports
+/// follow the brokers' unless a controller listener is configured.
 /// </remarks>
 public sealed class LocalCluster
 {
-    /// <summary>The most brokers of one process.</summary>
+    /// <summary>The maximum number of brokers in one process.</summary>
     public const int MaxBrokers = 32;
 
     private const int MostVoters = 3;
@@ -56,12 +56,12 @@ public sealed class LocalCluster
         (_first.Listeners.Advertised.Count > 0 ? _first.Listeners.Advertised.Values : _first.Listeners.Listeners).Select(HereIfAnywhere);
 
     /// <summary>The configuration of each broker.</summary>
-    /// <param name="inputs">What all brokers have in common.</param>
-    /// <param name="brokers">How many there are.</param>
-    /// <param name="storage">Where an earlier cluster may have left its id.</param>
+    /// <param name="inputs">The common settings.</param>
+    /// <param name="brokers">The number of brokers.</param>
+    /// <param name="storage">The file system, which may have the id of an earlier cluster.</param>
     /// <param name="random">For ids and ports.</param>
-    /// <param name="racks">The racks that they stand in, in turn; null if the inputs say it.</param>
-    /// <exception cref="BrokerStartException">The configuration is of a node among others.</exception>
+    /// <param name="racks">The racks, assigned round-robin; null keeps the configured rack.</param>
+    /// <exception cref="BrokerStartException">The settings already name a quorum.</exception>
     public static IReadOnlyList<BrokerConfig> Configure(ConfigInputs inputs, int brokers, IStorage storage, Random random, IReadOnlyList<string>? racks = null)
     {
         var cluster = new LocalCluster(inputs, brokers, random, racks ?? []);
@@ -123,12 +123,12 @@ public sealed class LocalCluster
 
     private string DirectoryOf(string directory, int index) => Path.Combine(directory, Text(IdOf(index)));
 
-    /// <summary>A broker's place in the cluster is its place on each listener; port 0 stays any free one.</summary>
+    /// <summary>Adds the broker's index to a port. Port 0 still selects a free port.</summary>
     private static ListenerEndpoint Shift(ListenerEndpoint listener, int index) => listener.Port == 0 ? listener : listener with { Port = listener.Port + index };
 
     /// <summary>
-    /// All are on this machine, so that localhost leads to what is on every address, whatever the machine is called. In a container nobody
-    /// would know its name but others in the same network.
+    /// All brokers are on this machine, so localhost reaches a wildcard listener regardless of the host name. A container's name
+    /// would resolve only inside its network.
     /// </summary>
     private static ListenerEndpoint HereIfAnywhere(ListenerEndpoint listener) => listener.IsEveryAddress ? listener with { Host = "localhost" } : listener;
 
@@ -138,7 +138,7 @@ public sealed class LocalCluster
         return new ListenerEndpoint(ControllerName, SecurityProtocol.Plaintext, host, _controllerPorts[index]);
     }
 
-    /// <summary>All have to know where the voters are before any of them listens.</summary>
+    /// <summary>Every node needs the voters' ports before any of them listens.</summary>
     private int[] ControllerPorts(Random random)
     {
         int first = _first.Listeners.ControllerListeners is [var configured, ..] ? configured.Port
@@ -147,7 +147,7 @@ public sealed class LocalCluster
         return first == 0 ? FreePorts.Take(Voters, random) : [.. Enumerable.Range(first, Voters)];
     }
 
-    /// <summary>The id that the directories of any of the brokers remember.</summary>
+    /// <summary>The cluster id stored in any broker's directories.</summary>
     private string? RememberedId(IStorage storage) => Enumerable.Range(0, _brokers)
         .SelectMany(index => _first.Storage.LogDirs.Select(directory => DirectoryOf(directory, index)))
         .Select(directory => MetaProperties.Read(storage, directory)?.ClusterId)

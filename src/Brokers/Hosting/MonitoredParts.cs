@@ -10,7 +10,7 @@ namespace Compat.Brokers.Hosting;
 /// <summary>Connects a broker's parts to its metrics and health checks.</summary>
 internal static class MonitoredParts
 {
-    /// <summary>Kafka's number for the state of a broker that serves.</summary>
+    /// <summary>Kafka's BrokerState value for a running broker.</summary>
     private const int Running = 3;
 
     /// <summary>The sources of /metrics.</summary>

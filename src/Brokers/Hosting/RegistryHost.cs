@@ -15,7 +15,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Hosting;
 
-/// <summary>What the schema registry uses of its broker. The registry itself is in src/Web, and is created at its first request.</summary>
+/// <summary>The broker services that the schema registry uses. The registry itself is in src/Web, and is created at its first request.</summary>
 public sealed class RegistryHost
 {
     private readonly NodeContext _node;
@@ -50,7 +50,7 @@ public sealed class RegistryHost
     /// <summary>Asks the controller for <c>_schemas</c>, and waits briefly until <see cref="Image"/> has it. A failure is logged.</summary>
     public Task CreateTopicAsync(CancellationToken cancellation) => _parts.TopicCreator.CreateAsync([SchemasTopic.Name], cancellation).AsTask();
 
-    /// <summary>The user of a request; null if it has to authenticate and has not.</summary>
+    /// <summary>The user of a request; null if required authentication is missing or fails.</summary>
     /// <param name="connection">Its connection, which may have a client certificate.</param>
     /// <param name="authorization">Its Authorization header.</param>
     public Task<Principal?> AuthenticateAsync(HttpConnection connection, string? authorization) =>

@@ -35,7 +35,7 @@ internal sealed partial class RegistryPorts(BrokerOptions options, ILogger logge
             ThreadName = "registry",
         };
 
-    /// <summary>Takes the ports. Clients are refused until <see cref="Listen"/>.</summary>
+    /// <summary>Binds the ports. Clients are refused until <see cref="Listen"/>.</summary>
     /// <exception cref="BrokerStartException">A port that the user has set is not available.</exception>
     public void Bind()
     {

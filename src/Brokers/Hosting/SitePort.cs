@@ -13,7 +13,7 @@ namespace Compat.Brokers.Hosting;
 /// <summary>An HTTP port that a program opens beside a broker.</summary>
 public static class SitePort
 {
-    /// <summary>Starts to listen, and returns what closes the port.</summary>
+    /// <summary>Starts to listen. Disposing the result closes the port.</summary>
     /// <param name="endpoint">The address.</param>
     /// <param name="tls">The certificate, if the endpoint's protocol is SSL.</param>
     /// <param name="createServer">Creates the server at the first request.</param>

@@ -22,8 +22,8 @@ public sealed class StartGate(Random random, bool connectsReplicas)
     internal IChannelDialer Wrap(IChannelDialer network) => new Dialer(this, network);
 
     /// <summary>
-    /// Takes the other brokers' connections to an advertised address, until <see cref="Remove"/>. They arrive at the returned listener. If replicas
-    /// need no connections yet, it is null, and the brokers wait instead of logging that they are refused.
+    /// Accepts other brokers' connections to an advertised address at the returned listener, until <see cref="Remove"/>. If
+    /// replicas need no connections yet, it returns null, and the brokers wait instead of logging refused connections.
     /// </summary>
     internal MemoryChannelListener? Add(BrokerEndpoint advertised)
     {

@@ -3,10 +3,10 @@ using Compat.Replication.Metadata;
 
 namespace Compat.Brokers.Hosting;
 
-/// <summary>The one line that a start says: version, addresses, data, what an acknowledgement promises, and how long it took.</summary>
+/// <summary>The ready line: version, addresses, data directories, durability and startup time.</summary>
 internal static class StartLine
 {
-    /// <summary>The version of this build, without the mark of the commit.</summary>
+    /// <summary>The version of this build, without the commit hash.</summary>
     public static string Version => BuildVersion.Text;
 
     /// <summary>Describes a broker that has started.</summary>
@@ -21,7 +21,7 @@ internal static class StartLine
             + DurabilityPromise.Of(broker.Parts.Config.Current.Topics.Log) + (broker.ConsoleUrl is { } url ? $"; console {url}" : string.Empty);
     }
 
-    /// <summary>What the node is among others and whom it has joined; nothing for a node alone.</summary>
+    /// <summary>The node's roles and its quorum; empty for a standalone node.</summary>
     private static string RolesOf(Broker broker)
     {
         if (!broker.Config.Quorum.HasOthers && broker.Config.Node is { IsBroker: true, IsController: true })
@@ -38,7 +38,7 @@ internal static class StartLine
         LeaderAndEpoch leader = broker.Parts.Quorum.Leader;
         int[] ids = [.. broker.Parts.Quorum.Describe().Voters.Select(voter => voter.NodeId)];
 
-        // A broker that only knows whom to ask for the quorum does not know them.
+        // A broker with only bootstrap servers does not know the voters.
         string voters = leader.HasLeader && !ids.Contains(leader.LeaderId) ? string.Empty : $"voters {string.Join(", ", ids)}, ";
         string joined = leader.HasLeader ? string.Create(CultureInfo.InvariantCulture, $"led by {leader.LeaderId} in epoch {leader.Epoch}") : "looking for its leader";
         return string.Create(CultureInfo.InvariantCulture, $" as node {broker.Config.Node.NodeId}, {role}, {voters}{joined}");

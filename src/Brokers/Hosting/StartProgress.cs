@@ -7,14 +7,14 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Brokers.Hosting;
 
 /// <summary>
-/// Tells what a node waits for before it can serve, in the log and on the health page. Alone among several controllers it waits for as long as they
-/// are missing, and to a user it looks like one that hangs.
+/// Reports what a starting node waits for, in the log and on the health page. A node waits indefinitely for missing controllers,
+/// and would otherwise appear to hang.
 /// </summary>
 internal sealed partial class StartProgress(BrokerParts parts, IChannelDialer dialer, ILogger<StartProgress> logger)
 {
     private const int Slowdown = 6;
 
-    // No fields: the message of this class would be prepared together with them, at every start.
+    // These are not static fields, whose initializer would also build this class's log message at every start.
     private static TimeSpan FirstReport => TimeSpan.FromSeconds(5);
     private static TimeSpan LongestPause => TimeSpan.FromMinutes(10);
     private static TimeSpan DialLimit => TimeSpan.FromSeconds(2);
@@ -23,7 +23,7 @@ internal sealed partial class StartProgress(BrokerParts parts, IChannelDialer di
 
     private bool IsOver => Config.Node.IsBroker ? parts.Lifecycle.IsLetIn : parts.Quorum.Leader.HasLeader;
 
-    /// <summary>Writes a line after some seconds, and again more and more rarely, until the node can serve.</summary>
+    /// <summary>Logs a line after a few seconds, and then at growing intervals until the node is ready.</summary>
     public async Task ReportAsync(CancellationToken cancellation)
     {
         TimeSpan pause = FirstReport;

@@ -21,7 +21,7 @@ public static class TopicEntries
     /// <summary>The topics of the valid entries.</summary>
     /// <param name="text">The entries.</param>
     /// <param name="separators">The characters between entries.</param>
-    /// <param name="onInvalid">Gets each invalid entry.</param>
+    /// <param name="onInvalid">Called for each invalid entry.</param>
     public static List<TopicEntry> Parse(string text, char[] separators, Action<string> onInvalid)
     {
         List<TopicEntry> topics = [];

@@ -58,7 +58,7 @@ public sealed class HttpConnection : IDuplexPipe
     /// <summary>Cancelled when the connection fails or is aborted. A client that only closes its sending side still gets its responses.</summary>
     public CancellationToken Aborted => _aborted.Token;
 
-    /// <summary>Cancelled also when the client has only stopped sending. A client that has gone shows no more than that until something is sent to it.</summary>
+    /// <summary>Also cancelled when the client only stops sending. A client that has disconnected looks the same until data is sent to it.</summary>
     public CancellationToken Closed => _closed.Token;
 
     /// <summary>Set by the server while it answers a request. A busy connection is not closed to admit a new one.</summary>
@@ -76,7 +76,7 @@ public sealed class HttpConnection : IDuplexPipe
         _ = _closed.CancelAsync();
     }
 
-    /// <summary>Waits for the first request, passes the connection to the server, and sends what the server has left.</summary>
+    /// <summary>Waits for the first request, passes the connection to the server, and sends the remaining output.</summary>
     /// <param name="serve">Serves the connection.</param>
     /// <param name="timeout">The limit for the time before and after <paramref name="serve"/>, where the server's own timeouts do not apply.</param>
     /// <param name="time">The clock.</param>

@@ -28,7 +28,7 @@ internal sealed partial class HttpPort(Func<IHttpServer?> createServer, TimeProv
     /// <summary>Encrypts the connections; null for plain HTTP.</summary>
     public IListenerSecurity? Security { get; set; }
 
-    /// <summary>The most open connections. The oldest one that is not busy is closed for a new one, so silent clients cannot block the port.</summary>
+    /// <summary>The maximum number of open connections. The oldest one that is not busy is closed for a new one, so silent clients cannot block the port.</summary>
     public int ConnectionLimit { get; init; } = MaxConnections;
 
     /// <summary>Whether the server is disposed with this port. Otherwise each connection asks for the server, which may be shared or replaced.</summary>
@@ -48,7 +48,7 @@ internal sealed partial class HttpPort(Func<IHttpServer?> createServer, TimeProv
         Listen();
     }
 
-    /// <summary>Takes the port. Clients are refused until <see cref="Listen()"/>.</summary>
+    /// <summary>Binds the port. Clients are refused until <see cref="Listen()"/>.</summary>
     /// <exception cref="SocketException">The port is in use, or this machine has none of the addresses.</exception>
     public void Bind(IReadOnlyList<IPAddress> addresses, int port)
     {
@@ -86,7 +86,7 @@ internal sealed partial class HttpPort(Func<IHttpServer?> createServer, TimeProv
         {
             if (accepted.Channel is null)
             {
-                // File handles are short until a connection ends.
+                // The process is out of file descriptors until a connection ends.
                 await Task.Delay(ConnectionServer.AcceptPause, time);
             }
             else
@@ -109,7 +109,7 @@ internal sealed partial class HttpPort(Func<IHttpServer?> createServer, TimeProv
         await RunAsync(channel, new HttpConnection(channel) { IsTls = channel != accepted });
     }
 
-    /// <summary>The same for a connection of a Kafka listener, which has done the TLS handshake and read the first four bytes.</summary>
+    /// <summary>Serves a connection of a Kafka listener, which has done the TLS handshake and read the first four bytes.</summary>
     public Task RunAsync(IByteChannel channel, ConnectionInfo listener, int firstBytes) => RunAsync(channel, new HttpConnection(channel, listener, firstBytes));
 
     private async Task RunAsync(IByteChannel channel, HttpConnection connection)

@@ -1,6 +1,6 @@
 namespace Compat.Brokers.Http;
 
-/// <summary>Speaks HTTP on connections that the broker has accepted. src/Web implements it, so that this project does not depend on ASP.NET Core.</summary>
+/// <summary>Serves HTTP on connections that the broker has accepted. src/Web implements it, so that this project does not depend on ASP.NET Core.</summary>
 public interface IHttpServer : IAsyncDisposable
 {
     /// <summary>Answers the requests of a connection. The task completes when the server no longer uses the connection's pipes.</summary>

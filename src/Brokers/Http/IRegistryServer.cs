@@ -11,6 +11,6 @@ public interface IRegistryServer : IHttpServer
     /// <summary>Answers a request of the console, on whichever broker leads the registry's topic.</summary>
     Task<DescribeClusterResponse.RegistryResponse> AnswerAsync(DescribeClusterRequest.RegistryRequest request, CancellationToken cancellation);
 
-    /// <summary>The HTTP responses so far whose status starts with a digit.</summary>
+    /// <summary>The number of HTTP responses whose status starts with the given digit.</summary>
     long CountResponses(int firstDigit);
 }

@@ -18,7 +18,7 @@ internal sealed class SendScheduler : PipeScheduler
     /// <summary>Postpones what this thread schedules until <see cref="Release"/>.</summary>
     public void Hold() => _holder = Environment.CurrentManagedThreadId;
 
-    /// <summary>Runs what was postponed.</summary>
+    /// <summary>Runs the postponed action.</summary>
     public void Release()
     {
         _holder = NoThread;

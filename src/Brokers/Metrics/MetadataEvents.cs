@@ -2,9 +2,9 @@ using Compat.Replication.Metadata;
 
 namespace Compat.Brokers.Metrics;
 
-/// <summary>Counts what the metadata log tells of: elections, changes of in-sync replicas, and how long records took to be committed.</summary>
+/// <summary>Counts events in the metadata log: elections, ISR changes and commit latency.</summary>
 /// <param name="nodeId">This node.</param>
-/// <param name="isControllerActive">Whether this node decides. Only that one counts elections, so that a cluster's sum is right.</param>
+/// <param name="isControllerActive">Whether this node is the active controller. Only that node counts elections, so a cluster's sum is correct.</param>
 /// <param name="time">The clock.</param>
 internal sealed class MetadataEvents(int nodeId, Func<bool> isControllerActive, TimeProvider time) : IMetadataPublisher
 {
@@ -17,16 +17,16 @@ internal sealed class MetadataEvents(int nodeId, Func<bool> isControllerActive, 
     /// <summary>Leaders that were elected although they may lack acknowledged records.</summary>
     public long UncleanElections => Interlocked.Read(ref _uncleanElections);
 
-    /// <summary>How often replicas left the in-sync set of a partition led here.</summary>
+    /// <summary>The number of ISR shrinks of partitions led here.</summary>
     public long IsrShrinks => Interlocked.Read(ref _isrShrinks);
 
-    /// <summary>How often replicas joined the in-sync set of a partition led here.</summary>
+    /// <summary>The number of ISR expansions of partitions led here.</summary>
     public long IsrExpands => Interlocked.Read(ref _isrExpands);
 
     /// <summary>Changes of the metadata that this node has committed as the active controller.</summary>
     public long Commits => Interlocked.Read(ref _commits);
 
-    /// <summary>Milliseconds that these took from their append until they were in force here.</summary>
+    /// <summary>Their total time in milliseconds from the append until they were applied here.</summary>
     public long CommitMs => Interlocked.Read(ref _commitMs);
 
     /// <inheritdoc/>

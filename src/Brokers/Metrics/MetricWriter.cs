@@ -12,10 +12,10 @@ internal sealed class MetricWriter(ArrayBufferWriter<byte> output)
 
     private string _family = string.Empty;
 
-    /// <summary>Begins a family of values that go up and down.</summary>
+    /// <summary>Begins a gauge family.</summary>
     public MetricWriter Gauge(string name, string help) => Begin(name, help, "gauge"u8);
 
-    /// <summary>Begins a family of values that only go up.</summary>
+    /// <summary>Begins a counter family.</summary>
     public MetricWriter Counter(string name, string help) => Begin(name, help, "counter"u8);
 
     /// <summary>A sample of the family without labels.</summary>

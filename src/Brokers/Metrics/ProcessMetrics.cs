@@ -5,8 +5,8 @@ using Compat.Platform;
 namespace Compat.Brokers.Metrics;
 
 /// <summary>
-/// What dashboards want to know of a process under names that prometheus-net does not use. Those that begin with jvm_ have the values of the
-/// .NET runtime, since dashboards for Kafka ask for nothing else.
+/// Process metrics that dashboards expect under names that prometheus-net does not use. The jvm_ metrics have the .NET runtime's
+/// values, because Kafka dashboards query only those names.
 /// </summary>
 internal static class ProcessMetrics
 {
@@ -30,8 +30,8 @@ internal static class ProcessMetrics
     }
 
     /// <summary>
-    /// How idle the threads are that serve connections. The same threads receive, process and respond, so Kafka's network processors and
-    /// request handlers are one here. The operating system counts their processor time at no cost to them.
+    /// The idle ratio of the connection threads. The same threads receive, process and respond, so Kafka's network processors and
+    /// request handlers have the same value here. The operating system measures their CPU time without overhead.
     /// </summary>
     public static MetricSource OfRequestThreads(TimeProvider time)
     {
@@ -53,7 +53,7 @@ internal static class ProcessMetrics
         writer.Gauge("jvm_memory_used_bytes", "Bytes of the .NET runtime's managed heap that are in use.").Sample("area", "heap", GC.GetTotalMemory(forceFullCollection: false));
         writer.Gauge("jvm_threads_current", "Threads of the process.").Sample(self.Threads.Count);
 
-        // A collection of a generation is one of the younger generations as well.
+        // Every collection includes generation 0, so this is the total.
         writer.Counter("jvm_gc_collection_seconds_count", "Garbage collections of the .NET runtime.").Sample("gc", Runtime, GC.CollectionCount(0));
         writer.Counter("jvm_gc_collection_seconds_sum", "Seconds for which they have stopped the process.").Sample("gc", Runtime, GC.GetTotalPauseDuration().TotalSeconds);
     }

@@ -52,7 +52,7 @@ internal sealed class QuorumMetrics(KRaftQuorum quorum, MetadataEvents events, P
             .Sample(commits > 0 ? commitMs / commits : 0);
     }
 
-    /// <summary>What the log has grown by since the last scrape was appended by a leader and fetched by the others.</summary>
+    /// <summary>Counts the log's growth since the last scrape as appended on a leader, and as fetched on other nodes.</summary>
     private (long Appended, long Fetched) Grow(QuorumStanding standing)
     {
         lock (_lock)

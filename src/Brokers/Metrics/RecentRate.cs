@@ -1,14 +1,14 @@
 namespace Compat.Brokers.Metrics;
 
 /// <summary>
-/// How fast a total has grown lately, for the metrics that Kafka shows as rates. It is computed from the totals that scrapes have seen in the
-/// last minute, so nothing runs between them.
+/// The recent growth rate of a counter, for metrics that Kafka reports as rates. It uses the values at the scrapes of the last
+/// minute, so nothing runs between scrapes.
 /// </summary>
 internal sealed class RecentRate
 {
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
 
-    // With this the window has 60 samples at most, however often it is scraped.
+    // This limits the window to 60 samples, however often it is scraped.
     private static readonly TimeSpan LeastDistance = TimeSpan.FromSeconds(1);
 
     private readonly TimeProvider _time;
@@ -16,7 +16,7 @@ internal sealed class RecentRate
     private readonly Lock _lock = new();
     private long _lastAt;
 
-    /// <summary>Begins now with a total.</summary>
+    /// <summary>Starts with the counter's current value.</summary>
     public RecentRate(TimeProvider time, double total = 0)
     {
         _time = time;
@@ -24,7 +24,7 @@ internal sealed class RecentRate
         _samples.Enqueue((_lastAt, total));
     }
 
-    /// <summary>The growth a second since the oldest total of the window.</summary>
+    /// <summary>The growth per second since the oldest sample in the window.</summary>
     public double PerSecond(double total)
     {
         lock (_lock)

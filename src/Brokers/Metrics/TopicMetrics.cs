@@ -3,9 +3,7 @@ using Compat.Replication.Partitions;
 
 namespace Compat.Brokers.Metrics;
 
-/// <summary>
-/// kafka_server_brokertopicmetrics_*: what was done to each topic on this broker, and without a label to all of them.
-/// </summary>
+/// <summary>kafka_server_brokertopicmetrics_*: this broker's traffic by topic, with the total in a sample without labels.</summary>
 internal sealed class TopicMetrics
 {
     private const string Prefix = "kafka_server_brokertopicmetrics_";
@@ -21,7 +19,7 @@ internal sealed class TopicMetrics
         ("failedfetchrequests_total", "Reads of partitions that failed.", counters => counters.FailedFetchRequests),
     ];
 
-    // A partition is taken out before its counts are kept, so a total read in between would fall.
+    // A partition is removed before its counts are retired. These maximums keep a total from dropping in between.
     private readonly long[] _totals = new long[Families.Length];
     private readonly Lock _lock = new();
 

@@ -6,8 +6,8 @@ using Compat.Replication.Metadata;
 namespace Compat.Brokers.Metrics;
 
 /// <summary>
-/// kafka_coordinator_transaction_*, kafka_server_transaction_coordinator_metrics_* and kafka_server_addpartitionstotxnmanager_*: the transactions that
-/// are coordinated here, and what partitions led here ask of coordinators.
+/// kafka_coordinator_transaction_*, kafka_server_transaction_coordinator_metrics_* and kafka_server_addpartitionstotxnmanager_*:
+/// the transactions that are coordinated here, and the verification requests of partitions led here.
 /// </summary>
 internal static class TransactionMetrics
 {

@@ -7,20 +7,20 @@ using Compat.Wire;
 namespace Compat.Brokers.Quotas;
 
 /// <summary>
-/// Holds clients to what the metadata allows them, by user and client id: bytes (KIP-55), the time of threads (KIP-124) and changes of topics (KIP-599).
-/// Who is over it is told how long to wait, and nothing of its connection is taken for so long. All connections of one user share its quota.
+/// Enforces the quotas in the metadata by user and client id: bytes (KIP-55), thread time (KIP-124) and topic changes (KIP-599). A client over
+/// its quota gets a throttle time, and its connection is muted for that time. All connections of one user share the quota.
 /// </summary>
-/// <param name="image">The metadata as of now.</param>
+/// <param name="image">The current metadata.</param>
 /// <param name="time">The clock.</param>
-/// <param name="windows">What rates are measured by.</param>
+/// <param name="windows">The measurement windows.</param>
 internal sealed class ClientQuotas(Func<MetadataImage> image, TimeProvider time, QuotaWindows windows) : IThreadTimeQuota
 {
-    /// <summary>The longest client id that has a meter of its own. Those with longer ones share one, since a client id may have any length.</summary>
+    /// <summary>The longest client id that gets its own meter. Longer ids share one, because their length is unbounded.</summary>
     public const int LongestClientId = 255;
 
     private const double Percent = 100;
 
-    // By these brokers keep the cluster together, and one that waits would hold up the clients of others.
+    // Brokers use these APIs to run the cluster. Throttling them would delay other clients.
     private static readonly FrozenSet<ApiKey> OfBrokers = ApiCatalog.All
         .Where(api => api.Permissions.Any(permission => permission.Operation == AclOperation.ClusterAction)
             && api.Permissions.All(permission => permission.Resource == AclResourceType.Cluster))
@@ -29,7 +29,7 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, TimeProvider time,
     private readonly MeterTable<QuotaKey, ClientRate> _rates = new(() => new ClientRate(windows.Samples, windows.Sample), time, windows.Sample);
     private readonly MeterTable<QuotaKey, TokenBucket> _changes = new(() => new TokenBucket(windows.ChangeWindow), time, windows.Sample);
 
-    /// <summary>What rates are measured by.</summary>
+    /// <summary>The measurement windows.</summary>
     public QuotaWindows Windows => windows;
 
     /// <summary>The quotas that are set.</summary>
@@ -38,15 +38,13 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, TimeProvider time,
     /// <inheritdoc/>
     public bool IsSet => Table.Has(QuotaNames.ThreadTime);
 
-    /// <summary>Counts what a client has written or read, and has it wait if that was too much.</summary>
+    /// <summary>Counts the bytes that a client has produced or fetched, and throttles it if they exceed its quota.</summary>
     public void Count(string quota, RequestContext context, long bytes) => context.Throttle(quota, Count(quota, context, bytes, ClientRate.LongestWait));
 
     /// <summary>Counts bytes that a user gets without a Kafka request, and returns how long they must wait.</summary>
     public TimeSpan Count(string quota, Principal user, string clientId, long bytes) => Count(Table.Find(quota, user.Name, clientId), quota, bytes, ClientRate.LongestWait);
 
-    /// <summary>
-    /// Counts the time from the start of a request until its thread had done with it or the answer was there. What goes on after a wait is not counted, nor is the sending.
-    /// </summary>
+    /// <summary>Counts a request's time until it leaves its thread or has a response. Work after a wait and sending are not counted.</summary>
     public void Count(RequestContext request)
     {
         if (IsOfBroker(request))
@@ -56,21 +54,21 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, TimeProvider time,
 
         TimeSpan taken = time.GetElapsedTime(request.ReceivedAt, request.LeftAt != 0 ? request.LeftAt : time.GetTimestamp());
 
-        // As in Kafka nobody waits for longer than a sample.
+        // As in Kafka, the throttle time is at most one sample.
         request.Throttle(QuotaNames.ThreadTime, Count(QuotaNames.ThreadTime, request, taken.TotalSeconds * Percent, windows.Sample));
     }
 
-    /// <summary>The most that a client may get at once: more would have it wait for longer than the rate is held for.</summary>
+    /// <summary>The maximum response size for a client. A larger one would throttle it for longer than the quota window.</summary>
     public int MostBytes(string quota, RequestContext context) => Find(quota, context) is { } found
         ? (int)Math.Min(int.MaxValue, found.Limit * windows.Sample.TotalSeconds * Math.Max(1, windows.Samples - 1))
         : int.MaxValue;
 
     /// <summary>
-    /// Says of each number of partitions that a request wants to create or delete whether it may; null if it may change any number. A strict request is
-    /// refused what is too much; an older one is carried out, and its client waits afterwards.
+    /// Returns a check of whether the request may create or delete a number of partitions; null without a quota. A strict version
+    /// is rejected when it is over the quota. An older one succeeds, and its client is throttled afterwards.
     /// </summary>
     /// <param name="context">The request.</param>
-    /// <param name="firstStrictVersion">The version from which on its clients know THROTTLING_QUOTA_EXCEEDED.</param>
+    /// <param name="firstStrictVersion">The first version with THROTTLING_QUOTA_EXCEEDED.</param>
     public Func<int, bool>? TopicChanges(RequestContext context, short firstStrictVersion)
     {
         if (context.IsOfBroker || Find(QuotaNames.TopicChanges, context) is not { } found)
@@ -114,7 +112,7 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, TimeProvider time,
     }
 }
 
-/// <summary>What the rates of clients are measured by.</summary>
+/// <summary>The windows over which client rates are measured.</summary>
 /// <param name="Samples">quota.window.num.</param>
 /// <param name="Sample">quota.window.size.seconds.</param>
 /// <param name="ChangeWindow">controller.quota.window.num times controller.quota.window.size.seconds.</param>

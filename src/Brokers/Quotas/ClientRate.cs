@@ -1,17 +1,17 @@
 namespace Compat.Brokers.Quotas;
 
 /// <summary>
-/// Holds clients to a rate. As in Kafka, they may use at once what the window allows, except for its last sample. Kafka forgets everything that is older than the
-/// window, so clients that wait for longer begin anew and exceed their quota. Here the rest stays owed until the rate has paid for it.
+/// Limits clients to a rate. As in Kafka, a burst may use the whole window except its last sample. Kafka forgets usage that is older than the window, so
+/// clients that are throttled for longer start again from zero and exceed their quota. Here the excess remains as debt, which the rate pays off.
 /// </summary>
 /// <param name="samples">How many samples are kept.</param>
 /// <param name="sample">The time that each covers.</param>
 internal sealed class ClientRate(int samples, TimeSpan sample) : IQuotaMeter
 {
-    /// <summary>More than a client waits for, and less than a timer can.</summary>
+    /// <summary>Longer than any client waits, and within the range of a timer.</summary>
     public static readonly TimeSpan LongestWait = TimeSpan.FromHours(1);
 
-    // Clients give up a connection that waits for longer, and the next client of the same user should not pay for it.
+    // Clients abandon a connection that is throttled for longer, and the user's next client should not inherit that debt.
     private static readonly TimeSpan LongestDebt = TimeSpan.FromMinutes(5);
 
     private readonly Lock _lock = new();
@@ -20,16 +20,16 @@ internal sealed class ClientRate(int samples, TimeSpan sample) : IQuotaMeter
     private Sample _newest = Sample.None;
     private double _total;
 
-    // What the rate has not paid for yet, as of the last count, and the rate that was then.
+    // The debt and the allowed rate at the last count.
     private double _owed;
     private double _perSecond;
     private TimeSpan _countedAt;
 
-    /// <summary>Counts what was used; returns after what time the rate is what it may be.</summary>
-    /// <param name="now">The time on a clock that never goes back.</param>
-    /// <param name="amount">What was used.</param>
-    /// <param name="perSecond">What may be used a second.</param>
-    /// <param name="longestWait">The most to return.</param>
+    /// <summary>Counts usage, and returns the delay that brings the rate back within the limit.</summary>
+    /// <param name="now">The monotonic time.</param>
+    /// <param name="amount">The usage.</param>
+    /// <param name="perSecond">The allowed usage per second.</param>
+    /// <param name="longestWait">The maximum result.</param>
     public TimeSpan Count(TimeSpan now, double amount, double perSecond, TimeSpan longestWait)
     {
         lock (_lock)
@@ -41,14 +41,14 @@ internal sealed class ClientRate(int samples, TimeSpan sample) : IQuotaMeter
             TimeSpan result = wait <= 0 ? TimeSpan.Zero : wait >= longestWait.TotalSeconds ? longestWait : TimeSpan.FromSeconds(wait);
             _newest.WaitMs += result.TotalMilliseconds;
 
-            // Where each wait is short, many clients could otherwise run up a debt that outlasts them by far.
+            // With short waits, many clients could otherwise build up a debt that lasts long after they have left.
             double longestDebt = Math.Min(LongestDebt.TotalSeconds, longestWait.TotalSeconds * samples);
             _owed = Math.Min(_owed, (longestDebt + _atOnce.TotalSeconds) * perSecond);
             return result;
         }
     }
 
-    /// <summary>Counts one more that has to wait, for a time that something else says.</summary>
+    /// <summary>Records one event whose delay was computed elsewhere.</summary>
     public void Note(TimeSpan now, TimeSpan wait)
     {
         lock (_lock)
@@ -58,7 +58,7 @@ internal sealed class ClientRate(int samples, TimeSpan sample) : IQuotaMeter
         }
     }
 
-    /// <summary>Takes back what was counted last and did not come to pass.</summary>
+    /// <summary>Undoes the last count, for usage that did not happen.</summary>
     public void TakeBack(double amount)
     {
         lock (_lock)
@@ -101,7 +101,7 @@ internal sealed class ClientRate(int samples, TimeSpan sample) : IQuotaMeter
         _owed = Math.Max(0, _owed - ((now - _countedAt).TotalSeconds * _perSecond));
         if (perSecond < _perSecond)
         {
-            // What a higher rate allowed is not held against a client under a lower one.
+            // Usage that a higher quota allowed must not throttle the client for longer under a lower one.
             _owed *= perSecond / _perSecond;
         }
 
@@ -143,7 +143,7 @@ internal sealed class ClientRate(int samples, TimeSpan sample) : IQuotaMeter
 
         if (_newest.Start != Sample.None.Start && now - _newest.Start >= window)
         {
-            // Not what is left of it by subtraction: fractions would add up.
+            // A reset avoids the rounding errors that subtraction would accumulate.
             _total = 0;
             _newest = Sample.None;
         }

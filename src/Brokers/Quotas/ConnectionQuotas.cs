@@ -5,13 +5,13 @@ using Compat.Brokers.Transport;
 namespace Compat.Brokers.Quotas;
 
 /// <summary>
-/// Holds new connections to max.connection.creation.rate, of the broker and of each listener, and to the quotas of addresses (KIP-612). A listener that is over
-/// its rate accepts later. An address that is over its quota is accepted and closed, a little later, so that it does not try again at once.
+/// Enforces max.connection.creation.rate for the broker and each listener, and the quotas of IP addresses (KIP-612). A listener over its rate delays accepting.
+/// A connection from an address over its quota is accepted and closed after a delay, so that the client does not retry immediately.
 /// </summary>
 /// <param name="quotas">The quotas of addresses.</param>
-/// <param name="limits">The settings as of now.</param>
+/// <param name="limits">The current settings.</param>
 /// <param name="time">The clock.</param>
-/// <param name="windows">What rates are measured by.</param>
+/// <param name="windows">The measurement windows.</param>
 internal sealed class ConnectionQuotas(QuotaTable quotas, Func<ConnectionLimits> limits, TimeProvider time, QuotaWindows windows) : IConnectionQuota
 {
     private readonly ClientRate _ofBroker = new(windows.Samples, windows.Sample);
@@ -46,7 +46,7 @@ internal sealed class ConnectionQuotas(QuotaTable quotas, Func<ConnectionLimits>
         TimeSpan wait = rate.Count(now, 1, limit, windows.Sample);
         if (wait > TimeSpan.Zero)
         {
-            // Or an address that always tries again would never be let in.
+            // A rejected connection does not count, or an address that keeps retrying would never be accepted.
             rate.TakeBack(1);
             RateOf(_closed, listenerName).Note(now, wait);
         }
@@ -54,7 +54,7 @@ internal sealed class ConnectionQuotas(QuotaTable quotas, Func<ConnectionLimits>
         return wait;
     }
 
-    /// <summary>New connections of a listener with the time that they were delayed by, and those that were closed because of their address.</summary>
+    /// <summary>A listener's rates and delays of accepted connections, and of those that an address quota closed.</summary>
     public (QuotaUse Accepted, QuotaUse Closed) Measure(string listenerName)
     {
         TimeSpan now = time.GetElapsedTime(0);

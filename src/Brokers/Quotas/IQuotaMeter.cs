@@ -1,20 +1,20 @@
 namespace Compat.Brokers.Quotas;
 
-/// <summary>What somebody has used of a quota.</summary>
+/// <summary>Tracks the usage of one quota.</summary>
 internal interface IQuotaMeter
 {
-    /// <summary>Whether nothing was counted for so long that nothing is known any more.</summary>
+    /// <summary>Whether all recorded usage has expired.</summary>
     bool IsIdle(TimeSpan now);
 
-    /// <summary>What is shown of it.</summary>
+    /// <summary>The current values for metrics.</summary>
     QuotaUse Measure(TimeSpan now);
 }
 
-/// <summary>What a meter shows.</summary>
-/// <param name="PerSecond">What was used, a second.</param>
-/// <param name="WaitMs">The average wait that followed from it, in milliseconds.</param>
-/// <param name="Tokens">What may still be used at once, where that is kept.</param>
+/// <summary>The values of a meter.</summary>
+/// <param name="PerSecond">The usage per second.</param>
+/// <param name="WaitMs">The average throttle time in milliseconds.</param>
+/// <param name="Tokens">The remaining burst; null unless the meter is a token bucket.</param>
 internal readonly record struct QuotaUse(double PerSecond, double WaitMs, double? Tokens = null);
 
-/// <summary>What the meter of one user or client shows.</summary>
+/// <summary>The meter values of one user or client.</summary>
 internal sealed record MeterReading(QuotaKey Key, QuotaUse Use);

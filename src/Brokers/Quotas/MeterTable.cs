@@ -3,17 +3,17 @@ using System.Collections.Concurrent;
 namespace Compat.Brokers.Quotas;
 
 /// <summary>
-/// The meters of those who have a quota. Client ids and addresses cost nothing, so that somebody may have any number of them: whoever comes when the table
-/// is full shares a meter with all others who do.
+/// The meters of clients with a quota. A client can use any number of ids and addresses, so the table is bounded. When it is
+/// full, all new keys share one meter.
 /// </summary>
-/// <param name="create">Makes a meter.</param>
+/// <param name="create">Creates a meter.</param>
 /// <param name="time">The clock.</param>
 /// <param name="lookAgain">How often a full table is searched for idle meters.</param>
 internal sealed class MeterTable<TKey, TMeter>(Func<TMeter> create, TimeProvider time, TimeSpan lookAgain)
     where TKey : notnull
     where TMeter : IQuotaMeter
 {
-    /// <summary>How many have a meter of their own.</summary>
+    /// <summary>The maximum number of keys with their own meter.</summary>
     public const int MostMeters = 10_000;
 
     private readonly ConcurrentDictionary<TKey, TMeter> _meters = new();
@@ -22,7 +22,7 @@ internal sealed class MeterTable<TKey, TMeter>(Func<TMeter> create, TimeProvider
     /// <summary>All meters.</summary>
     public IEnumerable<KeyValuePair<TKey, TMeter>> All => _meters;
 
-    /// <summary>The meter for a key, or the one for <paramref name="shared"/> if there is no room.</summary>
+    /// <summary>The meter for a key, or the one for <paramref name="shared"/> if the table is full.</summary>
     public TMeter Get(TKey key, TKey shared) =>
         _meters.TryGetValue(key, out TMeter? meter) ? meter : _meters.GetOrAdd(HasRoom() ? key : shared, _ => create());
 
@@ -33,7 +33,7 @@ internal sealed class MeterTable<TKey, TMeter>(Func<TMeter> create, TimeProvider
             return true;
         }
 
-        // Once a sample: every request of somebody without a meter comes here.
+        // The scan runs at most once per sample, because every request without a meter reaches this point.
         TimeSpan now = time.GetElapsedTime(0);
         long lookedAt = Interlocked.Read(ref _lookedForIdleAt);
         if (now.Ticks < lookedAt + lookAgain.Ticks || Interlocked.CompareExchange(ref _lookedForIdleAt, now.Ticks, lookedAt) != lookedAt)

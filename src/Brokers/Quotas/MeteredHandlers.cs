@@ -5,10 +5,10 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Quotas;
 
-/// <summary>Puts the handlers that move records behind a count of their bytes.</summary>
+/// <summary>Wraps the produce and fetch handlers in byte-rate quotas.</summary>
 internal static class MeteredHandlers
 {
-    /// <summary>Counts what clients write. The answer comes at once and says how long the connection is left alone; without an answer it is so, too.</summary>
+    /// <summary>Counts produced bytes. The response is sent at once with the throttle time. The connection is muted even with acks=0.</summary>
     public static ApiHandler Metered(this ApiHandler<ProduceRequest, ProduceResponse> handler, ClientQuotas quotas) =>
         new MeteredHandler<ProduceRequest, ProduceResponse>(handler, (request, context) =>
         {
@@ -17,8 +17,8 @@ internal static class MeteredHandlers
         });
 
     /// <summary>
-    /// Counts what clients read; other brokers read as much as they need. Apache Kafka answers without data when somebody is over its quota, and reads the
-    /// same again later. Here the client has its data and waits afterwards.
+    /// Counts fetched bytes; followers are exempt. Apache Kafka returns an empty response to a client over its quota, and reads
+    /// the data again later. Here the client gets the data and is throttled afterwards.
     /// </summary>
     public static ApiHandler Metered(this ApiHandler<FetchRequest, FetchResponse> handler, ClientQuotas quotas) =>
         new MeteredHandler<FetchRequest, FetchResponse>(handler, (request, context) =>
@@ -38,7 +38,7 @@ internal static class MeteredHandlers
                 response => response.Responses.Sum(topic => topic.Partitions.Sum(partition => (long)partition.Records.Size)));
         });
 
-    /// <summary>The same for members of share groups.</summary>
+    /// <summary>Counts the bytes that members of share groups fetch.</summary>
     public static ApiHandler Metered(this ApiHandler<ShareFetchRequest, ShareFetchResponse> handler, ClientQuotas quotas) =>
         new MeteredHandler<ShareFetchRequest, ShareFetchResponse>(handler, (request, context) =>
         {

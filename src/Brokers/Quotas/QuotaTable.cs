@@ -4,19 +4,19 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Quotas;
 
-/// <summary>The quotas that the metadata has, found by whom they are for.</summary>
-/// <param name="image">The metadata as of now.</param>
+/// <summary>Looks up the quotas in the metadata by user, client id or address.</summary>
+/// <param name="image">The current metadata.</param>
 internal sealed class QuotaTable(Func<MetadataImage> image)
 {
-    // Of an entity that is named by default.
+    // The name of a default entity.
     private const string Default = "";
 
     private volatile Limits _limits = new(RetainedRecordsImage.Empty, new(), new(), []);
 
-    /// <summary>Whether anybody has a quota.</summary>
+    /// <summary>Whether any entity has this quota.</summary>
     public bool Has(string quota) => Current().Set.Contains(quota);
 
-    /// <summary>The quota that holds for a client, with the key of what it shares it with; null without one.</summary>
+    /// <summary>A client's quota, with the key of the meter that it shares; null without a quota.</summary>
     public (QuotaKey Key, double Limit)? Find(string quota, string user, string client)
     {
         Limits limits = Current();
@@ -25,7 +25,7 @@ internal sealed class QuotaTable(Func<MetadataImage> image)
             return null;
         }
 
-        // The first that is set holds.
+        // The first match applies, in Kafka's order of precedence.
         ReadOnlySpan<(string? User, string? Client)> places =
             [(user, client), (user, Default), (user, null), (Default, client), (Default, Default), (Default, null), (null, client), (null, Default)];
         foreach ((string? ofUser, string? ofClient) in places)
@@ -39,7 +39,7 @@ internal sealed class QuotaTable(Func<MetadataImage> image)
         return null;
     }
 
-    /// <summary>How many connections an address may open a second; null for any number.</summary>
+    /// <summary>The connections per second that an address may open; null for no limit.</summary>
     public double? Find(IPAddress address)
     {
         Limits limits = Current();
@@ -70,7 +70,7 @@ internal sealed class QuotaTable(Func<MetadataImage> image)
             }
             else if (address == Default || IPAddress.TryParse(address, out _))
             {
-                // No client comes from the address that stands for all.
+                // IPAddress.None is the key of the default, because no client has that address.
                 limits.OfAddresses[address == Default ? IPAddress.None : IPAddress.Parse(address)] = quota.Value;
             }
         }
@@ -84,5 +84,5 @@ internal sealed class QuotaTable(Func<MetadataImage> image)
     private sealed record Limits(RetainedRecordsImage Source, Dictionary<QuotaKey, double> OfClients, Dictionary<IPAddress, double> OfAddresses, HashSet<string> Set);
 }
 
-/// <summary>Whom a quota is for, or who shares one. A null means that it is not about users, or not about client ids.</summary>
+/// <summary>The entity of a quota or meter. A null user or client means that the quota does not distinguish by it.</summary>
 internal readonly record struct QuotaKey(string Quota, string? User, string? Client);

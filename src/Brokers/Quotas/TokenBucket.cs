@@ -1,8 +1,8 @@
 namespace Compat.Brokers.Quotas;
 
 /// <summary>
-/// What somebody may still use at once (KIP-599). It fills by the quota a second up to what the window holds. Whoever finds anything in it may take more
-/// than there is, and then has to wait until it is no longer owed: so one large request passes, and the next does not.
+/// A token bucket (KIP-599). It refills at the quota's rate, up to one window's worth. A request may overdraw a bucket that is
+/// not in debt, and later ones wait until the debt is repaid. So one large request passes, and the next does not.
 /// </summary>
 /// <param name="window">The time for which unused quota is kept.</param>
 internal sealed class TokenBucket(TimeSpan window) : IQuotaMeter
@@ -13,12 +13,12 @@ internal sealed class TokenBucket(TimeSpan window) : IQuotaMeter
     private TimeSpan _filledAt;
     private double _lastWaitMs;
 
-    /// <summary>Takes what is to be used.</summary>
-    /// <param name="now">The time on a clock that never goes back.</param>
-    /// <param name="amount">How much.</param>
-    /// <param name="perSecond">What may be used a second.</param>
-    /// <param name="isStrict">Whether nothing is taken while something is owed.</param>
-    /// <returns>Whether it was taken, and how long to wait.</returns>
+    /// <summary>Takes tokens.</summary>
+    /// <param name="now">The monotonic time.</param>
+    /// <param name="amount">The number of tokens.</param>
+    /// <param name="perSecond">The refill rate.</param>
+    /// <param name="isStrict">Whether to refuse while the bucket is in debt.</param>
+    /// <returns>Whether the tokens were taken, and the throttle time.</returns>
     public (bool IsTaken, TimeSpan Wait) Take(TimeSpan now, double amount, double perSecond, bool isStrict)
     {
         lock (_lock)
@@ -28,7 +28,7 @@ internal sealed class TokenBucket(TimeSpan window) : IQuotaMeter
             bool isTaken = !isStrict || _tokens >= 0;
             _tokens -= isTaken ? amount : 0;
 
-            // A strict request that was let in has not to wait: the next one does.
+            // An accepted strict request is not throttled. The next one is.
             double wait = isStrict && isTaken ? 0 : Math.Min(ClientRate.LongestWait.TotalSeconds, Math.Max(0, -_tokens / perSecond));
             _lastWaitMs = wait * 1000;
             return (isTaken, TimeSpan.FromSeconds(wait));

@@ -9,17 +9,17 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Security;
 
 /// <summary>
-/// Says who may do what, by the rules of Kafka's StandardAuthorizer: super users may do everything; a rule that denies wins over those that allow; where no rule
-/// is about a resource, allow.everyone.if.no.acl.found decides. Decisions are remembered until a rule changes.
+/// Evaluates ACLs like Kafka's StandardAuthorizer. Super users may do everything, and a deny rule overrides allow rules. For a
+/// resource without rules, allow.everyone.if.no.acl.found decides. Decisions are cached until a rule changes.
 /// </summary>
-/// <param name="image">The metadata as of now, with its access rules.</param>
-/// <param name="config">The super users, and what holds without a rule.</param>
+/// <param name="image">The current metadata, which has the ACLs.</param>
+/// <param name="config">The super users, and the default for resources without rules.</param>
 internal sealed class Authorizer(Func<MetadataImage> image, AuthorizerConfig config)
 {
-    /// <summary>The most decisions that are remembered; then it begins again.</summary>
+    /// <summary>The maximum number of cached decisions. A full cache is cleared.</summary>
     internal const int MostDecisions = 100_000;
 
-    /// <summary>The longest name whose decisions are remembered. Topics have shorter ones, and other names may have any length.</summary>
+    /// <summary>The longest name whose decisions are cached. Topic names are shorter, and other names are unbounded.</summary>
     internal const int LongestName = 255;
 
     // No resource has such a name.
@@ -31,13 +31,13 @@ internal sealed class Authorizer(Func<MetadataImage> image, AuthorizerConfig con
 
     private volatile Memory _memory = new(AccessRulesImage.Empty);
 
-    /// <summary>A further super user, as which the process applies seed data.</summary>
+    /// <summary>An additional super user, which the process uses to apply seed data.</summary>
     public Principal? Own { get; init; }
 
-    /// <summary>The rules as of now.</summary>
+    /// <summary>The current rules.</summary>
     public AccessRulesImage Rules => image().AccessRules;
 
-    /// <summary>Whether a client may do something to a resource.</summary>
+    /// <summary>Whether a client may perform an operation on a resource.</summary>
     public bool Allows(Principal principal, IPAddress host, AclOperation operation, AclResourceType type, string name)
     {
         AccessRulesImage rules = Rules;
@@ -63,16 +63,16 @@ internal sealed class Authorizer(Func<MetadataImage> image, AuthorizerConfig con
         return isAllowed;
     }
 
-    /// <summary>Whether there is any resource of a type to which a client may do something.</summary>
+    /// <summary>Whether a client may perform an operation on at least one resource of a type.</summary>
     public bool AllowsOnAny(Principal principal, IPAddress host, AclOperation operation, AclResourceType type)
     {
-        // Whoever may do it to what no rule names.
+        // First try a name that no specific rule matches.
         if (Allows(principal, host, operation, type, Unnamed))
         {
             return true;
         }
 
-        // Or to a name that a rule allows, and that no other denies. Behind a prefix there are always more names than others deny one by one.
+        // Then try each allowed name, which a deny rule may override. Literal deny rules cannot cover all names under a prefix.
         return Rules.ById.Values
             .Where(rule => rule.ResourceType == (sbyte)type && rule.PermissionType == Allow && Concerns(rule, principal, host, operation))
             .Any(rule => Allows(principal, host, operation, type, rule.PatternType == (sbyte)AclPatternType.Prefixed ? rule.ResourceName + Unnamed : rule.ResourceName));
@@ -112,7 +112,7 @@ internal sealed class Authorizer(Func<MetadataImage> image, AuthorizerConfig con
             || (IPAddress.TryParse(rule.Host, out IPAddress? address) ? address.Equals(host) : IPNetwork.TryParse(rule.Host, out IPNetwork range) && range.Contains(host)))
         && (rule.Operation == All || rule.Operation == (sbyte)operation || (rule.PermissionType == Allow && Implies((AclOperation)rule.Operation, operation)));
 
-    /// <summary>Whoever may read, write, delete or change something may see it. That somebody may not read does not hide it.</summary>
+    /// <summary>Allowing Read, Write, Delete or Alter also allows Describe. Denying them does not deny Describe.</summary>
     private static bool Implies(AclOperation allowed, AclOperation operation) => operation switch
     {
         AclOperation.Describe => allowed is AclOperation.Read or AclOperation.Write or AclOperation.Delete or AclOperation.Alter,
@@ -128,7 +128,7 @@ internal sealed class Authorizer(Func<MetadataImage> image, AuthorizerConfig con
 
         public ConcurrentDictionary<Question, bool> Decisions { get; } = new();
 
-        // The dictionary would count by taking all its locks. That some are missed under load does no harm.
+        // The dictionary's own count takes all its locks. Lost increments under contention are harmless.
         public int Count { get; set; }
     }
 }

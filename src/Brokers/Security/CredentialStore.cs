@@ -5,15 +5,15 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Security;
 
-/// <summary>The users whose SCRAM credentials are in the metadata log, and the delegation tokens there, which are logged in with in the same way.</summary>
-/// <param name="image">The metadata as of now.</param>
-/// <param name="tokens">The rules of delegation tokens; null if there are none.</param>
+/// <summary>The SCRAM credentials in the metadata log: those of users, and those derived from delegation tokens.</summary>
+/// <param name="image">The current metadata.</param>
+/// <param name="tokens">The rules of delegation tokens; null if tokens are disabled.</param>
 /// <param name="time">The clock.</param>
 internal sealed class CredentialStore(Func<MetadataImage> image, DelegationTokenRules? tokens, TimeProvider time)
 {
     private const string UserPrefix = "User:";
 
-    // A credential costs milliseconds. It goes with its token's record, and a renewed token has a new one.
+    // Deriving a credential takes milliseconds. The cached one lives as long as its token's record, which a renewal replaces.
     private readonly ConditionalWeakTable<DelegationTokenRecord, Credentials> _ofTokens = [];
 
     /// <summary>The credential of a user for a mechanism, or null.</summary>
@@ -24,7 +24,7 @@ internal sealed class CredentialStore(Func<MetadataImage> image, DelegationToken
     /// <summary>Whether the metadata has a credential of a user for a mechanism, or has had one that was deleted.</summary>
     public bool HasHad(ScramHash hash, string user) => image().Retained.HasHadCredential(hash.Mechanism, user);
 
-    /// <summary>A delegation token by its id, or null if there is none that holds. Its signature is the password.</summary>
+    /// <summary>The credential of a delegation token; null if the token is unknown or expired. Its HMAC is the password.</summary>
     public TokenCredential? FindToken(ScramHash hash, string tokenId)
     {
         return tokens is not null && FindToken(tokenId) is { } token && token.Owner.StartsWith(UserPrefix, StringComparison.Ordinal)
@@ -33,7 +33,7 @@ internal sealed class CredentialStore(Func<MetadataImage> image, DelegationToken
             : null;
     }
 
-    /// <summary>Whether a delegation token still holds.</summary>
+    /// <summary>Whether a delegation token is still valid.</summary>
     public bool HasToken(string tokenId) => FindToken(tokenId) is not null;
 
     private DelegationTokenRecord? FindToken(string tokenId) => image().Retained.FindToken(tokenId) is { } token && time.GetUtcNow() < EndOf(token) ? token : null;

@@ -38,7 +38,7 @@ public sealed class HttpLogins
     /// <summary>Whether the listener has OAUTHBEARER.</summary>
     public bool TakesTokens => _sasl().Find(OAuthConfig.Mechanism) is not null;
 
-    /// <summary>Whether the listener has only GSSAPI, so that nobody can log in over HTTP.</summary>
+    /// <summary>Whether the listener has only GSSAPI, so that no user can log in over HTTP.</summary>
     public bool HasOnlyKerberos => _sasl().Names is [KerberosIdentity.Mechanism];
 
     /// <summary>Whether the passwords of SCRAM users are accepted.</summary>

@@ -5,8 +5,8 @@ using Compat.Coordination.Patterns;
 namespace Compat.Brokers.Security;
 
 /// <summary>
-/// sasl.kerberos.principal.to.local.rules: turns a Kerberos principal into a user by the first rule that fits. <c>DEFAULT</c> takes the first component of
-/// a principal in the default realm. The other form is <c>RULE:[components:format](pattern)s/from/to/g/L</c>, where all after the bracket is optional.
+/// sasl.kerberos.principal.to.local.rules: turns a Kerberos principal into a user by the first matching rule. <c>DEFAULT</c> takes the first component of a
+/// principal in the default realm. The other form is <c>RULE:[components:format](pattern)s/from/to/g/L</c>, where all after the bracket is optional.
 /// </summary>
 internal sealed class KerberosRules
 {
@@ -69,7 +69,7 @@ internal sealed class KerberosRules
             _case = _rest is "" or "L" or "U" ? _rest : throw Malformed();
         }
 
-        /// <summary>Null if the rule does not fit. Empty if it fails, so that no later rule gives the client another user.</summary>
+        /// <summary>Null if the rule does not match. Empty if it fails, so that no later rule gives the client another user.</summary>
         public string? Apply(string realm, string[] components)
         {
             if (components.Length != _components)

@@ -4,9 +4,9 @@ using Compat.Security.Tls;
 
 namespace Compat.Brokers.Security;
 
-/// <summary>What protects one listener. What a change of the settings replaces, the next connection finds.</summary>
-/// <param name="tls">How it encrypts; null if it does not.</param>
-/// <param name="sasl">How clients log in, as of now; null if they need not.</param>
+/// <summary>The TLS and SASL of one listener. Changed settings apply to the next connection.</summary>
+/// <param name="tls">Its TLS settings; null without encryption.</param>
+/// <param name="sasl">Its current SASL mechanisms; null without SASL.</param>
 /// <param name="versions">Answers ApiVersions before the login.</param>
 internal sealed class ListenerSecurity(TlsSettings? tls, Func<SaslServer>? sasl, VersionsAnswer versions) : IListenerSecurity
 {

@@ -5,8 +5,8 @@ using Compat.Security.Tls;
 namespace Compat.Brokers.Security;
 
 /// <summary>
-/// ssl.principal.mapping.rules: turns the name in a certificate into a user by the first rule that fits. A rule is
-/// <c>RULE:pattern/replacement/</c>, with an L or U at the end for a result in lower or upper case, or <c>DEFAULT</c>, the name as it is.
+/// ssl.principal.mapping.rules: maps a certificate's subject to a user by the first matching rule. <c>DEFAULT</c> keeps the name.
+/// <c>RULE:pattern/replacement/</c> replaces it, and a final L or U converts the result to lower or upper case.
 /// </summary>
 internal sealed partial class PrincipalRules
 {
@@ -15,7 +15,7 @@ internal sealed partial class PrincipalRules
     private PrincipalRules(IReadOnlyList<Rule> rules) => _rules = rules;
 
     /// <summary>Reads the rules.</summary>
-    /// <exception cref="StoreException">They cannot be read.</exception>
+    /// <exception cref="StoreException">A rule is malformed.</exception>
     public static PrincipalRules Parse(string text)
     {
         List<Rule> rules = [];

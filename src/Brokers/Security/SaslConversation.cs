@@ -5,32 +5,29 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Security;
 
-/// <summary>
-/// One login of a client, from the choice of a mechanism to the proof. It is the same before the first request of a connection and when a living
-/// one is proved again.
-/// </summary>
+/// <summary>One SASL exchange, from the choice of a mechanism to its result. The first login and reauthentication both use it.</summary>
 /// <param name="server">The listener's mechanisms.</param>
-/// <param name="former">Who the client was so far, and has to be again; null if nobody.</param>
+/// <param name="former">The current principal, which a reauthentication must keep; null for the first login.</param>
 internal sealed class SaslConversation(SaslServer server, Principal? former)
 {
     private ISaslExchange? _exchange;
 
-    /// <summary>Who the client is, once it is proved.</summary>
+    /// <summary>The authenticated principal; null until the exchange succeeds.</summary>
     public Principal? Principal { get; private set; }
 
-    /// <summary>The delegation token by which it has proved itself; null if by something else.</summary>
+    /// <summary>The delegation token that the client used; null for other credentials.</summary>
     public string? TokenId { get; private set; }
 
-    /// <summary>How long the login holds; null if for as long as the connection.</summary>
+    /// <summary>The session's lifetime; null if it does not expire.</summary>
     public TimeSpan? Session { get; private set; }
 
-    /// <summary>Why the client was refused; null if it was not. Fit for the log.</summary>
+    /// <summary>The reason for rejecting the client, safe to log; null if it was not rejected.</summary>
     public string? Refusal { get; private set; }
 
-    /// <summary>Why the client will be refused, as it knows already; null if nothing is wrong. Fit for the log.</summary>
+    /// <summary>The reason for a rejection that the client has been sent but has not yet acknowledged, safe to log; otherwise null.</summary>
     public string? Doubt { get; private set; }
 
-    /// <summary>Chooses a mechanism. A refusal is held back.</summary>
+    /// <summary>Chooses a mechanism. A rejection is delayed.</summary>
     public async ValueTask<SaslHandshakeResponse> ChooseAsync(string mechanism)
     {
         _exchange = server.Find(mechanism)?.Begin();
@@ -44,10 +41,10 @@ internal sealed class SaslConversation(SaslServer server, Principal? former)
         return new SaslHandshakeResponse { ErrorCode = ErrorCode.UnsupportedSaslMechanism, Mechanisms = server.Names };
     }
 
-    /// <summary>Takes the next message of the client. A refusal is held back.</summary>
+    /// <summary>Processes the client's next message. A rejection is delayed.</summary>
     public async ValueTask<SaslReply> AnswerAsync(ReadOnlyMemory<byte> message)
     {
-        // On a living connection a request may be much larger than before the login.
+        // After the first login, the connection's own limit on requests is much larger.
         SaslReply reply = message.Length <= server.MaxReceiveBytes
             ? await _exchange!.AnswerAsync(message)
             : SaslReply.Refuse($"Authentication failed: a message has more than {server.MaxReceiveBytes} bytes");
@@ -75,7 +72,7 @@ internal sealed class SaslConversation(SaslServer server, Principal? former)
         return reply;
     }
 
-    /// <summary>Takes a SaslAuthenticate request.</summary>
+    /// <summary>Processes a SaslAuthenticate request.</summary>
     public async ValueTask<SaslAuthenticateResponse> AnswerAsync(SaslAuthenticateRequest request)
     {
         SaslReply reply = await AnswerAsync(request.AuthBytes);

@@ -7,12 +7,12 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Security;
 
-/// <summary>Answers ApiVersions, with what the listener serves.</summary>
+/// <summary>Builds the listener's ApiVersions response.</summary>
 internal delegate ApiVersionsResponse VersionsAnswer(ApiVersionsRequest request, short version, ConnectionInfo connection);
 
 /// <summary>
-/// What a client of a SASL listener may say before it is logged in: ApiVersions once, SaslHandshake, and the messages of the mechanism. Those follow in
-/// SaslAuthenticate requests or, after SaslHandshake v0, without any header. Everything else ends the connection.
+/// Serves a SASL connection until its client is authenticated. It accepts one ApiVersions request, SaslHandshake, and the mechanism's messages.
+/// Those arrive in SaslAuthenticate requests, or without a header after SaslHandshake v0. Any other request closes the connection.
 /// </summary>
 internal sealed class SaslLogin(Func<SaslServer> server, VersionsAnswer versions, Connection connection, IByteChannel channel, FrameReader reader)
 {
@@ -21,7 +21,7 @@ internal sealed class SaslLogin(Func<SaslServer> server, VersionsAnswer versions
     private bool _hasVersions;
     private bool _isWithoutHeaders;
 
-    /// <summary>Talks to the client until it is logged in; false if its connection has to end.</summary>
+    /// <summary>Runs the login. Returns false if the connection must close.</summary>
     public async ValueTask<bool> RunAsync()
     {
         while (await reader.ReadAsync(_server.MaxReceiveBytes) is { } frame)
@@ -64,7 +64,7 @@ internal sealed class SaslLogin(Func<SaslServer> server, VersionsAnswer versions
         }
         else if (_conversation is { Refusal: null, Doubt: { } doubt })
         {
-            // Many clients leave without acknowledging that they were refused.
+            // Many clients disconnect without acknowledging a rejection.
             connection.Close($"its login failed: {doubt}");
         }
 
@@ -95,7 +95,7 @@ internal sealed class SaslLogin(Func<SaslServer> server, VersionsAnswer versions
     {
         if (request is null)
         {
-            // Which versions of this one request there are is all that a stranger needs.
+            // The client needs only the versions of ApiVersions itself to retry.
             ApiInfo api = ApiCatalog.Get(ApiKey.ApiVersions);
             ApiVersionsResponse unknown = new()
             {
@@ -129,7 +129,7 @@ internal sealed class SaslLogin(Func<SaslServer> server, VersionsAnswer versions
         SaslReply reply = await _conversation!.AnswerAsync(message);
         if (EndIfRefused())
         {
-            // There is no form in which it could be told.
+            // Without headers, the protocol has no way to report an error.
             return false;
         }
 
@@ -149,7 +149,7 @@ internal sealed class SaslLogin(Func<SaslServer> server, VersionsAnswer versions
         return _conversation?.Refusal is not null;
     }
 
-    /// <summary>Ends the connection; what asks for the state of a login is told so first.</summary>
+    /// <summary>Closes the connection. A SaslHandshake or ApiVersions request during the exchange first gets ILLEGAL_SASL_STATE.</summary>
     private async ValueTask<bool> RefuseAsync(RequestHeader header, bool isKnown)
     {
         if (isKnown && _conversation is not null && header.Key is ApiKey.SaslHandshake or ApiKey.ApiVersions)

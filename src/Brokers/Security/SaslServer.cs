@@ -3,16 +3,16 @@ using Compat.Security.Sasl;
 
 namespace Compat.Brokers.Security;
 
-/// <summary>How clients of one listener log in: the mechanisms and the limits, as of now.</summary>
+/// <summary>The current SASL mechanisms and limits of one listener.</summary>
 internal sealed class SaslServer(SaslConfig config, IReadOnlyList<ISaslMechanism> mechanisms, string? userOfNodes, Func<string, bool> isToken, TimeProvider time)
 {
-    /// <summary>The names of the mechanisms, as clients are told.</summary>
+    /// <summary>The names of the mechanisms, for handshake responses.</summary>
     public List<string> Names => [.. mechanisms.Select(mechanism => mechanism.Name)];
 
     /// <summary>The users of each SCRAM mechanism.</summary>
     public List<ScramUsers> ScramUsers { get; init; } = [];
 
-    /// <summary>The largest message of a client that is not logged in.</summary>
+    /// <summary>The maximum message size before authentication.</summary>
     public int MaxReceiveBytes => config.MaxReceiveBytes;
 
     /// <summary>The clock.</summary>
@@ -21,18 +21,18 @@ internal sealed class SaslServer(SaslConfig config, IReadOnlyList<ISaslMechanism
     /// <summary>A mechanism by its name; null if it is not offered.</summary>
     public ISaslMechanism? Find(string name) => mechanisms.FirstOrDefault(mechanism => mechanism.Name == name);
 
-    /// <summary>Whether a delegation token still holds.</summary>
+    /// <summary>Whether a delegation token is still valid.</summary>
     public bool IsToken(string tokenId) => isToken(tokenId);
 
-    /// <summary>Waits before a refusal is told, so that guessing takes its time.</summary>
+    /// <summary>Delays a rejection, to slow down password guessing.</summary>
     public Task HoldBackAsync() => Task.Delay(config.FailureDelay, time);
 
     /// <summary>
-    /// How long a login holds from now on; null if for as long as the connection. Other nodes with a password log in once: their connection has to last, or
-    /// they would count as gone.
+    /// The lifetime of a new session; null if it does not expire. Sessions of other nodes with a password never expire, because a
+    /// closed connection would make the node look dead.
     /// </summary>
-    /// <param name="user">Who has logged in.</param>
-    /// <param name="until">When the token ends by which that was; null for none.</param>
+    /// <param name="user">The authenticated user.</param>
+    /// <param name="until">The expiry of the user's token; null without one.</param>
     public TimeSpan? SessionOf(string user, DateTimeOffset? until)
     {
         TimeSpan? most = user == userOfNodes ? null : config.MaxSession;

@@ -6,8 +6,8 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Security;
 
 /// <summary>
-/// A login that ends, after connections.max.reauth.ms or with the client's token, unless the client proves itself again on the same connection (KIP-368). It
-/// may do so at any time, with no other request between the two of it. A delegation token may also end before its time, by request of its owner.
+/// A session that expires after connections.max.reauth.ms or with the client's token, unless the client reauthenticates on the same connection (KIP-368). It
+/// may do so at any time, with no other request between SaslHandshake and SaslAuthenticate. The owner of a delegation token can also expire it early.
 /// </summary>
 internal sealed class SaslSession(Func<SaslServer> server, Principal principal, TimeSpan lifetime, string? tokenId) : IClientSession
 {
@@ -27,7 +27,7 @@ internal sealed class SaslSession(Func<SaslServer> server, Principal principal, 
     /// <summary>Whether the last login was by a delegation token.</summary>
     public bool IsByToken => _tokenId is not null;
 
-    /// <summary>Begins to prove the client again; the second value says why its connection has to end, or is null.</summary>
+    /// <summary>Starts a reauthentication. The second value is the reason to close the connection, or null.</summary>
     public async ValueTask<(SaslHandshakeResponse Response, string? Refusal)> ChooseAsync(SaslHandshakeRequest request)
     {
         var renewal = new SaslConversation(server(), principal);
@@ -36,7 +36,7 @@ internal sealed class SaslSession(Func<SaslServer> server, Principal principal, 
         return (response, renewal.Refusal);
     }
 
-    /// <summary>Goes on with that; null if it was not begun.</summary>
+    /// <summary>Continues the reauthentication; null if none was started.</summary>
     public async ValueTask<(SaslAuthenticateResponse Response, string? Refusal)?> AnswerAsync(SaslAuthenticateRequest request)
     {
         if (_renewal is not { } renewal)

@@ -39,7 +39,7 @@ internal sealed class ScramUsers
     public ScramCredential? Find(string user) =>
         _store.Find(_hash, user) ?? (_configured.TryGetValue(user, out Lazy<ScramCredential>? credential) && !IsSuperseded(user) ? credential.Value : null);
 
-    /// <summary>Whether a user has a password. This takes milliseconds.</summary>
+    /// <summary>Whether the password is the user's. The check takes milliseconds.</summary>
     public bool HasPassword(string user, string password) => Find(user) is { } credential
         && CryptographicOperations.FixedTimeEquals(_hash.StoredKey(_hash.SaltedPassword(password, credential.Salt.Span, credential.Iterations)), credential.StoredKey.Span);
 

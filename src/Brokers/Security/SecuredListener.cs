@@ -10,7 +10,7 @@ using Compat.Security.Tls;
 
 namespace Compat.Brokers.Security;
 
-/// <summary>A listener that is not PLAINTEXT: what it needs to be served, and to be connected to on another node.</summary>
+/// <summary>The credentials of a listener that is not PLAINTEXT, for serving it and for connecting to it on other nodes.</summary>
 internal sealed class SecuredListener
 {
     private readonly CredentialStore _credentials;
@@ -20,8 +20,8 @@ internal sealed class SecuredListener
     /// <param name="config">Its settings.</param>
     /// <param name="tls">Its certificates; null if it does not encrypt.</param>
     /// <param name="file">The JAAS file; null if there is none.</param>
-    /// <param name="credentials">The users that the cluster knows.</param>
-    /// <param name="oauth">Makes what OAUTHBEARER needs.</param>
+    /// <param name="credentials">The users in the cluster metadata.</param>
+    /// <param name="oauth">Creates the OAUTHBEARER validators and tokens.</param>
     /// <param name="time">The clock.</param>
     /// <exception cref="FormatException">The login modules cannot be read, or one is missing.</exception>
     /// <exception cref="IOException">A file that they name cannot be read.</exception>
@@ -37,17 +37,17 @@ internal sealed class SecuredListener
     /// <summary>Its OAuth keys and tokens.</summary>
     public OAuthParts OAuth { get; }
 
-    /// <summary>How it encrypts; null if it does not.</summary>
+    /// <summary>Its TLS settings; null without encryption.</summary>
     public TlsSettings? Tls { get; }
 
-    /// <summary>Why it refused all Kerberos logins when it read its settings; null if it did not.</summary>
+    /// <summary>The problem that blocked all Kerberos logins when the settings were read; null if there was none.</summary>
     public string? KerberosProblem { get; private set; }
 
-    /// <summary>How clients log in; null if they need not.</summary>
+    /// <summary>Its current SASL mechanisms; null without SASL.</summary>
     public Func<SaslServer>? Sasl => _state is null ? null : () => _state!.Server;
 
-    /// <summary>Follows a change of the settings.</summary>
-    /// <exception cref="FormatException">The login modules cannot be read, or one is missing; the former ones stay in force.</exception>
+    /// <summary>Applies changed settings.</summary>
+    /// <exception cref="FormatException">The login modules cannot be read, or one is missing. The previous ones stay active.</exception>
     public void ApplySasl(ListenerSecurityConfig config, JaasFile? file)
     {
         if (config.Sasl is not { } sasl)
@@ -70,7 +70,7 @@ internal sealed class SecuredListener
     public IChannelDialer Secure(IChannelDialer dialer, string clientId) => new SecuredDialer(dialer, Tls, _state is null ? null
         : (channel, host) => _state is var state && state.Own is { } own ? new SaslClient(own, clientId).LogInAsync(channel, host) : new((state.WhyNoLogin, null)));
 
-    /// <summary>This node's login at others, or why it has none. A node that knows of no others starts without one.</summary>
+    /// <summary>This node's login for other nodes, or the reason why it has none. A node without configured peers starts without one.</summary>
     private (OwnLogin? Login, string? Problem) FindOwnLogin(ListenerSecurityConfig config, SaslConfig sasl, LoginModules modules)
     {
         try

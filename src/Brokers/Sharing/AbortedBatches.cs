@@ -3,13 +3,13 @@ using Compat.Wire.Records;
 
 namespace Compat.Brokers.Sharing;
 
-/// <summary>Tells which batches of a read belong to aborted transactions. It is asked for each batch, in their order.</summary>
+/// <summary>Identifies the batches of a read that belong to aborted transactions. It must be called for each batch, in order.</summary>
 /// <param name="aborted">The aborted transactions of the read.</param>
 internal sealed class AbortedBatches(IEnumerable<AbortedTransaction> aborted)
 {
     private readonly AbortedTransaction[] _transactions = [.. aborted.OrderBy(transaction => transaction.FirstOffset)];
 
-    // The last one of each producer that has begun.
+    // The latest aborted transaction of each producer that has started at or before the current batch.
     private readonly Dictionary<long, AbortedTransaction> _begun = [];
     private int _next;
 

@@ -18,7 +18,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Sharing;
 
-/// <summary>Writes records that share groups have given up to their dead-letter topics (KIP-1191), with the headers that Kafka gives them.</summary>
+/// <summary>Writes the undeliverable records of share groups to their dead-letter topics (KIP-1191), with Kafka's headers.</summary>
 internal sealed partial class DeadLetterQueue(
     PartitionLookup lookup,
     GroupConfigs configs,
@@ -35,7 +35,7 @@ internal sealed partial class DeadLetterQueue(
     private long _failures;
     private long _written;
 
-    // Said once in a row: it is tried again and again.
+    // A repeated failure is logged only once, because writes are retried indefinitely.
     private volatile string? _lastFailure;
 
     /// <summary>Attempts that have failed.</summary>
@@ -50,7 +50,7 @@ internal sealed partial class DeadLetterQueue(
         ShareGroupConfig config = configs.Of(partition.GroupId).Share;
         if (config.DeadLetterTopic.Length == 0 || !lookup.Image.Topics.TryGet(partition.TopicId, out TopicImage? source))
         {
-            // The group wants none any more, or there is nothing left to keep.
+            // The group has disabled dead letters, or the source topic was deleted.
             return true;
         }
 
@@ -74,11 +74,11 @@ internal sealed partial class DeadLetterQueue(
         return false;
     }
 
-    /// <summary>Writes the dead letter; says why if that cannot be.</summary>
+    /// <summary>Writes the dead letter. Returns the problem, or null on success.</summary>
     private async Task<string?> TryWriteAsync(
         SharePartitionId partition, string topic, long offset, int deliveryCount, bool isRejected, ShareGroupConfig config, CancellationToken stopped)
     {
-        // Without its partition there is nothing to copy now, and another attempt or leader may have it.
+        // The copy needs the source partition. A retry or another leader may have it.
         ErrorCode unreadable = lookup.Find(partition.TopicId, partition.Partition, out Partition? led);
         if (config.CopiesDeadLetters && unreadable != ErrorCode.None)
         {
@@ -109,7 +109,7 @@ internal sealed partial class DeadLetterQueue(
 
         if (source is not null && error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge)
         {
-            // It would never be written, and the group would stand still once enough records are behind it. Its own topic still has it.
+            // The write could never succeed, and the group would stall once enough records follow it. The source topic still has the record.
             LogTooLarge(partition.GroupId, new TopicPartition(topic, partition.Partition), offset, config.DeadLetterTopic);
             batch = Encode(partition, topic, source: null, offset, deliveryCount, isRejected, timestamp, config);
             error = await WriteAsync(config.DeadLetterTopic, partition.Partition, batch, stopped).ConfigureAwait(false);
@@ -146,7 +146,7 @@ internal sealed partial class DeadLetterQueue(
 
     private static RecordHeader Header(string name, string value) => new(name, Encoding.UTF8.GetBytes(value));
 
-    /// <summary>Why nothing can be written to a topic; creates it if that is allowed.</summary>
+    /// <summary>Why the topic cannot take dead letters, or null. It creates a missing topic if that is allowed.</summary>
     private async Task<string?> FindProblemAsync(string topic, CancellationToken stopped)
     {
         // The default prefix is "dlq.", and a single dead-letter topic is commonly named "dlq".
@@ -213,11 +213,11 @@ internal sealed partial class DeadLetterQueue(
         return builder.Build();
     }
 
-    /// <summary>The dead letter with the record itself; null if the log no longer has it.</summary>
+    /// <summary>A dead letter with a copy of the record; null if the log no longer has the record.</summary>
     /// <exception cref="IOException">The device fails.</exception>
     private static byte[]? Copy(Partition source, long offset, long timestamp, ShareGroupConfig config, List<RecordHeader> headers)
     {
-        // It was delivered, even if a new leader does not know yet that it is committed.
+        // The record was delivered, so it is committed even if a new leader's high watermark is still below it.
         using LogReadResult read = source.Log.Read(offset, 1, FetchIsolation.LogEnd, minOneBatch: true);
         if (read.ErrorCode == ErrorCode.KafkaStorageError)
         {
@@ -249,7 +249,7 @@ internal sealed partial class DeadLetterQueue(
                 headers.InsertRange(0, own);
             }
 
-            // Topics limit a batch as it is compressed.
+            // The source's codec is kept, because a topic's size limit applies to the compressed batch.
             return Build(
                 timestamp, record.IsKeyNull ? null : record.Key.ToArray(), record.IsValueNull ? null : record.Value.ToArray(), headers, Compression.Of(batch.CompressionType));
         }
@@ -279,7 +279,7 @@ internal sealed partial class DeadLetterQueue(
                 Acks = AllInSync,
                 TimeoutMs = (int)timeout.TotalMilliseconds,
 
-                // From version 13 on a topic goes by its id.
+                // From version 13, a topic is named by its id.
                 TopicData = [new() { Name = topic, TopicId = target.Id, PartitionData = [new() { Index = index, Records = batch }] }],
             }),
             stopped).ConfigureAwait(false);

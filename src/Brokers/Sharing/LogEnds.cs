@@ -9,16 +9,16 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Sharing;
 
-/// <summary>Finds up to where partitions can be read, wherever their leaders are (ListOffsets).</summary>
+/// <summary>Finds the end offsets of partitions, locally or by a ListOffsets request to their leaders.</summary>
 /// <param name="lookup">The partitions that this broker leads.</param>
 /// <param name="brokers">The other brokers.</param>
-/// <param name="requestTimeout">How long one of them may take to answer.</param>
+/// <param name="requestTimeout">The timeout of each request.</param>
 internal sealed class LogEnds(PartitionLookup lookup, BrokerChannels brokers, TimeSpan requestTimeout)
 {
     private const short Version = 4;
     private const int Consumer = -1;
 
-    /// <summary>The ends of partitions; one that cannot be found is left out.</summary>
+    /// <summary>The end offsets. A partition whose end cannot be found is omitted.</summary>
     public async Task<IReadOnlyDictionary<TopicPartition, long>> FindAsync(IEnumerable<(Uuid TopicId, int Partition)> partitions)
     {
         TopicsImage topics = lookup.Image.Topics;

@@ -5,10 +5,10 @@ using Compat.Wire.Records;
 
 namespace Compat.Brokers.Sharing;
 
-/// <summary>The batches of a read of the log, by their headers. The last one is left out if the read has cut it off.</summary>
+/// <summary>The batch headers of a log read. A truncated last batch is omitted.</summary>
 internal sealed class ReadBatches
 {
-    // The headers of small batches are read together. One of a large batch takes hardly longer for what is read with it.
+    // One read covers the headers of many small batches. For a large batch, the extra bytes cost little.
     private const int WindowSize = 4096;
 
     private readonly IRecordsSource _source;
@@ -16,10 +16,10 @@ internal sealed class ReadBatches
 
     private ReadBatches(IRecordsSource source) => _source = source;
 
-    /// <summary>Where the batches lie, and which of them nobody gets: markers, and what was aborted.</summary>
+    /// <summary>The offset range of each batch, and whether it is skipped as a marker or as aborted.</summary>
     public List<ReadBatch> All { get; } = [];
 
-    /// <summary>Reads the headers up to the batch that has an offset: a read may have thousands of batches of which a member gets one.</summary>
+    /// <summary>Reads the headers only up to the batch with the given offset. A member may get one of a read's thousands of batches.</summary>
     public static ReadBatches Of(IRecordsSource source, IReadOnlyList<AbortedTransaction>? aborted, long lastOffset)
     {
         var batches = new ReadBatches(source);
@@ -56,7 +56,7 @@ internal sealed class ReadBatches
         return batches;
     }
 
-    /// <summary>The batches that hold records from one offset to another.</summary>
+    /// <summary>The batches that cover an offset range.</summary>
     public RecordsPayload Slice(long firstOffset, long lastOffset)
     {
         int first = All.FindIndex(batch => batch.LastOffset >= firstOffset);

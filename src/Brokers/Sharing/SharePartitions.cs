@@ -5,20 +5,20 @@ using Compat.Replication.Partitions;
 
 namespace Compat.Brokers.Sharing;
 
-/// <summary>The partitions that this broker leads, as share groups read them.</summary>
-/// <param name="environment">What they have in common.</param>
-/// <param name="findStart">Where a group begins in a partition that it has never read.</param>
+/// <summary>The delivery state of each share group for the partitions that this broker leads.</summary>
+/// <param name="environment">Their shared dependencies.</param>
+/// <param name="findStart">Finds a group's start offset in a partition that it has never read.</param>
 internal sealed class SharePartitions(SharePartitionEnvironment environment, Func<string, Partition, long> findStart) : IPartitionListener, IDisposable
 {
     private readonly ConcurrentDictionary<SharePartitionId, SharePartition> _partitions = new();
 
-    /// <summary>All of them.</summary>
+    /// <summary>All share partitions in memory.</summary>
     public ICollection<SharePartition> All => _partitions.Values;
 
-    /// <summary>What a group may do.</summary>
+    /// <summary>A group's delivery limits.</summary>
     public DeliveryLimits LimitsOf(string groupId) => environment.LimitsOf(groupId);
 
-    /// <summary>A partition for a group; taken over from the leader before if it is asked for the first time.</summary>
+    /// <summary>A group's share partition. The first call loads the state that the previous leader stored.</summary>
     public SharePartition Get(string groupId, Partition partition)
     {
         var id = new SharePartitionId(groupId, partition.TopicId, partition.TopicPartition.Partition);
@@ -45,16 +45,16 @@ internal sealed class SharePartitions(SharePartitionEnvironment environment, Fun
         }
     }
 
-    /// <summary>A partition that members of a group have read since this broker leads it; null if none has.</summary>
+    /// <summary>A group's share partition; null if no member has read it since this broker became the leader.</summary>
     public SharePartition? Find(string groupId, Partition partition) =>
         _partitions.GetValueOrDefault(new SharePartitionId(groupId, partition.TopicId, partition.TopicPartition.Partition));
 
-    /// <summary>What has become of a record in a group; null if the group's state is unavailable. It starts no service and writes nothing.</summary>
+    /// <summary>A record's delivery state in a group; null if the group's state is unavailable. It activates no partition and writes nothing.</summary>
     public async Task<RecordDelivery?> FindDeliveryAsync(string groupId, Partition partition, long offset) =>
         Find(groupId, partition)?.Find(offset)
         ?? await RecordDelivery.ReadStoredAsync(environment, new SharePartitionId(groupId, partition.TopicId, partition.TopicPartition.Partition), partition.LeaderEpoch, offset).ConfigureAwait(false);
 
-    /// <summary>Has partitions that were kept in service without members find out whether the group has begun anew meanwhile.</summary>
+    /// <summary>Makes partitions that stayed in memory without members check whether the group was reset meanwhile.</summary>
     public void Confirm(string groupId)
     {
         foreach (SharePartition partition in _partitions.Values.Where(partition => partition.Id.GroupId == groupId))
@@ -63,10 +63,10 @@ internal sealed class SharePartitions(SharePartitionEnvironment environment, Fun
         }
     }
 
-    /// <summary>Gives what a member has to others.</summary>
+    /// <summary>Releases a member's records to the other members.</summary>
     /// <param name="groupId">The group.</param>
     /// <param name="memberId">The member.</param>
-    /// <param name="isLast">Whether nobody of the group is left here. Then it takes no more memory, unless somebody has come meanwhile.</param>
+    /// <param name="isLast">Whether it was the group's last session here. The partitions are then unloaded, unless a member has joined meanwhile.</param>
     public async Task ReleaseAsync(string groupId, string memberId, bool isLast)
     {
         SharePartition[] partitions = [.. _partitions.Values.Where(partition => partition.Id.GroupId == groupId)];
@@ -83,7 +83,7 @@ internal sealed class SharePartitions(SharePartitionEnvironment environment, Fun
     /// <inheritdoc/>
     public void OnNotLeading(Partition partition) => Forget(partition);
 
-    /// <summary>Ends the service of all.</summary>
+    /// <summary>Stops all share partitions.</summary>
     public void Dispose()
     {
         foreach (SharePartition partition in _partitions.Values)
@@ -92,7 +92,7 @@ internal sealed class SharePartitions(SharePartitionEnvironment environment, Fun
         }
     }
 
-    // What was known in one leader epoch is worth nothing in another.
+    // The state of one leader epoch is invalid in another.
     private void Forget(Partition partition)
     {
         foreach (SharePartition known in _partitions.Values.Where(each => each.Id.TopicId == partition.TopicId && each.Id.Partition == partition.TopicPartition.Partition))

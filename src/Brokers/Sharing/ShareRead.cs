@@ -4,21 +4,21 @@ using PartitionData = Compat.Wire.Messages.ShareFetchResponse.PartitionData;
 
 namespace Compat.Brokers.Sharing;
 
-/// <summary>What one pass over the partitions of a ShareFetch found. The records stay in their files until the answer is encoded.</summary>
+/// <summary>The result of one pass over the partitions of a ShareFetch. The records stay in their files until the response is encoded.</summary>
 internal sealed class ShareRead : IDisposable
 {
     private readonly List<(Partition Partition, LogReadResult Read)> _open = [];
 
-    /// <summary>The results, in the order of the targets; a partition without news is left out.</summary>
+    /// <summary>The results, in the order of the targets. A partition without records or an error is omitted.</summary>
     public List<(ShareTarget Target, PartitionData Data)> Results { get; } = [];
 
     /// <summary>How many bytes of records were found.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>How many records the member has got.</summary>
+    /// <summary>The number of acquired records.</summary>
     public long Records { get; private set; }
 
-    /// <summary>Whether something was found that the client should know without waiting.</summary>
+    /// <summary>Whether the result has an error, so that the response must not wait.</summary>
     public bool IsUrgent { get; private set; }
 
     /// <summary>Adds a partition that cannot be read.</summary>
@@ -37,7 +37,7 @@ internal sealed class ShareRead : IDisposable
         Records += data.AcquiredRecords.Sum(acquired => acquired.LastOffset - acquired.FirstOffset + 1);
     }
 
-    /// <summary>Counts for each partition what the client is about to be sent.</summary>
+    /// <summary>Adds the bytes of the response to each partition's counters.</summary>
     public void CountBytesOut()
     {
         foreach ((Partition partition, LogReadResult read) in _open)

@@ -7,7 +7,7 @@ using PartitionData = Compat.Wire.Messages.ShareFetchResponse.PartitionData;
 
 namespace Compat.Brokers.Sharing;
 
-/// <summary>Reads the partitions of a ShareFetch, and gives the member what it finds.</summary>
+/// <summary>Reads the partitions of a ShareFetch, and acquires their records for the member.</summary>
 internal sealed class ShareReader(ShareSupport support)
 {
     /// <summary>Finds the partition of a target, if the client may read it.</summary>
@@ -17,7 +17,7 @@ internal sealed class ShareReader(ShareSupport support)
     public bool NeedsLoading(string groupId, ShareTarget target) =>
         support.Find(target, mayRead: null, out Partition? partition) == ErrorCode.None && support.Partitions.Find(groupId, partition!) is not { IsLoaded: true };
 
-    /// <summary>Reads until the member has as much as it wants.</summary>
+    /// <summary>Reads until the request's limits are reached.</summary>
     public ShareRead Read(ShareFetchPlan plan)
     {
         var read = new ShareRead();
@@ -41,7 +41,7 @@ internal sealed class ShareReader(ShareSupport support)
             }
             catch (Exception e) when (e is IOException or ObjectDisposedException)
             {
-                // Only this partition fails: the same answer confirms acknowledgements that are already stored.
+                // Only this partition fails: the same response confirms acknowledgements that are already stored.
                 read.Fail(target, WithoutRecords(target, e is IOException ? ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower));
             }
         }
@@ -49,11 +49,11 @@ internal sealed class ShareReader(ShareSupport support)
         return read;
     }
 
-    /// <summary>Whether a partition may have something for a member that waits.</summary>
+    /// <summary>Whether a partition may have records for a waiting member.</summary>
     public bool HasNews(ShareFetchPlan plan, Partition partition) =>
         support.Partitions.Get(plan.Session.GroupId, partition).HasNews(partition.Log.EndFor(plan.Isolation));
 
-    /// <summary>The answer for a partition that has no records for the member.</summary>
+    /// <summary>The response entry for a partition without records.</summary>
     public static PartitionData WithoutRecords(ShareTarget target, ErrorCode error = ErrorCode.None) =>
         new() { PartitionIndex = target.Partition, ErrorCode = error, ErrorMessage = error == ErrorCode.None ? null : error.Message(), Records = RecordsPayload.Empty };
 
@@ -93,7 +93,7 @@ internal sealed class ShareReader(ShareSupport support)
 
         if (plan.Session.IsClosed)
         {
-            // The connection has gone in the meantime. The member may have others by another session.
+            // The session has closed meanwhile. Only these records are released, because the member may hold others through a new session.
             result.Dispose();
             _ = share.ReleaseAsync(plan.Session.MemberId, acquired);
             return;

@@ -1,8 +1,8 @@
 namespace Compat.Brokers.Sharing;
 
 /// <summary>
-/// The partitions that a member of a share group reads from this broker, remembered between its requests. It ends with its connection, and then
-/// others get the member's records. Guard every use but that of <see cref="IsClosed"/> by locking the session.
+/// The partitions that a member of a share group reads from this broker, kept between its requests. The session ends with its
+/// connection, which releases the member's records. Lock the session for every use except <see cref="IsClosed"/>.
 /// </summary>
 /// <param name="groupId">The group.</param>
 /// <param name="memberId">The member.</param>
@@ -22,13 +22,13 @@ internal sealed class ShareSession(string groupId, string memberId, object? gran
     /// <summary>The epoch that the next request must have.</summary>
     public int Epoch { get; private set; } = 1;
 
-    /// <summary>Whether the member gets nothing any more.</summary>
+    /// <summary>Whether the session has ended, so that it acquires no more records.</summary>
     public bool IsClosed => _isClosed;
 
-    /// <summary>Ends with the connection.</summary>
+    /// <summary>The callback that ends the session when its connection closes.</summary>
     public CancellationTokenRegistration Closing { get; set; }
 
-    /// <summary>The partitions; each request begins at another, so that none starves.</summary>
+    /// <summary>The partitions, rotated for each request so that none starves.</summary>
     public List<ShareTarget> Targets()
     {
         int first = _targets.Count == 0 ? 0 : (Epoch - 1) % _targets.Count;
@@ -50,7 +50,7 @@ internal sealed class ShareSession(string groupId, string memberId, object? gran
         return added;
     }
 
-    /// <summary>Goes on to the next request. After the greatest epoch comes 1, since 0 begins a session.</summary>
+    /// <summary>Advances the epoch. It wraps around to 1, because 0 opens a session.</summary>
     public void Advance() => Epoch = Epoch == int.MaxValue ? 1 : Epoch + 1;
 
     /// <summary>Ends the session.</summary>

@@ -6,16 +6,16 @@ namespace Compat.Brokers.Sharing;
 /// <summary>The share sessions of this broker, up to group.share.max.share.sessions of them.</summary>
 internal sealed class ShareSessions(int maxSessions, SharePartitions partitions)
 {
-    /// <summary>The epoch by which a session begins.</summary>
+    /// <summary>The epoch that opens a session.</summary>
     public const int InitialEpoch = 0;
 
-    /// <summary>The epoch by which a session ends.</summary>
+    /// <summary>The epoch that closes a session.</summary>
     public const int FinalEpoch = -1;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<(string GroupId, string MemberId), ShareSession> _sessions = [];
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of sessions.</summary>
     public int Count
     {
         get
@@ -36,7 +36,7 @@ internal sealed class ShareSessions(int maxSessions, SharePartitions partitions)
         }
     }
 
-    /// <summary>Begins a session, in the place of one that the member had.</summary>
+    /// <summary>Opens a session, which replaces the member's previous one.</summary>
     public ErrorCode TryBegin(string groupId, string memberId, RequestContext context, out ShareSession session)
     {
         session = new ShareSession(groupId, memberId, context.Grant);
@@ -46,7 +46,7 @@ internal sealed class ShareSessions(int maxSessions, SharePartitions partitions)
             isFirst = !_sessions.Keys.Any(key => key.GroupId == groupId);
             if (_sessions.Remove((groupId, memberId), out ShareSession? former))
             {
-                // Its records stay with the member, which may still say what has become of them. It gets no more: nobody would hear of them.
+                // The member keeps its records and may still acknowledge them. The old session must acquire no more, because they would never reach the member.
                 former.Closing.Unregister();
                 former.Close();
             }
@@ -68,11 +68,11 @@ internal sealed class ShareSessions(int maxSessions, SharePartitions partitions)
         return ErrorCode.None;
     }
 
-    /// <summary>Finds the session that a request goes on with, or ends.</summary>
+    /// <summary>Finds the session that a request continues or closes.</summary>
     /// <param name="groupId">The group.</param>
     /// <param name="memberId">The member.</param>
     /// <param name="epoch">The epoch of the request.</param>
-    /// <param name="reader">The request, if it is to get records; null for one that says what has become of some.</param>
+    /// <param name="reader">The request if it fetches records; null if it only acknowledges.</param>
     /// <param name="session">The session.</param>
     public ErrorCode TryContinue(string groupId, string memberId, int epoch, RequestContext? reader, out ShareSession? session)
     {
@@ -101,7 +101,7 @@ internal sealed class ShareSessions(int maxSessions, SharePartitions partitions)
         }
     }
 
-    /// <summary>Ends a session. Others get what the member had, unless it has begun another session meanwhile.</summary>
+    /// <summary>Ends a session and releases the member's records, unless the member has opened another session meanwhile.</summary>
     public void End(ShareSession session)
     {
         bool isLast;

@@ -7,11 +7,11 @@ using Compat.Wire;
 
 namespace Compat.Brokers.Sharing;
 
-/// <summary>What ShareFetch and ShareAcknowledge have in common.</summary>
+/// <summary>The logic that ShareFetch and ShareAcknowledge share.</summary>
 /// <param name="lookup">The partitions that this broker leads.</param>
-/// <param name="partitions">The same as share groups read them.</param>
-/// <param name="sessions">The members that read here.</param>
-/// <param name="isolationOf">Up to where a group may read (share.isolation.level).</param>
+/// <param name="partitions">Their delivery state for each group.</param>
+/// <param name="sessions">The sessions of the members.</param>
+/// <param name="isolationOf">A group's share.isolation.level.</param>
 internal sealed class ShareSupport(PartitionLookup lookup, SharePartitions partitions, ShareSessions sessions, Func<string, FetchIsolation> isolationOf)
 {
     /// <summary>The message for UNSUPPORTED_VERSION when <see cref="IsEnabled"/> is false.</summary>
@@ -28,7 +28,7 @@ internal sealed class ShareSupport(PartitionLookup lookup, SharePartitions parti
     /// <summary>Whether the cluster serves share groups (share.version).</summary>
     public static bool IsEnabled(MetadataImage image) => image.Features.LevelOf(FeatureCatalog.ShareVersion) > 0;
 
-    /// <summary>Whether a member may ask at all.</summary>
+    /// <summary>Checks that share groups are enabled and that the ids are valid.</summary>
     public ErrorCode Check(string? groupId, string? memberId) =>
         !IsEnabled(lookup.Image) ? ErrorCode.UnsupportedVersion
             : string.IsNullOrEmpty(groupId) || string.IsNullOrEmpty(memberId) || memberId.Length > MaxMemberIdLength ? ErrorCode.InvalidRequest
@@ -58,7 +58,7 @@ internal sealed class ShareSupport(PartitionLookup lookup, SharePartitions parti
     }
 
     /// <summary>
-    /// The leader that an answer names (KIP-951): -1 unless the error sends the client elsewhere. The field's default is 0, which clients take for a broker.
+    /// The leader for a response (KIP-951): -1 unless the error redirects the client. The field's default is 0, which clients take for a broker id.
     /// </summary>
     public (int Id, int Epoch) LeaderAfter(ShareTarget target, ErrorCode error) =>
         (error is ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch ? lookup.FindLeader("", target.TopicId, target.Partition) : null) ?? (-1, -1);
@@ -86,7 +86,7 @@ internal sealed class ShareSupport(PartitionLookup lookup, SharePartitions parti
             return Task.FromResult(ErrorCode.InvalidRequest);
         }
 
-        // Without it this leader has given nothing to anybody; what a leader before has given is delivered again.
+        // Without a share partition, this leader has delivered nothing. Records that a previous leader delivered are delivered again.
         return partitions.Find(session.GroupId, partition)?.AcknowledgeAsync(session.MemberId, acknowledgements) ?? Task.FromResult(ErrorCode.InvalidRecordState);
     }
 }

@@ -6,7 +6,7 @@ using Compat.Wire;
 
 namespace Compat.Brokers.Sharing;
 
-/// <summary>A ShareFetch that found nothing and waits: for new records, or for some that others give back.</summary>
+/// <summary>A ShareFetch that found no records and waits for new or released ones.</summary>
 internal sealed class WaitingShareFetch(ShareReader reader, ShareFetchPlan plan, DeadlineQueue deadlines, BurstWork deferred) : WaitingRead<ShareRead>(deadlines, deferred)
 {
     protected override IEnumerable<Partition> FindPartitions()
@@ -36,7 +36,7 @@ internal sealed class WaitingShareFetch(ShareReader reader, ShareFetchPlan plan,
             return null;
         }
 
-        // Whatever was read is the member's by now, so it is answered with, however little it is.
+        // The read acquires its records for the member, so they must be sent, however few they are.
         ShareRead read = reader.Read(plan);
         return isOver || isGone || read.IsUrgent || read.Records > 0 ? read : null;
     }

@@ -7,35 +7,35 @@ using Compat.Wire.Records;
 namespace Compat.Brokers.Telemetry;
 
 /// <summary>
-/// Takes the metrics that clients push (KIP-714) and keeps the last of each, until the client has not pushed for some time. Who is asked for nothing is not
-/// remembered.
+/// Accepts the metrics that clients push (KIP-714), and keeps the latest values until a client stops pushing. Clients without a
+/// subscription are not tracked.
 /// </summary>
-/// <param name="subscriptions">Who is asked for what.</param>
-/// <param name="isShown">Whether anybody could see what is pushed.</param>
+/// <param name="subscriptions">The metrics to request from each client.</param>
+/// <param name="isShown">Whether an endpoint exports the pushed metrics.</param>
 /// <param name="maxBytes">telemetry.max.bytes.</param>
 /// <param name="time">The clock.</param>
-/// <param name="random">Makes the ids of clients.</param>
+/// <param name="random">Generates client instance ids.</param>
 internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool isShown, int maxBytes, TimeProvider time, Random random)
 {
-    /// <summary>How many clients are asked; those beyond are asked for nothing.</summary>
+    /// <summary>The maximum number of tracked clients. No metrics are requested from further ones.</summary>
     public const int MostClients = 2_000;
 
-    /// <summary>How many numbers are kept of all clients together.</summary>
+    /// <summary>The maximum number of series of all clients.</summary>
     public const int MostSeries = 20_000;
 
-    /// <summary>How many numbers are kept of one client.</summary>
+    /// <summary>The maximum number of series of one client.</summary>
     public const int MostSeriesOfClient = 2_000;
 
-    /// <summary>By how much a push may grow when it is decompressed.</summary>
+    /// <summary>The maximum decompressed size of a push, as a multiple of telemetry.max.bytes.</summary>
     private const int MostGrowth = 10;
 
-    // A number that so many pushes in a row have not had is gone.
+    // A series is removed when this many consecutive pushes lack it.
     private const int PushesToForget = 3;
 
     private static readonly sbyte[] Codecs =
         [(sbyte)CompressionType.Zstd, (sbyte)CompressionType.Lz4, (sbyte)CompressionType.Gzip, (sbyte)CompressionType.Snappy];
 
-    // As Kafka keeps clients; whoever reads the metrics comes by in that time.
+    // Kafka keeps clients for the same time, which is long enough for a scrape to see them.
     private static readonly TimeSpan ShortestMemory = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan LookForSilent = TimeSpan.FromSeconds(1);
 
@@ -44,10 +44,10 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
     private TimeSpan _lookedAt;
     private int _series;
 
-    /// <summary>Whether clients are told that they may push. Without a subscription none asks.</summary>
+    /// <summary>Whether the telemetry APIs are advertised. Without a subscription, clients should not call them.</summary>
     public bool IsWanted => isShown && subscriptions.Any;
 
-    /// <summary>What has happened since the start.</summary>
+    /// <summary>The counters since the start.</summary>
     public TelemetryCounts Counts { get; } = new();
 
     /// <summary>Tells a client what to push.</summary>
@@ -80,14 +80,14 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
                 PushIntervalMs = wish.IntervalMs,
                 TelemetryMaxBytes = maxBytes,
 
-                // Totals, so that a push that is lost costs nothing.
+                // With cumulative values, a lost push loses no data.
                 DeltaTemporality = false,
                 RequestedMetrics = [.. wish.Metrics],
             };
         }
     }
 
-    /// <summary>Takes what a client pushes.</summary>
+    /// <summary>Accepts a push.</summary>
     public ErrorCode Push(PushTelemetryRequest request, RequestContext context)
     {
         Uuid id = request.ClientInstanceId;
@@ -120,7 +120,7 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
         return Take(id, request, context);
     }
 
-    /// <summary>The numbers of all clients, with how many clients there are.</summary>
+    /// <summary>The number of clients, and the series of all of them.</summary>
     public (int Clients, List<SeriesValue> Series) Read()
     {
         lock (_lock)
@@ -204,7 +204,7 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
         }
     }
 
-    /// <summary>A client that is asked for metrics.</summary>
+    /// <summary>A client with a subscription.</summary>
     private sealed class Client(TelemetryWish wish)
     {
         private TelemetryWish _wish = wish;
@@ -214,14 +214,14 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
         private bool _isPushExpected;
         private int _pushes;
 
-        /// <summary>When it is forgotten if it says nothing.</summary>
+        /// <summary>The time at which it expires if it sends nothing.</summary>
         public TimeSpan Until { get; set; }
 
         public bool IsTerminated { get; private set; }
 
         public HashSet<TelemetrySeries> Series { get; } = [];
 
-        /// <summary>Whether it asks no more often than it should push, unless something else is wanted of it or it has to ask.</summary>
+        /// <summary>Allows one request per push interval, and an earlier one if the subscription changed or an error requires it.</summary>
         public bool MaySubscribe(TelemetryWish wish, TimeSpan now)
         {
             bool isEarly = IsWithin(_subscribedAt, now) || IsWithin(_pushedAt, now);
@@ -234,7 +234,7 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
             return true;
         }
 
-        /// <summary>The first push after a subscription may come at once, because clients spread theirs, and so may the last one.</summary>
+        /// <summary>The first push after subscribing may be early, because clients add jitter. The terminating push may be early too.</summary>
         public ErrorCode MayPush(TelemetryWish wish, bool isLast, TimeSpan now)
         {
             if (IsTerminated)
@@ -253,7 +253,7 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
 
         public void Note(ErrorCode error, bool isTerminated) => (_lastError, IsTerminated) = (error, IsTerminated || isTerminated);
 
-        /// <summary>Keeps what was pushed, up to so many numbers; returns how many there was no room for.</summary>
+        /// <summary>Stores the pushed series up to a limit, and returns the number of dropped ones.</summary>
         public int Take(List<(TelemetrySeries Series, bool IsDelta)> pushed, int most)
         {
             _pushes++;
@@ -288,7 +288,7 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
 /// <summary>A series with the value that it had when it was read.</summary>
 internal sealed record SeriesValue(TelemetrySeries Series, double Value);
 
-/// <summary>What has happened to the telemetry of clients since the start.</summary>
+/// <summary>The telemetry counters since the start.</summary>
 internal sealed class TelemetryCounts
 {
     public long Pushes;

@@ -4,20 +4,20 @@ using Compat.Wire;
 namespace Compat.Brokers.Telemetry;
 
 /// <summary>
-/// Reads what clients push: MetricsData of OpenTelemetry in Protocol Buffers. Of it, numbers are read, and what names them. Histograms and whatever else a
-/// message has are passed over.
+/// Reads OpenTelemetry's MetricsData from Protocol Buffers. It reads gauges and sums with their names and attributes, and skips
+/// histograms and all other fields.
 /// </summary>
 internal static class OtlpReader
 {
-    /// <summary>How many numbers are read; those after them are passed over. A few bytes are enough for one.</summary>
+    /// <summary>The maximum number of points per message; the rest are skipped. A point can be only a few bytes long.</summary>
     public const int MostPoints = 10_000;
 
     private const int Delta = 1;
     private const int GaugeField = 5;
     private const int SumField = 7;
 
-    /// <summary>Reads the numbers of a message.</summary>
-    /// <exception cref="WireFormatException">The bytes are no such message.</exception>
+    /// <summary>Reads the data points of a message.</summary>
+    /// <exception cref="WireFormatException">The message is malformed.</exception>
     public static List<OtlpPoint> Read(ReadOnlySpan<byte> message)
     {
         List<OtlpPoint> points = [];
@@ -75,7 +75,7 @@ internal static class OtlpReader
         return value;
     }
 
-    // A repeated KeyValue. More than a few labels help no reader of the metrics.
+    // A repeated KeyValue. The count is limited, because many labels make a metric unusable.
     private static (string Name, string Value)[] ReadAttributes(ReadOnlySpan<byte> message, int field)
     {
         List<(string Name, string Value)> attributes = [];
@@ -107,17 +107,17 @@ internal static class OtlpReader
     }
 }
 
-/// <summary>A number that a client pushed.</summary>
+/// <summary>A data point that a client pushed.</summary>
 /// <param name="Name">The name of its metric.</param>
-/// <param name="Value">The number.</param>
-/// <param name="Resource">What the client says of itself.</param>
-/// <param name="Attributes">What tells the number from others of the metric.</param>
-/// <param name="IsDelta">Whether it is what was added since the last push.</param>
-/// <param name="IsCounter">Whether the metric only rises.</param>
+/// <param name="Value">Its value.</param>
+/// <param name="Resource">The client's attributes.</param>
+/// <param name="Attributes">The attributes that distinguish it within the metric.</param>
+/// <param name="IsDelta">Whether the value is the change since the last push.</param>
+/// <param name="IsCounter">Whether the metric is monotonic.</param>
 internal sealed record OtlpPoint(
     string Name, double Value, (string Name, string Value)[] Resource, (string Name, string Value)[] Attributes, bool IsDelta = false, bool IsCounter = false)
 {
-    /// <summary>How many attributes a number has of its own, and as many of its client.</summary>
+    /// <summary>The maximum number of attributes of a point, and separately of its client.</summary>
     public const int MostAttributes = 8;
 
     /// <summary>The longest name or value in bytes; the rest is cut off.</summary>

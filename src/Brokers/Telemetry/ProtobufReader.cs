@@ -4,7 +4,7 @@ using Compat.Wire;
 
 namespace Compat.Brokers.Telemetry;
 
-/// <summary>The encoding of Protocol Buffers, as far as it is needed. A field is read as what it is expected to be, or the message is refused.</summary>
+/// <summary>A minimal Protocol Buffers reader. A field with an unexpected wire type makes the message invalid.</summary>
 internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
 {
     private const int Absent = -1;
@@ -42,7 +42,7 @@ internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
         return true;
     }
 
-    /// <summary>Goes on to the next field with a number, whose value is a message; false if there is none.</summary>
+    /// <summary>Advances to the next field with the given number, whose value is a message; false if there is none.</summary>
     public bool Next(int wanted, out ReadOnlySpan<byte> message)
     {
         while (Next(out int field))
@@ -66,7 +66,7 @@ internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
 
     public readonly ReadOnlySpan<byte> Bytes() => _type is BytesType or Absent ? _bytes : throw Wrong();
 
-    /// <summary>A text, cut where it would be too long to show.</summary>
+    /// <summary>A string, truncated to the length limit.</summary>
     public readonly string Text() => Encoding.UTF8.GetString(Bytes()[..Math.Min(_bytes.Length, OtlpPoint.MostTextBytes)]);
 
     /// <summary>A reader at the last occurrence of a field, which is the one that counts. An absent varint is 0, and absent bytes are empty.</summary>

@@ -2,16 +2,16 @@ using System.Text;
 
 namespace Compat.Brokers.Telemetry;
 
-/// <summary>A number of a client under the names that Prometheus takes.</summary>
+/// <summary>One series of a client's metric, with names that are valid in Prometheus.</summary>
 /// <param name="family">The name of the metric.</param>
-/// <param name="labels">What tells it from others of the metric.</param>
-/// <param name="isCounter">Whether it only rises.</param>
+/// <param name="labels">The labels that distinguish it within the metric.</param>
+/// <param name="isCounter">Whether it is monotonic.</param>
 internal sealed class TelemetrySeries(string family, (string Name, string Value)[] labels, bool isCounter) : IEquatable<TelemetrySeries>
 {
-    /// <summary>What all names begin with, so that no client pushes something under a name of the broker's.</summary>
+    /// <summary>The prefix of all names, so that no client can push a series under one of the broker's names.</summary>
     public const string Prefix = "kafka_client_";
 
-    /// <summary>The most characters that name one number; one with more is left out.</summary>
+    /// <summary>The maximum length of a series' name and labels together. A longer series is dropped.</summary>
     public const int MostCharacters = 1_000;
 
     private const string Kafka = "org.apache.kafka.";
@@ -24,13 +24,13 @@ internal sealed class TelemetrySeries(string family, (string Name, string Value)
 
     public double Value { get; set; }
 
-    /// <summary>Whether it has more names than are kept.</summary>
+    /// <summary>Whether its name and labels exceed the limit.</summary>
     public bool IsTooLong => family.Length + labels.Sum(label => label.Name.Length + label.Value.Length) > MostCharacters;
 
-    /// <summary>The push that it was last part of.</summary>
+    /// <summary>The number of the last push that included it.</summary>
     public int LastPush { get; set; }
 
-    /// <summary>Names what a client pushed. Its own words come after the broker's, and take no label that is there.</summary>
+    /// <summary>Converts a data point. The client's labels follow the broker's, and cannot replace them.</summary>
     public static TelemetrySeries Of(OtlpPoint point, (string Name, string Value)[] client)
     {
         List<(string Name, string Value)> labels = [.. client];
@@ -68,7 +68,7 @@ internal sealed class TelemetrySeries(string family, (string Name, string Value)
         var name = new StringBuilder(prefix, prefix.Length + text.Length + 1);
         foreach (char character in text)
         {
-            // A label begins with a letter, and not with the two underscores that Prometheus keeps for itself.
+            // A label must begin with a letter, and Prometheus reserves names that begin with two underscores.
             bool isAllowed = char.IsAsciiLetterOrDigit(character) || (name.Length > 0 && name[^1] != '_');
             if (isAllowed)
             {

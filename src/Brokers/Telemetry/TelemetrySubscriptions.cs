@@ -10,15 +10,15 @@ using Compat.Wire.Records;
 namespace Compat.Brokers.Telemetry;
 
 /// <summary>Which clients should push which metrics, by the resources of type CLIENT_METRICS.</summary>
-/// <param name="image">The metadata as of now.</param>
+/// <param name="image">The current metadata.</param>
 internal sealed class TelemetrySubscriptions(Func<MetadataImage> image)
 {
     private volatile Known _known = new(ConfigurationsImage.Empty, []);
 
-    /// <summary>Whether anybody may be asked for metrics.</summary>
+    /// <summary>Whether any subscription exists.</summary>
     public bool Any => Current().Length > 0;
 
-    /// <summary>What a client should push, and how often. Every broker says the same.</summary>
+    /// <summary>The metrics and interval for a client. Every broker computes the same result.</summary>
     public TelemetryWish For(Uuid clientInstanceId, RequestContext context)
     {
         var metrics = new SortedSet<string>(StringComparer.Ordinal);
@@ -81,8 +81,8 @@ internal sealed class TelemetrySubscriptions(Func<MetadataImage> image)
     }
 }
 
-/// <summary>What a client is asked for.</summary>
-/// <param name="SubscriptionId">Another one whenever something else is asked for.</param>
-/// <param name="Metrics">Prefixes of names; * for all, and none for nothing.</param>
+/// <summary>The metrics that are requested from one client.</summary>
+/// <param name="SubscriptionId">Changes whenever the metrics or the interval change.</param>
+/// <param name="Metrics">Name prefixes; * selects all metrics, and an empty list none.</param>
 /// <param name="IntervalMs">The time between two pushes.</param>
 internal sealed record TelemetryWish(int SubscriptionId, string[] Metrics, int IntervalMs);

@@ -59,7 +59,7 @@ public sealed partial class BrokerView
     /// <summary>A group's current settings.</summary>
     public GroupCoordinatorConfig ConfigOfGroup(string groupId) => _local.ConfigOfGroup(groupId);
 
-    /// <summary>What has become of a record in a share group; null if the group's state is unavailable. This broker must lead the partition.</summary>
+    /// <summary>A record's delivery state in a share group; null if the group's state is unavailable. This broker must lead the partition.</summary>
     public async Task<RecordDelivery?> FindDeliveryAsync(string groupId, Partition partition, long offset)
     {
         try

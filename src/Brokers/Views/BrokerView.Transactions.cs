@@ -4,7 +4,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Views;
 
-/// <content>The transaction behind a producer id.</content>
+/// <content>Looks up the transaction of a producer id.</content>
 public sealed partial class BrokerView
 {
     /// <summary>Asks the transaction coordinators for a producer id; null if none that answers in time knows it.</summary>

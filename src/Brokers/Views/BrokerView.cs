@@ -9,7 +9,7 @@ using Compat.Wire;
 
 namespace Compat.Brokers.Views;
 
-/// <summary>The read model of a cluster. It answers from this node what the node owns, and asks the other brokers for the rest.</summary>
+/// <summary>The read model of a cluster. It reads this node's state directly, and asks the other brokers for the rest.</summary>
 public sealed partial class BrokerView
 {
     /// <summary>How long the leaders of partitions have to report their ends. It is short, because a scrape waits for it if a leader hangs.</summary>

@@ -11,7 +11,7 @@ internal sealed class ClusterState
     {
         Features = image.Features;
         MetadataOffset = image.Provenance.LastContainedOffset;
-        // First, because a topic may be deleted meanwhile: its counts are missing then, instead of in the sum twice.
+        // This is read first. If a topic is deleted meanwhile, its counts are then missing instead of counted twice.
         Retired.Add(partitions.Retired);
         Brokers = [.. image.Cluster.Brokers.Values.Where(broker => !broker.Fenced)];
         FencedBrokerCount = image.Cluster.Brokers.Count - Brokers.Length;
@@ -24,13 +24,13 @@ internal sealed class ClusterState
                 - Partitions.Count(partition => partition.Replica is { Log.IsFailed: false }));
     }
 
-    /// <summary>The last offset of the metadata log that this node has followed.</summary>
+    /// <summary>The last offset of the metadata log that this node has applied.</summary>
     public long MetadataOffset { get; }
 
-    /// <summary>The brokers in service.</summary>
+    /// <summary>The unfenced brokers.</summary>
     public BrokerRegistration[] Brokers { get; }
 
-    /// <summary>Registered brokers that are out of service.</summary>
+    /// <summary>The number of fenced brokers.</summary>
     public int FencedBrokerCount { get; }
 
     /// <summary>All topics by name.</summary>
@@ -64,7 +64,7 @@ internal sealed class ClusterState
     public FeaturesImage Features { get; }
 }
 
-/// <summary>A topic at one moment.</summary>
+/// <summary>A snapshot of a topic.</summary>
 internal sealed class TopicState(TopicImage topic, PartitionRegistry partitions)
 {
     public string Name => topic.Name;
@@ -76,10 +76,10 @@ internal sealed class TopicState(TopicImage topic, PartitionRegistry partitions)
     ];
 }
 
-/// <summary>A partition at one moment.</summary>
+/// <summary>A snapshot of a partition.</summary>
 /// <param name="Topic">The name of its topic.</param>
 /// <param name="Index">Its number in the topic.</param>
-/// <param name="Registration">What the metadata says of it.</param>
+/// <param name="Registration">Its entry in the metadata.</param>
 /// <param name="Replica">The replica on this broker, which knows offsets; null if there is none.</param>
 internal sealed record PartitionState(string Topic, int Index, PartitionRegistration Registration, Partition? Replica)
 {
@@ -87,16 +87,14 @@ internal sealed record PartitionState(string Topic, int Index, PartitionRegistra
 
     public bool IsLedByPreferredReplica => Registration.Leader == Registration.Replicas[0];
 
-    /// <summary>The replicas in sync; a leader on this broker knows first.</summary>
+    /// <summary>The ISR size. A local leader knows of a change before the metadata does.</summary>
     public int InSyncCount => Replica?.InSyncReplicas.Length ?? Registration.Isr.Length;
 
     public int ReplicaCount => (Replica?.Registration ?? Registration).Replicas.Length;
 
     public bool IsUnderReplicated => InSyncCount < ReplicaCount;
 
-    /// <summary>
-    /// How many replicas are in sync beyond min.insync.replicas, which cannot ask for more than there are. Only for a partition with a replica here.
-    /// </summary>
+    /// <summary>The ISR size minus min.insync.replicas, which is capped at the replica count. It needs a local replica.</summary>
     public int SpareInSyncCount => InSyncCount - Math.Min(Replica!.Log.Config.MinInsyncReplicas, ReplicaCount);
 
     /// <summary>The offsets between the last stable offset and the high watermark. Only for a partition with a replica here.</summary>

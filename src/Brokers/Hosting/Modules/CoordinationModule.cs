@@ -14,7 +14,7 @@ using Compat.Wire;
 
 namespace Compat.Brokers.Hosting.Modules;
 
-/// <summary>The coordinators of groups, transactions and share groups, and what they need of other brokers.</summary>
+/// <summary>The group, transaction and share coordinators, with their connections to other brokers.</summary>
 internal sealed class CoordinationModule
 {
     private readonly BrokerChannels _markers;
@@ -89,7 +89,7 @@ internal sealed class CoordinationModule
 
     public ShareCoordinator Shares { get; }
 
-    /// <summary>How far share groups are, whichever broker keeps it.</summary>
+    /// <summary>Reads and writes share group state on whichever broker coordinates it.</summary>
     public ShareStates ShareStates { get; }
 
     /// <summary>All coordinators of this broker. They serve partitions of their topics as soon as it leads them.</summary>

@@ -4,19 +4,19 @@ using Compat.Replication.Following;
 
 namespace Compat.Brokers.Hosting.Modules;
 
-/// <summary>Decides whether the broker goes on after one of its log directories failed.</summary>
+/// <summary>Decides whether the broker keeps running after a log directory fails.</summary>
 internal sealed class DirectoryFailures(NodeContext node, LogManager logs, BrokerLifecycle lifecycle, FollowerFetchers followers)
 {
     public void OnOffline(LogDirectory failed)
     {
         if (failed == logs.MetadataDirectory && !failed.IsInPlace)
         {
-            // The metadata log still has its files open, but no start would find what it writes to them.
+            // The metadata log's files are still open, but no later start would find new writes to them.
             node.Fail(new IOException($"The metadata log is lost: {failed.Failure!.Message}", failed.Failure));
         }
         else if (logs.Directories.Any(directory => directory.IsOnline))
         {
-            // Other brokers take the lead of its partitions without waiting for it.
+            // The immediate heartbeat lets other brokers take over its partitions without delay.
             followers.ReleaseFailed();
             lifecycle.SendNow();
             if (lifecycle.IsLetIn)
@@ -32,8 +32,8 @@ internal sealed class DirectoryFailures(NodeContext node, LogManager logs, Broke
     }
 
     /// <summary>
-    /// As long as no controller knows, this broker keeps the lead of partitions that it cannot serve (KIP-858). While it starts it leads nothing,
-    /// and may load the other logs for longer than this.
+    /// Until the controller learns of the failure, this broker leads partitions that it cannot serve (KIP-858). A starting broker
+    /// is exempt: it leads nothing, and loading its other logs may take longer than the timeout.
     /// </summary>
     private async Task StopUnlessReportedAsync(LogDirectory failed)
     {

@@ -52,7 +52,7 @@ internal sealed class MembershipModule
 
     public BrokerLifecycle Lifecycle { get; }
 
-    /// <summary>Joins the cluster: a broker waits until it may serve.</summary>
+    /// <summary>Joins the cluster. A broker waits until it is unfenced.</summary>
     public async Task StartAsync(CancellationToken cancellation)
     {
         Registrar?.Start();
@@ -82,7 +82,7 @@ internal sealed class MembershipModule
         }
     }
 
-    /// <summary>A broker that cannot follow the metadata would wait for the controller in vain.</summary>
+    /// <summary>Ends the wait at a fatal error. A broker that cannot apply the metadata would otherwise wait forever.</summary>
     private async Task UnlessFatalAsync(Task waiting)
     {
         if (await Task.WhenAny(waiting, _node.Fatal) != waiting)
@@ -95,7 +95,7 @@ internal sealed class MembershipModule
 
     private void OnLeaderChange()
     {
-        // A new controller assumes that brokers live. Those that do report at once, and it looks for the others.
+        // A new controller assumes that all brokers are alive. Live brokers send a heartbeat at once, and it probes the others.
         Lifecycle.SendNow();
         if (_metadata.Controller.IsActive)
         {

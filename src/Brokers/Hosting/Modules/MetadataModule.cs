@@ -10,7 +10,7 @@ using Compat.Wire;
 
 namespace Compat.Brokers.Hosting.Modules;
 
-/// <summary>The metadata of the cluster: the quorum that agrees on its log, the images that follow from it, and the controller.</summary>
+/// <summary>The cluster metadata: the quorum that replicates its log, the images replayed from that log, and the controller.</summary>
 internal sealed class MetadataModule : IBrokerIdentity
 {
     private readonly NodeContext _node;
@@ -47,12 +47,12 @@ internal sealed class MetadataModule : IBrokerIdentity
         Forwarding = NewChannel();
     }
 
-    /// <summary>Raised when the quorum has another leader, which may be this node.</summary>
+    /// <summary>Raised when the quorum's leader changes. The new leader may be this node.</summary>
     public event Action? LeaderChanged;
 
     public KRaftQuorum Quorum { get; }
 
-    /// <summary>Counts what this node asks the other nodes of the quorum.</summary>
+    /// <summary>Counts this node's requests to other quorum members.</summary>
     public PeerTraffic QuorumTraffic { get; } = new();
 
     public MetadataLoader Loader { get; }
@@ -66,15 +66,13 @@ internal sealed class MetadataModule : IBrokerIdentity
     /// <summary>Changes of the metadata, counted for metrics.</summary>
     public MetadataEvents Events { get; }
 
-    /// <summary>The way to the active controller.</summary>
+    /// <summary>The channel to the active controller.</summary>
     public ControllerChannel Channel { get; }
 
-    /// <summary>Keeps its connection, by which the controller has said what it serves and notices that this broker died.</summary>
+    /// <summary>The channel for heartbeats. Its lasting connection has the controller's API versions, and shows the controller when this broker dies.</summary>
     public ControllerChannel Heartbeats { get; }
 
-    /// <summary>
-    /// For requests of clients. One that takes too long breaks its connection, and what other clients asked for over it would be carried out twice.
-    /// </summary>
+    /// <summary>The channel for client requests. A timeout closes its connection, and other clients' requests on it would then run twice.</summary>
     public ControllerChannel Forwarding { get; }
 
     public string ClusterId => _node.ClusterId;
@@ -101,7 +99,7 @@ internal sealed class MetadataModule : IBrokerIdentity
 
     public long FinalizedFeaturesEpoch => Image.Provenance.LastContainedOffset;
 
-    /// <summary>Where other brokers reach a broker; null while that is not known.</summary>
+    /// <summary>A broker's inter-broker address; null if it is unknown.</summary>
     public BrokerEndpoint? AddressOfBroker(int nodeId) =>
         Image.Cluster.TryGetBroker(nodeId, out BrokerRegistration? broker) ? broker.Endpoint(_node.Config.Listeners.InterBrokerListenerName) : null;
 
@@ -139,7 +137,7 @@ internal sealed class MetadataModule : IBrokerIdentity
             MetadataQuorumOptions quorum = QuorumOptions(_node.Config, logs.MetadataDirectory);
             if (logs.MetadataDirectory.IsUnknown && KRaftQuorum.FindDirectoryId(quorum, storage.Context) is var known && known != Uuid.Zero)
             {
-                // Under another id it would be no voter of its own quorum.
+                // With a new directory id, the node would not be a voter of its own quorum.
                 logs.MetadataDirectory.Identify(known);
                 quorum = quorum with { DirectoryId = known };
             }
@@ -148,7 +146,7 @@ internal sealed class MetadataModule : IBrokerIdentity
         }
         catch
         {
-            // The next start is to find the directories as this one did.
+            // The next start must find the directories unchanged.
             logs.Dispose();
             throw;
         }

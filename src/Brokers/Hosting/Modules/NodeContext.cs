@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Hosting.Modules;
 
-/// <summary>What the modules of a node share: its identity, its settings and the network to other nodes.</summary>
+/// <summary>The state that a node's modules share: its identity, its settings and the network to other nodes.</summary>
 internal sealed class NodeContext
 {
     private readonly TaskCompletionSource<Exception> _fatal = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -30,7 +30,7 @@ internal sealed class NodeContext
 
     public BrokerOptions Options { get; }
 
-    /// <summary>The configuration at the start; <see cref="Settings"/> has the present one.</summary>
+    /// <summary>The startup configuration; <see cref="Settings"/> has the current one.</summary>
     public BrokerConfig Config => Options.Config;
 
     public DynamicBrokerConfig Settings { get; }
@@ -54,13 +54,13 @@ internal sealed class NodeContext
 
     public PeerNetwork Peers { get; }
 
-    /// <summary>What protects the listeners; null if all are PLAINTEXT.</summary>
+    /// <summary>TLS and SASL for the listeners; null if all are PLAINTEXT.</summary>
     public SecurityModule? Security { get; }
 
-    /// <summary>Completes when the node cannot go on, with the reason.</summary>
+    /// <summary>Completes with the cause of a fatal error.</summary>
     public Task<Exception> Fatal => _fatal.Task;
 
-    /// <summary>Ends the node with a reason.</summary>
+    /// <summary>Reports a fatal error.</summary>
     public void Fail(Exception reason) => _fatal.TrySetResult(reason);
 
     /// <summary>The network to other nodes, with its requests counted.</summary>

@@ -6,7 +6,7 @@ using Compat.Replication.Throttling;
 
 namespace Compat.Brokers.Hosting.Modules;
 
-/// <summary>The replicas of this broker: those it leads, and those it copies from other leaders.</summary>
+/// <summary>This broker's leader and follower replicas.</summary>
 internal sealed class ReplicationModule
 {
     private readonly NodeContext _node;

@@ -10,7 +10,7 @@ using Compat.Replication.Partitions;
 
 namespace Compat.Brokers.Hosting.Modules;
 
-/// <summary>What requests of clients need beside partitions and coordinators.</summary>
+/// <summary>The objects that client requests need besides partitions and coordinators.</summary>
 internal sealed class RequestModule
 {
     private readonly NodeContext _node;
@@ -31,10 +31,10 @@ internal sealed class RequestModule
         FetchSessions = new FetchSessionCache(node.Config.Network.FetchSessionSlots, node.Time, node.Options.CreateRandom());
     }
 
-    /// <summary>Ends the waits of fetches.</summary>
+    /// <summary>Times out waiting fetches.</summary>
     public DeadlineQueue Deadlines { get; }
 
-    /// <summary>Work that waits until a burst of requests has its answers.</summary>
+    /// <summary>Work that is deferred until the responses of a burst are sent.</summary>
     public BurstWork DeferredWork { get; } = new();
 
     /// <summary>Logs which clients ask for features that this broker lacks.</summary>
@@ -44,15 +44,15 @@ internal sealed class RequestModule
 
     public PartitionLookup Lookup { get; }
 
-    /// <summary>Sends clients to replicas that are nearer; null unless replica.selector.class asks for it.</summary>
+    /// <summary>Directs consumers to nearby replicas; null unless replica.selector.class enables that.</summary>
     public PreferredReplicas? PreferredReplicas { get; }
 
     public FetchSessionCache FetchSessions { get; }
 
-    /// <summary>Where the client of a connection reaches a broker; null when the broker does not listen where the client came by.</summary>
+    /// <summary>A broker's address for the client of a connection; null if the broker lacks that listener.</summary>
     public (string Host, int Port)? AddressOf(int brokerId, ConnectionInfo connection)
     {
-        // Of several brokers each says the same of this one: librdkafka drops its connection to a broker whose address changes.
+        // All brokers of a cluster must report the same address, because librdkafka disconnects from a broker whose address changes.
         ClusterImage cluster = _metadata.Image.Cluster;
         bool isThisOneAlone = brokerId == _node.NodeId && cluster.Brokers.Count <= 1;
         if (!isThisOneAlone && cluster.TryGetBroker(brokerId, out BrokerRegistration? broker) && broker.Endpoint(connection.ListenerName) is { } endpoint)

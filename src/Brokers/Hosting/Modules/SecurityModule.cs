@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Hosting.Modules;
 
-/// <summary>What protects the listeners. A node with nothing but PLAINTEXT has none of it.</summary>
+/// <summary>TLS and SASL for the listeners. A node with only PLAINTEXT listeners does not create it.</summary>
 internal sealed partial class SecurityModule
 {
     private readonly BrokerOptions _options;
@@ -56,11 +56,11 @@ internal sealed partial class SecurityModule
         }
     }
 
-    /// <summary>Makes what the settings ask for; null if all listeners are PLAINTEXT.</summary>
+    /// <summary>Creates the module; null if all listeners are PLAINTEXT.</summary>
     /// <exception cref="BrokerStartException">A store or login module cannot be used. No listener opens without its protection.</exception>
     public static SecurityModule? Create(BrokerOptions options) => options.Config.Security is { } config ? new SecurityModule(options, config) : null;
 
-    /// <summary>Begins to look for users in the metadata.</summary>
+    /// <summary>Sets the metadata in which users are looked up.</summary>
     public void Follow(Func<MetadataImage> image) => _image = image;
 
     /// <summary>Starts to fetch the keys of identity providers.</summary>
@@ -85,11 +85,11 @@ internal sealed partial class SecurityModule
     public IChannelDialer Secure(IChannelDialer dialer, string listenerName) =>
         Find(listenerName)?.Secure(dialer, _options.Config.Node.NodeId.ToString(CultureInfo.InvariantCulture)) ?? dialer;
 
-    /// <summary>What protects a listener of this node; null if it is PLAINTEXT.</summary>
+    /// <summary>The security of a local listener; null if it is PLAINTEXT.</summary>
     public IListenerSecurity? Of(string listenerName, VersionsAnswer versions) =>
         Find(listenerName) is { } listener ? new ListenerSecurity(listener.Tls, listener.Sasl, versions) : null;
 
-    /// <summary>Why a listener could not use changed settings, with its stores and login modules as they are now; null if it could.</summary>
+    /// <summary>Checks changed settings against the listener's current stores and login modules. Returns the problem, or null.</summary>
     public string? FindProblem(BrokerConfig changed, string listenerName)
     {
         if (!_listeners.TryGetValue(listenerName, out SecuredListener? listener) || changed.Security?.ByListener.GetValueOrDefault(listenerName) is not { } config)
@@ -114,7 +114,7 @@ internal sealed partial class SecurityModule
         }
     }
 
-    /// <summary>Follows a change of the settings. What cannot be used leaves the former in force.</summary>
+    /// <summary>Applies changed settings. If they are unusable, the previous ones stay active.</summary>
     public void Apply(BrokerConfig config)
     {
         foreach ((string name, ListenerSecurityConfig changed) in config.Security?.ByListener ?? new Dictionary<string, ListenerSecurityConfig>())

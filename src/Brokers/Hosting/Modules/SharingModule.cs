@@ -9,7 +9,7 @@ using Compat.Replication.Partitions;
 
 namespace Compat.Brokers.Hosting.Modules;
 
-/// <summary>The partitions of this broker as share groups read them.</summary>
+/// <summary>Serves this broker's partitions to share groups.</summary>
 internal sealed class SharingModule
 {
     private const short DeadLetterVersion = 2;
@@ -51,14 +51,14 @@ internal sealed class SharingModule
     private static DeliveryLimits LimitsOf(ShareGroupConfig config, bool hasDeadLetters) =>
         hasDeadLetters && config.DeadLetterTopic.Length > 0 ? config.Delivery with { HasDeadLetters = true } : config.Delivery;
 
-    /// <summary>Where a group begins that has never read a partition.</summary>
+    /// <summary>The start offset of a group that has never read the partition.</summary>
     private static long StartOf(ShareGroupConfig config, Partition partition, TimeProvider time)
     {
         PartitionLog log = partition.Log;
         long end = log.EndFor(FetchIsolation.HighWatermark);
         if (config.ResetDuration is { } ago)
         {
-            // It may be longer ago than the calendar begins.
+            // The duration may reach back before the Unix epoch.
             long since = Math.Max(0, time.GetUtcNow().ToUnixTimeMilliseconds() - (long)ago.TotalMilliseconds);
             return log.OffsetForTimestamp(since) is { } found ? Math.Min(found.Offset, end) : end;
         }

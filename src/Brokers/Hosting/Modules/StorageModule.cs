@@ -12,7 +12,7 @@ internal sealed class StorageModule
         Context = new LogContext(options.Storage, options.Time, options.CreateRandom(), node.Logger<PartitionLog>())
         {
             Flushes = options.StartFlushes(),
-            // Clients may have half of the files. The rest is for the runtime, other brokers, and files that are open for a moment.
+            // Clients may use half of the file descriptors. The last eighth is for the runtime, other brokers and briefly opened files.
             MaxOpenSegments = options.MaxOpenFiles / 8 * 3,
         };
         Logs = LogManager.Open(Context, new LogManagerOptions(node.Config.Read)
@@ -31,7 +31,7 @@ internal sealed class StorageModule
     /// <summary>Starts retention, compaction and checkpoints.</summary>
     public void Start() => Logs.Start();
 
-    /// <summary>Closes the logs, so that the next start need not check them.</summary>
+    /// <summary>Closes the logs cleanly, so that the next start needs no recovery.</summary>
     public void Stop(long brokerEpoch) => Logs.Close(brokerEpoch);
 
     public void Apply(BrokerConfig config)
