@@ -26,11 +26,11 @@ internal static class BrokerProcess
     private const int Success = 0;
     private const int Failure = 1;
 
-    /// <summary>Does what the arguments say and returns the exit code. What is wrong is one line on <paramref name="error"/>.</summary>
+    /// <summary>Runs the command and returns the exit code. A failure is reported as one line on <paramref name="error"/>.</summary>
     /// <param name="arguments">The command line.</param>
-    /// <param name="output">Where the log goes.</param>
-    /// <param name="error">Where it says why it cannot start.</param>
-    /// <param name="onMachine">Puts the broker on another machine than this: one whose disk or clock is not to be trusted.</param>
+    /// <param name="output">Receives the log.</param>
+    /// <param name="error">Receives startup errors.</param>
+    /// <param name="onMachine">Replaces the broker's dependencies, for example with a faulty disk or clock.</param>
     public static async Task<int> RunAsync(
         IReadOnlyList<string> arguments, TextWriter output, TextWriter error, Func<BrokerOptions, BrokerOptions>? onMachine = null)
     {
@@ -66,14 +66,14 @@ internal static class BrokerProcess
         }
         catch (IOException)
         {
-            // It goes to a file on a full device. The exit code says it too.
+            // Standard error is a file on a full device. The exit code still reports the failure.
         }
     }
 
     private static async Task<bool> RunBrokerAsync(CommandLine line, TextWriter output, Func<BrokerOptions, BrokerOptions>? onMachine)
     {
         ProcessMemory.KeepFlat();
-        // Before anybody asks how many there may be.
+        // This must run before any code reads the limit.
         OpenFiles.RaiseLimit();
         using var idleMemory = new IdleMemory(HostMachine.Time);
         using EphemeralDirectory? temporary = line.IsEphemeral ? EphemeralDirectory.Create(HostMachine.CreateStorage(), HostMachine.NewTemporaryDirectory) : null;
@@ -102,7 +102,7 @@ internal static class BrokerProcess
         }
         catch (OperationCanceledException)
         {
-            // Told to stop before it had started, as while it waited for other controllers.
+            // The process was told to stop during its start, for example while it waited for other controllers.
         }
         catch (BrokerStartException e) when (IsTakenByAnother(e))
         {
@@ -120,7 +120,7 @@ internal static class BrokerProcess
         _ => false,
     };
 
-    /// <summary>The configurations of the brokers of this process, one in most.</summary>
+    /// <summary>The configuration of each broker in this process.</summary>
     public static IReadOnlyList<BrokerConfig> LoadConfigs(CommandLine line, ConfigInputs inputs, string? temporary, SecureStart? secure)
     {
         IEnumerable<string> directories = temporary is null ? [] : ["log.dirs", "metadata.log.dir"];

@@ -10,10 +10,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Server;
 
-/// <summary>Runs a broker, or all those of a cluster in one process, for as long as the process's host runs.</summary>
+/// <summary>Runs one broker, or all brokers of an in-process cluster, for the lifetime of the host.</summary>
 internal sealed partial class BrokerService : IHostedService
 {
-    /// <summary>Fewer files than this are worth a warning: a few hundred partitions and clients need them.</summary>
+    /// <summary>A lower limit on open files gets a warning, because a few hundred partitions and clients need this many.</summary>
     private const int FewOpenFiles = 4096;
 
     private readonly IHostApplicationLifetime _lifetime;
@@ -46,13 +46,13 @@ internal sealed partial class BrokerService : IHostedService
         signals.Asked += () => _ = DescribeAsync();
     }
 
-    /// <summary>What is loaded before the listeners open; null for nothing.</summary>
+    /// <summary>The seed data to load before the listeners open; null for none.</summary>
     public SeedStart? Seed { get; init; }
 
     /// <summary>A line about data in the data directory that this start does not use.</summary>
     public string? LayoutWarning { get; init; }
 
-    /// <summary>Why a broker could not go on; null if it was asked to stop.</summary>
+    /// <summary>A broker's fatal error; null after a requested stop.</summary>
     public Exception? Failure { get; private set; }
 
     /// <summary>The brokers. A restore replaces them.</summary>
@@ -176,7 +176,7 @@ internal sealed partial class BrokerService : IHostedService
 
     private async Task StartBrokersAsync(SeedStart? seed, CancellationToken cancellationToken)
     {
-        // All at once: none of them is ready before a majority of the controllers is there.
+        // The brokers start concurrently, because none becomes ready without a majority of the controllers.
         using var failed = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task[] starts = [.. _brokers.Select(broker => StartAsync(broker, failed.Token))];
         try
@@ -211,7 +211,7 @@ internal sealed partial class BrokerService : IHostedService
         }
     }
 
-    // A broker that cannot follow its metadata must not go on as if nothing had happened.
+    // A fatal error, such as metadata that cannot be applied, stops the process.
     private async Task WatchAsync(Task<Exception> fatal) => Fail(await fatal);
 
     [LoggerMessage(1, LogLevel.Information, "{Line}")]

@@ -6,13 +6,13 @@ using static Compat.Web.Console.Connect.SourceText;
 namespace Compat.Server;
 
 /// <summary>
-/// How clients connect to a broker that <c>--secure</c> protects, each in the form of its own: what is pasted has to arrive as it is, whatever blanks, quotation
-/// marks and backslashes the name of the user and of the directory have.
+/// Connection examples for a broker with <c>--secure</c>. Each uses its language's quoting, so that it can be pasted even if the
+/// user or directory name has spaces, quotes or backslashes.
 /// </summary>
-/// <param name="bootstrapServers">The broker.</param>
+/// <param name="bootstrapServers">The broker's addresses.</param>
 /// <param name="authority">The file with the certificate to trust.</param>
-/// <param name="user">Who logs in.</param>
-/// <param name="isWindows">Whether commands are for a shell of Windows.</param>
+/// <param name="user">The user name.</param>
+/// <param name="isWindows">Whether to quote commands for a Windows shell.</param>
 internal sealed class ClientInstructions(string bootstrapServers, string authority, string user, bool isWindows)
 {
     private const string Password = "PASSWORD";
@@ -57,7 +57,7 @@ internal sealed class ClientInstructions(string bootstrapServers, string authori
         client, err := sarama.NewClient([]string{{{Access.QuotedServers}}}, config)
         """.ReplaceLineEndings("\n");
 
-    /// <summary>Java reads such a file as Latin-1, and a backslash as the beginning of an escape.</summary>
+    /// <summary>Java reads a properties file as Latin-1, and treats a backslash as an escape.</summary>
     private static string ForProperties(string text)
     {
         var escaped = new StringBuilder(text.Length);

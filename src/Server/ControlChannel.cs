@@ -5,8 +5,8 @@ using System.Text;
 namespace Compat.Server;
 
 /// <summary>
-/// A connection of the <see cref="ControlSocket"/>. It carries texts, and before a text any number of a file's bytes, which are written to it as to a stream.
-/// Each piece follows its length, which is negative for a text. So the receiver can tell a complete file from a broken connection.
+/// A connection of the <see cref="ControlSocket"/>. It carries text messages. Before a text it may carry a file, which is written to it as to a stream. Each
+/// chunk has a length prefix, which is negative for a text, so the receiver can distinguish a complete file from a broken connection.
 /// </summary>
 internal sealed class ControlChannel(Socket socket) : NetworkStream(socket, ownsSocket: true)
 {
@@ -20,7 +20,7 @@ internal sealed class ControlChannel(Socket socket) : NetworkStream(socket, owns
     }
 
     /// <summary>Receives the next text, and writes the bytes before it to a file.</summary>
-    /// <exception cref="EndOfStreamException">The other side has gone.</exception>
+    /// <exception cref="EndOfStreamException">The other side has disconnected.</exception>
     public string Receive(Stream? file = null)
     {
         byte[] buffer = new byte[4 * MaxTextLength];

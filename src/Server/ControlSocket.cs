@@ -11,9 +11,9 @@ using Compat.Wire;
 namespace Compat.Server;
 
 /// <summary>
-/// Where <c>compat save</c> and <c>compat restore</c> reach a running broker. A file in the data directory has the socket's address and a secret, and only
-/// its owner may read it. Linux has sockets without a path or a port. Other systems use a loopback port, because a socket file limits the length of
-/// its path and breaks copies of the directory.
+/// The socket by which <c>compat save</c> and <c>compat restore</c> reach a running broker. A file in the data directory has the
+/// socket's address and a secret, and only its owner may read it. Linux uses an abstract socket. Other systems use a loopback
+/// port, because a socket file limits the length of its path and breaks copies of the directory.
 /// </summary>
 internal sealed class ControlSocket : IDisposable
 {
@@ -84,7 +84,7 @@ internal sealed class ControlSocket : IDisposable
         }
         catch (Exception e) when (e is SocketException or IOException or ArgumentException or PlatformNotSupportedException)
         {
-            // No broker is there.
+            // No broker listens there.
         }
 
         socket?.Dispose();
@@ -105,10 +105,10 @@ internal sealed class ControlSocket : IDisposable
         }
     }
 
-    // Each id has its own generator, which the system seeds. So the socket's name, which every user can list, says nothing about the secret.
+    // Each id has its own generator, which the system seeds. So the socket's name, which every user can list, reveals nothing about the secret.
     private static string NewId() => Uuid.Create(HostMachine.CreateRandom()).ToString();
 
-    // Tells a directory from a copy of it. Where the storage cannot tell files apart, the path does.
+    // Distinguishes a directory from a copy of it. If the storage has no file identities, the path is used.
     private static string IdentityOf(IStorage storage, string directory) =>
         storage.IdentityOf(Path.Combine(directory, FileName)) is { Length: > 0 } identity ? identity : Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory)).ToUpperInvariant();
 
@@ -154,7 +154,7 @@ internal sealed class ControlSocket : IDisposable
             using var channel = new ControlChannel(socket);
             socket.ReceiveTimeout = SecretTimeoutMs;
 
-            // Each side proves itself with one half of the secret.
+            // Each side authenticates with one half of the secret.
             if (IsEqual(channel.Receive(), _secret[..(_secret.Length / 2)]))
             {
                 channel.Send(_secret[(_secret.Length / 2)..]);
@@ -165,7 +165,7 @@ internal sealed class ControlSocket : IDisposable
         }
         catch (Exception e) when (e is IOException or SocketException or ObjectDisposedException)
         {
-            // The command has gone.
+            // The command has disconnected.
         }
         finally
         {

@@ -4,8 +4,8 @@ using Compat.Log.Storage;
 namespace Compat.Server;
 
 /// <summary>
-/// The temporary directory of <c>--ephemeral</c>. It goes with its process, however that ends; after a kill the next process with the
-/// argument removes it, which it knows to be abandoned by its lock.
+/// The temporary directory of <c>--ephemeral</c>. It is removed when the process exits. After a kill, the next process with that
+/// option finds it unlocked and removes it.
 /// </summary>
 internal sealed class EphemeralDirectory : IDisposable
 {
@@ -20,18 +20,18 @@ internal sealed class EphemeralDirectory : IDisposable
         _storage = storage;
         Path = path;
         _lock = held;
-        // An exception that nobody catches ends the process without unwinding, and so does a signal before the host listens for them.
+        // An unhandled exception ends the process without unwinding, and so does a signal before the host handles signals.
         AppDomain.CurrentDomain.ProcessExit += OnEnd;
         AppDomain.CurrentDomain.UnhandledException += OnEnd;
     }
 
-    /// <summary>Where it is.</summary>
+    /// <summary>The directory's path.</summary>
     public string Path { get; }
 
-    /// <summary>Makes one, and removes those that killed processes have left beside it.</summary>
-    /// <param name="storage">The files of the machine.</param>
-    /// <param name="newPath">Gives a path that nobody has.</param>
-    /// <exception cref="IOException">There is no room for it.</exception>
+    /// <summary>Creates a directory, and removes those that killed processes have left next to it.</summary>
+    /// <param name="storage">The file system.</param>
+    /// <param name="newPath">Returns an unused path.</param>
+    /// <exception cref="IOException">The directory cannot be created.</exception>
     public static EphemeralDirectory Create(IStorage storage, Func<string> newPath)
     {
         while (true)
@@ -47,7 +47,7 @@ internal sealed class EphemeralDirectory : IDisposable
                     return new EphemeralDirectory(storage, path, held);
                 }
 
-                // Another process took it for abandoned in the moment before it was locked.
+                // Another process removed it as abandoned just before it was locked.
                 held.Dispose();
             }
         }
@@ -58,7 +58,7 @@ internal sealed class EphemeralDirectory : IDisposable
         .Where(entry => entry.IsDirectory)
         .Select(entry => System.IO.Path.Combine(parent, entry.Name));
 
-    /// <summary>Removes it with everything in it.</summary>
+    /// <summary>Removes the directory and its contents.</summary>
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _lock, null) is { } held)
@@ -85,12 +85,12 @@ internal sealed class EphemeralDirectory : IDisposable
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
-                // Another user's, or another process removes it already.
+                // It belongs to another user, or another process is removing it.
             }
         }
     }
 
-    // A thread that is still at work may put a file into a directory that is being emptied.
+    // A running thread may create a file while the directory is being emptied.
     private static void Remove(IStorage storage, string path)
     {
         for (int attempt = 1; attempt <= MaxAttempts && storage.DirectoryExists(path); attempt++)
@@ -101,7 +101,7 @@ internal sealed class EphemeralDirectory : IDisposable
             }
             catch (IOException) when (attempt < MaxAttempts)
             {
-                // Once more.
+                // Retry.
             }
         }
     }
@@ -114,7 +114,7 @@ internal sealed class EphemeralDirectory : IDisposable
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // The process ends; the next one finds what is left.
+            // The process is exiting. The next one removes the rest.
         }
     }
 }

@@ -7,7 +7,7 @@ using Compat.Seeding.Saving;
 
 namespace Compat.Server;
 
-/// <summary>The broker that <c>compat save</c> or <c>compat restore</c> means.</summary>
+/// <summary>The broker that <c>compat save</c> or <c>compat restore</c> targets.</summary>
 /// <param name="Directory">Its data directory.</param>
 /// <param name="Configs">Its settings, as far as the command knows them.</param>
 /// <param name="Running">The connection to it, if it runs.</param>
@@ -81,7 +81,7 @@ internal sealed record FoundBroker(string Directory, IReadOnlyList<BrokerConfig>
         {
             try
             {
-                // Everybody can create a directory here. A file that only its owner may read is this user's if it can be read.
+                // Any user can create a directory here. A private file that this user can read is this user's own.
                 if (HostMachine.IsPrivate(Path.Combine(directory, ControlSocket.FileName)) && ControlSocket.TryConnect(storage, directory, port) is { } channel)
                 {
                     found.Add(new FoundBroker(directory, configs, channel, null));

@@ -1,18 +1,18 @@
 namespace Compat.Server;
 
 /// <summary>
-/// Gives memory back to the machine when a burst is over. The collector works when memory is asked for, so a process that has become quiet
-/// would keep all that it needed at its busiest.
+/// Returns memory to the operating system after a burst. The collector runs only on allocation, so an idle process would keep its
+/// peak memory.
 /// </summary>
 internal sealed class IdleMemory : IDisposable
 {
-    /// <summary>How often it looks.</summary>
+    /// <summary>The interval between checks.</summary>
     internal static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
-    /// <summary>Who asks for less in a period is quiet: nobody notices the few milliseconds that a collection takes.</summary>
+    /// <summary>A process that allocates less in a period is idle, so a collection of a few milliseconds delays no client.</summary>
     private const long QuietBytes = 4 * 1024 * 1024;
 
-    /// <summary>How much more than after the last collection is worth another one.</summary>
+    /// <summary>The growth since the last collection that justifies another one.</summary>
     private const long WorthwhileBytes = 16 * 1024 * 1024;
 
     private readonly ITimer _timer;
@@ -35,6 +35,6 @@ internal sealed class IdleMemory : IDisposable
         }
     }
 
-    // What is there now, and what the heap had from the machine at the last collection.
+    // The larger of the live heap and the memory that was committed at the last collection.
     private static long HeldBytes() => Math.Max(GC.GetTotalMemory(forceFullCollection: false), GC.GetGCMemoryInfo(GCKind.Any).TotalCommittedBytes);
 }

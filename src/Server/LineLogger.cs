@@ -14,7 +14,7 @@ internal sealed class LineLoggerProvider : ILoggerProvider, ILoggerFactory
     private readonly TimeProvider _time;
     private readonly LoggerLevels _levels;
 
-    /// <summary>Writes what <paramref name="levels"/> lets pass, also after they changed.</summary>
+    /// <summary>Filters by <paramref name="levels"/>, including later changes to them.</summary>
     public LineLoggerProvider(TextWriter output, TimeProvider time, LoggerLevels levels)
     {
         _output = new LineWriter(output);

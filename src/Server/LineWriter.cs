@@ -3,12 +3,12 @@ using System.Globalization;
 namespace Compat.Server;
 
 /// <summary>
-/// Writes lines without keeping those who log them. A pipe whose reader has stopped, as in <c>compat | less</c>, or a terminal that is held with
-/// Ctrl+S takes no more text after a while, and the broker must not stand still with it. One thread of the pool writes at a time.
+/// Writes lines without blocking the caller. A pipe whose reader has stopped (<c>compat | less</c>) or a terminal paused with
+/// Ctrl+S eventually blocks writes, and the broker must keep running. One pool thread writes at a time.
 /// </summary>
 internal sealed class LineWriter(TextWriter output) : IDisposable
 {
-    /// <summary>The most lines that wait. What comes then is counted and left out.</summary>
+    /// <summary>The maximum number of queued lines. Further lines are dropped and counted.</summary>
     internal const int MaxWaiting = 10_000;
 
     // Long enough for an overloaded machine, and well below the 10 s after which Docker kills a container.
@@ -19,7 +19,7 @@ internal sealed class LineWriter(TextWriter output) : IDisposable
     private readonly ManualResetEventSlim _isIdle = new(initialState: true);
     private long _leftOut;
 
-    /// <summary>Writes a line soon, after those before it.</summary>
+    /// <summary>Queues a line. Lines are written in order.</summary>
     public void Write(string line)
     {
         lock (_lock)
@@ -56,7 +56,7 @@ internal sealed class LineWriter(TextWriter output) : IDisposable
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException or ObjectDisposedException)
             {
-                // The reader has gone, or the text goes to a file on a full device. A failed log write must not end the process.
+                // The reader has exited, or the output is a file on a full device. A failed log write must not end the process.
             }
         }
     }

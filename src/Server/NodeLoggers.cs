@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Server;
 
-/// <summary>The loggers of one of several brokers in a process: the same ones, with the node's id in front of each message.</summary>
+/// <summary>The loggers of one of several brokers in a process. They prefix each message with the node id.</summary>
 internal sealed class NodeLoggers(ILoggerFactory loggers, int nodeId) : ILoggerFactory
 {
     private readonly string _prefix = string.Create(CultureInfo.InvariantCulture, $"[node {nodeId}] ");

@@ -3,17 +3,17 @@ using System.Runtime.InteropServices;
 
 namespace Compat.Server;
 
-/// <summary>Keeps the memory of a process flat that goes on for months.</summary>
+/// <summary>Keeps the memory of a long-running process flat.</summary>
 internal static partial class ProcessMemory
 {
     // M_ARENA_MAX.
     private const int MostArenas = -8;
 
-    /// <summary>To be called before the process has many threads.</summary>
+    /// <summary>Call this before the process has many threads.</summary>
     public static void KeepFlat()
     {
-        // Without its background thread the collector leaves the older generations alone until they are large, and a busy broker
-        // gathers megabytes of garbage over the hours. In this mode it also looks at them as time goes by.
+        // Without its background thread, the collector ignores the older generations until they are large, and a busy broker
+        // accumulates megabytes of garbage over hours. In this mode it also collects them periodically.
         GCSettings.LatencyMode = GCLatencyMode.Interactive;
         if (OperatingSystem.IsLinux())
         {
@@ -30,8 +30,8 @@ internal static partial class ProcessMemory
         }
     }
 
-    // The C library gives each thread a heap of its own, and each grows to the most that its thread has ever needed at once, as when it
-    // had a method compiled. Managed code asks for so little of it that one will do for all.
+    // The C library gives each thread its own arena, which grows to that thread's peak use, for example during JIT compilation.
+    // Managed code allocates so little native memory that one arena is enough.
     private static void ShareNativeHeap()
     {
         try
@@ -40,7 +40,7 @@ internal static partial class ProcessMemory
         }
         catch (EntryPointNotFoundException)
         {
-            // A library like musl has one heap for all threads anyway.
+            // Libraries such as musl already have one heap for all threads.
         }
     }
 

@@ -7,12 +7,12 @@ using Prometheus;
 namespace Compat.Server;
 
 /// <summary>
-/// Counts the requests of each API and version and how long they took, under the names that Strimzi's rules give Kafka's RequestMetrics, and the process as
-/// prometheus-net does. A request costs two additions: the places to add to are looked up once.
+/// Counts requests and their durations by API and version, under the names that Strimzi's rules give Kafka's RequestMetrics. It
+/// also exports prometheus-net's process metrics. The labelled series are cached, so a request costs only two updates.
 /// </summary>
 internal sealed class PrometheusMeter : IRequestMeter
 {
-    // From well below what a local broker takes to the longest wait of a fetch or a join, in milliseconds.
+    // In milliseconds, from well below a local broker's latency up to the longest wait of a fetch or a join.
     private static readonly double[] BucketsMs =
         [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 5000, 10000, 30000];
 

@@ -10,8 +10,8 @@ using Compat.Security.Tls;
 namespace Compat.Server;
 
 /// <summary>
-/// <c>--secure --user NAME:PASSWORD</c>: settings for a broker that speaks TLS by certificates of its own and lets in only these users. What the command line
-/// overrides stays overridden, but no listener may be without protection.
+/// <c>--secure --user NAME:PASSWORD</c>: settings for TLS with generated certificates, and SASL for only these users. Overrides
+/// on the command line still apply, but no listener may be unprotected.
 /// </summary>
 internal sealed class SecureStart
 {
@@ -20,7 +20,7 @@ internal sealed class SecureStart
     private const string PlainModule = "org.apache.kafka.common.security.plain.PlainLoginModule";
     private const string ScramModule = "org.apache.kafka.common.security.scram.ScramLoginModule";
 
-    // Brokers of one process log in at each other as a user that nobody knows the password of.
+    // The brokers of one process authenticate to each other as this user, with a random password.
     private const string NodeUser = "compat-node";
 
     private readonly IReadOnlyList<(string Name, string Password)> _users;
@@ -35,13 +35,13 @@ internal sealed class SecureStart
         _time = time;
     }
 
-    /// <summary>Says which listeners of the file or the environment were replaced; null if none were.</summary>
+    /// <summary>Names the listeners of the file or the environment that were replaced; null if there are none.</summary>
     public string? Warning { get; private set; }
 
     private OwnAuthority Authority => _authority ?? throw new InvalidOperationException("There are no settings yet.");
 
-    /// <summary>Adds settings to those of the command line. The certificates that they name are made by <see cref="PrepareAsync"/>.</summary>
-    /// <exception cref="ConfigException">A listener would be without protection.</exception>
+    /// <summary>Adds settings to those of the command line. The certificates that they name are created by <see cref="PrepareAsync"/>.</summary>
+    /// <exception cref="ConfigException">A listener would be unprotected.</exception>
     public ConfigInputs Protect(ConfigInputs inputs)
     {
         _authority = new OwnAuthority(_files, DirectoryOf(inputs), _time);
@@ -73,14 +73,14 @@ internal sealed class SecureStart
                 .. settings.Where(setting => !keepsListeners || setting.Name != "listeners").Select(setting => new ConfigAssignment(setting.Name, setting.Value, Origin)),
                 .. inputs.Overrides,
 
-                // Access rules are for clients.
+                // The brokers' own user is exempt from ACLs.
                 new ConfigAssignment("super.users", $"{superUsers}User:{NodeUser}", Origin),
             ],
         };
     }
 
-    /// <summary>Makes certificates, if there are none yet, for this machine and for whatever else clients are told to connect to.</summary>
-    /// <exception cref="IOException">They cannot be kept.</exception>
+    /// <summary>Creates any missing certificates, for this machine's names and all advertised hosts.</summary>
+    /// <exception cref="IOException">The certificates cannot be stored.</exception>
     public async Task PrepareAsync(IReadOnlyList<BrokerConfig> configs)
     {
         IEnumerable<ListenerEndpoint> endpoints = configs.SelectMany(config => config.Listeners.Listeners.Concat(config.Listeners.Advertised.Values).Concat(config.Registry.Listeners));
@@ -95,13 +95,13 @@ internal sealed class SecureStart
         }
     }
 
-    /// <summary>What clients have to be told, ready to paste but for the password, which does not belong into a log.</summary>
+    /// <summary>Client settings that are ready to paste, except for the password, which must not be logged.</summary>
     public IEnumerable<string> Describe(string bootstrapServers) =>
         new ClientInstructions(bootstrapServers, Authority.AuthorityFile, _users[0].Name, OperatingSystem.IsWindows()).All;
 
     /// <summary>
-    /// Beside the data of this user's brokers. A container goes with all that is not on a volume, so there it is the log directory, where Apache Kafka minds
-    /// files less than directories.
+    /// The certificates are next to this user's data directories. A container keeps only its volumes, so there they are in the
+    /// log directory, where Apache Kafka ignores unknown files but not unknown directories.
     /// </summary>
     private static string DirectoryOf(ConfigInputs inputs) =>
         inputs.Host.IsContainer && ConfigText.SplitList((inputs.Find("log.dirs") ?? inputs.Find("log.dir"))?.Value ?? "") is [var volume, ..]
@@ -136,7 +136,7 @@ internal sealed class SecureStart
         return keeps;
     }
 
-    /// <summary>The listeners as they have to be written: one for clients and those of controllers. Null if they are right.</summary>
+    /// <summary>The corrected value, with one client listener and the controller listeners; null if it is already correct.</summary>
     private static string? Corrected(ConfigAssignment listeners)
     {
         static bool IsNamed(string entry, string name) => entry.StartsWith($"{name}://", StringComparison.OrdinalIgnoreCase);

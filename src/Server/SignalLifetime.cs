@@ -4,16 +4,16 @@ using Microsoft.Extensions.Hosting;
 namespace Compat.Server;
 
 /// <summary>
-/// Which signals stop the process. SIGTERM, SIGINT (Ctrl+C) and SIGHUP (a closed terminal) begin the same orderly stop, which more of them neither
-/// hurry nor harm. SIGQUIT (Ctrl+\) stops nothing, as with Java, where it asks what the process is doing. On Windows they are Ctrl+C, the closing of the
-/// console, which the end of a session is to it as well, the end of a service's machine, and Ctrl+Break.
+/// Handles the process's signals. SIGTERM, SIGINT (Ctrl+C) and SIGHUP (a closed terminal) start the same clean shutdown, and
+/// repeated signals have no further effect. As in Java, SIGQUIT (Ctrl+\) only reports the process's state. On Windows, SIGINT is
+/// Ctrl+C, SIGHUP is a closed console or a logoff, SIGTERM is a system shutdown, and SIGQUIT is Ctrl+Break.
 /// </summary>
 internal sealed class SignalLifetime(IHostApplicationLifetime application) : IHostLifetime, IDisposable
 {
     private readonly List<PosixSignalRegistration> _registrations = [];
     private volatile bool _isAwaitedByWindows;
 
-    /// <summary>Called when somebody asks what the process is doing.</summary>
+    /// <summary>Raised at SIGQUIT.</summary>
     public event Action? Asked;
 
     /// <inheritdoc/>
@@ -33,7 +33,7 @@ internal sealed class SignalLifetime(IHostApplicationLifetime application) : IHo
 
     public void Dispose()
     {
-        // Windows lets no handler go while one of them runs.
+        // Windows cannot unregister a handler while one is running.
         if (!_isAwaitedByWindows)
         {
             _registrations.ForEach(registration => registration.Dispose());
@@ -48,7 +48,7 @@ internal sealed class SignalLifetime(IHostApplicationLifetime application) : IHo
         action();
         if (_isAwaitedByWindows)
         {
-            // It ends the process as soon as the handler returns, and after five seconds anyway. The process ends by itself before.
+            // Windows ends the process when the handler returns, or after five seconds. The shutdown exits before that.
             new ManualResetEventSlim().Wait();
         }
     }));

@@ -8,7 +8,7 @@ namespace Compat.Server;
 /// <summary>The command line of <c>compat save</c> and <c>compat restore</c>.</summary>
 /// <param name="Request">What to do.</param>
 /// <param name="File">The state's path; null for a standard stream, and for an undo.</param>
-/// <param name="Broker">The broker's options that say where its data is.</param>
+/// <param name="Broker">The broker's options, which locate its data.</param>
 internal sealed record StateArguments(StateRequest Request, string? File, CommandLine Broker)
 {
     public const string SaveDescription = "Writes the topics, records, groups and ACLs of a running or stopped broker to one file.";

@@ -7,7 +7,7 @@ namespace Compat.Server;
 /// <param name="Mode">The kind of restore; null for a save.</param>
 /// <param name="Compression">The compression of a save.</param>
 /// <param name="WithPasswords">Whether a save has the SCRAM credentials.</param>
-/// <param name="Name">What errors call the file.</param>
+/// <param name="Name">The file's name in error messages.</param>
 internal sealed record StateRequest(RestoreMode? Mode, CompressionType Compression, bool WithPasswords, string Name)
 {
     /// <summary>The first character of a response that reports success. The rest is a summary and a line for each warning.</summary>

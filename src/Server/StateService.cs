@@ -5,7 +5,7 @@ using Compat.Seeding.Saving;
 
 namespace Compat.Server;
 
-/// <summary>Carries out a save or a restore for the running brokers, on the thread of the command's connection.</summary>
+/// <summary>Performs a save or a restore for the running brokers, on the thread of the command's connection.</summary>
 /// <param name="service">The brokers.</param>
 /// <param name="channel">The command's connection.</param>
 /// <param name="stopping">Cancelled when the process stops.</param>
@@ -22,7 +22,7 @@ internal sealed class StateService(BrokerService service, ControlChannel channel
         }
         catch (Exception e)
         {
-            // Whatever goes wrong, a command must not end the broker.
+            // No failure of a command may stop the broker.
             response = StateRequest.Failed + e.Message;
         }
 
