@@ -1,6 +1,6 @@
 namespace Compat.Testing;
 
-/// <summary>The requests of clients that a test can have fail, by the names that Kafka gives them.</summary>
+/// <summary>The client APIs that a test can inject faults into, by their Kafka names.</summary>
 public enum Api : short
 {
     /// <summary>A producer sends records.</summary>
@@ -9,7 +9,7 @@ public enum Api : short
     /// <summary>A consumer reads records.</summary>
     Fetch = 1,
 
-    /// <summary>A consumer asks for the first, the last or a later offset.</summary>
+    /// <summary>A consumer looks up the first offset, the last one, or one by timestamp.</summary>
     ListOffsets = 2,
 
     /// <summary>A client asks for brokers, topics and leaders.</summary>
@@ -27,13 +27,13 @@ public enum Api : short
     /// <summary>A consumer joins a classic group.</summary>
     JoinGroup = 11,
 
-    /// <summary>A member of a classic group says that it lives.</summary>
+    /// <summary>A member of a classic group renews its session.</summary>
     Heartbeat = 12,
 
     /// <summary>A member leaves a classic group.</summary>
     LeaveGroup = 13,
 
-    /// <summary>A member asks for its partitions, or brings those of all.</summary>
+    /// <summary>A member gets its assignment, or the leader sends all assignments.</summary>
     SyncGroup = 14,
 
     /// <summary>A client describes groups.</summary>
@@ -42,7 +42,7 @@ public enum Api : short
     /// <summary>A client lists groups.</summary>
     ListGroups = 16,
 
-    /// <summary>A client asks what the broker can do, the first thing on each connection.</summary>
+    /// <summary>A client asks for the supported versions, as the first request on each connection.</summary>
     ApiVersions = 18,
 
     /// <summary>A client creates topics.</summary>
@@ -54,10 +54,10 @@ public enum Api : short
     /// <summary>A client deletes records.</summary>
     DeleteRecords = 21,
 
-    /// <summary>A producer asks for its id, and a transactional one fences the one before it.</summary>
+    /// <summary>A producer gets its id. A transactional producer also fences its predecessor.</summary>
     InitProducerId = 22,
 
-    /// <summary>A consumer looks for the end of a leader's epoch.</summary>
+    /// <summary>A consumer looks up the end offset of a leader epoch.</summary>
     OffsetForLeaderEpoch = 23,
 
     /// <summary>A producer adds partitions to its transaction.</summary>
@@ -81,18 +81,18 @@ public enum Api : short
     /// <summary>A client deletes groups.</summary>
     DeleteGroups = 42,
 
-    /// <summary>A member of a group whose partitions the broker assigns says that it lives.</summary>
+    /// <summary>A member of a group with broker-side assignment renews its session.</summary>
     ConsumerGroupHeartbeat = 68,
 
-    /// <summary>A member of a share group says that it lives.</summary>
+    /// <summary>A member of a share group renews its session.</summary>
     ShareGroupHeartbeat = 76,
 
-    /// <summary>A member of a share group takes records.</summary>
+    /// <summary>A member of a share group acquires records.</summary>
     ShareFetch = 78,
 
-    /// <summary>A member of a share group says what became of records.</summary>
+    /// <summary>A member of a share group acknowledges records.</summary>
     ShareAcknowledge = 79,
 
-    /// <summary>An instance of a Kafka Streams application says that it lives.</summary>
+    /// <summary>A Kafka Streams instance renews its session.</summary>
     StreamsGroupHeartbeat = 88,
 }

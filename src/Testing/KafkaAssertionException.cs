@@ -1,6 +1,6 @@
 namespace Compat.Testing;
 
-/// <summary>What a test waited for has not come. The message says what was there instead.</summary>
+/// <summary>An expectation of a test was not met. The message describes the actual state.</summary>
 public sealed class KafkaAssertionException : Exception
 {
     /// <summary>Fails a test with a message.</summary>

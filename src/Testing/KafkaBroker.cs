@@ -6,7 +6,7 @@ using Compat.Testing.Cluster;
 namespace Compat.Testing;
 
 /// <summary>
-/// One broker of a <see cref="TestKafka"/>, to be stopped, killed, held and cut off. Its port and its data outlast its processes.
+/// One broker of a <see cref="TestKafka"/>, which a test can stop, kill, pause and isolate. Its port and its data survive restarts.
 /// </summary>
 public sealed class KafkaBroker
 {
@@ -33,7 +33,7 @@ public sealed class KafkaBroker
     /// <summary>The id by which Kafka's tools and clients name it.</summary>
     public int Id => _config.Node.NodeId;
 
-    /// <summary>The rack that it stands in; null if it has none.</summary>
+    /// <summary>Its rack; null if it has none.</summary>
     public string? Rack => _config.Node.Rack;
 
     /// <summary>The address for a client's <c>bootstrap.servers</c>. A restart keeps it.</summary>
@@ -55,22 +55,22 @@ public sealed class KafkaBroker
         }
     }
 
-    /// <summary>Whether its process runs, held or not.</summary>
+    /// <summary>Whether its process runs, even if it is paused.</summary>
     public bool IsRunning => _process is not null;
 
-    /// <summary>Whether its process is held.</summary>
+    /// <summary>Whether its process is paused.</summary>
     public bool IsPaused => _process is { IsPaused: true };
 
     /// <summary>Whether it is cut off from the other brokers.</summary>
     public bool IsIsolated => _machine.IsIsolated;
 
-    /// <summary>What this broker alone does wrong on request; <see cref="TestKafka.Faults"/> has those of all.</summary>
+    /// <summary>The faults of only this broker. <see cref="TestKafka.Faults"/> applies to all brokers.</summary>
     public KafkaFaults Faults { get; }
 
     /// <summary>The broker itself, for tests of this project.</summary>
     internal Broker Broker => _process?.Broker ?? throw new InvalidOperationException($"Broker {Id} is not running.");
 
-    /// <summary>The broker itself if its process runs and is not held.</summary>
+    /// <summary>The broker itself if its process runs and is not paused.</summary>
     internal Broker? Awake => _process is { IsPaused: false } process ? process.Broker : null;
 
     /// <summary>Its process; null if none runs.</summary>
@@ -83,8 +83,8 @@ public sealed class KafkaBroker
     internal Machine Machine => _machine;
 
     /// <summary>
-    /// Starts its process over the data and on the port that the one before has left. It serves when the task completes. In a cluster that takes a
-    /// majority of the controllers, so that several that were stopped are started together.
+    /// Starts the broker with its previous data and port. It serves when the task completes. In a cluster that needs a majority
+    /// of the controllers, so start several stopped brokers concurrently.
     /// </summary>
     /// <exception cref="InvalidOperationException">It is running.</exception>
     /// <exception cref="OperationCanceledException">It was stopped or killed meanwhile.</exception>
@@ -112,7 +112,7 @@ public sealed class KafkaBroker
         _process = process;
     }
 
-    /// <summary>Stops it as a shutdown does: it hands over what it leads, answers what is under way and closes its connections.</summary>
+    /// <summary>Shuts it down cleanly: it transfers leadership, completes the requests in flight and closes its connections.</summary>
     public Task StopAsync() => EndProcessAsync(process => process.StopAsync(isWholeCluster: _kafka.Brokers.All(broker => !broker.IsRunning)));
 
     /// <summary>Stops and starts it.</summary>
@@ -122,21 +122,21 @@ public sealed class KafkaBroker
         await StartAsync(cancellationToken);
     }
 
-    /// <summary>Ends its process as <c>kill -9</c> does: nobody is told, nothing is handed over, and what was acknowledged is there at the next start.</summary>
+    /// <summary>Ends its process like <c>kill -9</c>, without notice or a leadership transfer. Acknowledged records survive.</summary>
     public Task KillAsync() => EndProcessAsync(process => process.KillAsync());
 
     /// <summary>
-    /// Holds its process as <c>SIGSTOP</c> does. Its connections stay, nothing is answered, and the others go on without it when
-    /// <c>broker.session.timeout.ms</c> have passed. A long <see cref="KafkaClock.Advance"/> gives every broker its whole session again.
+    /// Pauses its process like <c>SIGSTOP</c>. Its connections stay open without responses, and it is fenced after
+    /// <c>broker.session.timeout.ms</c>. A long <see cref="KafkaClock.Advance"/> restarts every broker's session.
     /// </summary>
     public void Pause() => Running.Pause();
 
-    /// <summary>Lets its process go on.</summary>
+    /// <summary>Resumes its process.</summary>
     public void Resume() => Running.Resume();
 
     /// <summary>Cuts it off from the other brokers.</summary>
     /// <param name="fromClients">
-    /// Whether clients cannot reach it either. Otherwise those that ask it are told what it believes, and a leader of yesterday can be seen at work.
+    /// Whether clients cannot reach it either. Otherwise it serves them its stale state, for example as a former leader.
     /// </param>
     public void Isolate(bool fromClients = false)
     {
@@ -145,26 +145,26 @@ public sealed class KafkaBroker
         _kafka.Network.BreakLinks();
     }
 
-    /// <summary>Connects it again.</summary>
+    /// <summary>Ends its isolation.</summary>
     public void Rejoin() => _machine.IsIsolated = _machine.IsHidden = false;
 
-    /// <summary>Leaves no room on its disk, until <see cref="RepairDisk"/>.</summary>
+    /// <summary>Makes its disk full, until <see cref="RepairDisk"/>.</summary>
     public void FillDisk() => _machine.Disk.IsFull = true;
 
-    /// <summary>Has every access to its disk fail, until <see cref="RepairDisk"/>. A broker gives up a disk that has failed until its next start.</summary>
+    /// <summary>Makes every disk access fail, until <see cref="RepairDisk"/>. The broker does not use a failed disk again until its next start.</summary>
     public void BreakDisk() => _machine.Disk.IsBroken = true;
 
-    /// <summary>Makes room on its disk, and has it work again.</summary>
+    /// <summary>Frees its disk and makes it work again.</summary>
     public void RepairDisk() => _machine.Disk.IsFull = _machine.Disk.IsBroken = false;
 
     /// <inheritdoc/>
     public override string ToString() => $"broker {Id} at {Address}";
 
-    /// <summary>Lets nothing change on its disk until the result is disposed of.</summary>
+    /// <summary>Blocks all writes to its disk until the result is disposed.</summary>
     internal IDisposable HoldDisk() => _process?.HoldDisk() ?? NothingHeld.Instance;
 
-    /// <summary>Ends it with its cluster.</summary>
-    /// <param name="isForgotten">Whether its data goes with it.</param>
+    /// <summary>Stops it permanently, when its cluster is disposed.</summary>
+    /// <param name="isForgotten">Whether its data is discarded.</param>
     internal async Task EndAsync(bool isForgotten)
     {
         await EndProcessAsync(process => isForgotten ? process.DropAsync() : process.StopAsync(isWholeCluster: true), isForGood: true);
@@ -174,10 +174,10 @@ public sealed class KafkaBroker
 
     private async Task EndProcessAsync(Func<BrokerProcess, Task> end, bool isForGood = false)
     {
-        // Its turn comes before that of a start which is asked for next, and which is not to be cancelled.
+        // This queues first, so that a start that is requested later runs afterwards and is not cancelled.
         Task<IDisposable> turn = BeginChangeAsync(CancellationToken.None);
 
-        // A start that is under way need not succeed first; in a cluster without a majority it never would.
+        // A start in progress is cancelled. In a cluster without a majority it would never finish.
         await _ending.CancelAsync();
         using IDisposable change = await turn;
         _ending = new CancellationTokenSource();
@@ -188,7 +188,7 @@ public sealed class KafkaBroker
         }
     }
 
-    /// <summary>Has the next start or end wait until this one is complete: two processes cannot share a port and a disk.</summary>
+    /// <summary>Serializes starts and stops, because two processes cannot share a port and a disk.</summary>
     private async Task<IDisposable> BeginChangeAsync(CancellationToken cancellationToken)
     {
         await _changing.WaitAsync(cancellationToken);

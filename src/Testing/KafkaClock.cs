@@ -3,12 +3,12 @@ using Compat.Brokers.Platform;
 namespace Compat.Testing;
 
 /// <summary>
-/// The time of a <see cref="TestKafka"/>. It passes as the machine's does, and <see cref="Advance"/> lets it jump ahead: what was due meanwhile
-/// happens at once. It is a <see cref="TimeProvider"/>, so that the application under test can live by the same clock.
+/// The clock of a <see cref="TestKafka"/>. It runs with the machine's clock, and <see cref="Advance"/> moves it forward and fires
+/// the due timers. It is a <see cref="TimeProvider"/>, so the application under test can use it too.
 /// </summary>
 public sealed class KafkaClock : TimeProvider
 {
-    // The runtime's timers count whole milliseconds, so that one may come a little early.
+    // The runtime's timers count whole milliseconds, so one may fire slightly early.
     private static readonly TimeSpan Early = TimeSpan.FromMilliseconds(1);
 
     private readonly TimeProvider _machine;
@@ -18,13 +18,13 @@ public sealed class KafkaClock : TimeProvider
     private long _aheadTicks;
     private long _lastJump = long.MinValue;
 
-    /// <summary>Makes a clock that goes with the machine's.</summary>
+    /// <summary>Creates a clock that follows the machine's.</summary>
     public KafkaClock()
         : this(HostMachine.Time)
     {
     }
 
-    /// <summary>Makes a clock that goes with another one.</summary>
+    /// <summary>Creates a clock that follows another one.</summary>
     public KafkaClock(TimeProvider machine)
     {
         _machine = machine;
@@ -46,10 +46,11 @@ public sealed class KafkaClock : TimeProvider
     private TimeSpan Now => _machine.GetElapsedTime(_begin) + Ahead;
 
     /// <summary>
-    /// Lets time pass at once. Timers that become due run on the thread pool, the earliest first. Group members that still send heartbeats keep their sessions.
+    /// Moves the clock forward. Timers that become due run on the thread pool, the earliest first. Group members that still send heartbeats keep their
+    /// sessions.
     /// </summary>
     /// <param name="by">How much time passes.</param>
-    /// <exception cref="ArgumentOutOfRangeException">Time does not go back.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The time is negative.</exception>
     public void Advance(TimeSpan by)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(by, TimeSpan.Zero);
@@ -85,7 +86,7 @@ public sealed class KafkaClock : TimeProvider
         return timer;
     }
 
-    /// <summary>A timer of the machine that always runs for as long as is left by this clock.</summary>
+    /// <summary>A machine timer that is always set to the time remaining on this clock.</summary>
     private sealed class Timer : ITimer
     {
         private readonly KafkaClock _clock;
@@ -124,8 +125,8 @@ public sealed class KafkaClock : TimeProvider
         }
 
         /// <summary>
-        /// Has the machine's timer end when this one is due. Whoever changes something after the look may have set it already, which is undone then, so
-        /// that it is looked at again.
+        /// Sets the machine timer to the remaining time. It may overwrite the value of a concurrent change, so it repeats until
+        /// the state is unchanged.
         /// </summary>
         public void Rearm()
         {
@@ -193,7 +194,7 @@ public sealed class KafkaClock : TimeProvider
                 isDue = Left <= Early;
                 if (isDue)
                 {
-                    // Whoever jumps over many periods sees one.
+                    // A jump over many periods fires the timer once.
                     Run(_period > TimeSpan.Zero ? _period : null);
                 }
             }

@@ -2,7 +2,7 @@ using Compat.Log.Storage;
 
 namespace Compat.Testing;
 
-/// <summary>What the disks of a <see cref="TestKafka"/> held at one moment: topics, records, offsets, groups and transactions.</summary>
+/// <summary>A snapshot of the disks of a <see cref="TestKafka"/>: topics, records, offsets, groups and transactions.</summary>
 public sealed class KafkaMoment
 {
     internal KafkaMoment(TestKafka kafka, IReadOnlyList<MemoryStorage> disks)
@@ -11,7 +11,7 @@ public sealed class KafkaMoment
         Disks = disks;
     }
 
-    /// <summary>Whose moment it is.</summary>
+    /// <summary>The cluster that it belongs to.</summary>
     internal TestKafka Kafka { get; }
 
     /// <summary>The disk of each broker.</summary>

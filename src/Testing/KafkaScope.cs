@@ -7,9 +7,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Testing;
 
-/// <summary>
-/// Topics and groups of one test on a Kafka that it shares with others: names that nobody else has, and whose topics and groups are deleted at the end.
-/// </summary>
+/// <summary>Unique topic and group names for one test on a shared cluster. Disposing the scope deletes those topics and groups.</summary>
 public sealed class KafkaScope : IAsyncDisposable
 {
     private const int IdLength = 8;
@@ -21,7 +19,7 @@ public sealed class KafkaScope : IAsyncDisposable
     {
         _kafka = kafka;
 
-        // Letters and digits alone, whatever a name may have in it elsewhere.
+        // Only letters and digits, which are valid in every kind of name.
         _suffix = "." + string.Concat(id.ToString().Where(char.IsAsciiLetterOrDigit).Limit(IdLength));
     }
 
@@ -45,7 +43,7 @@ public sealed class KafkaScope : IAsyncDisposable
     /// <summary>Deletes the topics and groups. They stay if no broker is running.</summary>
     public async ValueTask DisposeAsync()
     {
-        // The end of a test that has failed must not hide why.
+        // The cleanup must not throw, because that would hide the cause of a failed test.
         if (_kafka.Client.IsDisposed || _kafka.Client.LatestImage is not { } metadata)
         {
             return;
@@ -63,7 +61,7 @@ public sealed class KafkaScope : IAsyncDisposable
             List<string> groups = [.. (await broker.Broker.Parts.Groups.SnapshotAsync()).Groups.Select(group => group.GroupId).Where(IsOwn)];
             if (groups.Count > 0)
             {
-                // A group that still has members stays; it has its own name, and nobody minds.
+                // A group that still has members stays. Its name is unique, so it affects no other test.
                 using PeerAnswer<DeleteGroupsResponse> answer = await client.TrySendAsync(broker.Id, client.Request(new DeleteGroupsRequest { GroupsNames = groups }));
             }
         }
@@ -75,6 +73,6 @@ public sealed class KafkaScope : IAsyncDisposable
         return isShared || IsOwn(name) ? name : Name(name);
     }
 
-    // Kafka Streams and others name topics after an application.id or a topic, with more behind it.
+    // Kafka Streams and others derive topic names by appending to an application.id or a topic.
     private bool IsOwn(string name) => name.Contains(_suffix, StringComparison.Ordinal);
 }

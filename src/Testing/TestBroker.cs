@@ -3,8 +3,8 @@ using Compat.Brokers.Hosting;
 namespace Compat.Testing;
 
 /// <summary>
-/// One broker in the test's own process, on a free port, that any Kafka client can use: a <see cref="TestKafka"/> for those who only stop and start
-/// it.
+/// One broker in the test's process, on a free port, for any Kafka client. It is a simpler <see cref="TestKafka"/> for tests that
+/// only stop and start it.
 /// </summary>
 public sealed class TestBroker : IAsyncDisposable
 {
@@ -31,7 +31,7 @@ public sealed class TestBroker : IAsyncDisposable
     internal Broker Broker => _kafka.Brokers[0].Broker;
 
     /// <summary>Starts a broker; it serves when the task completes.</summary>
-    /// <exception cref="BrokerStartException">It cannot start, for example because a setting's port is in use.</exception>
+    /// <exception cref="BrokerStartException">The start failed, for example because a configured port is in use.</exception>
     /// <exception cref="Compat.Platform.Settings.ConfigException">A setting is not valid.</exception>
     public static async Task<TestBroker> StartAsync(TestBrokerOptions? options = null, CancellationToken cancellationToken = default)
     {
@@ -51,7 +51,7 @@ public sealed class TestBroker : IAsyncDisposable
     /// <summary>Stops the broker as a shutdown does; the data stays for <see cref="StartAgainAsync"/>.</summary>
     public Task StopAsync() => _kafka.Brokers[0].StopAsync();
 
-    /// <summary>Starts the broker anew over its data and, so that clients find it, on the port that it had.</summary>
+    /// <summary>Starts the broker again with its data, on the same port so that clients can reconnect.</summary>
     public Task StartAgainAsync(CancellationToken cancellationToken = default) => _kafka.Brokers[0].StartAsync(cancellationToken);
 
     /// <summary>Stops and starts the broker; clients lose their connections and nothing else.</summary>
@@ -60,6 +60,6 @@ public sealed class TestBroker : IAsyncDisposable
     /// <inheritdoc cref="TestKafka.SaveAsync"/>
     public Task SaveAsync(string path, bool withPasswords = false, CancellationToken cancellationToken = default) => _kafka.SaveAsync(path, withPasswords, cancellationToken);
 
-    /// <summary>Stops the broker for good.</summary>
+    /// <summary>Stops the broker permanently.</summary>
     public ValueTask DisposeAsync() => _kafka.DisposeAsync();
 }

@@ -3,24 +3,21 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Compat.Testing;
 
-/// <summary>What a broker in a test is like.</summary>
+/// <summary>The options of a <see cref="TestBroker"/>.</summary>
 public sealed record TestBrokerOptions
 {
-    /// <summary>
-    /// Settings by Kafka's names, for example <c>num.partitions</c>; they win over those that <see cref="TestBroker"/>
-    /// chooses.
-    /// </summary>
+    /// <summary>Settings by Kafka's names, for example <c>num.partitions</c>; they override those that <see cref="TestBroker"/> chooses.</summary>
     public IReadOnlyDictionary<string, string> Settings { get; init; } = new Dictionary<string, string>();
 
     /// <summary>
     /// Where the data is kept. Null keeps it in memory, where it lasts as long as the <see cref="TestBroker"/>, restarts
-    /// included. A directory is the test's own to remove.
+    /// included. The test must remove a directory itself.
     /// </summary>
     public string? DataDirectory { get; init; }
 
-    /// <summary>The clock; null is the real one. Clients of a broker with another clock wait by their own.</summary>
+    /// <summary>The clock; null for the system clock. Clients always use their own clock for timeouts.</summary>
     public TimeProvider? Time { get; init; }
 
-    /// <summary>Where the broker logs; nowhere unless set.</summary>
+    /// <summary>The broker's loggers; by default it logs nothing.</summary>
     public ILoggerFactory Loggers { get; init; } = NullLoggerFactory.Instance;
 }

@@ -2,18 +2,16 @@ using Compat.Log.Storage;
 
 namespace Compat.Testing;
 
-/// <summary>Going back to a moment.</summary>
+/// <summary>Snapshots in memory.</summary>
 public sealed partial class TestKafka
 {
-    /// <summary>
-    /// Remembers what all brokers have stored, at one moment for all of them: every record that was acknowledged before the call is in it.
-    /// </summary>
-    /// <exception cref="InvalidOperationException">The data is in a directory of the test's own.</exception>
+    /// <summary>Takes a consistent snapshot of all brokers' data. It has every record that was acknowledged before the call.</summary>
+    /// <exception cref="InvalidOperationException">The data is in a directory instead of in memory.</exception>
     public Task<KafkaMoment> SnapshotAsync()
     {
         ThrowIfNotInMemory();
 
-        // Nothing changes on any disk meanwhile, as if all brokers were killed at once.
+        // All disks are frozen during the copy, as if all brokers were killed at once.
         var held = new List<IDisposable>();
         try
         {
@@ -27,11 +25,11 @@ public sealed partial class TestKafka
     }
 
     /// <summary>
-    /// Goes back to a moment: ends all brokers and starts them over what they had stored then. Disks that were full or broken work again, and no broker is
-    /// cut off any more. Addresses, the clock and faults stay. Clients lose their connections; those that have read or written since then should be made anew,
-    /// because they know more than the brokers.
+    /// Kills all brokers and restarts them from a snapshot. Full or broken disks are repaired, and isolation ends. Addresses, the
+    /// clock and faults are unchanged. Clients lose their connections. Recreate those that have read or written since the
+    /// snapshot, because their state is ahead of the brokers'.
     /// </summary>
-    /// <exception cref="ArgumentException">It is a moment of another <see cref="TestKafka"/>.</exception>
+    /// <exception cref="ArgumentException">The snapshot belongs to another <see cref="TestKafka"/>.</exception>
     public async Task RestoreAsync(KafkaMoment moment, CancellationToken cancellationToken = default)
     {
         if (moment.Kafka != this)
@@ -42,7 +40,7 @@ public sealed partial class TestKafka
         await Task.WhenAll(Brokers.Select(broker => broker.KillAsync()));
         foreach ((KafkaBroker broker, MemoryStorage disk) in Brokers.Zip(moment.Disks))
         {
-            // The moment stays as it is, to go back to it again.
+            // The disk is copied, so that the snapshot can be restored again.
             broker.Machine.Device = disk.Copy();
             broker.RepairDisk();
             broker.Rejoin();

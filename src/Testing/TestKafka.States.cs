@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Testing;
 
-/// <summary>State files, as <c>compat save</c> and <c>compat restore</c> have them.</summary>
+/// <summary>State files in the format of <c>compat save</c> and <c>compat restore</c>.</summary>
 public sealed partial class TestKafka
 {
     /// <summary>

@@ -16,8 +16,8 @@ public sealed partial class TestKafka
 {
     private const sbyte PreferredElection = 0;
 
-    /// <summary>The broker that decides for the cluster.</summary>
-    /// <exception cref="InvalidOperationException">There is none at present.</exception>
+    /// <summary>The broker that is the active controller.</summary>
+    /// <exception cref="InvalidOperationException">No controller is active.</exception>
     public KafkaBroker Controller =>
         Brokers.FirstOrDefault(broker => broker.Awake is { Parts.Controller.IsActive: true }) ?? throw new InvalidOperationException("No controller is elected.");
 
@@ -27,7 +27,7 @@ public sealed partial class TestKafka
     /// </summary>
     /// <param name="name">The name.</param>
     /// <param name="partitions">How many partitions it has.</param>
-    /// <param name="replicas">How many brokers have a copy of each; as many as there are, and three at most, unless it is said.</param>
+    /// <param name="replicas">The replication factor; by default the number of brokers, but at most three.</param>
     /// <param name="settings">Settings by Kafka's names, for example <c>cleanup.policy</c>.</param>
     /// <exception cref="ArgumentException">Kafka refuses the topic.</exception>
     public async Task CreateTopicAsync(string name, int partitions = 1, int? replicas = null, IReadOnlyDictionary<string, string>? settings = null)
@@ -41,7 +41,7 @@ public sealed partial class TestKafka
             throw new ArgumentException(e.Message, nameof(name), e);
         }
 
-        // Whichever broker a client asks next knows of it.
+        // Wait for all brokers, because a client may ask any of them next.
         TopicImage topic = await KnownTopicAsync(name);
         await Task.WhenAll(Brokers.Select(broker => broker is { Awake: { } awake, IsIsolated: false }
             ? awake.Parts.Loader.WaitUntilAsync(image => image.Topics.TryGet(topic.Id, out _)).AsTask()
@@ -49,7 +49,7 @@ public sealed partial class TestKafka
     }
 
     /// <summary>The broker that leads a partition.</summary>
-    /// <exception cref="InvalidOperationException">The partition does not exist, or nobody leads it.</exception>
+    /// <exception cref="InvalidOperationException">The partition does not exist or has no leader.</exception>
     public KafkaBroker LeaderOf(string topic, int partition = 0)
     {
         PartitionRegistration registration = Registration(topic, partition);
@@ -61,11 +61,11 @@ public sealed partial class TestKafka
     /// <summary>How many partitions a topic has; 0 if it does not exist.</summary>
     public int PartitionsOf(string topic) => Client.Image.Topics.TryGet(topic, out TopicImage? image) ? image.Partitions.Length : 0;
 
-    /// <summary>The offset that the next record of a partition gets; markers of transactions have offsets too. 0 if the partition does not exist or has no leader.</summary>
+    /// <summary>A partition's high watermark, which also counts transaction markers; 0 if the partition does not exist or has no leader.</summary>
     public long EndOf(string topic, int partition = 0) =>
         Client.Image.Topics.TryGet(topic, out TopicImage? image) ? LeaderReplicaOf(image, partition)?.HighWatermark ?? 0 : 0;
 
-    /// <summary>The log of each partition at its leader; null while one has none that runs, or the topic does not exist.</summary>
+    /// <summary>The leader's log of each partition; null if the topic does not exist or a partition has no running leader.</summary>
     internal IReadOnlyList<PartitionLog>? LogsOf(string topic)
     {
         if (Client.LatestImage is not { } metadata || !metadata.Topics.TryGet(topic, out TopicImage? image))
@@ -82,7 +82,7 @@ public sealed partial class TestKafka
         topic.Partition(partition) is { Leader: not PartitionRegistration.NoLeader and var leader } && Broker(leader).Awake is { } broker
             && broker.Parts.Partitions.TryGet(topic.Id, partition, out Partition? replica) ? replica : null;
 
-    /// <summary>Makes a broker the leader of a partition, with a copy if it has none. Clients learn it as they do from any Kafka.</summary>
+    /// <summary>Makes a broker the leader of a partition, and moves a replica there if needed. Clients discover the change as with any Kafka.</summary>
     /// <exception cref="InvalidOperationException">The partition does not exist, or the broker is not running.</exception>
     public async Task MoveLeaderAsync(string topic, int partition, KafkaBroker to)
     {
@@ -101,7 +101,7 @@ public sealed partial class TestKafka
             };
             AlterPartitionReassignmentsResponse response = await Client.Requests.SendAsync(Destination.Any, request);
 
-            // A controller that has no successor yet refuses the whole of it, and names no partition.
+            // During a controller election, the whole request fails and the response names no partition.
             (ErrorCode error, string? message) = response.Responses is [{ Partitions: [var moved] }]
                 ? (moved.ErrorCode, moved.ErrorMessage)
                 : (response.ErrorCode, response.ErrorMessage);

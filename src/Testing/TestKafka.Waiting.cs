@@ -4,16 +4,17 @@ using Compat.Testing.Records;
 
 namespace Compat.Testing;
 
-/// <summary>Waiting for what no assertion is about.</summary>
+/// <summary>Waits for arbitrary conditions.</summary>
 public sealed partial class TestKafka
 {
     /// <summary>
-    /// Waits until something is true, of <see cref="Traffic"/> or of the application under test: <c>kafka.WaitUntilAsync(() => handler.Received.Count == 2)</c>.
+    /// Waits for a condition, for example on <see cref="Traffic"/> or the application under test: <c>kafka.WaitUntilAsync(() => handler.Received.Count ==
+    /// 2)</c>.
     /// </summary>
-    /// <param name="condition">What should become true. It is asked again every few milliseconds.</param>
-    /// <param name="within">How long to wait; 30 seconds unless it is said.</param>
-    /// <param name="what">How a failure names the condition; its source text unless it is said.</param>
-    /// <exception cref="KafkaAssertionException">It has not become true.</exception>
+    /// <param name="condition">The condition. It is polled every few milliseconds.</param>
+    /// <param name="within">How long to wait; 30 seconds by default.</param>
+    /// <param name="what">The condition's description in a failure; by default its source text.</param>
+    /// <exception cref="KafkaAssertionException">The condition did not become true in time.</exception>
     public Task WaitUntilAsync(Func<bool> condition, TimeSpan? within = null, [CallerArgumentExpression(nameof(condition))] string what = "") =>
         WaitUntilAsync(() => Task.FromResult(condition()), within, what);
 

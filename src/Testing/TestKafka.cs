@@ -11,8 +11,8 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Testing;
 
 /// <summary>
-/// A Kafka of one or more brokers inside the test's own process. Any client reaches it over sockets, from outside of the process too. Many of them run
-/// beside each other and share nothing.
+/// A Kafka cluster of one or more brokers inside the test's process. Any client can connect over sockets, even from another
+/// process. Many clusters can run in parallel, and they share nothing.
 /// </summary>
 public sealed partial class TestKafka : IAsyncDisposable
 {
@@ -58,37 +58,35 @@ public sealed partial class TestKafka : IAsyncDisposable
     /// <summary>The time as the brokers see it.</summary>
     public KafkaClock Clock { get; }
 
-    /// <summary>What the brokers do wrong on request.</summary>
+    /// <summary>Injects faults into the brokers.</summary>
     public KafkaFaults Faults { get; } = new();
 
-    /// <summary>
-    /// The last requests of clients, 10,000 at most, in the order in which they ended: <c>kafka.Traffic.Where(request => request.Api == Api.Fetch)</c>.
-    /// </summary>
+    /// <summary>The last 10,000 client requests, in order of completion: <c>kafka.Traffic.Where(request => request.Api == Api.Fetch)</c>.</summary>
     public IReadOnlyList<KafkaRequest> Traffic => TrafficLog.All;
 
     /// <summary>num.partitions: the partitions of a topic that is created on demand.</summary>
     internal int DefaultPartitions { get; }
 
-    /// <summary>Where the brokers log.</summary>
+    /// <summary>The brokers' loggers.</summary>
     internal ILoggerFactory Loggers { get; }
 
-    /// <summary>Where the requests of clients are noted.</summary>
+    /// <summary>Records the requests of clients.</summary>
     internal TrafficLog TrafficLog { get; } = new();
 
     /// <summary>The network between the brokers.</summary>
     internal ClusterNetwork Network { get; } = new();
 
-    /// <summary>Asks the brokers what the test wants to know.</summary>
+    /// <summary>The test's own client.</summary>
     internal ClusterClient Client { get; }
 
-    /// <summary>Starts a Kafka with so many brokers; it serves when the task completes.</summary>
+    /// <summary>Starts a cluster with the given number of brokers. It serves when the task completes.</summary>
     /// <param name="brokers">From 1 to 32. The first three are the controllers of a cluster.</param>
-    /// <param name="cancellationToken">Ends the start.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
     public static Task<TestKafka> StartAsync(int brokers, CancellationToken cancellationToken = default) =>
         StartAsync(new TestKafkaOptions { Brokers = brokers }, cancellationToken);
 
-    /// <summary>Starts a Kafka; it serves when the task completes.</summary>
-    /// <exception cref="BrokerStartException">It cannot start, for example because a setting's port is in use.</exception>
+    /// <summary>Starts a cluster. It serves when the task completes.</summary>
+    /// <exception cref="BrokerStartException">The start failed, for example because a configured port is in use.</exception>
     /// <exception cref="Compat.Platform.Settings.ConfigException">A setting is not valid.</exception>
     [OverloadResolutionPriority(1)] // So that StartAsync(new() { ... }) means the options and not the number of brokers.
     public static async Task<TestKafka> StartAsync(TestKafkaOptions? options = null, CancellationToken cancellationToken = default)
@@ -122,10 +120,10 @@ public sealed partial class TestKafka : IAsyncDisposable
     public KafkaBroker Broker(int id) =>
         Brokers.FirstOrDefault(broker => broker.Id == id) ?? throw new ArgumentException($"There is no broker {id}, only {string.Join(", ", Brokers.Select(each => each.Id))}.", nameof(id));
 
-    /// <summary>A topic, to see what comes to it.</summary>
+    /// <summary>A topic, for producing, reading and assertions.</summary>
     public KafkaTopic Topic(string name) => new(this, name);
 
-    /// <summary>A consumer group, to see what it does.</summary>
+    /// <summary>A consumer group, for assertions.</summary>
     public KafkaGroup Group(string name) => new(this, name, static topic => topic);
 
     /// <summary>Names for the topics and groups of one test, on a Kafka that it shares with others.</summary>
@@ -145,8 +143,8 @@ public sealed partial class TestKafka : IAsyncDisposable
     internal BrokerProcess CreateProcess(BrokerConfig config, Machine machine) => new(config, machine, this, _options);
 
     /// <summary>
-    /// Has the thread pool make some threads without delay. A test that waits in a client's <c>Consume</c> keeps one, and brokers that find none would
-    /// look slow.
+    /// Raises the thread pool's minimum. A test that blocks in a client's <c>Consume</c> holds a thread, and brokers without one
+    /// would look slow.
     /// </summary>
     private static void ProvideThreads()
     {
@@ -159,7 +157,7 @@ public sealed partial class TestKafka : IAsyncDisposable
 
     private async Task StartBrokersAsync(CancellationToken cancellationToken)
     {
-        // All at once: none of them is ready before a majority of the controllers is there.
+        // The brokers start concurrently, because none becomes ready without a majority of the controllers.
         using var failed = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task[] starts = [.. Brokers.Select(broker => broker.StartAsync(failed.Token))];
         try
@@ -179,7 +177,7 @@ public sealed partial class TestKafka : IAsyncDisposable
         ClusterId = Brokers[0].Broker.ClusterId;
         if (Brokers.Count > 1)
         {
-            // So that the first topic can have a replica on each.
+            // Wait until all brokers are unfenced, so that the first topic can have a replica on each.
             await Task.WhenAll(Brokers.Select(broker => broker.Broker.Parts.Loader
                 .WaitUntilAsync(image => image.Cluster.Brokers.Values.Count(other => !other.Fenced) == Brokers.Count, cancellationToken).AsTask()));
         }

@@ -9,7 +9,7 @@ using Compat.Testing.Versions;
 
 namespace Compat.Testing.Cluster;
 
-/// <summary>One life of a broker, from its start until it stops or is killed.</summary>
+/// <summary>A simulated broker process, from its start until it stops or is killed.</summary>
 internal sealed class BrokerProcess
 {
     private readonly ProcessGate _gate = new();
@@ -58,7 +58,7 @@ internal sealed class BrokerProcess
 
     public bool IsPaused => _gate.IsHeld;
 
-    /// <summary>Lets nothing change on the disk until the result is disposed of, on the same thread.</summary>
+    /// <summary>Blocks all writes to the disk until the result is disposed, on the same thread.</summary>
     public IDisposable HoldDisk() => _disk.Hold();
 
     public async Task StartAsync(CancellationToken cancellationToken)
@@ -81,8 +81,8 @@ internal sealed class BrokerProcess
 
     public void Resume() => _gate.Release();
 
-    /// <summary>Stops in order.</summary>
-    /// <param name="isWholeCluster">Whether there is nobody to hand over to.</param>
+    /// <summary>Shuts down cleanly.</summary>
+    /// <param name="isWholeCluster">Whether no other broker remains to take over.</param>
     public async Task StopAsync(bool isWholeCluster)
     {
         Resume();
@@ -90,7 +90,7 @@ internal sealed class BrokerProcess
         await Broker.EndAsync(isWholeCluster);
     }
 
-    /// <summary>Ends when nobody needs it any more, nor what it knows: no client is waited for.</summary>
+    /// <summary>Stops without waiting for clients, when the broker and its data are no longer needed.</summary>
     public async Task DropAsync()
     {
         _loggers.End();
@@ -98,7 +98,7 @@ internal sealed class BrokerProcess
         await StopAsync(isWholeCluster: true);
     }
 
-    /// <summary>Ends at once, as by kill -9. What remains of it in memory is tidied up behind the test's back.</summary>
+    /// <summary>Ends the process at once, like kill -9. The cleanup of its objects is invisible to the test.</summary>
     public async Task KillAsync()
     {
         _loggers.End();

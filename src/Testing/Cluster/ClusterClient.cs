@@ -39,7 +39,7 @@ internal sealed class ClusterClient : IBrokerDirectory, IAsyncDisposable
         }
     }
 
-    /// <summary>Whether its Kafka is gone.</summary>
+    /// <summary>Whether its cluster was disposed.</summary>
     public bool IsDisposed { get; private set; }
 
     public int? PickBroker() =>

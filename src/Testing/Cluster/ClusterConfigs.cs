@@ -8,7 +8,7 @@ using Compat.Platform.Settings;
 
 namespace Compat.Testing.Cluster;
 
-/// <summary>The settings of the brokers of a test: what the test sets, over what suits tests, over what suits a broker without configuration.</summary>
+/// <summary>The broker settings of a test. The test's own values override the defaults for tests, which override the broker's defaults.</summary>
 internal static class ClusterConfigs
 {
     private const string MemoryDirectory = "/data";
@@ -22,7 +22,7 @@ internal static class ClusterConfigs
             : LocalCluster.Configure(inputs, options.Brokers, StorageOf(options, HostMachine.Time), HostMachine.CreateRandom(), options.Racks);
     }
 
-    /// <summary>Where the data is: the machine's files, or a memory of the caller's own.</summary>
+    /// <summary>The storage for the data: the real file system, or a new one in memory.</summary>
     public static IStorage StorageOf(TestKafkaOptions options, TimeProvider time) =>
         options.DataDirectory is null ? new MemoryStorage(time) : HostMachine.CreateStorage();
 
@@ -35,21 +35,21 @@ internal static class ClusterConfigs
         {
             ["listeners"] = options.Brokers == 1 ? clients : $"{clients},CONTROLLER://localhost:{ClusterNetwork.FirstPortOfControllers}",
             ["log.dirs"] = directory,
-            // A clock that jumps would end every connection that says nothing at that moment.
+            // A jump of the clock would otherwise close every connection that is idle at that moment.
             ["connections.max.idle.ms"] = "-1",
-            // Three that start together may all stand for election; they are a call away from each other.
+            // Controllers that start together may split the vote. In memory, they can retry quickly.
             ["controller.quorum.election.backoff.max.ms"] = "50",
-            // One a broker: tests have few groups, and fifty partitions take longer to make than most tests last.
+            // One partition per broker. Tests have few groups, and creating fifty partitions takes longer than most tests.
             ["offsets.topic.num.partitions"] = coordinators,
             ["transaction.state.log.num.partitions"] = coordinators,
             ["share.coordinator.state.topic.num.partitions"] = coordinators,
         };
         if (options.Racks.Count > 0)
         {
-            // One broker has the first; LocalCluster gives each of several its own.
+            // A single broker gets the first rack. LocalCluster assigns the racks of several.
             settings["broker.rack"] = options.Racks[0];
 
-            // Who says where brokers stand wants consumers to read from the nearest.
+            // A test that sets racks expects consumers to read from the nearest replica.
             settings["replica.selector.class"] = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
         }
 
@@ -66,7 +66,7 @@ internal static class ClusterConfigs
             return inputs;
         }
 
-        // Access rules are for clients, and not for the requests of the test itself.
+        // The test's own requests are exempt from ACLs.
         ConfigAssignment super = inputs.Find("super.users") ?? new("super.users", "", nameof(TestKafka));
         return inputs with { Overrides = [.. inputs.Overrides, super with { Value = $"{super.Value};{ClusterClient.Principal}".TrimStart(';') }] };
     }

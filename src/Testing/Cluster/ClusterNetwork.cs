@@ -9,7 +9,7 @@ namespace Compat.Testing.Cluster;
 /// </summary>
 internal sealed class ClusterNetwork : IChannelDialer
 {
-    /// <summary>The port of the first controller. No operating system gives ports as low to whoever asks for a free one.</summary>
+    /// <summary>The port of the first controller. No operating system assigns such low numbers as free ports.</summary>
     public const int FirstPortOfControllers = 1;
 
     private const int MostControllers = 32;
@@ -28,7 +28,7 @@ internal sealed class ClusterNetwork : IChannelDialer
 
     public void Close(ProcessListener listener) => _listeners.TryRemove(new KeyValuePair<int, ProcessListener>(listener.EndPoint.Port, listener));
 
-    /// <summary>Who listens on a port; null for nobody.</summary>
+    /// <summary>The listener on a port; null if there is none.</summary>
     public ProcessListener? Find(int port) => _listeners.GetValueOrDefault(port);
 
     /// <summary>Connects the test, which reaches every broker.</summary>

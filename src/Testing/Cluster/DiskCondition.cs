@@ -2,13 +2,13 @@ using Compat.Log.Storage;
 
 namespace Compat.Testing.Cluster;
 
-/// <summary>How a broker's disk is, whichever process uses it.</summary>
+/// <summary>The simulated state of a broker's disk, which outlasts its processes.</summary>
 internal sealed class DiskCondition
 {
     /// <summary>Whether no file can grow.</summary>
     public bool IsFull { get; set; }
 
-    /// <summary>Whether everything fails.</summary>
+    /// <summary>Whether every access fails.</summary>
     public bool IsBroken { get; set; }
 
     public void ThrowIfBroken()

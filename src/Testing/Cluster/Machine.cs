@@ -3,7 +3,7 @@ using Compat.Log.Storage;
 
 namespace Compat.Testing.Cluster;
 
-/// <summary>What a broker's processes have in common: their disk, their ports and their cable.</summary>
+/// <summary>A simulated machine: the disk, ports and network link that a broker's successive processes share.</summary>
 internal sealed class Machine(IStorage device) : IDisposable
 {
     private readonly Dictionary<IPAddress, PortReservation> _ports = [];
@@ -11,16 +11,16 @@ internal sealed class Machine(IStorage device) : IDisposable
     /// <summary>The disk.</summary>
     public IStorage Device { get; set; } = device;
 
-    /// <summary>How the disk is.</summary>
+    /// <summary>The disk's simulated state.</summary>
     public DiskCondition Disk { get; } = new();
 
-    /// <summary>Whether no other machine reaches this one, and the reverse.</summary>
+    /// <summary>Whether it is cut off from the other machines, in both directions.</summary>
     public bool IsIsolated { get; set; }
 
     /// <summary>Whether no client reaches it.</summary>
     public bool IsHidden { get; set; }
 
-    /// <summary>The port that the machine has for whoever asks for any; a restart gets the same.</summary>
+    /// <summary>The port for a listener with port 0. A restart gets the same one.</summary>
     public int PortOf(IPAddress address)
     {
         if (!_ports.TryGetValue(address, out PortReservation? port))

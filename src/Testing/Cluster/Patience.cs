@@ -3,7 +3,7 @@ using Compat.Client.Cluster;
 
 namespace Compat.Testing.Cluster;
 
-/// <summary>How long a test waits for what must come. It is long, because the machine may be busy, and no test that succeeds takes it.</summary>
+/// <summary>The timeout of a test's wait. The default is long because the machine may be busy, and only a failing test waits that long.</summary>
 internal sealed class Patience
 {
     public static readonly TimeSpan Default = TimeSpan.FromSeconds(30);
@@ -13,8 +13,8 @@ internal sealed class Patience
     private readonly TimeSpan _within;
     private readonly long _start = HostMachine.Time.GetTimestamp();
 
-    /// <summary>Begins to wait.</summary>
-    /// <param name="within">How long; <see cref="Timeout.InfiniteTimeSpan"/> for as long as it takes, and null for <see cref="Default"/>.</param>
+    /// <summary>Starts the timeout.</summary>
+    /// <param name="within">The timeout; <see cref="Timeout.InfiniteTimeSpan"/> for none, and null for <see cref="Default"/>.</param>
     public Patience(TimeSpan? within)
     {
         _within = within ?? Default;
@@ -26,9 +26,9 @@ internal sealed class Patience
 
     private bool IsOver => _within != Timeout.InfiniteTimeSpan && HostMachine.Time.GetElapsedTime(_start) >= _within;
 
-    /// <summary>Repeats an attempt while it has to wait for something, such as an election.</summary>
-    /// <param name="attempt">Returns null once it is done, or why it is not.</param>
-    /// <exception cref="TimeoutException">It was not done in time.</exception>
+    /// <summary>Retries an attempt until it succeeds, for example after an election.</summary>
+    /// <param name="attempt">Returns null on success, and otherwise the problem.</param>
+    /// <exception cref="TimeoutException">No attempt succeeded in time.</exception>
     public static async Task RetryAsync(Func<Task<string?>> attempt)
     {
         string? problem = null;

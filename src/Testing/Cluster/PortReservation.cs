@@ -5,8 +5,8 @@ using Compat.Brokers.Platform;
 namespace Compat.Testing.Cluster;
 
 /// <summary>
-/// A port that stays a broker's while the broker is down, so that neither another broker nor a client's socket is given it. A socket that is bound
-/// and does not listen keeps it; on Linux the broker's own socket can be bound beside that one. Elsewhere the port is free while the broker is down.
+/// Reserves a broker's port while the broker is down, so that no other broker or client socket gets it. A bound socket that does not listen
+/// holds the port, and Linux lets the broker bind next to it. On other systems the port is free while the broker is down.
 /// </summary>
 internal sealed class PortReservation : IDisposable
 {
@@ -21,7 +21,7 @@ internal sealed class PortReservation : IDisposable
     /// <summary>The port.</summary>
     public int Port { get; }
 
-    /// <summary>Takes a free port of an address; the two loopback addresses have it together.</summary>
+    /// <summary>Reserves a free port on an address, or on both loopback addresses.</summary>
     public static PortReservation Take(IPAddress address)
     {
         IReadOnlyList<IPAddress> addresses = IPAddress.IsLoopback(address) ? [IPAddress.Loopback, IPAddress.IPv6Loopback] : [address];

@@ -3,19 +3,19 @@ using Compat.Platform;
 
 namespace Compat.Testing.Cluster;
 
-/// <summary>A connection of a broker's process. While the process is held nothing arrives and nothing leaves.</summary>
+/// <summary>A connection of a broker process. Nothing is received or sent while the process is paused.</summary>
 /// <param name="channel">The connection.</param>
-/// <param name="peer">The machine that was dialled; null if it was this one.</param>
-/// <param name="isOfClient">Whether a client dialled.</param>
-/// <param name="isOfTest">Whether the test itself dialled.</param>
-/// <param name="gate">The process.</param>
-/// <param name="onClosed">Told when the connection is closed.</param>
+/// <param name="peer">The remote machine of an outgoing connection; null for an accepted one.</param>
+/// <param name="isOfClient">Whether a client opened it.</param>
+/// <param name="isOfTest">Whether the test itself opened it.</param>
+/// <param name="gate">Pauses the process.</param>
+/// <param name="onClosed">Called when the connection is closed.</param>
 internal sealed class ProcessChannel(IByteChannel channel, Machine? peer, bool isOfClient, bool isOfTest, ProcessGate gate, Action<ProcessChannel> onClosed) : IByteChannel
 {
-    /// <summary>The machine that was dialled; null if it was this one.</summary>
+    /// <summary>The remote machine of an outgoing connection; null for an accepted one.</summary>
     public Machine? Peer => peer;
 
-    /// <summary>Whether a client dialled.</summary>
+    /// <summary>Whether a client opened it.</summary>
     public bool IsOfClient => isOfClient;
 
     /// <inheritdoc/>

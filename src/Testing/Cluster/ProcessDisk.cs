@@ -4,8 +4,8 @@ using Compat.Log.Storage;
 namespace Compat.Testing.Cluster;
 
 /// <summary>
-/// A broker's disk as one process of it sees it. When the process is killed nothing that it still does reaches the disk, so that the next one finds
-/// what a killed process leaves.
+/// One process's view of a broker's disk. After a kill, none of its writes reach the disk, so the next process finds the files as
+/// a real kill leaves them.
 /// </summary>
 internal sealed class ProcessDisk(IStorage device, DiskCondition condition) : IStorage
 {
@@ -15,7 +15,7 @@ internal sealed class ProcessDisk(IStorage device, DiskCondition condition) : IS
 
     public bool CanFlushVolume => device.CanFlushVolume;
 
-    /// <summary>Ends the process for the disk: what is under way is done, nothing more is, and its locks are free.</summary>
+    /// <summary>Detaches the process: running writes finish, later ones fail, and its locks are released.</summary>
     public void End()
     {
         _changes.EnterWriteLock();
@@ -27,7 +27,7 @@ internal sealed class ProcessDisk(IStorage device, DiskCondition condition) : IS
         }
     }
 
-    /// <summary>Lets nothing change until the result is disposed of, on the same thread.</summary>
+    /// <summary>Blocks all writes until the result is disposed, on the same thread.</summary>
     public IDisposable Hold()
     {
         _changes.EnterWriteLock();

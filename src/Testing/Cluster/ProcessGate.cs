@@ -1,19 +1,19 @@
 namespace Compat.Testing.Cluster;
 
-/// <summary>What a broker's process does goes through here, so that it can be held as by SIGSTOP and let go on.</summary>
+/// <summary>Pauses and resumes a broker process, like SIGSTOP and SIGCONT. Its network and timers pass through this gate.</summary>
 internal sealed class ProcessGate
 {
     private readonly Lock _lock = new();
     private readonly List<Action> _postponed = [];
     private volatile TaskCompletionSource? _held;
 
-    /// <summary>Whether the process is held.</summary>
+    /// <summary>Whether the process is paused.</summary>
     public bool IsHeld => _held is not null;
 
-    /// <summary>Completes when the process is not held.</summary>
+    /// <summary>Completes when the process is not paused.</summary>
     public ValueTask PassAsync() => _held is { } held ? new ValueTask(held.Task) : default;
 
-    /// <summary>Does something now, or when the process goes on.</summary>
+    /// <summary>Runs an action now, or when the process resumes.</summary>
     public void Run(Action action)
     {
         lock (_lock)
@@ -28,7 +28,7 @@ internal sealed class ProcessGate
         action();
     }
 
-    /// <summary>Holds the process.</summary>
+    /// <summary>Pauses the process.</summary>
     public void Hold()
     {
         lock (_lock)
@@ -37,7 +37,7 @@ internal sealed class ProcessGate
         }
     }
 
-    /// <summary>Lets it go on. What was due meanwhile happens now, in its order.</summary>
+    /// <summary>Resumes the process, and runs the postponed actions in order.</summary>
     public void Release()
     {
         TaskCompletionSource? held;

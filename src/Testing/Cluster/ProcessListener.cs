@@ -4,10 +4,10 @@ using Compat.Platform;
 
 namespace Compat.Testing.Cluster;
 
-/// <summary>Where a broker's process is connected to: by clients over a socket, by other brokers and by the test in memory.</summary>
+/// <summary>A listener of a broker process. Clients connect over a socket, and other brokers and the test connect in memory.</summary>
 /// <param name="clients">The socket; null for a listener that only brokers use.</param>
 /// <param name="endPoint">The address.</param>
-/// <param name="process">The process whose listener it is.</param>
+/// <param name="process">The process that owns it.</param>
 internal sealed class ProcessListener(SocketChannelListener? clients, IPEndPoint endPoint, ProcessNetwork process) : IChannelListener
 {
     private readonly MemoryChannelListener _brokers = new(endPoint);
@@ -18,7 +18,7 @@ internal sealed class ProcessListener(SocketChannelListener? clients, IPEndPoint
 
     public IPEndPoint EndPoint => endPoint;
 
-    /// <summary>The process whose listener it is.</summary>
+    /// <summary>The process that owns it.</summary>
     public ProcessNetwork Process => process;
 
     /// <summary>Connects a broker.</summary>
@@ -35,7 +35,7 @@ internal sealed class ProcessListener(SocketChannelListener? clients, IPEndPoint
 
     public async ValueTask<AcceptResult> AcceptAsync()
     {
-        // After one of them is closed the others are still asked: whoever is in a queue has to hear that the process has ended.
+        // After one source closes, the others are still drained, so that queued connections learn that the process has ended.
         while (true)
         {
             _ofClients ??= clients?.AcceptAsync().AsTask() ?? Closed;

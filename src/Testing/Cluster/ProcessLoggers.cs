@@ -3,12 +3,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Testing.Cluster;
 
-/// <summary>Where one process of a broker logs, with each message on one line. A killed process logs nothing.</summary>
+/// <summary>The loggers of one broker process. Each message is one line, and a killed process logs nothing.</summary>
 internal sealed class ProcessLoggers(ILoggerFactory loggers) : ILoggerFactory
 {
     private volatile bool _isEnded;
 
-    /// <summary>Silences it.</summary>
+    /// <summary>Stops all logging.</summary>
     public void End() => _isEnded = true;
 
     public ILogger CreateLogger(string categoryName) => new ProcessLogger(this, loggers.CreateLogger(categoryName));

@@ -57,7 +57,7 @@ internal sealed class ProcessNetwork : INetwork, IChannelDialer
         return new DialResult(Track(await listener.ConnectAsync(), listener.Process.Machine), null);
     }
 
-    /// <summary>Makes a channel one of the process.</summary>
+    /// <summary>Registers a channel with the process.</summary>
     public ProcessChannel Track(IByteChannel channel, Machine? peer, bool isOfClient = false, bool isOfTest = false)
     {
         var tracked = new ProcessChannel(channel, peer, isOfClient, isOfTest, _gate, closed => _channels.TryRemove(closed, out _));
@@ -84,10 +84,10 @@ internal sealed class ProcessNetwork : INetwork, IChannelDialer
         _cluster.Close(listener);
     }
 
-    /// <summary>Breaks the connections that an isolated machine has no more.</summary>
+    /// <summary>Aborts the connections that an isolation has cut.</summary>
     public void BreakLinks() => Abort(IsCut);
 
-    /// <summary>The process was killed: all its connections end, and nobody can make another.</summary>
+    /// <summary>Aborts all connections of a killed process, and refuses new ones.</summary>
     public void End()
     {
         _isEnded = true;

@@ -16,14 +16,14 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Compat.Testing.Cluster;
 
 /// <summary>
-/// Opens a port and runs a metadata quorum that nobody uses, beside the first start in a process. Most of that start is the runtime's loading of code, one
-/// class after the other. So another processor loads the code of the sockets and the quorum while the first one is still at the settings.
+/// Warms up the runtime during the first start in a process, by opening a port and running a throwaway metadata quorum. That start mostly loads
+/// classes one after another. Here a second core loads the socket and quorum code while the first still reads the settings.
 /// </summary>
 internal static class Rehearsal
 {
     private static readonly Lazy<Task> Run = new(() => Task.Run(RunAsync));
 
-    /// <summary>Begins it at the first call. Its end is not waited for, and what goes wrong in it concerns nobody.</summary>
+    /// <summary>Starts the warm-up at the first call. Its completion and its failures are ignored.</summary>
     public static void Begin()
     {
         if (Environment.ProcessorCount > 1)
@@ -45,7 +45,7 @@ internal static class Rehearsal
         QuorumController? active = null;
         var loader = new MetadataLoader(leader => active!.OnLeaderChange(leader), _ => { });
 
-        // Nobody changes a setting here, so none needs to be checked.
+        // No setting changes here, so the controller needs no validator.
         using var controller = active = new QuorumController(new ControllerOptions { NodeId = 1, ClusterId = cluster }, quorum, loader, configs: null!, time, random);
         var peers = new PeerNetwork(new ClusterNetwork(), new PeerOptions { ClientId = "1", SoftwareVersion = Broker.Version }, time);
         await using var channel = new ControllerChannel(controller, () => quorum.Leader, _ => null, peers);
@@ -60,7 +60,7 @@ internal static class Rehearsal
         await broker.StartAsync();
     }
 
-    // Nobody is accepted: to end that is an error, whose code no start needs.
+    // It does not accept, because cancelling an accept would load error-handling code that a start does not need.
     private static void Listen(IStorage disk)
     {
         using var machine = new Machine(disk);

@@ -5,8 +5,8 @@ using Compat.Testing.Cluster;
 namespace Compat.Testing;
 
 /// <summary>
-/// A fault that is in force, for every request that it is about unless it is told otherwise. Disposing it ends it. <see cref="Nth"/> and the other conditions
-/// hold here from the moment on at which they are said; said before what happens, as in <c>On(Api.Produce).Nth(3).Close()</c>, they hold from the beginning.
+/// An active fault. It hits every matching request unless a condition limits it, and disposing it ends it. Conditions such as <see cref="Nth"/> that are set
+/// here apply only from that call on. Set them before the action, as in <c>On(Api.Produce).Nth(3).Close()</c>, to apply them from the start.
 /// </summary>
 public sealed class KafkaFault : IDisposable
 {
@@ -22,7 +22,7 @@ public sealed class KafkaFault : IDisposable
     /// <summary>How many requests it has hit.</summary>
     public int Hits => _fault.Hits;
 
-    /// <summary>Hits so many requests and then no more.</summary>
+    /// <summary>Limits the number of hits.</summary>
     public KafkaFault Times(int times)
     {
         _fault.Times = times;
@@ -32,33 +32,33 @@ public sealed class KafkaFault : IDisposable
     /// <summary>Hits one request.</summary>
     public KafkaFault Once() => Times(1);
 
-    /// <summary>Spares so many requests first.</summary>
+    /// <summary>Lets the given number of requests pass first.</summary>
     public KafkaFault After(int requests)
     {
         _fault.After = requests;
         return this;
     }
 
-    /// <summary>Hits the n-th request alone; the first is 1.</summary>
+    /// <summary>Hits only the n-th request; the first is 1.</summary>
     public KafkaFault Nth(int n)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(n, 1);
         return After(n - 1).Once();
     }
 
-    /// <summary>Hits a share of the requests. The same seed hits the same ones.</summary>
-    /// <param name="probability">Above 0 and up to 1.</param>
-    /// <param name="seed">A number of the test's choice.</param>
+    /// <summary>Hits a fraction of the requests. The same seed hits the same ones.</summary>
+    /// <param name="probability">Above 0 and at most 1.</param>
+    /// <param name="seed">The seed of the random choice.</param>
     public KafkaFault WithProbability(double probability, int seed)
     {
         _fault.HitByChance(probability, seed);
         return this;
     }
 
-    /// <summary>Waits until it has hit a request, or so many.</summary>
-    /// <param name="times">How many.</param>
-    /// <param name="within">How long to wait; 30 seconds unless it is said.</param>
-    /// <exception cref="TimeoutException">It has not.</exception>
+    /// <summary>Waits until the fault has hit the given number of requests.</summary>
+    /// <param name="times">The number of hits.</param>
+    /// <param name="within">How long to wait; 30 seconds by default.</param>
+    /// <exception cref="TimeoutException">The fault had too few hits in that time.</exception>
     public async Task HitAsync(int times = 1, TimeSpan? within = null)
     {
         TimeSpan patience = within ?? Patience.Default;
@@ -72,10 +72,10 @@ public sealed class KafkaFault : IDisposable
         }
     }
 
-    /// <summary>Lets the requests go on that it holds, and holds no more.</summary>
+    /// <summary>Releases the held requests and ends the fault.</summary>
     public void Release() => Dispose();
 
-    /// <summary>Ends it. Requests that it holds go on.</summary>
+    /// <summary>Ends the fault and releases the held requests.</summary>
     public void Dispose() => _faults.Remove(_fault);
 
     private string Describe() => $"{_fault.Effect} of {_fault.Api?.ToString() ?? (_fault.IsForRegistry ? "a schema registry request" : "any request")}"

@@ -6,8 +6,8 @@ using Compat.Wire;
 namespace Compat.Testing;
 
 /// <summary>
-/// Chosen requests, to say which of them are hit and then what becomes of them: <c>On(Api.Produce).Nth(3).Close()</c>. The fault is in force as soon as that
-/// is said, for every chosen request unless <see cref="Once"/>, <see cref="Times"/> or another condition comes before it.
+/// A selection of requests. Add conditions and then an action: <c>On(Api.Produce).Nth(3).Close()</c>. The action activates the
+/// fault. It hits every selected request unless <see cref="Once"/>, <see cref="Times"/> or another condition precedes it.
 /// </summary>
 public sealed class KafkaFaultTarget
 {
@@ -45,7 +45,7 @@ public sealed class KafkaFaultTarget
         }
     }
 
-    /// <summary>Chooses so many requests and then no more.</summary>
+    /// <summary>Limits the number of hits.</summary>
     public KafkaFaultTarget Times(int times)
     {
         MarkUsed();
@@ -53,10 +53,10 @@ public sealed class KafkaFaultTarget
         return With(fault => fault.Times = times);
     }
 
-    /// <summary>Chooses one request.</summary>
+    /// <summary>Hits one request.</summary>
     public KafkaFaultTarget Once() => Times(1);
 
-    /// <summary>Spares so many requests first.</summary>
+    /// <summary>Lets the given number of requests pass first.</summary>
     public KafkaFaultTarget After(int requests)
     {
         MarkUsed();
@@ -64,7 +64,7 @@ public sealed class KafkaFaultTarget
         return With(fault => fault.After = requests);
     }
 
-    /// <summary>Chooses the n-th request alone; the first is 1.</summary>
+    /// <summary>Hits only the n-th request; the first is 1.</summary>
     public KafkaFaultTarget Nth(int n)
     {
         MarkUsed();
@@ -72,9 +72,9 @@ public sealed class KafkaFaultTarget
         return After(n - 1).Once();
     }
 
-    /// <summary>Chooses a share of the requests. The same seed chooses the same ones.</summary>
-    /// <param name="probability">Above 0 and up to 1.</param>
-    /// <param name="seed">A number of the test's choice.</param>
+    /// <summary>Hits a fraction of the requests. The same seed hits the same ones.</summary>
+    /// <param name="probability">Above 0 and at most 1.</param>
+    /// <param name="seed">The seed of the random choice.</param>
     public KafkaFaultTarget WithProbability(double probability, int seed)
     {
         MarkUsed();
@@ -83,14 +83,14 @@ public sealed class KafkaFaultTarget
         return With(fault => fault.HitByChance(probability, seed));
     }
 
-    /// <summary>Answers with an error, for all partitions of the request, and does nothing of what it asks for.</summary>
+    /// <summary>Responds with an error for all partitions, without processing the request.</summary>
     /// <typeparam name="TError">An enumeration with Kafka's numbers, such as <c>Confluent.Kafka.ErrorCode</c> or <see cref="ErrorCode"/>.</typeparam>
     /// <param name="error">The error.</param>
-    /// <exception cref="ArgumentException">Kafka has no such error, or the API no such answer.</exception>
+    /// <exception cref="ArgumentException">Kafka has no such error, or the API does not support error responses.</exception>
     public KafkaFault Answer<TError>(TError error)
         where TError : struct, Enum => Add(FaultEffect.Answer, error: Number(error));
 
-    /// <summary>Answers a request to the schema registry with an HTTP error, and does nothing of what it asks for.</summary>
+    /// <summary>Responds to a schema registry request with an HTTP error, without processing it.</summary>
     /// <param name="status">From 400 to 599.</param>
     /// <exception cref="ArgumentException">The status is no error, or the requests are not those of <see cref="KafkaFaults.OnSchemaRegistry"/>.</exception>
     public KafkaFault Answer(HttpStatusCode status)
@@ -102,13 +102,13 @@ public sealed class KafkaFaultTarget
     }
 
     /// <summary>
-    /// Answers with an error for some partitions, and does what the request asks for with the others. It hits requests that have any of these partitions:
+    /// Responds with an error for some partitions, and processes the others. It hits requests that name any of these partitions:
     /// <c>On(Api.Produce, topic: "orders").Answer(ErrorCode.NotLeaderForPartition, partitions: 1)</c>.
     /// </summary>
     /// <typeparam name="TError">An enumeration with Kafka's numbers, such as <c>Confluent.Kafka.ErrorCode</c> or <see cref="ErrorCode"/>.</typeparam>
     /// <param name="error">The error.</param>
-    /// <param name="partitions">The partitions that fail, of the topic or, if none was chosen, of each.</param>
-    /// <exception cref="ArgumentException">Kafka has no such error, the API no such answer, or there is no partition.</exception>
+    /// <param name="partitions">The failing partitions of the selected topic, or of every topic if none is selected.</param>
+    /// <exception cref="ArgumentException">Kafka has no such error, the API does not support partition errors, or no partition is given.</exception>
     public KafkaFault Answer<TError>(TError error, params int[] partitions)
         where TError : struct, Enum
     {
@@ -118,7 +118,7 @@ public sealed class KafkaFaultTarget
             : throw new ArgumentException("A fault for single partitions names at least one, and the first is 0.", nameof(partitions));
     }
 
-    /// <summary>Carries the request out later, by <see cref="TestKafka.Clock"/>. What follows on its connection waits.</summary>
+    /// <summary>Processes the request after a delay on <see cref="TestKafka.Clock"/>. Later requests on its connection wait.</summary>
     public KafkaFault Delay(TimeSpan by)
     {
         MarkUsed();
@@ -126,16 +126,16 @@ public sealed class KafkaFaultTarget
         return Add(FaultEffect.Delay, delay: by);
     }
 
-    /// <summary>Neither does what the request asks for nor answers. The client waits for as long as it is configured to.</summary>
+    /// <summary>Neither processes the request nor responds. The client waits until its own timeout.</summary>
     public KafkaFault Drop() => Add(FaultEffect.Drop);
 
-    /// <summary>Ends the connection and does nothing of what the request asks for.</summary>
+    /// <summary>Closes the connection without processing the request.</summary>
     public KafkaFault Close() => Add(FaultEffect.Close);
 
-    /// <summary>Does what the request asks for, and ends the connection in place of the answer.</summary>
+    /// <summary>Processes the request, and closes the connection instead of responding.</summary>
     public KafkaFault LoseAnswer() => Add(FaultEffect.LoseAnswer);
 
-    /// <summary>Does what the request asks for, and ends the connection after so many bytes of the answer, of which the first four are its length.</summary>
+    /// <summary>Processes the request, and closes the connection after the given number of response bytes, including the four-byte length.</summary>
     public KafkaFault CutAnswer(int afterBytes)
     {
         MarkUsed();
@@ -143,7 +143,7 @@ public sealed class KafkaFaultTarget
         return Add(FaultEffect.CutAnswer, answerBytes: afterBytes);
     }
 
-    /// <summary>Holds the request until <see cref="KafkaFault.Release"/>, and does then what it asks for.</summary>
+    /// <summary>Holds the request until <see cref="KafkaFault.Release"/>, and then processes it.</summary>
     public KafkaFault Hold() => Add(FaultEffect.Hold);
 
     // Called before arguments are checked: a call that throws has already told the test of its mistake.
@@ -164,7 +164,7 @@ public sealed class KafkaFaultTarget
             : throw new ArgumentException($"{error} ({number}) is no error that a Kafka broker answers with.", nameof(error));
     }
 
-    // A copy, so that a target that a test keeps means the same each time.
+    // It returns a copy, so that a test can reuse a target.
     private KafkaFaultTarget With(Action<Fault> limit) => new(_faults, _unfinished, _choice, _limit + limit);
 
     private KafkaFault Add(FaultEffect effect, ErrorCode error = ErrorCode.None, int[]? partitions = null, TimeSpan delay = default, int answerBytes = 0, int status = 0)
@@ -186,7 +186,7 @@ public sealed class KafkaFaultTarget
             AnswerBytes = answerBytes,
         };
 
-        // No request sees it before it is complete.
+        // The conditions are set before any request can see the fault.
         _limit(fault);
         _faults.Add(fault);
         return new KafkaFault(_faults, fault);

@@ -4,13 +4,13 @@ using Compat.Wire;
 namespace Compat.Testing;
 
 /// <summary>
-/// What the brokers of a <see cref="TestKafka"/>, or one of them, do wrong on request. It concerns clients only, never the brokers among themselves.
+/// Injects faults into all brokers of a <see cref="TestKafka"/>, or into one. Faults affect only clients, never requests between brokers.
 /// </summary>
 public sealed class KafkaFaults
 {
     private readonly int? _broker;
 
-    /// <summary>Makes a list without faults.</summary>
+    /// <summary>Creates an empty list.</summary>
     public KafkaFaults()
         : this(new FaultList { IsOfCluster = true }, new UnfinishedFaults(), broker: null)
     {
@@ -30,12 +30,12 @@ public sealed class KafkaFaults
     internal UnfinishedFaults Unfinished { get; }
 
     /// <summary>
-    /// Chooses requests. What becomes of them follows: <c>kafka.Faults.On(Api.Produce, topic: "orders").Times(2).Close()</c>. Of several faults for a
-    /// request the one that was asked for first decides. Without an action nothing happens, and disposing of the <see cref="TestKafka"/> throws.
+    /// Selects requests for a fault. An action must follow: <c>kafka.Faults.On(Api.Produce, topic: "orders").Times(2).Close()</c>. If several
+    /// faults match a request, the oldest applies. Without an action nothing happens, and disposing the <see cref="TestKafka"/> throws.
     /// </summary>
     /// <param name="api">The API; null for every request.</param>
-    /// <param name="topic">A topic that the request names; null for any and for none.</param>
-    /// <param name="client">The <c>client.id</c> of who sends it; null for anybody.</param>
+    /// <param name="topic">A topic that the request names; null for all requests, with or without a topic.</param>
+    /// <param name="client">The sender's <c>client.id</c>; null for any client.</param>
     public KafkaFaultTarget On(Api? api = null, string? topic = null, string? client = null) => new(List, Unfinished, new((ApiKey?)(short?)api, topic, client, _broker));
 
     /// <summary>
@@ -45,7 +45,7 @@ public sealed class KafkaFaults
     /// <param name="subject">A subject in the request's path or query; null for all requests.</param>
     public KafkaFaultTarget OnSchemaRegistry(string? subject = null) => new(List, Unfinished, new(Api: null, Topic: null, Client: null, _broker, IsForRegistry: true, subject));
 
-    /// <summary>Ends these faults. Requests that are held go on.</summary>
+    /// <summary>Ends these faults and releases the held requests.</summary>
     public void Clear()
     {
         foreach (Fault fault in List.All.Where(fault => _broker is null || fault.Broker == _broker))

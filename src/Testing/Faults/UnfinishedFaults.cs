@@ -1,6 +1,6 @@
 namespace Compat.Testing;
 
-/// <summary>The calls of <see cref="KafkaFaults.On"/> that no action has followed. A test with one passes without the fault that it is about.</summary>
+/// <summary>The calls of <see cref="KafkaFaults.On"/> that no action has followed. Such a test would pass without its fault.</summary>
 internal sealed class UnfinishedFaults
 {
     private const int Limit = 100;

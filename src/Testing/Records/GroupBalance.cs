@@ -6,13 +6,10 @@ using Compat.Wire.Messages;
 
 namespace Compat.Testing.Records;
 
-/// <summary>Whether the members of a classic group have all that they subscribe to.</summary>
+/// <summary>Checks that every subscribed partition of a classic group is assigned.</summary>
 internal static class GroupBalance
 {
-    /// <summary>
-    /// Looks at what the leader of the group has assigned. Cooperative consumers are stable for a moment while partitions that one of them has to give up
-    /// are nobody's.
-    /// </summary>
+    /// <summary>Checks the leader's assignment. A cooperative group is briefly stable while revoked partitions have no owner.</summary>
     public static async Task<bool> IsCompleteAsync(TestKafka kafka, string group, int members)
     {
         KafkaClient client = kafka.Client.Requests;
@@ -39,7 +36,7 @@ internal static class GroupBalance
             .All(topic => !topics.TryGet(topic, out TopicImage? image) || Enumerable.Range(0, image.Partitions.Length).All(partition => assigned.Contains(new(topic, partition))));
     }
 
-    /// <summary>Reads what consumers tell each other; null for nothing.</summary>
+    /// <summary>Decodes a consumer protocol message; null if it is empty.</summary>
     private static T? Read<T>(ReadOnlyMemory<byte> bytes)
         where T : class, IWireMessage<T>
     {

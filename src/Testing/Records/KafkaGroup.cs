@@ -13,9 +13,9 @@ public sealed class KafkaGroup
     private readonly Func<string, string> _topicOf;
 
     /// <summary>A group by its name.</summary>
-    /// <param name="kafka">Whose it is.</param>
+    /// <param name="kafka">The cluster.</param>
     /// <param name="name">Its <c>group.id</c>.</param>
-    /// <param name="topicOf">The whole name of a topic that a test names.</param>
+    /// <param name="topicOf">Maps a test's topic name to the full name.</param>
     internal KafkaGroup(TestKafka kafka, string name, Func<string, string> topicOf)
     {
         _kafka = kafka;
@@ -26,23 +26,23 @@ public sealed class KafkaGroup
     /// <summary>Its <c>group.id</c>.</summary>
     public string Name { get; }
 
-    /// <summary>The offset that the group has committed for a partition, which is the next that it reads; null if it has committed none.</summary>
+    /// <summary>The group's committed offset for a partition, which is the next offset to read; null if there is none.</summary>
     public async Task<long?> CommittedAsync(string topic, int partition = 0) => (await ReadAsync()).Committed(_topicOf(topic), partition);
 
-    /// <summary>Waits until the group has so many members.</summary>
-    /// <param name="members">How many.</param>
-    /// <param name="within">How long to wait; 30 seconds unless it is said.</param>
-    /// <exception cref="KafkaAssertionException">It has not.</exception>
+    /// <summary>Waits until the group has exactly this many members.</summary>
+    /// <param name="members">The number of members.</param>
+    /// <param name="within">How long to wait; 30 seconds by default.</param>
+    /// <exception cref="KafkaAssertionException">The group has another number of members.</exception>
     public Task ShouldHaveMembersAsync(int members, TimeSpan? within = null) =>
         WaitAsync(state => state.Members == members, () => $"Group {Name} should have {Report.Count(members, "member")}", within);
 
     /// <summary>
-    /// Waits until the group has so many members and all have been given their partitions. A consumer learns of another one by its next heartbeat, 3 seconds
-    /// later at most unless its <c>heartbeat.interval.ms</c> says otherwise.
+    /// Waits until the group has exactly this many members and all partitions are assigned. A consumer notices a new member at
+    /// its next heartbeat, which takes up to 3 seconds with the default <c>heartbeat.interval.ms</c>.
     /// </summary>
-    /// <param name="members">How many.</param>
-    /// <param name="within">How long to wait; 30 seconds unless it is said.</param>
-    /// <exception cref="KafkaAssertionException">It has not, or is still rebalancing.</exception>
+    /// <param name="members">The number of members.</param>
+    /// <param name="within">How long to wait; 30 seconds by default.</param>
+    /// <exception cref="KafkaAssertionException">The group has another number of members, or is still rebalancing.</exception>
     public Task ShouldBeBalancedAsync(int members, TimeSpan? within = null) =>
         WaitAsync(
             async state => state.Members == members && state.Groups is [{ State: "Stable" } group]
@@ -54,15 +54,15 @@ public sealed class KafkaGroup
     /// <param name="topic">The topic.</param>
     /// <param name="offset">The offset, which is that of the next record to read.</param>
     /// <param name="partition">The partition.</param>
-    /// <param name="within">How long to wait; 30 seconds unless it is said.</param>
-    /// <exception cref="KafkaAssertionException">It has not.</exception>
+    /// <param name="within">How long to wait; 30 seconds by default.</param>
+    /// <exception cref="KafkaAssertionException">The group has not committed it in time.</exception>
     public Task ShouldCommitAsync(string topic, long offset, int partition = 0, TimeSpan? within = null) =>
         WaitAsync(state => state.Committed(_topicOf(topic), partition) >= offset, () => $"Group {Name} should commit offset {offset} of {topic}-{partition}", within);
 
-    /// <summary>Waits until the group has committed all that a topic has now.</summary>
+    /// <summary>Waits until the group has committed all of a topic's current records.</summary>
     /// <param name="topic">The topic.</param>
-    /// <param name="within">How long to wait; 30 seconds unless it is said.</param>
-    /// <exception cref="KafkaAssertionException">It has not, or there is no such topic.</exception>
+    /// <param name="within">How long to wait; 30 seconds by default.</param>
+    /// <exception cref="KafkaAssertionException">The group has not caught up in time, or the topic does not exist.</exception>
     public Task ShouldCatchUpAsync(string topic, TimeSpan? within = null)
     {
         TopicContent? content = null;
@@ -105,7 +105,7 @@ public sealed class KafkaGroup
         return state!;
     }
 
-    /// <summary>Asks every broker, because the group may have moved from one to another. Null while they do not know all of it.</summary>
+    /// <summary>Queries every broker, because the group may have moved. Returns null while a coordinator is loading.</summary>
     private async Task<State?> TryReadAsync()
     {
         if (!IsLoaded())
@@ -130,7 +130,7 @@ public sealed class KafkaGroup
         return new State(Name, [.. groups], offsets);
     }
 
-    /// <summary>Whether all that can be known of groups is: after a start or an election, a coordinator first reads its log.</summary>
+    /// <summary>Whether all available coordinators are ready. After a start or an election, a coordinator first loads its log.</summary>
     private bool IsLoaded()
     {
         if (_kafka.Client.LatestImage is not { } metadata)

@@ -35,10 +35,10 @@ public sealed class KafkaRecord
     /// <summary>Its partition.</summary>
     public int Partition { get; }
 
-    /// <summary>Its place in the partition.</summary>
+    /// <summary>Its offset in the partition.</summary>
     public long Offset { get; }
 
-    /// <summary>When it was made or, if the topic says so, appended.</summary>
+    /// <summary>Its creation time, or its append time if the topic uses LogAppendTime.</summary>
     public DateTimeOffset Timestamp { get; }
 
     /// <summary>The key as UTF-8 text; null if there is none.</summary>
@@ -56,10 +56,10 @@ public sealed class KafkaRecord
     /// <summary>The headers in their order, with their values as UTF-8 text.</summary>
     public IReadOnlyList<KeyValuePair<string, string?>> Headers { get; }
 
-    /// <summary>The value of a header as UTF-8 text, of the last one if there are several; null if there is none, or it has none.</summary>
+    /// <summary>The value of the last header with this key, as UTF-8 text; null if the header or its value is missing.</summary>
     public string? Header(string key) => Headers.LastOrDefault(header => header.Key == key).Value;
 
-    /// <summary>The record in a line, cut if it is long.</summary>
+    /// <summary>The record in one line. Long keys and values are truncated.</summary>
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{Topic}-{Partition} offset {Offset}: key {Show(_key)}, value {Show(_value)}")
             + (Headers.Count == 0 ? "" : $", headers {string.Join(", ", Headers.Select(Show))}");
@@ -74,7 +74,7 @@ public sealed class KafkaRecord
 
     private static string? TextOf(byte[]? bytes) => bytes is null ? null : Encoding.UTF8.GetString(bytes);
 
-    // Binary data says more as numbers than as marks of replacement.
+    // Binary data is more readable in hex than as replacement characters.
     private static string Show(byte[]? bytes) => bytes is null || !IsBinary(bytes) ? Show(TextOf(bytes))
         : $"{bytes.Length} bytes {Convert.ToHexStringLower(bytes.AsSpan(0, Math.Min(bytes.Length, MostText / 4)))}";
 

@@ -10,8 +10,8 @@ namespace Compat.Testing;
 public sealed partial class KafkaTopic
 {
     /// <summary>
-    /// Compacts the topic now, which a broker does only when much of it is old: of each key the last record stays. The topic has <c>cleanup.policy=compact</c>.
-    /// A record without a value stays for <c>delete.retention.ms</c> after its first compaction, by <see cref="TestKafka.Clock"/>.
+    /// Compacts the topic immediately, regardless of its dirty ratio, and keeps the last record of each key. The topic must have <c>cleanup.policy=compact</c>.
+    /// A tombstone stays for <c>delete.retention.ms</c> on <see cref="TestKafka.Clock"/> after its first compaction.
     /// </summary>
     /// <exception cref="InvalidOperationException">The topic does not exist, or is not compacted.</exception>
     /// <exception cref="TimeoutException">It cannot be compacted, for example because a transaction is open.</exception>
@@ -43,7 +43,7 @@ public sealed partial class KafkaTopic
             throw new InvalidOperationException($"{Name} is not compacted: its cleanup.policy is not compact.");
         }
 
-        // Only closed segments are compacted, and of those only what is committed.
+        // The cleaner compacts only the committed records of closed segments.
         long end = log.LogEndOffset;
         log.Roll();
         await Patience.RetryAsync(() => Task.Run(() => awake.Parts.Logs.Cleaner.Clean(log) && (log.CleanedOffset ?? 0) >= end

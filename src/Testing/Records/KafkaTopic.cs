@@ -30,7 +30,7 @@ public sealed partial class KafkaTopic
     /// <exception cref="InvalidOperationException">No broker is running.</exception>
     public async Task<IReadOnlyList<KafkaRecord>> ReadAsync()
     {
-        // Nothing would look like an empty topic.
+        // This throws if no broker is running, which would otherwise look like an empty topic.
         _ = _kafka.Client.Image;
         return await new TopicReader(_kafka, Name).ReadAsync();
     }
@@ -43,17 +43,17 @@ public sealed partial class KafkaTopic
     /// <param name="key">The key; null for none.</param>
     /// <param name="value">The value; null for none.</param>
     /// <param name="headers">The headers in their order, for example <c>[new("trace", "1")]</c>, or those of another <see cref="KafkaRecord"/>.</param>
-    /// <param name="timestamp">When it was made; now by <see cref="TestKafka.Clock"/> unless it is said.</param>
+    /// <param name="timestamp">The record's timestamp; by default the current time of <see cref="TestKafka.Clock"/>.</param>
     /// <param name="partition">
     /// The partition. By default the key chooses it, as with a producer of Confluent.Kafka, and a record without a key goes to partition 0.
     /// </param>
     /// <returns>The offset of the record.</returns>
-    /// <exception cref="InvalidOperationException">The topic does not take it.</exception>
+    /// <exception cref="InvalidOperationException">The topic rejects the record.</exception>
     public Task<long> ProduceAsync(
         string? key, string? value, IEnumerable<KeyValuePair<string, string?>>? headers = null, DateTimeOffset? timestamp = null, int partition = ByKey) =>
         ProduceBytesAsync(BytesOf(key), BytesOf(value), headers, timestamp, partition);
 
-    /// <summary>Appends a record that is no text, for example one in a serializer's format or one that no consumer can read.</summary>
+    /// <summary>Appends a binary record, for example one in a serializer's format or one that consumers cannot deserialize.</summary>
     /// <inheritdoc cref="ProduceAsync(string?, string?, IEnumerable{KeyValuePair{string, string?}}?, DateTimeOffset?, int)"/>
     public async Task<long> ProduceBytesAsync(
         byte[]? key, byte[]? value, IEnumerable<KeyValuePair<string, string?>>? headers = null, DateTimeOffset? timestamp = null, int partition = ByKey)
@@ -97,15 +97,13 @@ public sealed partial class KafkaTopic
     public Task<KafkaRecord> ShouldReceiveAsync(string? key, string? value, Func<KafkaRecord, bool>? where, TimeSpan? within) =>
         ShouldReceiveAsync(key, value, where, within, headers: null);
 
-    /// <summary>
-    /// Waits for a record, whether it is there already or comes. If it does not come, the failure lists what did, and what the clients did last.
-    /// </summary>
-    /// <param name="key">Its key; any if it is not given.</param>
-    /// <param name="value">Its value; any if it is not given.</param>
-    /// <param name="where">What else is true of it.</param>
-    /// <param name="within">How long to wait; 30 seconds unless it is said.</param>
+    /// <summary>Waits for an existing or new record. A failure lists the records that did arrive, and the clients' last requests.</summary>
+    /// <param name="key">Its key; null matches any.</param>
+    /// <param name="value">Its value; null matches any.</param>
+    /// <param name="where">An additional condition.</param>
+    /// <param name="within">How long to wait; 30 seconds by default.</param>
     /// <param name="headers">Headers that it has, for example <c>[new("trace", "1")]</c>. It may have others.</param>
-    /// <exception cref="KafkaAssertionException">It has not come.</exception>
+    /// <exception cref="KafkaAssertionException">No such record arrived in time.</exception>
     public async Task<KafkaRecord> ShouldReceiveAsync(
         string? key = null, string? value = null, Func<KafkaRecord, bool>? where = null, TimeSpan? within = null, IEnumerable<KeyValuePair<string, string?>>? headers = null)
     {
@@ -115,9 +113,9 @@ public sealed partial class KafkaTopic
         return isThere ? seen.First(wanted.IsMetBy) : throw Failure($"No record{wanted} has come to {Name} {new Patience(within)}", wanted.Nearest(seen), seen.Count);
     }
 
-    /// <summary>Waits until the topic has so many records that can be read, and fails if it has more.</summary>
-    /// <param name="records">How many.</param>
-    /// <param name="within">How long to wait; 30 seconds unless it is said.</param>
+    /// <summary>Waits until the topic has this many readable records, and fails if it has more.</summary>
+    /// <param name="records">The number of records.</param>
+    /// <param name="within">How long to wait; 30 seconds by default.</param>
     /// <exception cref="KafkaAssertionException">It has fewer or more.</exception>
     public async Task<IReadOnlyList<KafkaRecord>> ShouldHaveAsync(int records, TimeSpan? within = null)
     {
@@ -132,13 +130,13 @@ public sealed partial class KafkaTopic
     public Task ShouldNotReceiveAsync(TimeSpan during, string? key, string? value, Func<KafkaRecord, bool>? where) =>
         ShouldNotReceiveAsync(during, key, value, where, headers: null);
 
-    /// <summary>Watches for a while that a record does not come. Give it a time in which it would come for certain.</summary>
+    /// <summary>Checks that no matching record arrives. Choose a duration in which it would certainly have arrived.</summary>
     /// <param name="during">How long to watch.</param>
-    /// <param name="key">Its key; any if it is not given.</param>
-    /// <param name="value">Its value; any if it is not given.</param>
-    /// <param name="where">What else is true of it.</param>
-    /// <param name="headers">Headers that it has, beside others perhaps.</param>
-    /// <exception cref="KafkaAssertionException">It is there.</exception>
+    /// <param name="key">Its key; null matches any.</param>
+    /// <param name="value">Its value; null matches any.</param>
+    /// <param name="where">An additional condition.</param>
+    /// <param name="headers">Headers that it has. It may have others.</param>
+    /// <exception cref="KafkaAssertionException">A matching record exists.</exception>
     public async Task ShouldNotReceiveAsync(
         TimeSpan during, string? key = null, string? value = null, Func<KafkaRecord, bool>? where = null, IEnumerable<KeyValuePair<string, string?>>? headers = null)
     {

@@ -4,7 +4,7 @@ using Compat.Replication.Metadata;
 
 namespace Compat.Testing.Records;
 
-/// <summary>What the message of a failed assertion lists.</summary>
+/// <summary>Builds the messages of failed assertions.</summary>
 internal static class Report
 {
     private const int MostLines = 10;
@@ -12,7 +12,7 @@ internal static class Report
     /// <summary>A number of things, in words.</summary>
     public static string Count(int count, string what) => count == 1 ? $"1 {what}" : $"{count} {what}s";
 
-    /// <summary>What a topic has.</summary>
+    /// <summary>Describes a topic's records.</summary>
     /// <param name="topics">All topics; null while no broker is running.</param>
     /// <param name="name">Its name.</param>
     /// <param name="nearest">Its records, the most interesting first.</param>
@@ -28,7 +28,7 @@ internal static class Report
         ? $"There is no partition {topic}-{partition}: {topic} has {Count(image.Partitions.Length, "partition")}, and the first is 0."
         : $"There is no topic {topic}{Others(topics)}.";
 
-    /// <summary>The last requests of clients that something is true of, or of all clients if there was none.</summary>
+    /// <summary>The last matching requests, or the last requests of all clients if none matches.</summary>
     public static string Requests(IReadOnlyList<KafkaRequest> traffic, Func<KafkaRequest, bool> isOfInterest)
     {
         KafkaRequest[] found = [.. traffic.Where(isOfInterest)];
@@ -39,7 +39,7 @@ internal static class Report
     public static string Requests(IReadOnlyList<KafkaRequest> traffic, string whose = "of clients") =>
         traffic.Count == 0 ? "No client has sent a request.\n" : $"The last requests {whose}:\n{Lines(traffic.TakeLast(MostLines))}";
 
-    // Whoever finds a name that is almost the same has found the mistake.
+    // The other topics are listed, because a similar name reveals a typo.
     private static string Others(TopicsImage topics)
     {
         string[] others = [.. topics.ByName.Keys.Where(topic => !topic.StartsWith("__", StringComparison.Ordinal)).Order(StringComparer.Ordinal).Limit(MostLines)];

@@ -1,6 +1,6 @@
 namespace Compat.Testing.Records;
 
-/// <summary>All that a topic has at the first look, to see whether a group has read it.</summary>
+/// <summary>A topic's records at the first check, to determine whether a group has read them.</summary>
 internal sealed class TopicContent(TestKafka kafka, string topic)
 {
     private readonly TopicReader _reader = new(kafka, topic);
@@ -16,11 +16,11 @@ internal sealed class TopicContent(TestKafka kafka, string topic)
     {
         if (kafka.LogsOf(topic) is not { } logs)
         {
-            // During an election nobody knows what there is.
+            // During an election, the end offsets are unknown.
             return false;
         }
 
-        // All that was acknowledged, although a new leader does not yet know that it was.
+        // The log end covers all acknowledged records, even if a new leader's high watermark is still lower.
         _ends ??= [.. logs.Select(log => log.LogEndOffset)];
         long[] readable = [.. logs.Select(log => log.LastStableOffset)];
         _records.AddRange(await _reader.ReadAsync());
@@ -30,7 +30,7 @@ internal sealed class TopicContent(TestKafka kafka, string topic)
     /// <inheritdoc/>
     public override string ToString() => _ends is null ? $"{topic} (it does not exist or has no leader)" : $"{topic} (its partitions end at {string.Join(", ", _ends)})";
 
-    // Markers of transactions are no records: an application that commits after its last record leaves them.
+    // Transaction markers do not count, because an application commits the offset after its last record.
     private bool HasRecord(int partition, long from, long to) =>
         _records.Exists(record => record.Partition == partition && record.Offset >= from && record.Offset < to);
 }

@@ -8,7 +8,7 @@ using Compat.Wire.Records;
 namespace Compat.Testing.Records;
 
 /// <summary>
-/// Reads a topic from its beginning as a consumer with <c>isolation.level=read_committed</c> does. Each call goes on where the one before has ended.
+/// Reads a topic from its beginning as a consumer with <c>isolation.level=read_committed</c> does. Each call continues where the previous one ended.
 /// </summary>
 internal sealed class TopicReader(TestKafka kafka, string topic)
 {
@@ -18,7 +18,7 @@ internal sealed class TopicReader(TestKafka kafka, string topic)
 
     private readonly Dictionary<(Uuid Topic, int Partition), long> _positions = [];
 
-    /// <summary>The records that have come since the last call; none while the topic does not exist, or no broker is running.</summary>
+    /// <summary>The new records since the last call; none if the topic does not exist or no broker is running.</summary>
     public async Task<List<KafkaRecord>> ReadAsync()
     {
         List<KafkaRecord> records = [];
@@ -35,7 +35,7 @@ internal sealed class TopicReader(TestKafka kafka, string topic)
         return records;
     }
 
-    /// <summary>Reads on in a partition; false at its end, or if it has no leader at present.</summary>
+    /// <summary>Reads more of a partition; false at its end, or if it has no leader.</summary>
     private async Task<bool> ReadAsync(TopicImage image, int partition, List<KafkaRecord> records)
     {
         if (kafka.LeaderReplicaOf(image, partition) is not { } replica)

@@ -7,13 +7,13 @@ internal sealed class WantedRecord(string? key, string? value, Func<KafkaRecord,
 
     public bool IsMetBy(KafkaRecord record) => HasKey(record) && HasValue(record) && HasHeaders(record) && (where is null || where(record));
 
-    /// <summary>The records that may have been meant, the likeliest first: those with the key, the value or the headers, then the last ones.</summary>
+    /// <summary>The records ordered by similarity: first those with the key, the value or the headers, then the newest.</summary>
     public IEnumerable<KafkaRecord> Nearest(IReadOnlyList<KafkaRecord> records) => records
         .OrderByDescending(record => (key is not null && HasKey(record) ? 4 : 0) + (value is not null && HasValue(record) ? 2 : 0)
             + (_headers.Length > 0 && HasHeaders(record) ? 1 : 0))
         .ThenByDescending(record => record.Timestamp);
 
-    /// <summary>What follows the word record; nothing if any will do.</summary>
+    /// <summary>The conditions as they follow the word "record" in a message; empty if any record matches.</summary>
     public override string ToString() => string.Join(" and", Parts.OfType<string>());
 
     private IEnumerable<string?> Parts =>

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Testing.Traffic;
 
-/// <summary>Writes what the brokers log line by line, as into the output of a test.</summary>
+/// <summary>Passes the brokers' log lines to a callback, such as a test's output.</summary>
 internal sealed class LineLoggers(Action<string> write, TimeProvider time) : ILoggerFactory, ILogger
 {
     public ILogger CreateLogger(string categoryName) => this;

@@ -1,9 +1,9 @@
 namespace Compat.Testing.Traffic;
 
-/// <summary>The last requests of the clients of a cluster, as many as <see cref="Limit"/>.</summary>
+/// <summary>The most recent client requests of a cluster, up to <see cref="Limit"/>.</summary>
 internal sealed class TrafficLog
 {
-    /// <summary>How many requests are remembered.</summary>
+    /// <summary>The maximum number of stored requests.</summary>
     public const int Limit = 10_000;
 
     private readonly Lock _lock = new();

@@ -5,9 +5,9 @@ using Compat.Wire;
 
 namespace Compat.Testing.Traffic;
 
-/// <summary>Notes each request that one broker's clients send. Tests assert on single requests, which the broker's own recorder only counts.</summary>
-/// <param name="log">Where they are noted.</param>
-/// <param name="members">Learns of the heartbeats among them.</param>
+/// <summary>Records each request that one broker's clients send. Tests assert on single requests, which the broker's own recorder only counts.</summary>
+/// <param name="log">Stores the requests.</param>
+/// <param name="members">Tracks the heartbeats among them.</param>
 /// <param name="broker">The broker's id.</param>
 /// <param name="topicOf">The name of a topic by its id; null if there is none.</param>
 /// <param name="time">The clock that requests are stamped with.</param>

@@ -6,7 +6,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Testing.Versions;
 
-/// <summary>Has clients see a broker that knows no more of the protocol than an earlier release. Brokers among themselves speak as they always do.</summary>
+/// <summary>Limits clients to the protocol of an earlier release. Requests between brokers are not limited.</summary>
 internal sealed class ReleaseInterceptor(KafkaRelease release, IRequestInterceptor next) : IRequestInterceptor
 {
     /// <inheritdoc/>
@@ -25,10 +25,10 @@ internal sealed class ReleaseInterceptor(KafkaRelease release, IRequestIntercept
             : new UnknownRequest(release, handler);
     }
 
-    /// <summary>What the release answers to ApiVersions, in version 0 if it does not know the one that was asked (KIP-511).</summary>
+    /// <summary>The release's ApiVersions response. It has version 0 if the release does not know the requested version (KIP-511).</summary>
     private sealed class LimitedVersions(KafkaRelease release, ApiHandler handler, bool isKnown) : InterceptedRequest
     {
-        // Features of the cluster that clients change their ways by, and the first release that had them.
+        // The features that change a client's behaviour, each with the first release that had it.
         private static readonly IReadOnlyDictionary<string, KafkaRelease> Features = new Dictionary<string, KafkaRelease>
         {
             ["metadata.version"] = KafkaRelease.V3_0,
@@ -56,7 +56,7 @@ internal sealed class ReleaseInterceptor(KafkaRelease release, IRequestIntercept
 
         internal override void Encode(PendingRequest request, ResponseWriter output)
         {
-            // Made for this request alone.
+            // The response is not shared, so it can be modified.
             if (((RequestContext)request).Response is ApiVersionsResponse response)
             {
                 response.ApiKeys = [.. response.ApiKeys.Select(Limit).OfType<ApiVersionsResponse.ApiVersion>()];
@@ -75,7 +75,7 @@ internal sealed class ReleaseInterceptor(KafkaRelease release, IRequestIntercept
                 : null;
     }
 
-    /// <summary>A request that the release would not understand: it ends its connection.</summary>
+    /// <summary>A request that the release does not support. It closes the connection.</summary>
     private sealed class UnknownRequest(KafkaRelease release, ApiHandler handler) : InterceptedRequest
     {
         public override ApiHandler Handler => handler;
@@ -88,7 +88,7 @@ internal sealed class ReleaseInterceptor(KafkaRelease release, IRequestIntercept
 
         internal override void Encode(PendingRequest request, ResponseWriter output)
         {
-            // There is no answer.
+            // There is no response.
         }
     }
 }
