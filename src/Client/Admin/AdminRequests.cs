@@ -4,7 +4,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Client.Admin;
 
-/// <summary>Admin calls with more than one user. Any other call is one <c>SendAsync</c> with its request.</summary>
+/// <summary>Admin calls that several callers share. Any other call is one <c>SendAsync</c> with its request.</summary>
 public static class AdminRequests
 {
     /// <summary>Creates a topic. A count of -1 takes the broker's default, from Kafka 2.4 on.</summary>

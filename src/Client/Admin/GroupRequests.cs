@@ -26,7 +26,7 @@ public static class GroupRequests
         ];
         foreach (GroupView classic in (await AskCoordinatorsAsync(client, others, DescribeAsync)).Values)
         {
-            // The first error says more: "is not a consumer group".
+            // The first error is more specific: "is not a consumer group".
             described[classic.Id] = classic.Error == described[classic.Id].Error ? described[classic.Id] : classic;
         }
 

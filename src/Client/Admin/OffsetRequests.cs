@@ -26,7 +26,7 @@ public static class OffsetRequests
     public static Task<Dictionary<TopicPartition, PartitionResult<ListOffsetsResponse.ListOffsetsPartitionResponse>>> ListOffsetsAsync(
         this KafkaClient client, IEnumerable<TopicPartition> partitions, long timestamp, bool readCommitted = false, CancellationToken cancellation = default)
     {
-        // An older broker would take a special value that it does not know for a time.
+        // An older broker would treat an unknown special value as a timestamp.
         short minVersion = timestamp switch { >= Earliest => 2, -3 => 7, -4 => 8, -5 => 9, _ => 11 };
         return client.SendToLeadersAsync(partitions, Build, Split, cancellation);
 

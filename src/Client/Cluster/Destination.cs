@@ -24,7 +24,7 @@ public abstract record Destination
     /// <summary>The coordinator that stores a share group's state for one partition.</summary>
     public static Coordinator Share(string groupId, Uuid topicId, int partition) => new($"{groupId}:{topicId}:{partition}", 2);
 
-    /// <summary>The error in a response that says that the role has moved or is not ready; NONE if there is none.</summary>
+    /// <summary>The response's error that shows that the role has moved or is not ready; NONE if there is none.</summary>
     internal ErrorCode RoutingErrorOf(IResponse response)
     {
         ErrorCode[] errors = this switch

@@ -37,7 +37,7 @@ public sealed partial class KafkaClient : IAsyncDisposable
     /// <summary>How long a broker may work on a request, for the requests that state it.</summary>
     public int RequestTimeoutMs => (int)Options.RequestTimeout.TotalMilliseconds;
 
-    /// <summary>What the client knows about the cluster.</summary>
+    /// <summary>The cached cluster metadata.</summary>
     public MetadataCache Metadata { get; }
 
     /// <summary>The clock.</summary>
@@ -105,7 +105,7 @@ public sealed partial class KafkaClient : IAsyncDisposable
         }
     }
 
-    /// <summary>Sends a request to a broker once. A failure is a value, and the caller disposes of the answer.</summary>
+    /// <summary>Sends a request to a broker once. Failures are returned, and the caller disposes of the result.</summary>
     public ValueTask<PeerAnswer<TResponse>> TrySendAsync<TResponse>(int brokerId, PeerRequest<TResponse> request, CancellationToken cancellation = default)
         where TResponse : class, IWireMessage<TResponse> => _channels.SendAsync(brokerId, Allowed(request), cancellation);
 
@@ -192,7 +192,7 @@ public sealed partial class KafkaClient : IAsyncDisposable
             return new KafkaException(ErrorCode.UnsupportedVersion, reason);
         }
 
-        // Wrong settings show at the first contact. A broker that has answered before has a temporary problem.
+        // Wrong settings show at the first contact. If the broker has responded before, the problem is temporary.
         if (_diagnosis is null || _hasAnswered.ContainsKey(id) || failure is not (PeerFailure.Unreachable or PeerFailure.Disconnected))
         {
             return new KafkaException(ErrorCode.NetworkException, reason);

@@ -29,7 +29,7 @@ public sealed class KafkaException(ErrorCode error, string message) : Exception(
         }
     }
 
-    /// <summary>The timeout that this error caused by lasting too long.</summary>
+    /// <summary>The timeout error for this error, after it has persisted until the deadline.</summary>
     internal KafkaException TimedOut(TimeSpan after) =>
         error == ErrorCode.RequestTimedOut && Message.StartsWith("timed out", StringComparison.Ordinal)
             ? this

@@ -11,7 +11,7 @@ public sealed class LongPollChannel(KafkaClient client) : IAsyncDisposable
 {
     private readonly BrokerChannels _channels = client.OpenChannels();
 
-    /// <summary>Sends a request once. The caller disposes of the answer.</summary>
+    /// <summary>Sends a request once. The caller disposes of the result.</summary>
     /// <exception cref="KafkaException">The request failed, or the role has moved. The next call looks the destination up again.</exception>
     public async Task<PeerAnswer<TResponse>> SendAsync<TResponse>(Destination to, PeerRequest<TResponse> request, CancellationToken cancellation = default)
         where TResponse : class, IWireMessage<TResponse>, IResponse

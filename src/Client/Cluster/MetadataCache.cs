@@ -4,7 +4,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Client.Cluster;
 
-/// <summary>What a client has learned about brokers, topics and coordinators. It sends nothing itself, and is safe to use from many threads.</summary>
+/// <summary>A client's cached brokers, topics and coordinators. It sends no requests itself, and is thread-safe.</summary>
 public sealed class MetadataCache(TimeSpan maxAge, TimeProvider time)
 {
     /// <summary>The limit for topics, and for coordinators. A full table is cleared.</summary>
@@ -40,7 +40,7 @@ public sealed class MetadataCache(TimeSpan maxAge, TimeProvider time)
         }
     }
 
-    /// <summary>Removes a topic with its leader epochs, which go back when a cluster is restored.</summary>
+    /// <summary>Removes a topic with its leader epochs, which decrease when a cluster is restored.</summary>
     public void Forget(string topic)
     {
         lock (_gate)

@@ -4,8 +4,8 @@ using Compat.Wire.Records;
 namespace Compat.Client.Lines;
 
 /// <summary>
-/// Writes records as CSV (RFC 4180). A cell that a spreadsheet would take for a formula begins with an apostrophe, which <see cref="CsvLineReader"/> removes.
-/// The encoding columns tell text, base 64 and null apart.
+/// Writes records as CSV (RFC 4180). A cell that a spreadsheet would treat as a formula begins with an apostrophe, which
+/// <see cref="CsvLineReader"/> removes. The encoding columns tell text, base 64 and null apart.
 /// </summary>
 /// <param name="times">Writes the timestamps as dates.</param>
 public sealed class CsvLineWriter(TimeText times) : RecordLineWriter

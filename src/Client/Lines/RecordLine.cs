@@ -28,7 +28,7 @@ public sealed class RecordLine
     /// <summary>The headers; null if it does not mention any.</summary>
     public RecordHeader[]? Headers { get; set; }
 
-    /// <summary>Whether an export marked it as aborted or as a transaction's marker. Sending it would show consumers what they never saw.</summary>
+    /// <summary>Whether an export marked it as aborted or as a transaction marker. Sending it would expose a record that consumers never saw.</summary>
     public bool IsVoid { get; set; }
 
     /// <summary>The size of a batch with only this record. A record adds less than that to any batch.</summary>

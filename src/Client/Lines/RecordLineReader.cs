@@ -67,7 +67,7 @@ public abstract class RecordLineReader(Stream input, TimeText times) : IDisposab
         _start += count;
     }
 
-    /// <summary>At least doubles <see cref="Rest"/>, so that parsing a long record again and again takes linear time.</summary>
+    /// <summary>At least doubles <see cref="Rest"/>, so that repeatedly parsing a long record takes linear time.</summary>
     private protected void Fill()
     {
         int kept = Rest.Length;

@@ -12,7 +12,7 @@ public abstract class RecordLineWriter
     // A multiple of 3, so that base 64 has no padding between pieces.
     private const int PieceBytes = 12 << 10;
 
-    /// <summary>What precedes the first record.</summary>
+    /// <summary>The text before the first record.</summary>
     public virtual ReadOnlySpan<byte> Preamble => default;
 
     /// <summary>Writes a record and the end of its line.</summary>

@@ -2,9 +2,9 @@ using Compat.Wire;
 
 namespace Compat.Client.Peers;
 
-/// <summary>A connection to each of the other brokers that was asked something. What must not wait behind other requests has channels of its own.</summary>
+/// <summary>One connection to each broker, opened on demand. Requests that must not queue behind others use a separate instance.</summary>
 /// <param name="peers">The other nodes.</param>
-/// <param name="endpointOf">Where a broker listens for others, or null if that is not known.</param>
+/// <param name="endpointOf">Returns a broker's endpoint, or null if it is unknown.</param>
 public sealed class BrokerChannels(IPeers peers, Func<int, BrokerEndpoint?> endpointOf) : IAsyncDisposable
 {
     private readonly Lock _gate = new();
@@ -12,7 +12,7 @@ public sealed class BrokerChannels(IPeers peers, Func<int, BrokerEndpoint?> endp
 
     internal bool IsDisposed { get; private set; }
 
-    /// <summary>Sends a request to a broker and waits for its answer.</summary>
+    /// <summary>Sends a request to a broker and waits for its response.</summary>
     public ValueTask<PeerAnswer<TResponse>> SendAsync<TResponse>(int brokerId, PeerRequest<TResponse> request, CancellationToken cancellation = default)
         where TResponse : class, IWireMessage<TResponse> =>
         ChannelTo(brokerId)?.SendAsync(request, cancellation)

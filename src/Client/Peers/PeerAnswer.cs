@@ -2,36 +2,36 @@ using Compat.Wire;
 
 namespace Compat.Client.Peers;
 
-/// <summary>Why another node did not answer.</summary>
+/// <summary>The reason why a request to another node got no response.</summary>
 public enum PeerFailure
 {
-    /// <summary>It answered; the answer may say an error of its own.</summary>
+    /// <summary>The node responded. The response may contain an error code.</summary>
     None,
 
     /// <summary>The request was certainly not sent: the node cannot be reached.</summary>
     Unreachable,
 
-    /// <summary>The connection broke before the answer: the node may or may not have carried the request out.</summary>
+    /// <summary>The connection broke before the response. The node may or may not have executed the request.</summary>
     Disconnected,
 
-    /// <summary>No answer in time: the node may or may not carry the request out.</summary>
+    /// <summary>The request timed out. The node may or may not execute it.</summary>
     TimedOut,
 
-    /// <summary>The request was not sent: the node does not serve the API in a version that this node can speak.</summary>
+    /// <summary>The request was not sent: the two nodes have no common version of the API.</summary>
     UnsupportedVersion,
 
-    /// <summary>The node is there, but its answer cannot be read or used.</summary>
+    /// <summary>The node is reachable, but its response is malformed or unusable.</summary>
     Malformed,
 
-    /// <summary>The request was not sent: the connection was given up on this side.</summary>
+    /// <summary>The request was not sent: this side closed the connection.</summary>
     Closed,
 }
 
 /// <summary>
-/// What another node answered, or why it did not. Fields of bytes and records are slices of the received frame, which
-/// belongs to the answer: disposing it, when they are not needed any more, lets another frame use the memory.
+/// Another node's response, or the reason why there is none. Byte and record fields are slices of the received frame, which this object
+/// owns. Disposing it releases the frame's memory for reuse.
 /// </summary>
-/// <typeparam name="TResponse">The answer.</typeparam>
+/// <typeparam name="TResponse">The response type.</typeparam>
 public sealed class PeerAnswer<TResponse> : IDisposable
     where TResponse : class, IWireMessage<TResponse>
 {
@@ -47,29 +47,29 @@ public sealed class PeerAnswer<TResponse> : IDisposable
         _frame = frame;
     }
 
-    /// <summary>Why there is no answer; <see cref="PeerFailure.None"/> if there is one.</summary>
+    /// <summary>Why there is no response; <see cref="PeerFailure.None"/> if there is one.</summary>
     public PeerFailure Failure { get; }
 
-    /// <summary>The failure in a line; null if there is none.</summary>
+    /// <summary>A one-line description of the failure; null if there is none.</summary>
     public string? Reason { get; }
 
-    /// <summary>The version of request and answer.</summary>
+    /// <summary>The version of the request and the response.</summary>
     public short Version { get; }
 
-    /// <summary>True if the node answered.</summary>
+    /// <summary>True if the node responded.</summary>
     public bool IsAnswered => Failure == PeerFailure.None;
 
-    /// <summary>What it answered.</summary>
-    /// <exception cref="InvalidOperationException">It did not.</exception>
+    /// <summary>The response.</summary>
+    /// <exception cref="InvalidOperationException">There is no response.</exception>
     public TResponse Response => _response ?? throw new InvalidOperationException($"There is no answer: {Failure}, {Reason}");
 
-    /// <summary>An answer.</summary>
+    /// <summary>A result with a response.</summary>
     public static PeerAnswer<TResponse> Of(TResponse response, short version, IDisposable? frame = null) =>
         new(response, version, PeerFailure.None, null, frame);
 
-    /// <summary>No answer.</summary>
+    /// <summary>A result without a response.</summary>
     public static PeerAnswer<TResponse> Failed(PeerFailure failure, string reason) => new(null, -1, failure, reason, null);
 
-    /// <summary>Gives the frame back.</summary>
+    /// <summary>Releases the frame.</summary>
     public void Dispose() => Interlocked.Exchange(ref _frame, null)?.Dispose();
 }

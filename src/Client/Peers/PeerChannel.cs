@@ -2,11 +2,11 @@ using Compat.Wire;
 
 namespace Compat.Client.Peers;
 
-/// <summary>The connection to another node at its present address. A node that moves gets a new connection.</summary>
+/// <summary>The connection to another node at its current address. A node that moves gets a new connection.</summary>
 /// <param name="peers">The other nodes.</param>
-/// <param name="findEndpoint">Where the node listens now, or null if that is not known.</param>
-/// <param name="unknown">The reason of a failure when it is not known.</param>
-/// <param name="observer">Notified of the connection's life; may be null.</param>
+/// <param name="findEndpoint">Returns the node's current endpoint, or null if it is unknown.</param>
+/// <param name="unknown">The failure reason to report while the endpoint is unknown.</param>
+/// <param name="observer">Observes the connection's state; may be null.</param>
 public sealed class PeerChannel(IPeers peers, Func<BrokerEndpoint?> findEndpoint, string unknown, IPeerObserver? observer = null) : IAsyncDisposable
 {
     private readonly Lock _gate = new();
@@ -16,7 +16,7 @@ public sealed class PeerChannel(IPeers peers, Func<BrokerEndpoint?> findEndpoint
     /// <summary>The connection of the last request; null before the first one.</summary>
     public IPeerConnection? Connection => Volatile.Read(ref _connection);
 
-    /// <summary>Sends a request and waits for its answer.</summary>
+    /// <summary>Sends a request and waits for its response.</summary>
     public async ValueTask<PeerAnswer<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation)
         where TResponse : class, IWireMessage<TResponse>
     {
@@ -45,12 +45,12 @@ public sealed class PeerChannel(IPeers peers, Func<BrokerEndpoint?> findEndpoint
         }
     }
 
-    /// <summary>The connection to the present address, and one to a former address that is not needed any more.</summary>
+    /// <summary>The connection to the current address, and any obsolete connection to the previous address.</summary>
     private (IPeerConnection? Connection, IPeerConnection? Former) Connect()
     {
         lock (_gate)
         {
-            // In the lock: a request that has seen the former address must not take the new connection away from others.
+            // Look it up under the lock, so that a request with a stale address cannot replace the new connection.
             BrokerEndpoint? endpoint = findEndpoint();
             if (endpoint is null || _isDisposed || endpoint == _connection?.Endpoint)
             {

@@ -4,8 +4,8 @@ using Compat.Wire;
 namespace Compat.Client.Peers;
 
 /// <summary>
-/// A connection to another node: makes a <see cref="PeerLink"/> when a request needs one. Every attempt counts as a
-/// failure until a request is answered, and pauses grow with the failures; requests that come meanwhile share what it makes.
+/// A connection to another node, which opens a <see cref="PeerLink"/> on demand. Each attempt counts as a failure until a request gets a
+/// response, and the backoff grows with the failures. Concurrent requests share one attempt.
 /// </summary>
 internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dialer, PeerOptions options, TimeProvider time, IPeerObserver? observer) : IPeerConnection
 {
@@ -102,15 +102,15 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
     /// <summary>Connects without a request; null if that succeeds, else the reason.</summary>
     public async Task<string?> GreetAsync(CancellationToken cancellation) => (await ConnectedAsync().WaitAsync(cancellation)).Reason;
 
-    /// <summary>A reason that names the address, once.</summary>
+    /// <summary>Prefixes a reason with the address, unless it already contains it.</summary>
     public static string WithAddress(BrokerEndpoint endpoint, string reason)
     {
         string address = $"{endpoint.Host}:{endpoint.Port}";
         return reason.Contains(address, StringComparison.Ordinal) ? reason : $"{address}: {reason}";
     }
 
-    /// <summary>Waits for an answer for as long as bytes arrive.</summary>
-    /// <exception cref="TimeoutException">None arrived for too long.</exception>
+    /// <summary>Waits for a response while bytes keep arriving.</summary>
+    /// <exception cref="TimeoutException">No bytes arrived for too long.</exception>
     private async Task<PeerAnswer<TResponse>> AnswerAsync<TResponse>(
         PeerLink link, Task<PeerAnswer<TResponse>> answer, TimeSpan mostSilence, CancellationToken cancellation)
         where TResponse : class, IWireMessage<TResponse>
@@ -124,7 +124,7 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
             }
             catch (TimeoutException) when (link.Receptions != receptions)
             {
-                // It is on its way.
+                // The response is still arriving.
             }
         }
     }
@@ -150,7 +150,7 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
     private async Task<Attempt> ConnectAsync()
     {
         await PauseAsync();
-        // The attempt takes itself out of its place when it ends, so it must not end before it was put there.
+        // The attempt clears _connecting when it ends, so it must not end before the caller has set that field.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         (PeerLink? link, PeerVersions? versions, PeerFailure failure, string? reason) = await RaceAsync();
         lock (_gate)
@@ -190,7 +190,7 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
         }
     }
 
-    /// <summary>Makes one attempt after the other, without giving the earlier ones up, until the first of them ends.</summary>
+    /// <summary>Starts attempts at intervals and keeps the earlier ones running, until one of them ends.</summary>
     private async Task<Attempt> RaceAsync()
     {
         using var timeout = new CancellationTokenSource(options.ConnectTimeout, time);
@@ -215,7 +215,7 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
         return await winner;
     }
 
-    // Whatever goes wrong is a reason, and the next request tries again.
+    // Any exception becomes a failure reason, and the next request retries.
     private async Task<Attempt> TryConnectAsync(CancellationToken cancellation)
     {
         try

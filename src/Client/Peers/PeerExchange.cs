@@ -3,11 +3,11 @@ using Compat.Wire;
 
 namespace Compat.Client.Peers;
 
-/// <summary>A request that was sent to another node and waits for its answer.</summary>
+/// <summary>A request to another node that waits for its response.</summary>
 internal abstract class PeerExchange(ApiKey key, short requestVersion, int correlationId)
 {
-    /// <summary>Ends the exchange with the answer; takes over the frame.</summary>
-    /// <exception cref="WireFormatException">The frame is not the answer.</exception>
+    /// <summary>Completes the exchange with its response, and takes ownership of the frame.</summary>
+    /// <exception cref="WireFormatException">The frame is not a valid response to this request.</exception>
     public void Complete(Frame frame)
     {
         try
@@ -29,23 +29,23 @@ internal abstract class PeerExchange(ApiKey key, short requestVersion, int corre
         }
     }
 
-    /// <summary>Ends the exchange without an answer.</summary>
+    /// <summary>Fails the exchange.</summary>
     public abstract void Fail(PeerFailure failure, string reason);
 
     protected abstract void Complete(ref WireReader reader, short version, IDisposable frame);
 
-    /// <summary>A node that does not know the version of an ApiVersions request answers in version 0, and begins with this error (KIP-511).</summary>
+    /// <summary>A node that does not support the ApiVersions request's version responds in version 0, starting with this error (KIP-511).</summary>
     private bool IsRefusedVersion(WireReader answer) =>
         key == ApiKey.ApiVersions && (ErrorCode)answer.ReadInt16() == ErrorCode.UnsupportedVersion;
 
-    /// <summary>The reference to a frame's buffer that an answer has.</summary>
+    /// <summary>A response's reference to its frame's buffer.</summary>
     private sealed class FrameLease(FrameBuffer buffer) : IDisposable
     {
         public void Dispose() => buffer.Release();
     }
 }
 
-/// <summary>A request whose answer is known.</summary>
+/// <summary>An exchange with a known response type.</summary>
 internal sealed class PeerExchange<TResponse>(ApiKey key, short requestVersion, int correlationId, bool continuesInline)
     : PeerExchange(key, requestVersion, correlationId)
     where TResponse : class, IWireMessage<TResponse>

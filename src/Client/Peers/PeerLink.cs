@@ -6,13 +6,12 @@ using Compat.Wire.Records;
 namespace Compat.Client.Peers;
 
 /// <summary>
-/// One live channel to another node: requests leave in the order of the calls, those that wait leave together, and
-/// answers come in that order. It always receives, so a node whose process ends is noticed at once. Once broken it
-/// stays so.
+/// One open channel to another node. Requests are sent in call order, queued ones together, and responses arrive in that order. A receive
+/// is always pending, so the end of the node's process is detected at once. A broken link is never reopened.
 /// </summary>
 internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffic? traffic = null)
 {
-    /// <summary>The largest answer that is taken. Nothing of it is allocated before it arrives.</summary>
+    /// <summary>The largest accepted response. Memory is allocated only as its bytes arrive.</summary>
     internal const int MaxAnswerBytes = 512 * 1024 * 1024;
 
     // A follower's usual response fits, so it is not copied into a larger buffer while it arrives.
@@ -28,18 +27,18 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
     private long _receptions;
     private string? _brokenBy;
 
-    /// <summary>Completes when the channel is broken, with the reason in a line.</summary>
+    /// <summary>Completes with a one-line reason when the channel breaks.</summary>
     public Task<string> Broken => _broken.Task;
 
     public bool IsBroken => Volatile.Read(ref _brokenBy) is not null;
 
-    /// <summary>True if this side ended it for want of an answer.</summary>
+    /// <summary>True if this side closed the link after a timeout.</summary>
     public bool IsGivenUp { get; private set; }
 
-    /// <summary>How often bytes have arrived.</summary>
+    /// <summary>The number of completed receives.</summary>
     public long Receptions => Volatile.Read(ref _receptions);
 
-    /// <summary>Receives answers until the channel breaks. Never throws.</summary>
+    /// <summary>Receives responses until the channel breaks. Never throws.</summary>
     public async Task RunAsync()
     {
         string reason;
@@ -57,7 +56,7 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
         channel.Dispose();
     }
 
-    /// <summary>Sends a request in a version and waits for its answer.</summary>
+    /// <summary>Sends a request in a version and waits for its response.</summary>
     public Task<PeerAnswer<TResponse>> AskAsync<TResponse>(IRequest<TResponse> request, short version, bool continuesInline = false)
         where TResponse : class, IWireMessage<TResponse>
     {
@@ -73,7 +72,7 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
         return answer;
     }
 
-    /// <summary>Sends two requests with no other between them, and waits for their answers.</summary>
+    /// <summary>Sends two requests with no other between them, and waits for their responses.</summary>
     public (Task<PeerAnswer<TFirst>> First, Task<PeerAnswer<TSecond>> Second) AskTogetherAsync<TFirst, TSecond>(
         IRequest<TFirst> first, short firstVersion, IRequest<TSecond> second, short secondVersion)
         where TFirst : class, IWireMessage<TFirst>
@@ -91,14 +90,14 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
         return answers;
     }
 
-    /// <summary>Ends the channel because an answer did not come.</summary>
+    /// <summary>Closes the channel after a timeout.</summary>
     public void GiveUp(string reason)
     {
         IsGivenUp = true;
         Break(reason);
     }
 
-    /// <summary>Ends the channel and everything that waits for an answer.</summary>
+    /// <summary>Closes the channel and fails all pending requests.</summary>
     public void Break(string reason)
     {
         PeerExchange[] waiting;
@@ -145,7 +144,7 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
         return exchange.Answer;
     }
 
-    /// <summary>Whether the caller has to send what waits: nobody else is at it.</summary>
+    /// <summary>Whether the caller has to start sending the queued frames, because no send is in progress.</summary>
     private bool BeginSendingUnderLock()
     {
         bool isFirst = !_isSending && _unsent.Count > 0;

@@ -5,12 +5,12 @@ using Compat.Wire.Messages;
 namespace Compat.Client.Peers;
 
 /// <summary>
-/// Keeps the login of a link that would end before the link does. A node whose connection breaks counts as gone, so it proves itself again in time, between
-/// its requests.
+/// Reauthenticates a link between its requests, before its SASL session expires. A node whose connection breaks counts as down, so the link
+/// must outlive the session.
 /// </summary>
 internal static class PeerLogin
 {
-    /// <summary>The share of its life after which a login is proved again.</summary>
+    /// <summary>The fraction of the session's lifetime after which the link reauthenticates.</summary>
     internal const double Share = 0.85;
 
     private const short HandshakeVersion = 1;
@@ -19,7 +19,7 @@ internal static class PeerLogin
     private static readonly TimeSpan LeastPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestPause = TimeSpan.FromDays(1);
 
-    /// <summary>Proves it again and again until the link breaks, or the login never ends. Never throws.</summary>
+    /// <summary>Reauthenticates until the link breaks or the session no longer expires. Never throws.</summary>
     public static async Task KeepAsync(PeerLink link, IRenewableLogin login, TimeProvider time)
     {
         TimeSpan left = login.Lifetime;
@@ -33,12 +33,12 @@ internal static class PeerLogin
                 return;
             }
 
-            // Without a token now, there may be one before the login ends.
+            // If no token is available now, retry before the session expires.
             left = await login.ProveAgainAsync() is { } message ? await ProveAsync(link, login.Mechanism, message) : left - time.GetElapsedTime(start);
         }
     }
 
-    /// <summary>Returns how long the login holds then; nothing if for ever, or if it was refused and the other side ends the link.</summary>
+    /// <summary>Returns the new session's lifetime; zero if it is unlimited, or if the login was rejected and the link is closed.</summary>
     private static async Task<TimeSpan> ProveAsync(PeerLink link, string mechanism, byte[] message)
     {
         (Task<PeerAnswer<SaslHandshakeResponse>> choosing, Task<PeerAnswer<SaslAuthenticateResponse>> proving) = link.AskTogetherAsync(
@@ -52,7 +52,7 @@ internal static class PeerLogin
 
         if (proved.Response.AuthBytes.Length > 0)
         {
-            // Nothing else is taken after such an answer, so that the next request would be lost.
+            // After an error challenge the peer accepts only its acknowledgement, so the next request would be lost.
             link.Break("it refused this node's next token");
             return TimeSpan.Zero;
         }

@@ -2,7 +2,7 @@ using Compat.Platform;
 
 namespace Compat.Client.Peers;
 
-/// <summary>The other nodes, over channels of the transport. <c>secure</c> wraps the dialer for the listener of a given name.</summary>
+/// <summary>Connects to other nodes over the transport's channels. <c>secure</c> wraps the dialer for the listener of a given name.</summary>
 public sealed class PeerNetwork(IChannelDialer dialer, PeerOptions options, TimeProvider time, Func<IChannelDialer, string, IChannelDialer>? secure = null) : IPeers
 {
     /// <inheritdoc/>

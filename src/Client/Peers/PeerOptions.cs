@@ -5,7 +5,7 @@ namespace Compat.Client.Peers;
 /// <summary>How a node connects to others.</summary>
 public sealed record PeerOptions
 {
-    /// <summary>The software name by which a node tells another that it is no client (KIP-511).</summary>
+    /// <summary>The software name that identifies a node to other nodes, as opposed to a client (KIP-511).</summary>
     public const string SoftwareName = "compat";
 
     /// <summary>The client id that requests name.</summary>
@@ -20,12 +20,12 @@ public sealed record PeerOptions
     /// <summary>Counts requests and responses. Optional.</summary>
     public PeerTraffic? Traffic { get; init; }
 
-    /// <summary>The most that connecting and the exchange of versions may take.</summary>
+    /// <summary>The time limit for connecting and exchanging versions.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// The time without an answer after which another attempt starts in parallel. TCP retransmits less and less often, so an attempt from before
-    /// the network recovered may be the last to succeed.
+    /// The time without a response after which another attempt starts in parallel. TCP retransmits less and less often, so an attempt from
+    /// before the network recovered may be the last to succeed.
     /// </summary>
     public TimeSpan DialAgainAfter { get; init; } = TimeSpan.FromSeconds(1.5);
 

@@ -2,23 +2,21 @@ using Compat.Wire;
 
 namespace Compat.Client.Peers;
 
-/// <summary>A request to another node, and how long its answer is waited for.</summary>
-/// <typeparam name="TResponse">The answer.</typeparam>
+/// <summary>A request to another node, with its timeout.</summary>
+/// <typeparam name="TResponse">The response type.</typeparam>
 /// <param name="Key">The API.</param>
-/// <param name="MinVersion">The lowest version that says what the caller means.</param>
+/// <param name="MinVersion">The lowest version that can express the request.</param>
 /// <param name="MaxVersion">The highest version that the caller can build.</param>
-/// <param name="Build">Makes the request in the version that was agreed on; called once for each time it is sent.</param>
+/// <param name="Build">Builds the request in the negotiated version. Called each time it is sent.</param>
 /// <param name="Timeout">
-/// The most that connecting, sending and the answer may take together. A node that has not answered by then is as good
-/// as gone: the connection is closed.
+/// The time limit for connecting, sending and receiving together. When it passes, the node counts as down and the connection is closed.
 /// </param>
 public sealed record PeerRequest<TResponse>(
     ApiKey Key, short MinVersion, short MaxVersion, Func<short, IRequest<TResponse>> Build, TimeSpan Timeout)
     where TResponse : class, IWireMessage<TResponse>
 {
     /// <summary>
-    /// The most that the node may be silent while its answer is awaited; one that is long in arriving is no silence. Null if only
-    /// <see cref="Timeout"/> counts.
+    /// The longest time without received bytes while the response is awaited. Null if only <see cref="Timeout"/> applies.
     /// </summary>
     public TimeSpan? MostSilence { get; init; }
 
@@ -29,7 +27,7 @@ public sealed record PeerRequest<TResponse>(
     public bool ContinuesInline { get; init; }
 }
 
-/// <summary>Makes requests to other nodes.</summary>
+/// <summary>Creates requests to other nodes.</summary>
 public static class PeerRequest
 {
     /// <summary>A request that is the same in every version.</summary>
@@ -40,7 +38,7 @@ public static class PeerRequest
         return new PeerRequest<TResponse>(api.Key, api.MinVersion, api.LatestStableVersion, _ => request, timeout);
     }
 
-    /// <summary>A request that depends on its version, in any version of its API from a lowest one on.</summary>
+    /// <summary>A request that is built for the negotiated version, from a minimum version on.</summary>
     public static PeerRequest<TResponse> From<TResponse>(
         ApiKey key, short minVersion, TimeSpan timeout, Func<short, IRequest<TResponse>> build)
         where TResponse : class, IWireMessage<TResponse> =>

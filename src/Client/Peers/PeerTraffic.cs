@@ -1,6 +1,6 @@
 namespace Compat.Client.Peers;
 
-/// <summary>What went over a group of connections to other nodes. Any number of threads count and read.</summary>
+/// <summary>The traffic counters of a group of connections to other nodes. Thread-safe.</summary>
 public sealed class PeerTraffic
 {
     private long _requests;
@@ -20,14 +20,14 @@ public sealed class PeerTraffic
     /// <summary>Their bytes.</summary>
     public long BytesReceived => Interlocked.Read(ref _bytesReceived);
 
-    /// <summary>Counts a request of so many bytes, its length included.</summary>
+    /// <summary>Counts a request's bytes, including its length prefix.</summary>
     internal void CountRequest(long bytes)
     {
         Interlocked.Increment(ref _requests);
         Interlocked.Add(ref _bytesSent, bytes);
     }
 
-    /// <summary>Counts an answer of so many bytes, its length included.</summary>
+    /// <summary>Counts a response's bytes, including its length prefix.</summary>
     internal void CountAnswer(long bytes)
     {
         Interlocked.Increment(ref _answers);

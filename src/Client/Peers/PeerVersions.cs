@@ -3,7 +3,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Client.Peers;
 
-/// <summary>What another node serves, as its ApiVersions answer says.</summary>
+/// <summary>The API versions that another node supports, from its ApiVersions response.</summary>
 internal sealed class PeerVersions
 {
     private readonly Dictionary<ApiKey, (short Min, short Max)> _ranges;
@@ -11,8 +11,8 @@ internal sealed class PeerVersions
     private PeerVersions(Dictionary<ApiKey, (short Min, short Max)> ranges) => _ranges = ranges;
 
     /// <summary>
-    /// Asks for them. A node that does not know this node's version of ApiVersions answers with the list in version 0
-    /// (KIP-511), and the highest version in common is asked for again.
+    /// Requests the versions. A node that does not support this ApiVersions version responds in version 0 (KIP-511), and the request is
+    /// repeated in the highest common version.
     /// </summary>
     /// <returns>The versions, or null and why there are none.</returns>
     public static async ValueTask<(PeerVersions? Versions, PeerFailure Failure, string? Reason)> AskAsync(PeerLink link, PeerOptions options)

@@ -77,7 +77,7 @@ internal sealed class PartitionQueue(TopicPartition partition, int batchBytes)
         batch.IsInDoubt |= error.Error is ErrorCode.NetworkException or ErrorCode.RequestTimedOut or ErrorCode.NotEnoughReplicasAfterAppend
             or ErrorCode.NotLeaderOrFollower or ErrorCode.KafkaStorageError or ErrorCode.UnknownServerError;
 
-        // Behind a batch that failed, a sequence error only says that the earlier one is missing.
+        // After a failed batch, a sequence error only means that the earlier batch is missing.
         Delay(batch, IsSequenceError(error) && !batch.WasFirst ? KafkaException.Of(partition, ErrorCode.RequestTimedOut, "an earlier batch failed") : error, now);
     }
 
@@ -130,7 +130,7 @@ internal sealed class PartitionQueue(TopicPartition partition, int batchBytes)
         return 0;
     }
 
-    /// <summary>Gives up the identity, whose sequence now has a gap. Batches that may be stored under it fail, and the others get new numbers.</summary>
+    /// <summary>Discards the identity, whose sequence now has a gap. Batches that may be stored under it fail, and the others get new numbers.</summary>
     private void Restart(KafkaException cause, List<ProducerBatch> done)
     {
         foreach (ProducerBatch batch in _batches.ToArray())

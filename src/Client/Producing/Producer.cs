@@ -186,7 +186,7 @@ public sealed partial class Producer : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until the buffer holds at most so many bytes. Batches do not linger meanwhile.</summary>
+    /// <summary>Waits until the buffer holds at most the given size. Batches do not linger meanwhile.</summary>
     private async ValueTask WaitForBufferAsync(long bytes, CancellationToken cancellation)
     {
         while (true)

@@ -33,7 +33,7 @@ internal sealed class ProducerBatch(PartitionQueue queue, Compression compressio
 
     public int Sequence { get; set; } = RecordBatch.NoSequence;
 
-    /// <summary>The offset of its first record once it is acknowledged; -1 if the broker did not say.</summary>
+    /// <summary>The offset of its first record once it is acknowledged; -1 if the broker did not report it.</summary>
     public long? BaseOffset { get; set; }
 
     /// <summary>The error of the last attempt.</summary>

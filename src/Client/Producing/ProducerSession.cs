@@ -62,7 +62,7 @@ internal sealed class ProducerSession(KafkaClient client, ProducerOptions option
         AddPartitionsToTxnResponse response = await client.SendOnceAsync(Coordinator, client.Request(request, maxVersion: LastAddPartitionsOfClients), errorOf: null, cancellation);
         foreach (AddPartitionsToTxnResponse.AddPartitionsToTxnTopicResult topic in response.ResultsByTopicV3AndBelow)
         {
-            // One refused partition keeps the others out, which get OPERATION_NOT_ATTEMPTED.
+            // If one partition is rejected, the others get OPERATION_NOT_ATTEMPTED.
             if (topic.ResultsByPartition.Find(each => each.PartitionErrorCode is not (ErrorCode.None or ErrorCode.OperationNotAttempted)) is { } refused)
             {
                 throw KafkaException.Of(new TopicPartition(topic.Name, refused.PartitionIndex), refused.PartitionErrorCode);

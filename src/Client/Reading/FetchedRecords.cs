@@ -16,7 +16,7 @@ public sealed class FetchedRecords
 
     /// <summary>Selects the batches of a response to a fetch from an offset, and verifies their checksums.</summary>
     /// <exception cref="KafkaException">A batch is corrupt.</exception>
-    /// <exception cref="WireFormatException">The bytes are no batches of magic 2.</exception>
+    /// <exception cref="WireFormatException">The bytes are not batches of magic 2.</exception>
     public FetchedRecords(TopicPartition partition, long from, FetchResponse.PartitionData data)
     {
         (Partition, _from, NextOffset, HighWatermark, LastStableOffset) = (partition, from, from, data.HighWatermark, data.LastStableOffset);
@@ -68,7 +68,7 @@ public sealed class FetchedRecords
     /// <summary>Starts at the first record.</summary>
     public Enumerator GetEnumerator() => new(this);
 
-    /// <summary>Walks the records. A record is valid until the next one.</summary>
+    /// <summary>Enumerates the records. A record is valid until the next one.</summary>
     public ref struct Enumerator(FetchedRecords fetched)
     {
         private RecordEnumerator _records;
@@ -77,7 +77,7 @@ public sealed class FetchedRecords
         /// <summary>The current record.</summary>
         public readonly Record Current => _records.Current;
 
-        /// <summary>Goes to the next record.</summary>
+        /// <summary>Advances to the next record.</summary>
         public bool MoveNext()
         {
             do

@@ -7,8 +7,8 @@ using Compat.Wire.Messages;
 namespace Compat.Client.Reading;
 
 /// <summary>
-/// Reads assigned partitions, with one request per leader. The next request is already under way while the caller works on a response. It has no thread
-/// of its own and belongs to one caller.
+/// Reads assigned partitions, with one request per leader. The next request is already in flight while the caller works on a response. It
+/// has no thread of its own and is not thread-safe.
 /// </summary>
 public sealed class PartitionReader(KafkaClient client, ReaderOptions options) : IAsyncDisposable
 {
@@ -55,7 +55,7 @@ public sealed class PartitionReader(KafkaClient client, ReaderOptions options) :
             {
                 await ReceiveAsync(fetch);
 
-                // Prefetching uses only what is known: a lookup would delay the records that are ready.
+                // Prefetching uses only cached metadata, because a lookup would delay the records that are ready.
                 SendFetches(topic => client.Metadata.Topic(topic));
             }
         }

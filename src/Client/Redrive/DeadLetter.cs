@@ -8,24 +8,24 @@ namespace Compat.Client.Redrive;
 /// <summary>A dead letter of a share group (KIP-1191), and the record that it stands for.</summary>
 /// <param name="Partition">The partition of the dead-letter topic.</param>
 /// <param name="Offset">The dead letter's offset in it.</param>
-/// <param name="Source">Where the record was.</param>
+/// <param name="Source">The original record's partition.</param>
 /// <param name="SourceOffset">Its offset there.</param>
-/// <param name="Group">The share group that gave it up.</param>
+/// <param name="Group">The share group that dead-lettered it.</param>
 /// <param name="Deliveries">How often it was delivered.</param>
-/// <param name="Reason">Why it was given up.</param>
-/// <param name="Record">What the dead letter has of the record.</param>
+/// <param name="Reason">Why it was dead-lettered.</param>
+/// <param name="Record">The parts of the original record that the dead letter has.</param>
 public sealed record DeadLetter(
     int Partition, long Offset, TopicPartition Source, long SourceOffset, string Group, int Deliveries, string Reason, StoredRecord Record)
 {
     private const string Prefix = "__dlq.errors.";
 
-    /// <summary>Whether it has anything of the record but its place.</summary>
+    /// <summary>Whether it has a copy of the record, and not only its location.</summary>
     public bool HasRecord => Record.Key is not null || Record.Value is not null || Record.Headers.Count > 0;
 
-    /// <summary>Reads a dead letter; null if the record is none.</summary>
+    /// <summary>Parses a dead letter; null if the record is not one.</summary>
     public static DeadLetter? TryRead(int partition, StoredRecord record)
     {
-        // They were put behind the record's own headers, each once. The record may itself have been a dead letter, whose headers are in front of them.
+        // The error headers follow the record's own, each once. If the record was itself a dead letter, its error headers come earlier.
         var errors = new Dictionary<string, string>();
         int own = record.Headers.Count;
         while (own > 0 && record.Headers[own - 1] is { Value: { } value } header && header.Key.StartsWith(Prefix, StringComparison.Ordinal)
@@ -49,7 +49,7 @@ public sealed record DeadLetter(
             : null;
     }
 
-    /// <summary>Whether the user has chosen it.</summary>
+    /// <summary>Whether it matches the user's filters.</summary>
     public bool IsChosenBy(RedriveOptions options) =>
         (options.SourceTopic is null || options.SourceTopic == Source.Topic)
         && (options.SourcePartition is null || options.SourcePartition == Source.Partition)

@@ -1,42 +1,42 @@
 namespace Compat.Client.Redrive;
 
-/// <summary>Which dead letters a <see cref="RedriveRun"/> sends back. What is not set chooses all.</summary>
+/// <summary>Selects the dead letters that a <see cref="RedriveRun"/> sends back. A filter that is not set matches all.</summary>
 public sealed record RedriveOptions
 {
     /// <summary>The dead-letter topic.</summary>
     public required string Topic { get; init; }
 
-    /// <summary>Brokers to begin with.</summary>
+    /// <summary>The bootstrap servers.</summary>
     public IReadOnlyList<(string Host, int Port)> BootstrapServers { get; init; } = [("localhost", 9092)];
 
-    /// <summary>Kafka's client settings for security, if the cluster asks for it.</summary>
+    /// <summary>Kafka's client settings for TLS and SASL, if the cluster requires them.</summary>
     public IReadOnlyDictionary<string, string> ClientSettings { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>The topic that the records were in.</summary>
+    /// <summary>The topic of the original records.</summary>
     public string? SourceTopic { get; init; }
 
-    /// <summary>The partition that they were in.</summary>
+    /// <summary>The partition of the original records.</summary>
     public int? SourcePartition { get; init; }
 
-    /// <summary>The first offset that they had.</summary>
+    /// <summary>The lowest original offset.</summary>
     public long FirstOffset { get; init; }
 
-    /// <summary>The last one.</summary>
+    /// <summary>The highest original offset.</summary>
     public long LastOffset { get; init; } = long.MaxValue;
 
-    /// <summary>The share group that gave them up.</summary>
+    /// <summary>The share group that dead-lettered them.</summary>
     public string? Group { get; init; }
 
-    /// <summary>A part of what the dead letter says of the reason.</summary>
+    /// <summary>Text that the dead letter's reason must contain.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>The first timestamp of the dead letter, ms since 1970.</summary>
+    /// <summary>The earliest timestamp of a dead letter, ms since 1970.</summary>
     public long SinceMs { get; init; } = long.MinValue;
 
-    /// <summary>The timestamp before which they are.</summary>
+    /// <summary>The exclusive upper bound of its timestamp.</summary>
     public long BeforeMs { get; init; } = long.MaxValue;
 
-    /// <summary>The most to send.</summary>
+    /// <summary>The maximum number of records to send.</summary>
     public long Limit { get; init; } = long.MaxValue;
 
     /// <summary>True to list them and send nothing.</summary>
@@ -54,7 +54,7 @@ public sealed record RedriveOptions
     /// <summary>The transactional id of all runs for this topic, so that they fence each other.</summary>
     public string TransactionalId => $"compat-redrive-{Topic}";
 
-    /// <summary>The most records of a transaction.</summary>
+    /// <summary>The maximum number of records in a transaction.</summary>
     public int TransactionRecords { get; init; } = 500;
 
     /// <summary>How long a temporary failure is retried. A transaction that another process has left open may last as long.</summary>

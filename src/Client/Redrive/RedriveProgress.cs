@@ -6,15 +6,15 @@ using Compat.Wire.Records;
 namespace Compat.Client.Redrive;
 
 /// <summary>
-/// Which dead letters of a topic were sent back: a bit for each, in pieces that are records of a compacted topic. An offset of a consumer group could not
-/// say it, because any may be chosen, and because brokers forget the offsets of a group that is away for a week.
+/// Tracks which dead letters of a topic were sent back: one bit each, in pieces that are records of a compacted topic. A group offset
+/// cannot store this, because any subset may be selected, and brokers expire the offsets of a group that is idle for a week.
 /// </summary>
 public sealed class RedriveProgress(string topic, Uuid topicId, IReadOnlyDictionary<int, long> starts)
 {
-    /// <summary>The topic that keeps it, for all dead-letter topics of a cluster.</summary>
+    /// <summary>The topic that stores the progress of all dead-letter topics of a cluster.</summary>
     public const string TopicName = "__redriven_dead_letters";
 
-    /// <summary>Dead letters of a piece. The number is part of what is stored.</summary>
+    /// <summary>The number of dead letters per piece. It is part of the stored format.</summary>
     private const int PieceLength = 8192;
 
     private const byte Version = 0;
@@ -34,7 +34,7 @@ public sealed class RedriveProgress(string topic, Uuid topicId, IReadOnlyDiction
         }
     }
 
-    /// <summary>Takes over a record of the topic.</summary>
+    /// <summary>Applies a record of the progress topic.</summary>
     public void Apply(StoredRecord record)
     {
         string key = Encoding.UTF8.GetString(record.Key ?? []);
@@ -45,7 +45,7 @@ public sealed class RedriveProgress(string topic, Uuid topicId, IReadOnlyDiction
             return;
         }
 
-        // Of a former topic with this name, or of dead letters that retention has deleted.
+        // The piece belongs to an earlier topic of this name, or to dead letters that retention has deleted.
         bool isObsolete = id != topicId.ToString() || (number + 1) * PieceLength <= starts.GetValueOrDefault(index);
         if (record.Value is [not Version, ..])
         {
@@ -71,7 +71,7 @@ public sealed class RedriveProgress(string topic, Uuid topicId, IReadOnlyDiction
     public bool Contains(int partition, long offset) =>
         _pieces.TryGetValue(new PieceKey(partition, offset / PieceLength), out byte[]? bits) && (bits[Byte(offset)] & Bit(offset)) != 0;
 
-    /// <summary>The records that say that more dead letters were sent back. They count once they are committed and applied.</summary>
+    /// <summary>The records that mark more dead letters as sent. They take effect once they are committed and applied.</summary>
     public List<StoredRecord> With(IEnumerable<DeadLetter> letters)
     {
         List<StoredRecord> records = [.. _obsolete.Select(key => RecordOf(key, null))];
@@ -90,7 +90,7 @@ public sealed class RedriveProgress(string topic, Uuid topicId, IReadOnlyDiction
         return records;
     }
 
-    // The broker puts its own time in.
+    // The broker sets the timestamp.
     private static StoredRecord RecordOf(string key, byte[]? value) => new(0, RecordBatch.NoTimestamp, Encoding.UTF8.GetBytes(key), value, []);
 
     private static int Byte(long offset) => (int)(offset % PieceLength / 8);

@@ -1,6 +1,6 @@
 namespace Compat.Client.Redrive;
 
-/// <summary>What a run has done, or what a dry run would do.</summary>
+/// <summary>The result of a run, or the predicted result of a dry run.</summary>
 /// <param name="Count">The records that were sent back.</param>
-/// <param name="Left">How many of the chosen dead letters stay, by reason.</param>
+/// <param name="Left">The number of selected dead letters that were not sent, by reason.</param>
 public sealed record RedriveResult(long Count, IReadOnlyDictionary<string, int> Left);

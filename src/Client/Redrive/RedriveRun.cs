@@ -7,15 +7,15 @@ using Compat.Wire.Records;
 namespace Compat.Client.Redrive;
 
 /// <summary>
-/// Sends dead letters back to where they came from. Each transaction holds some records and the note that they were sent, so that both are there or
-/// neither. A run begins by ending what a former one has left open.
+/// Sends dead letters back to their original partitions. Each transaction holds some records and their progress, so that both commit
+/// atomically. A run first aborts any transaction that an earlier run left open.
 /// </summary>
 public sealed class RedriveRun
 {
-    /// <summary>Well below what topics accept in a batch unless told otherwise (max.message.bytes).</summary>
+    /// <summary>Well below the default of max.message.bytes.</summary>
     private const int MaxBytes = 512 * 1024;
 
-    /// <summary>How many dead letters are remembered to find one that is there twice. A leader that takes over writes the last one or two again.</summary>
+    /// <summary>The number of dead letters remembered to detect duplicates. A new leader may rewrite the last one or two.</summary>
     private const int MaxRemembered = 10_000;
 
     private readonly KafkaClient _client;
@@ -40,9 +40,9 @@ public sealed class RedriveRun
         _reader = new RecordSource(client, cancellation);
     }
 
-    /// <summary>Sends what was chosen, or lists it. Cancellation takes effect between transactions.</summary>
-    /// <exception cref="RedriveException">The topic does not exist, or another run has taken over. What was committed stays.</exception>
-    /// <exception cref="KafkaException">The cluster cannot be reached or refuses.</exception>
+    /// <summary>Sends or lists the selected dead letters. Cancellation takes effect between transactions.</summary>
+    /// <exception cref="RedriveException">The topic does not exist, or another run has fenced this one. Committed records stay.</exception>
+    /// <exception cref="KafkaException">The cluster is unreachable or rejects a request.</exception>
     public static async Task<RedriveResult> RunAsync(KafkaClient client, RedriveOptions options, CancellationToken cancellation = default)
     {
         // The run limits the size of a transaction itself, and its commit sends the batches.
@@ -82,7 +82,7 @@ public sealed class RedriveRun
         Dictionary<int, long> starts = [], ends = [];
         for (int partition = 0; partition < topic.Partitions.Count; partition++)
         {
-            // What dies again goes behind the end, and is left for the next run.
+            // Records that are dead-lettered again land after this end offset, and are left for the next run.
             TopicPartition place = new(_options.Topic, partition);
             starts[partition] = await _client.ListOffsetAsync(place, OffsetRequests.Earliest);
             ends[partition] = await _client.ListOffsetAsync(place, OffsetRequests.Latest, readCommitted: true);
@@ -183,7 +183,7 @@ public sealed class RedriveRun
         _waitingBytes += size;
     }
 
-    /// <summary>The record as it was, or why there is none to send.</summary>
+    /// <summary>The original record, or why there is none to send.</summary>
     private async Task<(StoredRecord? Record, string? Problem)> RestoreAsync(DeadLetter letter)
     {
         if (_options.MayWrite?.Invoke(letter.Source.Topic) == false)
@@ -236,7 +236,7 @@ public sealed class RedriveRun
         _waitingBytes = 0;
     }
 
-    /// <summary>Sends records in one transaction. If a partition refuses some of them, each half is tried alone, down to the one that is refused.</summary>
+    /// <summary>Sends records in one transaction. If a partition rejects some of them, it bisects down to the rejected record.</summary>
     private async Task SendAsync(Chosen[] letters)
     {
         if (letters.Length == 0)
@@ -324,11 +324,11 @@ public sealed class RedriveRun
             return;
         }
 
-        // Up to the end of all, not of what is committed: behind a transaction for another dead-letter topic may be one of ours.
+        // Read up to the high watermark, not the last stable offset: our records may follow another dead-letter topic's open transaction.
         await _progress.LoadAsync(_reader, await _client.ListOffsetAsync(RedriveProgress.Partition, OffsetRequests.Latest));
     }
 
-    /// <summary>What two dead letters of one record have in common. The place alone is not enough, because a recreated topic uses the same offsets.</summary>
+    /// <summary>Identifies duplicate dead letters of one record. The location alone is not enough, because a recreated topic reuses offsets.</summary>
     private sealed record Identity(string Group, TopicPartition Source, long Offset, long Timestamp, int ContentHash);
 
     /// <summary>A dead letter to mark as sent. Its record is null if another dead letter has sent the same one.</summary>

@@ -4,7 +4,7 @@ using Compat.Wire.Records;
 
 namespace Compat.Client.Redrive;
 
-/// <summary>A record with memory of its own.</summary>
+/// <summary>A record that owns its memory.</summary>
 /// <param name="Offset">Its offset.</param>
 /// <param name="Timestamp">ms since 1970.</param>
 /// <param name="Key">The key, or null.</param>
@@ -12,10 +12,10 @@ namespace Compat.Client.Redrive;
 /// <param name="Headers">The headers, in order.</param>
 public sealed record StoredRecord(long Offset, long Timestamp, byte[]? Key, byte[]? Value, IReadOnlyList<RecordHeader> Headers)
 {
-    /// <summary>How the batch was compressed that it was in. Topics limit a batch as it is compressed, so it may not fit otherwise.</summary>
+    /// <summary>The codec of its original batch. Topics limit the compressed size, so the record may not fit with another codec.</summary>
     public CompressionType Compression { get; init; }
 
-    /// <summary>About how many bytes it takes in a batch.</summary>
+    /// <summary>Its approximate size in a batch.</summary>
     public int Size => (Key?.Length ?? 0) + (Value?.Length ?? 0) + Headers.Sum(header => header.Key.Length + (header.Value?.Length ?? 0));
 
     /// <summary>A hash of key, value and headers, valid within this process.</summary>

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Compat.Security.Kerberos;
 
-/// <summary>One side of one Kerberos login. It is a handle, because a client may disconnect during the login. Its methods throw
+/// <summary>One side of a Kerberos login. It is a handle, because a client may disconnect midway. Its methods throw
 /// <see cref="KerberosException"/>.</summary>
 internal sealed unsafe class KerberosContext(KerberosIdentity own) : SafeHandle(0, ownsHandle: true)
 {

@@ -3,8 +3,8 @@ using System.Security.Cryptography;
 namespace Compat.Security.OAuth;
 
 /// <summary>
-/// A public-key algorithm for signing tokens (RFC 7518). No other kind is supported: with <c>none</c> any client could forge a token, and with HMAC any
-/// party that validates one could.
+/// A public-key algorithm for signing tokens (RFC 7518). With <c>none</c> any client could forge a token, and with HMAC any validator
+/// could.
 /// </summary>
 /// <param name="Name">Its name in the header of tokens.</param>
 /// <param name="Hash">The hash function.</param>

@@ -6,8 +6,7 @@ using Compat.Security.Configuration;
 namespace Compat.Security.OAuth;
 
 /// <summary>
-/// Requests a node's own tokens from an identity provider: with a client id and secret, with an assertion instead of the secret, or with an assertion alone
-/// (RFC 6749, 7523).
+/// Requests a node's tokens from an identity provider: with a client secret, a client assertion or an assertion grant (RFC 6749, 7523).
 /// </summary>
 /// <param name="config">The endpoint and the credentials.</param>
 /// <param name="options">The login module's options, which held id, secret and scope before Kafka had settings for them.</param>

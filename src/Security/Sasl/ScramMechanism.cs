@@ -52,8 +52,8 @@ public sealed class ScramMechanism(ScramHash hash, Func<string, ScramCredential?
             return new(_user is null ? Begin(text) : Finish(text));
         }
 
-        /// <summary>Handles <c>n,,n=user,r=nonce</c>. The flag y means that the client supports channel binding. The flag p requires it and is
-        /// rejected.</summary>
+        /// <summary>Handles <c>n,,n=user,r=nonce</c>. The flag y (channel binding is possible) is accepted, and p (it is required) is
+        /// not.</summary>
         private SaslReply Begin(string text)
         {
             string[] parts = text.Split(',');

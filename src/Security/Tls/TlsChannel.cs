@@ -56,7 +56,7 @@ public sealed class TlsChannel : IByteChannel
                 // A port probe.
                 return null;
             case >= (byte)'A' and <= (byte)'Z':
-                // This is an HTTP method, not a Kafka request length. Closing with unread bytes would reset the connection before a browser has read the
+                // An HTTP method, not a Kafka length. Closing with unread bytes would reset the connection before a browser has read the
                 // response.
                 await _channel.SendAsync(["HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nContent-Length: 36\r\nConnection: close\r\n\r\nThis port needs TLS. Use https://.\r\n"u8.ToArray()]);
                 await _channel.ReceiveAsync(new byte[16 * 1024]);
