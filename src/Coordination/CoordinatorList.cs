@@ -4,8 +4,8 @@ using Compat.Replication.Partitions;
 
 namespace Compat.Coordination;
 
-/// <summary>The coordinators of a broker. Whatever finds, loads or releases a coordinator goes by this list.</summary>
-/// <param name="coordinators">The coordinators, one of a type and one of a topic.</param>
+/// <summary>The coordinators of a broker. Coordinator lookup, loading and unloading all use this list.</summary>
+/// <param name="coordinators">The coordinators; each has its own type and topic.</param>
 public sealed class CoordinatorList(params IReadOnlyList<Coordinator> coordinators) : IPartitionListener, IMetadataPublisher, IDisposable
 {
     /// <summary>The coordinator of a type; null when this broker has none.</summary>
@@ -24,13 +24,13 @@ public sealed class CoordinatorList(params IReadOnlyList<Coordinator> coordinato
     /// <inheritdoc/>
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
     {
-        // Partitions come by way of IPartitionListener.
+        // Partition changes arrive through IPartitionListener.
     }
 
     /// <inheritdoc/>
     public void OnMetadataVisible(MetadataDelta delta)
     {
-        // Not before: requests are checked by the image, and what one writes for a deleted topic would stay.
+        // This must wait for the visible image. Requests are validated against it, so an earlier removal could miss their writes for a deleted topic.
         if (delta.Topics is { Deleted.Count: > 0 } topics)
         {
             foreach (Coordinator coordinator in coordinators)

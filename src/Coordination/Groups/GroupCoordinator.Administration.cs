@@ -5,10 +5,10 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups;
 
-/// <summary>The APIs of administrators. Groups are sorted by partition, asked together, and answered in the order of the request.</summary>
+/// <summary>The admin APIs. They query the shards concurrently and return the results in request order.</summary>
 public sealed partial class GroupCoordinator
 {
-    /// <summary>ListGroups: the groups of all partitions led here that pass the filters.</summary>
+    /// <summary>ListGroups: the groups of all locally led partitions that pass the filters.</summary>
     public async ValueTask<ListGroupsResponse> ListGroupsAsync(ListGroupsRequest request)
     {
         if (request.WantsReports)
@@ -32,19 +32,19 @@ public sealed partial class GroupCoordinator
         return response;
     }
 
-    /// <summary>DescribeGroups: one description a group id, in their order.</summary>
+    /// <summary>DescribeGroups: one description per group id, in request order.</summary>
     public ValueTask<List<DescribeGroupsResponse.DescribedGroup>> DescribeGroupsAsync(List<string> groupIds, GroupRequestContext context) =>
         AskByPartitionAsync(groupIds, (partition, ids) =>
             Runtime.RunAsync(partition, GroupShard.DescribeDecision, new GroupCall<List<string>>(ids, context)));
 
-    /// <summary>What the members of a classic group wait for.</summary>
+    /// <summary>Describes why the members of a classic group are waiting.</summary>
     public Task<RebalanceWait> DescribeRebalanceAsync(string groupId) => Runtime.RunAsync(PartitionFor(groupId), GroupShard.RebalanceDecision, groupId).AsTask();
 
-    /// <summary>DeleteGroups: one result a group id, in their order; a group named twice is deleted and answered once.</summary>
+    /// <summary>DeleteGroups: one result per distinct group id, in request order.</summary>
     public ValueTask<List<DeleteGroupsResponse.DeletableGroupResult>> DeleteGroupsAsync(List<string> groupIds) =>
         AskByPartitionAsync([.. groupIds.Distinct()], (partition, ids) => Runtime.RunAsync(partition, GroupShard.DeleteDecision, ids));
 
-    /// <summary>Asks the shards of some groups. An API that refuses the empty group id passes its answer for that id.</summary>
+    /// <summary>Queries the shards of some groups. An API that rejects the empty group id supplies the result for that id.</summary>
     private async ValueTask<List<T>> AskByPartitionAsync<T>(List<string> groupIds, Func<int, List<string>, ValueTask<List<T>>> ask, Func<T>? refuseEmptyId = null)
         where T : class
     {

@@ -9,7 +9,7 @@ namespace Compat.Coordination.Groups;
 /// <summary>The heartbeats and descriptions of consumer groups (KIP-848), share groups (KIP-932) and streams groups (KIP-1071).</summary>
 public sealed partial class GroupCoordinator
 {
-    // After this time a heartbeat is answered without the topics that its patterns have yet to find.
+    // After this time, a heartbeat proceeds without the topics that its pattern has not matched yet.
     private static readonly TimeSpan PatternWait = TimeSpan.FromSeconds(2);
 
     /// <summary>ConsumerGroupHeartbeat.</summary>

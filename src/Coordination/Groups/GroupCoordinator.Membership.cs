@@ -6,19 +6,19 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups;
 
-/// <summary>The four membership APIs, with what their versions differ in.</summary>
+/// <summary>The four classic membership APIs and their version differences.</summary>
 public sealed partial class GroupCoordinator
 {
     private const short NullableProtocolNameVersion = 7;
     private const short MandatoryProtocolVersion = 5;
     private const short BatchedLeaveVersion = 3;
 
-    /// <summary>JoinGroup: answered when the generation begins that the member is in.</summary>
+    /// <summary>JoinGroup: completes when the member's generation begins.</summary>
     public async ValueTask<JoinGroupResponse> JoinGroupAsync(JoinGroupRequest request, GroupRequestContext context)
     {
         if (context.ApiVersion == 0)
         {
-            // Version 0 has no rebalance timeout: the session timeout was both.
+            // Version 0 has no rebalance timeout and uses the session timeout for both.
             request.RebalanceTimeoutMs = request.SessionTimeoutMs;
         }
 
@@ -37,7 +37,7 @@ public sealed partial class GroupCoordinator
         return response;
     }
 
-    /// <summary>SyncGroup: answered when the leader has assigned.</summary>
+    /// <summary>SyncGroup: completes when the leader has sent the assignment.</summary>
     public ValueTask<SyncGroupResponse> SyncGroupAsync(SyncGroupRequest request, GroupRequestContext context)
     {
         ErrorCode error = context.ApiVersion >= MandatoryProtocolVersion && (request.ProtocolType is null || request.ProtocolName is null) ? ErrorCode.InconsistentGroupProtocol
@@ -54,7 +54,7 @@ public sealed partial class GroupCoordinator
             ? new ValueTask<HeartbeatResponse>(request.Refuse(ErrorCode.InvalidGroupId))
             : Runtime.RunAsync(PartitionFor(request.GroupId), GroupShard.HeartbeatDecision, request);
 
-    /// <summary>LeaveGroup: of one member before version 3, of any number since.</summary>
+    /// <summary>LeaveGroup: for one member before version 3, and for any number from version 3.</summary>
     public async ValueTask<LeaveGroupResponse> LeaveGroupAsync(LeaveGroupRequest request, GroupRequestContext context)
     {
         if (request.GroupId.Length == 0)

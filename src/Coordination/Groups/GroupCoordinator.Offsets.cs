@@ -5,19 +5,19 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups;
 
-/// <summary>The offset APIs. Topics come with their names; the caller has looked them up and answered for those that do not exist.</summary>
+/// <summary>The offset APIs. The caller has resolved the topic names and rejected unknown topics.</summary>
 public sealed partial class GroupCoordinator
 {
     private static readonly TimeSpan OffsetsTopicWait = TimeSpan.FromSeconds(1);
 
-    /// <summary>OffsetCommit: answered when the offsets are committed in the log. The empty group id is a group like any other here.</summary>
+    /// <summary>OffsetCommit: completes when the log has committed the offsets. The empty group id is valid here.</summary>
     public ValueTask<OffsetCommitResponse> CommitOffsetsAsync(OffsetCommitRequest request, GroupRequestContext context) =>
         Runtime.RunAsync(
             PartitionFor(request.GroupId), GroupShard.CommitDecision, new GroupCall<OffsetCommitRequest>(request, context));
 
     /// <summary>
-    /// TxnOffsetCommit: the offsets count once the transaction is committed. The partition of the group must be part of the transaction: INVALID_TXN_STATE
-    /// if it is not, INVALID_PRODUCER_EPOCH if the producer is fenced.
+    /// TxnOffsetCommit: the offsets take effect when the transaction commits. The error is INVALID_TXN_STATE if the group's partition is not part of the transaction, and
+    /// INVALID_PRODUCER_EPOCH if the producer is fenced.
     /// </summary>
     /// <param name="request">The offsets, as in OffsetCommit.</param>
     /// <param name="producerId">The producer.</param>
@@ -31,9 +31,9 @@ public sealed partial class GroupCoordinator
             new GroupCall<OffsetCommitRequest>(request, context),
             new TransactionalProducer(producerId, producerEpoch));
 
-    /// <summary>OffsetFetch for one group. Without an offset a partition is answered -1, and so is every partition of a group that does not exist.</summary>
+    /// <summary>OffsetFetch for one group. It returns -1 for a partition without an offset, and for every partition of an unknown group.</summary>
     /// <param name="request">The group and its partitions; all its offsets when the topics are null.</param>
-    /// <param name="requireStable">Whether an offset that an open transaction may replace is answered UNSTABLE_OFFSET_COMMIT.</param>
+    /// <param name="requireStable">Whether to return UNSTABLE_OFFSET_COMMIT for an offset that an open transaction may replace.</param>
     public async ValueTask<OffsetFetchResponse.OffsetFetchResponseGroup> FetchOffsetsAsync(
         OffsetFetchRequest.OffsetFetchRequestGroup request, bool requireStable)
     {
@@ -49,7 +49,7 @@ public sealed partial class GroupCoordinator
             PartitionFor(request.GroupId), GroupShard.FetchDecision, new GroupShard.OffsetFetchCall(request, requireStable)).ConfigureAwait(false);
     }
 
-    /// <summary>OffsetDelete: of topics that the group does not read now.</summary>
+    /// <summary>OffsetDelete: only for topics that the group does not subscribe to.</summary>
     public ValueTask<OffsetDeleteResponse> DeleteOffsetsAsync(OffsetDeleteRequest request) =>
         request.GroupId.Length == 0
             ? new ValueTask<OffsetDeleteResponse>(request.Refuse(ErrorCode.InvalidGroupId))

@@ -14,7 +14,7 @@ public sealed partial class GroupCoordinator
 
     private const int ShareStateTimeoutMs = 1000;
 
-    /// <summary>The reports of all shards that answer, with the error of another.</summary>
+    /// <summary>The reports of all available shards. The response carries the error of a shard that failed.</summary>
     private async Task<ListGroupsResponse> ReportAsync(ListGroupsRequest request)
     {
         request.ReportIds = [.. new HashSet<string>(request.ReportIds)];

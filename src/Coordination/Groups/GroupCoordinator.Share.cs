@@ -9,9 +9,9 @@ namespace Compat.Coordination.Groups;
 /// <summary>The offset APIs of share groups (KIP-932).</summary>
 public sealed partial class GroupCoordinator
 {
-    /// <summary>The partitions that a share group has read, and how far it is in them.</summary>
-    /// <param name="groupId">The group. One that is unknown has read nothing.</param>
-    /// <param name="partitions">The partitions that are asked for; null for all that the group has read.</param>
+    /// <summary>The partitions that a share group has read, with their delivery state.</summary>
+    /// <param name="groupId">The group. An unknown group has no partitions.</param>
+    /// <param name="partitions">The requested partitions; null for all that the group has read.</param>
     public async Task<(ApiError Error, List<(SharePartitionId Id, ShareStateAnswer State)> Partitions)> DescribeShareOffsetsAsync(
         string groupId, IEnumerable<(Uuid TopicId, int Partition)>? partitions)
     {
@@ -26,7 +26,7 @@ public sealed partial class GroupCoordinator
         return (ApiError.None, [.. ids.Zip(states)]);
     }
 
-    /// <summary>Has an empty share group go on at other offsets. A group that is unknown is made by it.</summary>
+    /// <summary>Sets the start offsets of an empty share group. It creates the group if necessary.</summary>
     public async Task<(ApiError Error, List<(SharePartitionId Id, ShareStateAnswer State)> Partitions)> AlterShareOffsetsAsync(
         string groupId, IReadOnlyCollection<(Uuid TopicId, int Partition, long StartOffset)> offsets)
     {
@@ -42,7 +42,7 @@ public sealed partial class GroupCoordinator
         return (ApiError.None, [.. starts.Select(start => start.Id).Zip(states)]);
     }
 
-    /// <summary>Has an empty share group forget how far it is in some topics.</summary>
+    /// <summary>Deletes an empty share group's delivery state for some topics.</summary>
     public async Task<ApiError> DeleteShareOffsetsAsync(string groupId, IReadOnlyCollection<TopicImage> topics)
     {
         PartitionSet<Uuid> partitions = PartitionSet<Uuid>.From(topics, topic => (topic.Id, Enumerable.Range(0, topic.Partitions.Length)));
@@ -50,7 +50,7 @@ public sealed partial class GroupCoordinator
             PartitionFor(groupId), GroupShard.ShareOffsetsDecision, new ShareOffsetsCall(groupId, partitions, IsDeletion: true)).ConfigureAwait(false);
         if (!deleted.Error.IsError)
         {
-            // The shard has this done as well; here it is waited for.
+            // The shard also schedules this deletion. Repeating it here makes the response wait for it.
             await Task.WhenAll(IdsOf(groupId, partitions).Select(_environment.ShareStates.DeleteAsync)).ConfigureAwait(false);
         }
 

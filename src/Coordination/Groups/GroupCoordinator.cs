@@ -10,9 +10,8 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Coordination.Groups;
 
 /// <summary>
-/// The coordinator of the groups whose partitions of <c>__consumer_offsets</c> this broker leads: membership in classic groups,
-/// committed offsets, and what administrators ask about both. All methods may be called from any thread; a request's
-/// memory must stay as it is until its answer is there.
+/// Coordinates the groups whose partitions of <c>__consumer_offsets</c> this broker leads: membership, committed offsets and admin requests. All methods are thread-safe.
+/// A request's memory must stay unchanged until its response is complete.
 /// </summary>
 /// <param name="config">The configuration.</param>
 /// <param name="metadata">The cluster's metadata.</param>
@@ -38,13 +37,13 @@ public sealed partial class GroupCoordinator(
         Patterns = new TopicPatterns(logger, Task.Run),
     };
 
-    /// <summary>What the coordinator counts.</summary>
+    /// <summary>The coordinator's counters.</summary>
     public GroupCoordinatorMetrics Metrics => _environment.Metrics;
 
     /// <summary>The configuration.</summary>
     public GroupCoordinatorConfig Config => config;
 
-    /// <summary>The groups and offsets of all partitions that are led here and loaded.</summary>
+    /// <summary>The groups and offsets of all loaded partitions that this broker leads.</summary>
     public async ValueTask<GroupCoordinatorSnapshot> SnapshotAsync()
     {
         List<GroupCoordinatorSnapshot> shards = await Runtime.RunOnAllAsync(GroupShard.SnapshotDecision, null).ConfigureAwait(false);

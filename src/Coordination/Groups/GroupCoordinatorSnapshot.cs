@@ -2,17 +2,17 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Groups;
 
-/// <summary>The groups and committed offsets of the partitions led here, for metrics.</summary>
+/// <summary>The groups and committed offsets of the partitions that this broker leads, for metrics.</summary>
 /// <param name="Groups">All groups.</param>
 /// <param name="Offsets">All committed offsets.</param>
 public sealed record GroupCoordinatorSnapshot(IReadOnlyList<GroupSummary> Groups, IReadOnlyList<CommittedOffsetSummary> Offsets);
 
-/// <summary>One group at a glance.</summary>
+/// <summary>A summary of one group.</summary>
 /// <param name="GroupId">The group.</param>
-/// <param name="GroupType">Its kind as ListGroups names it.</param>
-/// <param name="State">Its state as ListGroups names it.</param>
+/// <param name="GroupType">Its type in ListGroups.</param>
+/// <param name="State">Its state in ListGroups.</param>
 /// <param name="ProtocolType">Its protocol type, empty when it has none.</param>
-/// <param name="MemberCount">Its members.</param>
+/// <param name="MemberCount">The number of members.</param>
 public readonly record struct GroupSummary(string GroupId, string GroupType, string State, string ProtocolType, int MemberCount);
 
 /// <summary>One committed offset.</summary>

@@ -8,10 +8,10 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups;
 
-/// <summary>Lists, descriptions and the end of groups.</summary>
+/// <summary>Listing, description, deletion and expiry of groups.</summary>
 internal sealed partial class GroupShard
 {
-    // From this version on a group that does not exist is an error with a text; before, it was described as dead.
+    // From this version on, an unknown group is an error with a message. Earlier versions describe it as dead.
     private const short GroupNotFoundErrorVersion = 6;
 
     public static readonly Query<GroupShard, ListGroupsRequest, ListGroupsResponse> ListDecision = new(

@@ -46,7 +46,7 @@ internal sealed partial class GroupShard
         ConsumerGroupHeartbeatRequest request = call.Request;
         if (request.MemberId.Length == 0)
         {
-            // Clients of version 0 are given their id.
+            // In version 0 the coordinator creates the member id.
             request.MemberId = turn.NewId();
         }
 

@@ -9,7 +9,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups;
 
-/// <summary>Membership by the classic protocol: the shard finds the group, the group decides.</summary>
+/// <summary>Membership in the classic protocol. The shard finds the group, and the group decides.</summary>
 internal sealed partial class GroupShard
 {
     public static readonly WaitingDecision<GroupShard, GroupCall<JoinGroupRequest>, JoinGroupResponse> JoinDecision = new(
@@ -21,14 +21,14 @@ internal sealed partial class GroupShard
         "sync-group",
         static (shard, request, reply, turn) => shard.Sync(request, reply, turn),
 
-        // Java's consumers do not know that their group may be loading here, and give up; they join again instead.
+        // Java's consumer treats COORDINATOR_LOAD_IN_PROGRESS in SyncGroup as fatal. REBALANCE_IN_PROGRESS makes it rejoin.
         static (request, error) => request.Refuse(error == ErrorCode.CoordinatorLoadInProgress ? ErrorCode.RebalanceInProgress : error));
 
     public static readonly Decision<GroupShard, HeartbeatRequest, HeartbeatResponse> HeartbeatDecision = new(
         "heartbeat",
         static (shard, request, turn) => new HeartbeatResponse { ErrorCode = shard.Heartbeat(request, turn) },
 
-        // A member that does not hear of the loading stays in the group and asks again.
+        // Hiding the load keeps the member in the group, and it sends its next heartbeat as usual.
         static (request, error) => request.Refuse(error == ErrorCode.CoordinatorLoadInProgress ? ErrorCode.None : error));
 
     public static readonly Decision<GroupShard, LeaveGroupRequest, LeaveGroupResponse> LeaveDecision = new(

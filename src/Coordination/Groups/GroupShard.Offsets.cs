@@ -5,13 +5,13 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups;
 
-/// <summary>Offsets: the group decides whether a member may commit, <see cref="Offsets.CommittedOffsets"/> does it.</summary>
+/// <summary>Offsets. The group validates the member, and <see cref="Offsets.CommittedOffsets"/> stores the offsets.</summary>
 internal sealed partial class GroupShard
 {
-    // From this version on a commit for a group that does not exist says so; older clients know ILLEGAL_GENERATION.
+    // From this version on, a commit for an unknown group gets GROUP_ID_NOT_FOUND. Older clients get ILLEGAL_GENERATION.
     private const short GroupIdNotFoundVersion = 9;
 
-    // And from this one a transaction is told that, and STALE_MEMBER_EPOCH (KIP-1319).
+    // From this version on, TxnOffsetCommit can return GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH (KIP-1319).
     private const short ModernErrorsVersionOfTransactions = 6;
 
     public static readonly Decision<GroupShard, GroupCall<OffsetCommitRequest>, OffsetCommitResponse> CommitDecision = new(
@@ -28,7 +28,7 @@ internal sealed partial class GroupShard
         "fetch-offsets",
         static (shard, call, _) => shard.Fetch(call),
 
-        // Consumers of before Kafka 3.9 do not try again after COORDINATOR_NOT_AVAILABLE, and librdkafka after NOT_COORDINATOR.
+        // Consumers before Kafka 3.9 do not retry after COORDINATOR_NOT_AVAILABLE, and librdkafka does not retry after NOT_COORDINATOR.
         static (call, error) => new()
         {
             GroupId = call.Request.GroupId,
@@ -96,7 +96,7 @@ internal sealed partial class GroupShard
             : request.Refuse(error);
     }
 
-    /// <summary>What OffsetFetch asks of one group.</summary>
+    /// <summary>The OffsetFetch request for one group.</summary>
     /// <param name="Request">The group and its partitions.</param>
     /// <param name="RequireStable">Whether offsets that open transactions may replace are errors.</param>
     internal readonly record struct OffsetFetchCall(OffsetFetchRequest.OffsetFetchRequestGroup Request, bool RequireStable);

@@ -24,7 +24,7 @@ internal sealed partial class GroupShard
     {
         if (_progress.GetValueOrDefault(groupId) is { IsForgetting: true })
         {
-            // New state would be deleted with the old one. That deletion takes a moment.
+            // The old state is still being deleted, and new state would be deleted with it.
             return new ApiError(ErrorCode.CoordinatorLoadInProgress);
         }
 
@@ -87,14 +87,14 @@ internal sealed partial class GroupShard
     }
 }
 
-/// <summary>Has a share group go on somewhere else in some partitions, or forget them.</summary>
+/// <summary>A request to reset or delete a share group's start offsets.</summary>
 /// <param name="GroupId">The group.</param>
 /// <param name="Partitions">The partitions.</param>
-/// <param name="IsDeletion">Whether they are forgotten, with all others of their topics.</param>
+/// <param name="IsDeletion">Whether to delete the state of the partitions' whole topics.</param>
 internal readonly record struct ShareOffsetsCall(string GroupId, PartitionSet<Uuid> Partitions, bool IsDeletion);
 
-/// <summary>Partitions of which a share group has progress.</summary>
-/// <param name="Error">What is wrong with the group.</param>
+/// <summary>The partitions for which a share group has delivery state.</summary>
+/// <param name="Error">The group-level error.</param>
 internal sealed record SharePartitionsAnswer(ApiError Error)
 {
     /// <summary>The partitions.</summary>

@@ -11,13 +11,10 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Groups;
 
-/// <summary>
-/// The groups and offsets of one partition of <c>__consumer_offsets</c>. A group exists because the log says so: by a group
-/// record, or by an offset committed for it.
-/// </summary>
+/// <summary>The groups and offsets of one partition of <c>__consumer_offsets</c>. A group exists if the log has a group record or a committed offset for it.</summary>
 /// <param name="config">The broker's settings.</param>
-/// <param name="environment">What all groups share.</param>
-/// <param name="configOf">A group's current settings; null if groups have none. Each heartbeat asks, so the result is the same object until a setting changes.</param>
+/// <param name="environment">The services that all groups share.</param>
+/// <param name="configOf">A group's current settings; null if groups have none. Every heartbeat calls it, so it returns the same object until a setting changes.</param>
 internal sealed partial class GroupShard(GroupCoordinatorConfig config, GroupEnvironment environment, Func<string, GroupCoordinatorConfig>? configOf = null) : ICoordinatorShard
 {
     private readonly Dictionary<string, Group> _groups = [];

@@ -1,9 +1,9 @@
 namespace Compat.Coordination.Shares;
 
-/// <summary>Records one after another that have the same state in a share group.</summary>
-/// <param name="FirstOffset">The first of them.</param>
-/// <param name="LastOffset">The last of them.</param>
-/// <param name="State">What has become of them.</param>
+/// <summary>Consecutive records with the same state in a share group.</summary>
+/// <param name="FirstOffset">The first offset.</param>
+/// <param name="LastOffset">The last offset.</param>
+/// <param name="State">Their delivery state.</param>
 /// <param name="DeliveryCount">How often they were delivered.</param>
 public readonly record struct DeliveredBatch(long FirstOffset, long LastOffset, DeliveryState State, short DeliveryCount)
 {
@@ -21,8 +21,8 @@ public readonly record struct DeliveredBatch(long FirstOffset, long LastOffset, 
     }
 
     /// <summary>
-    /// Whether it is newer than another batch of the same records. Writes may overtake each other, but a record's count only grows, and within
-    /// a delivery its state does.
+    /// Whether it is newer than another batch of the same records. Writes may be reordered, but a record's delivery count only grows, and so does its state within one
+    /// delivery.
     /// </summary>
     public bool Supersedes(in DeliveredBatch other) =>
         DeliveryCount != other.DeliveryCount ? DeliveryCount > other.DeliveryCount : State > other.State;

@@ -4,9 +4,7 @@ using Compat.Log.Segments;
 
 namespace Compat.Coordination.Shares;
 
-/// <summary>
-/// The delivered records of a share partition, in order and without overlaps. A change costs what it touches, however many batches there are.
-/// </summary>
+/// <summary>The delivered records of a share partition, sorted and without overlaps. A change examines only the batches that it touches.</summary>
 internal sealed class DeliveredBatches : IReadOnlyList<DeliveredBatch>
 {
     private readonly List<DeliveredBatch> _batches = [];
@@ -18,7 +16,7 @@ internal sealed class DeliveredBatches : IReadOnlyList<DeliveredBatch>
     /// <inheritdoc/>
     public DeliveredBatch this[int index] => _batches[index];
 
-    /// <summary>Takes over what a batch says, as far as it is newer than what is known.</summary>
+    /// <summary>Merges a batch, except where the known state is newer.</summary>
     public void Merge(in DeliveredBatch change)
     {
         if (change.LastOffset < change.FirstOffset)
@@ -26,7 +24,7 @@ internal sealed class DeliveredBatches : IReadOnlyList<DeliveredBatch>
             return;
         }
 
-        // A neighbour on each side may have the same state by now.
+        // The neighbours on both sides may now have the same state.
         int from = Math.Max(0, FindFirstEndingFrom(change.FirstOffset) - 1);
         int to = from;
         long next = change.FirstOffset;
@@ -59,7 +57,7 @@ internal sealed class DeliveredBatches : IReadOnlyList<DeliveredBatch>
         _batches.InsertRange(from, _merged);
     }
 
-    /// <summary>Forgets what is before an offset.</summary>
+    /// <summary>Removes the records before an offset.</summary>
     public void RemoveBefore(long offset)
     {
         int index = FindFirstEndingFrom(offset);
@@ -70,7 +68,7 @@ internal sealed class DeliveredBatches : IReadOnlyList<DeliveredBatch>
         }
     }
 
-    /// <summary>Forgets everything.</summary>
+    /// <summary>Removes all batches.</summary>
     public void Clear() => _batches.Clear();
 
     /// <inheritdoc/>

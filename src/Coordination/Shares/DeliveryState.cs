@@ -1,6 +1,6 @@
 namespace Compat.Coordination.Shares;
 
-/// <summary>What has become of a record in a share group. The numbers are on disk and never change.</summary>
+/// <summary>The delivery state of a record in a share group. The numbers are stored on disk and must never change.</summary>
 public enum DeliveryState : sbyte
 {
     /// <summary>It can be delivered.</summary>
@@ -9,12 +9,12 @@ public enum DeliveryState : sbyte
     /// <summary>A member works on it. Never logged: a new leader delivers it again.</summary>
     Acquired = 1,
 
-    /// <summary>A member is done with it.</summary>
+    /// <summary>A member has accepted it.</summary>
     Acknowledged = 2,
 
-    /// <summary>It is given up, and on its way to the dead-letter topic.</summary>
+    /// <summary>It is undeliverable, and its dead letter is being written.</summary>
     Archiving = 3,
 
-    /// <summary>It is given up, or there is no record at this offset.</summary>
+    /// <summary>It is undeliverable, or there is no record at this offset.</summary>
     Archived = 4,
 }

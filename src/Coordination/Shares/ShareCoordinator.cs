@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Coordination.Shares;
 
 /// <summary>
-/// Remembers how far share groups are (KIP-932), for the share partitions whose partition of <c>__share_group_state</c> this broker leads. It is
-/// asked by the leaders of the partitions that are read, and by group coordinators. All methods may be called from any thread.
+/// Stores the delivery state of share groups (KIP-932), for the partitions of <c>__share_group_state</c> that this broker leads. Its callers are partition leaders and
+/// group coordinators. Thread-safe.
 /// </summary>
 /// <param name="config">The configuration.</param>
 /// <param name="metadata">The cluster's metadata.</param>
@@ -24,24 +24,24 @@ public sealed class ShareCoordinator(ShareCoordinatorConfig config, MetadataLoad
         random,
         logger)
 {
-    /// <summary>Begins the state of a share partition, once its topic is known here: otherwise it would pass for one that was deleted.</summary>
+    /// <summary>Initializes the state of a share partition. This broker must know the topic, or it would treat the topic as deleted.</summary>
     public ValueTask<ShareStateAnswer> StartAsync(ShareStateStart call) =>
         Check(call.Id) is { } refusal ? new ValueTask<ShareStateAnswer>(refusal)
             : call.StateEpoch < 0 ? Invalid("The state epoch is negative.")
             : !Metadata.Image.Topics.TryGet(call.Id.TopicId, out _) ? new ValueTask<ShareStateAnswer>(ShareStateAnswer.Refused(ErrorCode.UnknownTopicOrPartition))
             : Runtime.RunAsync(PartitionFor(call.Id.CoordinatorKey), ShareStateShard.StartDecision, call);
 
-    /// <summary>Gives a new leader of a partition the state, and takes the right to write from those before it.</summary>
+    /// <summary>Returns the state to a new partition leader, and fences earlier leaders.</summary>
     public ValueTask<ShareStateAnswer> ReadAsync(ShareStateRead call) =>
         Check(call.Id) is { } refusal ? new ValueTask<ShareStateAnswer>(refusal)
             : call.LeaderEpoch < 0 ? Invalid("The leader epoch is negative.")
             : Runtime.RunAsync(PartitionFor(call.Id.CoordinatorKey), ShareStateShard.ReadDecision, call);
 
-    /// <summary>Says how far a group is, to administrators.</summary>
+    /// <summary>Reads a summary of the state, for admin requests.</summary>
     public ValueTask<ShareStateAnswer> SummarizeAsync(ShareStateCall call) =>
         Check(call.Id) is { } refusal ? new ValueTask<ShareStateAnswer>(refusal) : Runtime.RunIfSureAsync(PartitionFor(call.Id.CoordinatorKey), ShareStateShard.SummarizeDecision, call);
 
-    /// <summary>Changes the state; answered once that is committed.</summary>
+    /// <summary>Changes the state, and completes when the change is committed.</summary>
     public ValueTask<ShareStateAnswer> WriteAsync(ShareStateWrite call) =>
         Check(call.Id) is { } refusal ? new ValueTask<ShareStateAnswer>(refusal)
             : call.LeaderEpoch < 0 ? Invalid("The leader epoch is negative.")
@@ -49,7 +49,7 @@ public sealed class ShareCoordinator(ShareCoordinatorConfig config, MetadataLoad
             : call.Batches.Any(batch => batch.FirstOffset < 0 || batch.LastOffset < batch.FirstOffset) ? Invalid("The records do not lie in order.")
             : Runtime.RunAsync(PartitionFor(call.Id.CoordinatorKey), ShareStateShard.WriteDecision, call);
 
-    /// <summary>Forgets a share partition. It is no error if there is nothing to forget.</summary>
+    /// <summary>Deletes the state of a share partition. Missing state is not an error.</summary>
     public ValueTask<ShareStateAnswer> DeleteAsync(ShareStateCall call) =>
         Check(call.Id) is { } refusal ? new ValueTask<ShareStateAnswer>(refusal) : Runtime.RunAsync(PartitionFor(call.Id.CoordinatorKey), ShareStateShard.DeleteDecision, call);
 

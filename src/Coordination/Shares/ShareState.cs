@@ -2,22 +2,22 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Shares;
 
-/// <summary>How far a share group is in a partition: what its snapshot and the updates since say.</summary>
+/// <summary>A share group's delivery state in one partition: its snapshot with the later updates applied.</summary>
 internal sealed class ShareState
 {
-    /// <summary>The start offset of a partition that nobody has read yet.</summary>
+    /// <summary>The start offset of a partition that the group has not read yet.</summary>
     public const long NoStartOffset = -1;
 
-    /// <summary>The number of finished records while none is known.</summary>
+    /// <summary>The number of finished records if it is unknown.</summary>
     public const int NoCount = -1;
 
-    /// <summary>Which snapshot it is, counted from 0.</summary>
+    /// <summary>The snapshot's number, counted from 0.</summary>
     public int SnapshotEpoch { get; private set; }
 
-    /// <summary>Goes up when the state is initialized again, for example at another offset.</summary>
+    /// <summary>Increases when the state is reinitialized, for example at another offset.</summary>
     public int StateEpoch { get; private set; }
 
-    /// <summary>The newest leader of the partition that has asked. Older ones may not write.</summary>
+    /// <summary>The highest leader epoch seen. Older leaders may not write.</summary>
     public int LeaderEpoch { get; private set; }
 
     /// <summary>All records before it are finished.</summary>
@@ -26,7 +26,7 @@ internal sealed class ShareState
     /// <summary>How many records from the start offset on are finished.</summary>
     public int DeliveryCompleteCount { get; private set; }
 
-    /// <summary>When the state was made; milliseconds since 1970.</summary>
+    /// <summary>The creation time, in milliseconds since 1970.</summary>
     public long CreateMs { get; private set; }
 
     /// <summary>The records that were delivered.</summary>
@@ -35,10 +35,10 @@ internal sealed class ShareState
     /// <summary>The updates since the snapshot.</summary>
     public int Updates { get; private set; }
 
-    /// <summary>The offset of the snapshot in the log. What is before is not needed for this partition.</summary>
+    /// <summary>The snapshot's offset in the log. This partition needs no earlier record.</summary>
     public long SnapshotOffset { get; private set; }
 
-    /// <summary>Takes over a snapshot.</summary>
+    /// <summary>Applies a snapshot.</summary>
     public void Apply(ShareSnapshotValue value, long offset)
     {
         SnapshotEpoch = value.SnapshotEpoch;
@@ -56,7 +56,7 @@ internal sealed class ShareState
         }
     }
 
-    /// <summary>Takes over an update.</summary>
+    /// <summary>Applies an update.</summary>
     public void Apply(ShareUpdateValue value)
     {
         Updates++;

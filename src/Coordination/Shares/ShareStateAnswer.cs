@@ -2,22 +2,22 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Shares;
 
-/// <summary>What a share coordinator says of a share partition.</summary>
+/// <summary>A share coordinator's response for one share partition.</summary>
 public sealed record ShareStateAnswer
 {
-    /// <summary>Done, and there is nothing more to say.</summary>
+    /// <summary>Success without further data.</summary>
     public static readonly ShareStateAnswer Done = new();
 
-    /// <summary>Why not, or None.</summary>
+    /// <summary>The error, or None.</summary>
     public ErrorCode ErrorCode { get; init; }
 
-    /// <summary>What is wrong, for people; null without an error.</summary>
+    /// <summary>The error message; null without an error.</summary>
     public string? ErrorMessage { get; init; }
 
-    /// <summary>Goes up each time the state is initialized.</summary>
+    /// <summary>Increases each time the state is initialized.</summary>
     public int StateEpoch { get; init; }
 
-    /// <summary>The newest leader of the partition that has asked.</summary>
+    /// <summary>The highest leader epoch seen.</summary>
     public int LeaderEpoch { get; init; }
 
     /// <summary>All records before it are finished; -1 when the group has not read the partition yet.</summary>
@@ -29,6 +29,6 @@ public sealed record ShareStateAnswer
     /// <summary>The records that were delivered.</summary>
     public IReadOnlyList<DeliveredBatch> Batches { get; init; } = [];
 
-    /// <summary>An error with its usual text, or another.</summary>
+    /// <summary>An error with its default message or a given one.</summary>
     public static ShareStateAnswer Refused(ErrorCode error, string? message = null) => new() { ErrorCode = error, ErrorMessage = message ?? error.Message() };
 }

@@ -7,12 +7,12 @@ public record ShareStateCall(SharePartitionId Id);
 /// <summary>Initializes the state of a share partition, or resets it to another offset.</summary>
 /// <param name="Id">The share partition.</param>
 /// <param name="StateEpoch">A reset raises it.</param>
-/// <param name="StartOffset">Where the group begins; -1 leaves it to the group's settings.</param>
+/// <param name="StartOffset">The start offset; -1 leaves it to the group's settings.</param>
 public sealed record ShareStateStart(SharePartitionId Id, int StateEpoch, long StartOffset) : ShareStateCall(Id);
 
 /// <summary>Asks for the state of a share partition.</summary>
 /// <param name="Id">The share partition.</param>
-/// <param name="LeaderEpoch">The leader epoch of the partition. Leaders before it can no longer write.</param>
+/// <param name="LeaderEpoch">The partition's leader epoch. The read fences earlier leaders.</param>
 public sealed record ShareStateRead(SharePartitionId Id, int LeaderEpoch) : ShareStateCall(Id);
 
 /// <summary>Changes the state of a share partition.</summary>
@@ -20,7 +20,7 @@ public sealed record ShareStateRead(SharePartitionId Id, int LeaderEpoch) : Shar
 /// <param name="StateEpoch">The epoch that the leader has read.</param>
 /// <param name="LeaderEpoch">The leader epoch of the partition.</param>
 /// <param name="StartOffset">All records before it are finished.</param>
-/// <param name="DeliveryCompleteCount">How many records from there on are finished; -1 when the leader does not say.</param>
+/// <param name="DeliveryCompleteCount">The number of finished records from the start offset on; -1 if the leader does not report it.</param>
 /// <param name="Batches">The records whose state has changed.</param>
 public sealed record ShareStateWrite(
     SharePartitionId Id, int StateEpoch, int LeaderEpoch, long StartOffset, int DeliveryCompleteCount, IReadOnlyList<DeliveredBatch> Batches) : ShareStateCall(Id);

@@ -3,7 +3,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Shares;
 
-/// <summary>The calls of a share coordinator as requests between brokers, and back.</summary>
+/// <summary>Converts share coordinator calls to and from the requests between brokers.</summary>
 public static class ShareStateMessages
 {
     /// <summary>The calls of an InitializeShareGroupState request.</summary>
@@ -111,13 +111,13 @@ public static class ShareStateMessages
         }),
     };
 
-    /// <summary>What a response says of each partition.</summary>
+    /// <summary>The result for each partition of a response.</summary>
     internal static IEnumerable<PartitionAnswer> AnswersOf(InitializeShareGroupStateResponse response) =>
         from topic in response.Results
         from partition in topic.Partitions
         select new PartitionAnswer(topic.TopicId, partition.Partition, new ShareStateAnswer { ErrorCode = partition.ErrorCode, ErrorMessage = partition.ErrorMessage });
 
-    /// <summary>What a response says of each partition.</summary>
+    /// <summary>The result for each partition of a response.</summary>
     internal static IEnumerable<PartitionAnswer> AnswersOf(ReadShareGroupStateResponse response) =>
         from topic in response.Results
         from partition in topic.Partitions
@@ -130,13 +130,13 @@ public static class ShareStateMessages
             Batches = [.. partition.StateBatches.Select(batch => new DeliveredBatch(batch.FirstOffset, batch.LastOffset, (DeliveryState)batch.DeliveryState, batch.DeliveryCount))],
         });
 
-    /// <summary>What a response says of each partition.</summary>
+    /// <summary>The result for each partition of a response.</summary>
     internal static IEnumerable<PartitionAnswer> AnswersOf(WriteShareGroupStateResponse response) =>
         from topic in response.Results
         from partition in topic.Partitions
         select new PartitionAnswer(topic.TopicId, partition.Partition, new ShareStateAnswer { ErrorCode = partition.ErrorCode, ErrorMessage = partition.ErrorMessage });
 
-    /// <summary>What a response says of each partition.</summary>
+    /// <summary>The result for each partition of a response.</summary>
     internal static IEnumerable<PartitionAnswer> AnswersOf(ReadShareGroupStateSummaryResponse response) =>
         from topic in response.Results
         from partition in topic.Partitions
@@ -150,7 +150,7 @@ public static class ShareStateMessages
             DeliveryCompleteCount = partition.DeliveryCompleteCount,
         });
 
-    /// <summary>What a response says of each partition.</summary>
+    /// <summary>The result for each partition of a response.</summary>
     internal static IEnumerable<PartitionAnswer> AnswersOf(DeleteShareGroupStateResponse response) =>
         from topic in response.Results
         from partition in topic.Partitions

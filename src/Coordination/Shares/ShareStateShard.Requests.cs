@@ -4,7 +4,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Shares;
 
-/// <summary>What share groups and the leaders of partitions ask.</summary>
+/// <summary>The requests of group coordinators and partition leaders.</summary>
 internal sealed partial class ShareStateShard
 {
     public static readonly Decision<ShareStateShard, ShareStateStart, ShareStateAnswer> StartDecision =
@@ -41,7 +41,7 @@ internal sealed partial class ShareStateShard
             : known.StateEpoch == call.StateEpoch && known.StartOffset == call.StartOffset);
         if (isBegun)
         {
-            // Asked again after a lost answer, perhaps by the next group coordinator in a later epoch. The group may have gone on from there in the meantime.
+            // A retry after a lost response, perhaps by the next group coordinator in a later epoch. The group may have advanced since then.
             return ShareStateAnswer.Done;
         }
 
@@ -70,7 +70,7 @@ internal sealed partial class ShareStateShard
 
         if (call.LeaderEpoch > state.LeaderEpoch)
         {
-            // Logged before it is answered, or the leader before could write what this one does not know of.
+            // The epoch is logged before the response. Otherwise the previous leader could write changes that the new one never sees.
             turn.Append(UpdateOf(call.Id, state, call.LeaderEpoch, []));
         }
 
@@ -107,7 +107,7 @@ internal sealed partial class ShareStateShard
         ShareStateAnswer answer = Append(turn, UpdateOf(call.Id, state, call.LeaderEpoch, call.Batches, call.StartOffset, call.DeliveryCompleteCount));
         if (state.Updates > config.UpdatesPerSnapshot)
         {
-            // One that the log does not take is made again with the next update, which leaves fewer records to tell of.
+            // If the snapshot is too large, the next update tries again, usually with fewer batches.
             turn.TryAppend(new ShareStateRecord(call.Id, state.ToSnapshot(turn.NowMs)));
         }
 
@@ -138,7 +138,7 @@ internal sealed partial class ShareStateShard
         ? ShareStateAnswer.Done
         : ShareStateAnswer.Refused(ErrorCode.InvalidRequest, "The state is larger than the largest record of the log.");
 
-    /// <summary>An update that never takes the start offset back: writes may overtake each other.</summary>
+    /// <summary>An update that never lowers the start offset, because writes may be reordered.</summary>
     private static ShareStateRecord UpdateOf(
         in SharePartitionId id, ShareState state, int leaderEpoch, IReadOnlyList<DeliveredBatch> batches, long startOffset = ShareState.NoStartOffset, int count = ShareState.NoCount)
     {

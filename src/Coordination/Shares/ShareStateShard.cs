@@ -5,7 +5,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Shares;
 
-/// <summary>How far share groups are, for the share partitions that belong to one partition of <c>__share_group_state</c>.</summary>
+/// <summary>The delivery state of the share partitions that map to one partition of <c>__share_group_state</c>.</summary>
 internal sealed partial class ShareStateShard(ShareCoordinatorConfig config, MetadataLoader metadata, Action<int, long> prune) : ICoordinatorShard
 {
     private readonly Dictionary<SharePartitionId, ShareState> _states = [];
@@ -23,7 +23,7 @@ internal sealed partial class ShareStateShard(ShareCoordinatorConfig config, Met
                 _states.GetOrAdd(change.Id).Apply(snapshot, position.Offset);
                 break;
             case ShareUpdateValue update:
-                // Its snapshot is always before it: what is pruned is before the last snapshot of every partition.
+                // An update always follows its snapshot, because pruning stops at the oldest current snapshot.
                 _states.GetOrAdd(change.Id).Apply(update);
                 break;
             default:
@@ -44,8 +44,8 @@ internal sealed partial class ShareStateShard(ShareCoordinatorConfig config, Met
     }
 
     /// <summary>
-    /// Deletes the records that every partition has left behind with a newer snapshot. One that rests would hold all others up, so it gets a new
-    /// snapshot once the log has grown past it by more than all snapshots take.
+    /// Deletes the records before the oldest current snapshot. An idle share partition would block that, so it gets a new snapshot once the log has grown far enough past
+    /// its old one.
     /// </summary>
     private void Prune(Turn turn)
     {

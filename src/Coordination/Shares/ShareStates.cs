@@ -7,7 +7,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Shares;
 
-/// <summary>Asks this broker's share coordinator, or another one over the network; again for a while when it is just moving.</summary>
+/// <summary>Calls the local or remote share coordinator, and retries while the coordinator is moving.</summary>
 /// <param name="nodeId">node.id of this broker.</param>
 /// <param name="coordinator">The coordinator of this broker.</param>
 /// <param name="topics">Creates the coordinator's topic.</param>
@@ -79,7 +79,7 @@ public sealed class ShareStates(int nodeId, ShareCoordinator coordinator, AutoTo
     private static bool IsMoving(ErrorCode error) =>
         error is ErrorCode.CoordinatorNotAvailable or ErrorCode.NotCoordinator or ErrorCode.CoordinatorLoadInProgress or ErrorCode.NetworkException;
 
-    /// <summary>Sends the calls about a group in one request. A partition is in it once, since its answer is found by its name.</summary>
+    /// <summary>Sends each group's calls in one request. A request names a partition only once, because results are matched by partition.</summary>
     private static RequestBatcher<TCall, ShareStateAnswer> Batcher<TCall, TResponse>(
         BrokerChannels brokers, Func<List<TCall>, PeerRequest<TResponse>> toRequest, Func<TResponse, IEnumerable<PartitionAnswer>> answersOf)
         where TCall : ShareStateCall

@@ -3,9 +3,9 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Transactions;
 
-/// <summary>What EndTxn means in a state.</summary>
-/// <param name="Error">Why it is refused; CONCURRENT_TRANSACTIONS while the same end is under way.</param>
-/// <param name="IsDone">Whether there is nothing to end: the request is a repetition, or an abort without an open transaction.</param>
+/// <summary>The result of EndTxn in a given state.</summary>
+/// <param name="Error">The error; CONCURRENT_TRANSACTIONS while the transaction is still ending.</param>
+/// <param name="IsDone">Whether there is nothing to end: the request is a retry, or an abort without an open transaction.</param>
 internal readonly record struct EndStep(ErrorCode Error, bool IsDone = false)
 {
     private static readonly EndStep Done = new(ErrorCode.None, IsDone: true);
@@ -13,8 +13,8 @@ internal readonly record struct EndStep(ErrorCode Error, bool IsDone = false)
     private static readonly EndStep Contradiction = new(ErrorCode.InvalidTxnState);
 
     /// <summary>
-    /// The protocol before version 2: the epoch stays, so a repetition looks like the request itself. An abort succeeds when nothing is open,
-    /// because the client does not know whether the first request of its transaction arrived. Kafka's INVALID_TXN_STATE is fatal to it.
+    /// The protocol before version 2. The epoch stays, so a retry looks like the original request. An abort succeeds when nothing is open, because the client does not
+    /// know whether its first request arrived. Kafka's INVALID_TXN_STATE is fatal to it.
     /// </summary>
     public static EndStep WithSameEpoch(TransactionState state, EndTxnRequest request)
     {
@@ -37,14 +37,14 @@ internal readonly record struct EndStep(ErrorCode Error, bool IsDone = false)
     }
 
     /// <summary>
-    /// Version 2 (KIP-890): every end raises the epoch, so a repetition has the one before. An abort is taken when nothing is open, since the client
-    /// does not know whether its first write arrived.
+    /// Version 2 (KIP-890). Every end raises the epoch, so a retry has the previous one. An abort succeeds when nothing is open, because the client does not know whether
+    /// its first write arrived.
     /// </summary>
     public static EndStep WithEpochBump(TransactionState state, EndTxnRequest request)
     {
         if (state.IsEnding && state.IsFollowedBy(request.ProducerId, request.ProducerEpoch))
         {
-            // It was told its next epoch when this end was decided, and ends what comes next. Kafka takes it for fenced.
+            // The producer already has its next epoch and is ending its next transaction. Kafka treats it as fenced.
             return new EndStep(ErrorCode.ConcurrentTransactions);
         }
 

@@ -3,12 +3,12 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Transactions;
 
-/// <summary>Tells partitions how a transaction ended.</summary>
+/// <summary>Writes the commit or abort markers of transactions.</summary>
 public interface ITransactionMarkers
 {
     /// <summary>
-    /// Has the leaders of partitions append the marker that ends a transaction. Completes when all have it; a partition that has no leader now is
-    /// waited for, one that was deleted needs none. To write a marker twice does no harm.
+    /// Makes the partitions' leaders append a transaction's marker, and completes when all have it. It waits for partitions without a leader and skips deleted ones.
+    /// Duplicate markers are harmless.
     /// </summary>
     /// <param name="end">The marker.</param>
     /// <param name="partitions">The partitions of the transaction.</param>

@@ -5,7 +5,7 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Transactions;
 
-/// <summary>Tells the partitions of a transaction how it ended, once that is committed.</summary>
+/// <summary>Writes a transaction's markers after its result is committed to the coordinator's log.</summary>
 internal sealed class MarkersToWrite(
     TransactionShard shard, TransactionEntry entry, Leadership leadership, ITransactionMarkers markers, MetadataLoader metadata) : PostCommitWork
 {
@@ -25,15 +25,15 @@ internal sealed class MarkersToWrite(
 
     public override async Task RunAsync(CancellationToken stopped)
     {
-        // An older image may lack topics that the coordinator before had in the transaction, and they would pass for deleted.
         if (_state.Partitions.IsEmpty)
         {
             return;
         }
 
+        // An older image may lack topics that the previous coordinator added to the transaction, and they would count as deleted.
         if (!await metadata.WaitUntilAsync(leadership.IsKnownTo, stopped).ConfigureAwait(false))
         {
-            // Not done: whoever coordinates next writes the markers.
+            // The next coordinator writes the markers.
             throw new OperationCanceledException("The metadata is no longer followed.");
         }
 

@@ -16,11 +16,11 @@ public sealed record PartitionsInTransaction(
 }
 
 /// <summary>Whether partitions are part of a transaction.</summary>
-/// <param name="Error">What is wrong with all of them, if anything.</param>
+/// <param name="Error">The error for all partitions, or None.</param>
 /// <param name="Missing">Those that are not part of it.</param>
 public sealed record PartitionsAnswer(ErrorCode Error, IReadOnlyCollection<TopicPartition> Missing)
 {
-    /// <summary>The same for all partitions.</summary>
+    /// <summary>A result that applies to all partitions.</summary>
     public PartitionsAnswer(ErrorCode error)
         : this(error, [])
     {

@@ -5,10 +5,10 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Transactions;
 
-/// <summary>The APIs of administrators.</summary>
+/// <summary>The admin APIs.</summary>
 public sealed partial class TransactionCoordinator
 {
-    /// <summary>DescribeTransactions: one description a transactional id, in their order.</summary>
+    /// <summary>DescribeTransactions: one description per transactional id, in request order.</summary>
     public async ValueTask<DescribeTransactionsResponse> DescribeAsync(DescribeTransactionsRequest request)
     {
         var response = new DescribeTransactionsResponse();
@@ -22,7 +22,7 @@ public sealed partial class TransactionCoordinator
         return response;
     }
 
-    /// <summary>ListTransactions: the transactional ids of all partitions led here that pass the filters.</summary>
+    /// <summary>ListTransactions: the transactional ids of all locally led partitions that pass the filters.</summary>
     public async ValueTask<ListTransactionsResponse> ListAsync(ListTransactionsRequest request)
     {
         UserPattern? pattern = null;
@@ -35,7 +35,7 @@ public sealed partial class TransactionCoordinator
         HashSet<TransactionStatus>? states = request.StateFilters.Count == 0 ? null : [];
         foreach (string name in request.StateFilters)
         {
-            // Names are Kafka's, in its spelling. A number is no name.
+            // Only Kafka's exact names are valid. Enum.TryParse would also accept numbers.
             if (Enum.TryParse(name, out TransactionStatus state) && state.ToString() == name)
             {
                 states!.Add(state);
@@ -61,7 +61,7 @@ public sealed partial class TransactionCoordinator
         return pattern is null ? response : await Task.Run(() => KeepMatching(response, pattern)).ConfigureAwait(false);
     }
 
-    /// <summary>How many transactional ids of the partitions led here are in each state, by the names that ListTransactions has for them.</summary>
+    /// <summary>The number of local transactional ids in each state, keyed by the state names of ListTransactions.</summary>
     public async ValueTask<IReadOnlyDictionary<string, int>> CountAsync()
     {
         List<Dictionary<TransactionStatus, int>> shards = await Runtime.RunOnAllAsync(TransactionShard.CountDecision, null).ConfigureAwait(false);

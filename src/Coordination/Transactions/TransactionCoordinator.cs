@@ -13,8 +13,8 @@ namespace Compat.Coordination.Transactions;
 /// may be called from any thread.
 /// </summary>
 /// <remarks>
-/// A coordinator that was cut off may have a successor. It must not tell a producer that it is fenced, nor that a transaction is committed which is not
-/// the one that the producer means: so it answers only while it is sure to lead.
+/// A partitioned coordinator may already have a successor. It must not wrongly report a producer as fenced or a transaction as committed, so it responds only while its
+/// leadership is certain.
 /// </remarks>
 /// <param name="config">The configuration.</param>
 /// <param name="producerIds">The source of new producer ids.</param>
@@ -59,8 +59,8 @@ public sealed partial class TransactionCoordinator(
     }
 
     /// <summary>
-    /// Adds partitions to a producer's transaction, and opens one if none is open. COORDINATOR_NOT_AVAILABLE while this broker has not heard of one of
-    /// them: when the transaction ends, it would pass for deleted and get no marker.
+    /// Adds partitions to a producer's transaction, and opens one if necessary. It returns COORDINATOR_NOT_AVAILABLE while this broker does not know one of them, because
+    /// that partition would count as deleted and get no marker.
     /// </summary>
     public Task<PartitionsAnswer> AddPartitionsAsync(PartitionsInTransaction request) => request.TransactionalId.Length == 0
         ? Task.FromResult(new PartitionsAnswer(ErrorCode.InvalidRequest))
@@ -68,12 +68,12 @@ public sealed partial class TransactionCoordinator(
         ? Task.FromResult(new PartitionsAnswer(ErrorCode.CoordinatorNotAvailable))
         : Runtime.RunIfSureAsync(PartitionFor(request.TransactionalId), TransactionShard.AddDecision, request);
 
-    /// <summary>Says whether partitions are part of a producer's transaction.</summary>
+    /// <summary>Checks whether partitions are part of a producer's transaction.</summary>
     public ValueTask<PartitionsAnswer> VerifyPartitionsAsync(PartitionsInTransaction request) => request.TransactionalId.Length == 0
         ? new ValueTask<PartitionsAnswer>(new PartitionsAnswer(ErrorCode.InvalidRequest))
         : Runtime.RunIfSureAsync(PartitionFor(request.TransactionalId), TransactionShard.VerifyDecision, request);
 
-    /// <summary>EndTxn: answered once the end is decided for good. Its partitions hear of it afterwards.</summary>
+    /// <summary>EndTxn: completes when the result is committed. The markers are written afterwards.</summary>
     public async Task<EndTxnResponse> EndAsync(EndTxnRequest request, short version)
     {
         if (request.TransactionalId.Length == 0)
@@ -88,7 +88,7 @@ public sealed partial class TransactionCoordinator(
         return response;
     }
 
-    /// <summary>Older clients know a fenced producer by another error.</summary>
+    /// <summary>Older clients expect INVALID_PRODUCER_EPOCH instead of PRODUCER_FENCED.</summary>
     public static ErrorCode ToClient(ErrorCode error, bool knowsFenced) =>
         error == ErrorCode.ProducerFenced && !knowsFenced ? ErrorCode.InvalidProducerEpoch : error;
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Coordination.Transactions;
 
-/// <summary>What the coordinator tells of transactions that were not ended by their producer. Readers of committed records have waited for them.</summary>
+/// <summary>Log messages about transactions that their producer did not end. These have blocked read_committed consumers.</summary>
 internal static partial class TransactionCoordinatorLog
 {
     [LoggerMessage(LogLevel.Information, "Aborted the transaction of {TransactionalId} (producer id {ProducerId}, partitions: {Partitions}), because it was open for longer than its timeout of {TimeoutMs} ms.")]

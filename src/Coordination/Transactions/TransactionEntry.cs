@@ -2,7 +2,7 @@ using Compat.Coordination.Runtime;
 
 namespace Compat.Coordination.Transactions;
 
-/// <summary>A transactional id in its shard: the state that is logged, the timer of the open transaction, and the requests that wait for it to end.</summary>
+/// <summary>A transactional id in its shard: its logged state, the timer of its open transaction, and the requests that wait for the transaction to end.</summary>
 internal sealed class TransactionEntry(TransactionShard shard, string transactionalId, TransactionState state) : ShardTimer
 {
     private readonly List<WaitingRequest> _waiting = [];
@@ -17,10 +17,10 @@ internal sealed class TransactionEntry(TransactionShard shard, string transactio
     /// <summary>The replies to requests that wait for the transaction to end.</summary>
     public IEnumerable<Reply> Waiting => _waiting.Select(request => request.Reply);
 
-    /// <summary>The open transaction has taken longer than its producer said.</summary>
+    /// <summary>The open transaction has exceeded its timeout.</summary>
     public override void Ring(Turn turn) => shard.TimeOut(this, turn);
 
-    /// <summary>Leaves a request waiting until partitions know how the transaction ended.</summary>
+    /// <summary>Holds a request until the transaction's markers are written.</summary>
     public void Wait(WaitingRequest request, int maxWaitMs, Turn turn)
     {
         _waiting.Add(request);
@@ -30,7 +30,7 @@ internal sealed class TransactionEntry(TransactionShard shard, string transactio
     /// <summary>Ends a request's wait.</summary>
     public void Remove(WaitingRequest request) => _waiting.Remove(request);
 
-    /// <summary>Decides the waiting requests, in the order in which they came, as far as nothing new has to be waited for.</summary>
+    /// <summary>Decides the waiting requests in arrival order. A request that still has to wait stays in the list.</summary>
     public void Resume(Turn turn)
     {
         foreach (WaitingRequest request in _waiting.ToArray())

@@ -13,13 +13,13 @@ namespace Compat.Coordination.Transactions;
 /// <summary>Appends the marker of a transaction to a partition that this broker leads, and waits until it is committed.</summary>
 public delegate Task<ErrorCode> AppendMarker(TopicPartition partition, TransactionEnd end, CancellationToken cancellation);
 
-/// <summary>Writes markers to partitions that this broker leads, and has other brokers write them to theirs (WriteTxnMarkers).</summary>
+/// <summary>Writes markers to local partitions directly, and to remote ones with WriteTxnMarkers.</summary>
 /// <param name="nodeId">node.id of this broker.</param>
 /// <param name="metadata">The cluster's metadata.</param>
-/// <param name="append">Writes a marker here.</param>
+/// <param name="append">Writes a marker to a local partition.</param>
 /// <param name="brokers">The other brokers.</param>
-/// <param name="requestTimeout">How long one of them may take to answer.</param>
-/// <param name="time">For the pauses between two attempts.</param>
+/// <param name="requestTimeout">The timeout of a request to another broker.</param>
+/// <param name="time">The clock for the retry backoff.</param>
 /// <param name="logger">The log.</param>
 public sealed partial class TransactionMarkers(
     int nodeId, MetadataLoader metadata, AppendMarker append, BrokerChannels brokers, TimeSpan requestTimeout, TimeProvider time, ILogger logger) : ITransactionMarkers
@@ -62,7 +62,7 @@ public sealed partial class TransactionMarkers(
         }
     }
 
-    /// <summary>Writes a marker to each partition that has a leader, and says which partitions do not have it yet.</summary>
+    /// <summary>Writes a marker to each partition that has a leader, and returns the partitions that still lack it.</summary>
     private async Task<IReadOnlyCollection<TopicPartition>> TryWriteAsync(
         TransactionEnd end, IReadOnlyCollection<TopicPartition> partitions, int attempt, Action<TopicPartition> onWritten, CancellationToken cancellation)
     {
@@ -92,7 +92,7 @@ public sealed partial class TransactionMarkers(
 
         return left;
 
-        // One task a leader, so that a leader that hangs does not hide the progress of the others.
+        // Each leader has its own task, so a hanging leader does not hide the progress of the others.
         async Task<List<TopicPartition>> RefusedOfAsync(TopicPartition[] led, Task<ErrorCode[]> results)
         {
             ErrorCode[] errors = await results.ConfigureAwait(false);
@@ -120,7 +120,7 @@ public sealed partial class TransactionMarkers(
             case ErrorCode.None:
                 return true;
             case ErrorCode.InvalidProducerEpoch:
-                // A later epoch has written there, which the producer only gets when this transaction is over: an administrator has ended it.
+                // The partition has a later epoch, which the producer gets only after this transaction. So an administrator has ended it.
                 LogNotNeeded(partition, end.ProducerId, end.ProducerEpoch);
                 return true;
             default:
@@ -166,7 +166,7 @@ public sealed partial class TransactionMarkers(
 
     private static ErrorCode[] ErrorsOf(WriteTxnMarkersResponse response, (TransactionEnd End, TopicPartition[] Partitions) marker)
     {
-        // A marker may be in a request twice, when its shard was loaded again in between: an error of either has it written again.
+        // A request may contain a marker twice if its shard was reloaded in between. An error of either causes a retry.
         ILookup<TopicPartition, ErrorCode> errors = response.Markers
             .Where(result => result.ProducerId == marker.End.ProducerId)
             .SelectMany(result => result.Topics)

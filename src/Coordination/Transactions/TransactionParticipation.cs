@@ -5,11 +5,11 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Transactions;
 
-/// <summary>Asks this broker's coordinator, or another one by AddPartitionsToTxn.</summary>
+/// <summary>Calls the local coordinator, or a remote one with AddPartitionsToTxn.</summary>
 /// <param name="nodeId">node.id of this broker.</param>
 /// <param name="coordinator">The coordinator of this broker.</param>
 /// <param name="brokers">The other brokers.</param>
-/// <param name="requestTimeout">How long one of them may take to answer.</param>
+/// <param name="requestTimeout">The timeout of a request to another broker.</param>
 public sealed class TransactionParticipation(int nodeId, TransactionCoordinator coordinator, BrokerChannels brokers, TimeSpan requestTimeout) : ITransactionParticipation
 {
     private const short BatchedVersion = 4;
@@ -48,7 +48,7 @@ public sealed class TransactionParticipation(int nodeId, TransactionCoordinator 
             })).ConfigureAwait(false);
         return [.. requests.Select(request => answer switch
         {
-            // An old broker cannot be asked. It trusts its clients, and so does this one then.
+            // An old broker does not support verification. It trusts its clients, so this broker does the same.
             { Failure: PeerFailure.UnsupportedVersion } when isVerifyOnly => new PartitionsAnswer(ErrorCode.None),
             { IsAnswered: false } => new PartitionsAnswer(ErrorCode.NetworkException),
             { Response.ErrorCode: not ErrorCode.None } => new PartitionsAnswer(answer.Response.ErrorCode),

@@ -20,8 +20,8 @@ internal sealed class TransactionRecord(string transactionalId, TransactionState
     public override bool IsTombstone => state is null;
 
     /// <summary>
-    /// The version that a value is written in. What version 2 of the protocol needs is in tagged fields, which value version 1 has; before the cluster
-    /// has level 1 of transaction.version, there may be brokers that cannot read it.
+    /// The value version to write. Protocol version 2 needs the tagged fields of value version 1. Below level 1 of transaction.version, some brokers may be unable to
+    /// read that version.
     /// </summary>
     public static short ValueVersion(TransactionState state, short transactionVersion) =>
         (short)(transactionVersion >= 1 || state.ClientVersion >= TransactionState.EpochBumpVersion ? 1 : 0);

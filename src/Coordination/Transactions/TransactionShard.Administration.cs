@@ -66,7 +66,7 @@ internal sealed partial class TransactionShard
         return response;
     }
 
-    /// <summary>Which transactional ids ListTransactions asks for.</summary>
+    /// <summary>The filters of ListTransactions.</summary>
     /// <param name="States">The states, or null for all.</param>
     /// <param name="ProducerIds">The producer ids, or null for all.</param>
     /// <param name="LongerThanMs">Only those whose last transaction began longer ago; negative for all.</param>

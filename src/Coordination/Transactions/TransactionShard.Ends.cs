@@ -5,12 +5,10 @@ using Compat.Wire.Records;
 
 namespace Compat.Coordination.Transactions;
 
-/// <summary>
-/// EndTxn, and aborts that no client asked for. An end is answered once it is decided for good; the partitions hear of it afterwards.
-/// </summary>
+/// <summary>EndTxn, and aborts by the coordinator. The response follows the commit of the result, and the markers are written afterwards.</summary>
 internal sealed partial class TransactionShard
 {
-    // When the controller gives no producer ids, an abort that needs one is tried again.
+    // An abort that needs a new producer id is retried while the controller provides none.
     private const int AbortRetryMs = 1_000;
 
     public static readonly WaitingDecision<TransactionShard, EndCall, EndTxnResponse> EndDecision = new(
@@ -72,7 +70,7 @@ internal sealed partial class TransactionShard
 
         if (step is { Error: ErrorCode.None, IsDone: false } && call.Request.Committed && state.Partitions.Contains(LostPartition))
         {
-            // Clients answer these errors with an abort and go on. They would stop for good if they were fenced.
+            // Clients abort after these errors and continue. Fencing would stop them permanently.
             step = new EndStep(call.ClientVersion >= TransactionState.EpochBumpVersion ? ErrorCode.TransactionAbortable : ErrorCode.UnknownProducerId);
         }
 
@@ -118,7 +116,7 @@ internal sealed partial class TransactionShard
         return ErrorCode.None;
     }
 
-    /// <summary>What EndTxn asks for.</summary>
+    /// <summary>An EndTxn request with its protocol version.</summary>
     /// <param name="Request">The request.</param>
     /// <param name="ClientVersion">The version of the transaction protocol that it belongs to.</param>
     internal readonly record struct EndCall(EndTxnRequest Request, short ClientVersion);

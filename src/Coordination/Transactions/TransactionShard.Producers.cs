@@ -5,7 +5,7 @@ using Compat.Wire.Records;
 
 namespace Compat.Coordination.Transactions;
 
-/// <summary>InitProducerId: a process takes a transactional id over, or goes on with it after an error (KIP-360).</summary>
+/// <summary>InitProducerId: a producer takes over a transactional id, or continues with it after an error (KIP-360).</summary>
 internal sealed partial class TransactionShard
 {
     public static readonly WaitingDecision<TransactionShard, InitProducerIdRequest, InitProducerIdResponse> InitDecision = new(
@@ -38,7 +38,7 @@ internal sealed partial class TransactionShard
 
         if (state.Status == TransactionStatus.Ongoing)
         {
-            // Whoever had it open is fenced by this; the request goes on when the transaction has ended.
+            // The abort fences the previous producer. The request continues when the transaction has ended.
             ErrorCode error = Abort(entry, turn);
             if (error == ErrorCode.None && !isSameProcess)
             {
@@ -70,7 +70,7 @@ internal sealed partial class TransactionShard
 
         if (request.ProducerEpoch == state.PreviousEpoch)
         {
-            // It did not hear the answer to the same question.
+            // A retry after a lost response.
             return Begin(request, state.SameEpoch(timeoutMs, turn.NowMs), turn);
         }
 
@@ -84,14 +84,14 @@ internal sealed partial class TransactionShard
             : request.Refuse(ErrorCode.InvalidRequest);
 
     /// <summary>
-    /// Whether a process may still have the transactional id. An open transaction is that of the current epoch: another process, or this one after it has asked
-    /// again, must not lose it to a question that comes late.
+    /// Whether a producer may still own the transactional id. An open transaction requires the current epoch, so that a delayed request cannot abort the transaction of a
+    /// newer epoch.
     /// </summary>
     private static bool MayContinue(InitProducerIdRequest request, TransactionState state) =>
         state.Status == TransactionStatus.Ongoing ? request.ProducerId == state.ProducerId && request.ProducerEpoch == state.ProducerEpoch
             : HasProducerId(request, state) || (state.IsEnding && state.IsFollowedBy(request.ProducerId, request.ProducerEpoch));
 
-    /// <summary>Whether a process names the id that it has, or had before its epochs were used up.</summary>
+    /// <summary>Whether a request has the current producer id, or the previous one whose epochs were exhausted.</summary>
     private static bool HasProducerId(InitProducerIdRequest request, TransactionState state) =>
         request.ProducerId == state.ProducerId
         || (request.ProducerId == state.PreviousProducerId && request.ProducerEpoch >= TransactionState.LastEpoch);

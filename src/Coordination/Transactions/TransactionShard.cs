@@ -11,10 +11,10 @@ namespace Compat.Coordination.Transactions;
 internal sealed partial class TransactionShard(
     TransactionCoordinatorConfig config, ProducerIdManager producerIds, ITransactionMarkers markers, MetadataLoader metadata, ILogger logger) : ICoordinatorShard
 {
-    // What the record of an end has beyond that of the transaction: its fields are in the tags of a value that may have had none.
+    // The additional size of the record that ends a transaction. It may need tagged fields that the earlier records lack.
     private const int MaxEndBytes = 64;
 
-    // Expired ids that are removed in one turn; requests get their turns in between.
+    // The limit of expired ids removed in one turn, so that requests can run in between.
     private const int MaxExpired = 10_000;
 
     private readonly Dictionary<string, TransactionEntry> _transactions = [];
@@ -56,7 +56,7 @@ internal sealed partial class TransactionShard(
             }
             else if (entry.State.Status == TransactionStatus.Ongoing)
             {
-                // The clock of the coordinator before may have been another.
+                // The previous coordinator's clock may have differed.
                 SetTimeout(entry, Math.Clamp(entry.State.StartMs + entry.State.TimeoutMs - turn.NowMs, 0, entry.State.TimeoutMs), turn);
             }
         }
@@ -67,7 +67,7 @@ internal sealed partial class TransactionShard(
     /// <inheritdoc/>
     public IEnumerable<Reply> Waiting() => _transactions.Values.SelectMany(entry => entry.Waiting);
 
-    /// <summary>Notes that all partitions know how a transaction ended.</summary>
+    /// <summary>Completes a transaction after all its markers are written.</summary>
     public void Complete(TransactionEntry entry, TransactionState ended, Turn turn)
     {
         if (ReferenceEquals(entry.State, ended))
@@ -93,7 +93,7 @@ internal sealed partial class TransactionShard(
         turn.AfterCommit(entry.Markers);
     }
 
-    /// <summary>Ends a transaction, or notes that it has ended: what <see cref="TryChange"/> let begin has room for that.</summary>
+    /// <summary>Logs the end or the completion of a transaction. <see cref="TryChange"/> has reserved space for that record.</summary>
     private void Change(string transactionalId, TransactionState state, Turn turn) => turn.Append(RecordOf(transactionalId, state));
 
     private bool TryChange(string transactionalId, TransactionState state, Turn turn) => turn.TryAppend(RecordOf(transactionalId, state), MaxEndBytes);
@@ -102,8 +102,8 @@ internal sealed partial class TransactionShard(
         new(transactionalId, state, TransactionRecord.ValueVersion(state, TransactionVersion));
 
     /// <summary>
-    /// Has an answer wait that follows from the state alone, until that state is committed once more. A coordinator that was replaced, and does not know
-    /// it yet, would tell a client that it is fenced, or that a transaction is committed which its successor has aborted.
+    /// Appends the current state again, so that a response derived from it waits for a commit. Otherwise a coordinator that was replaced without knowing it could report
+    /// a producer as fenced, or a transaction as committed that its successor has aborted.
     /// </summary>
     private void Confirm(string transactionalId, Turn turn) => turn.Append(
         _transactions.TryGetValue(transactionalId, out TransactionEntry? entry)

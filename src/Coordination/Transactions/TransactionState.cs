@@ -4,10 +4,7 @@ using Compat.Wire.Records;
 
 namespace Compat.Coordination.Transactions;
 
-/// <summary>
-/// What the coordinator knows of a transactional id: its producer, and the transaction that is open or was the last. Every change is one of the
-/// methods here and one record.
-/// </summary>
+/// <summary>The state of a transactional id: its producer, and its open or last transaction. Each transition is one method here and one record.</summary>
 internal sealed record TransactionState
 {
     /// <summary>The transaction protocol whose commits and aborts raise the producer's epoch (KIP-890).</summary>
@@ -24,31 +21,28 @@ internal sealed record TransactionState
     /// <summary>The id under which the producer writes.</summary>
     public required long ProducerId { get; init; }
 
-    /// <summary>The producer id before the last change; differs from <see cref="ProducerId"/> when the epochs of that one were used up.</summary>
+    /// <summary>The producer id before the last change. It differs from <see cref="ProducerId"/> if its epochs were exhausted.</summary>
     public long PreviousProducerId { get; init; } = RecordBatch.NoProducerId;
 
     /// <summary>The producer id that follows once the transaction is complete; none while epochs are left.</summary>
     public long NextProducerId { get; init; } = RecordBatch.NoProducerId;
 
-    /// <summary>The producer's epoch; whoever has a lower one is fenced.</summary>
+    /// <summary>The producer's epoch. A producer with a lower one is fenced.</summary>
     public required short ProducerEpoch { get; init; }
 
     /// <summary>
-    /// The epoch that the producer had before it asked for the current one, so that it may ask again when the answer was lost. None if another
-    /// process took the transactional id over. Not logged.
+    /// The producer's epoch before it requested the current one, which allows a retry after a lost response. None if another process took over the transactional id. Not
+    /// logged.
     /// </summary>
     public short PreviousEpoch { get; init; } = RecordBatch.NoProducerEpoch;
 
     /// <summary>How long a transaction may be open, ms.</summary>
     public required int TimeoutMs { get; init; }
 
-    /// <summary>Where it stands.</summary>
+    /// <summary>The transaction's status.</summary>
     public TransactionStatus Status { get; init; }
 
-    /// <summary>
-    /// The partitions that the transaction has written to, or will, in order: so that the same is done in each run of a program. None once they all
-    /// know how it ended.
-    /// </summary>
+    /// <summary>The partitions of the transaction, sorted so that runs are deterministic. Empty once all have their marker.</summary>
     public ImmutableSortedSet<TopicPartition> Partitions { get; init; } = NoPartitions;
 
     /// <summary>When the transaction began, ms since 1970; -1 before the first.</summary>
@@ -63,13 +57,13 @@ internal sealed record TransactionState
     /// <summary>True if no transaction is open or ending.</summary>
     public bool IsOver => Status is TransactionStatus.Empty or TransactionStatus.CompleteCommit or TransactionStatus.CompleteAbort;
 
-    /// <summary>True if partitions are still told how the transaction ended.</summary>
+    /// <summary>True while the transaction's markers are being written.</summary>
     public bool IsEnding => Status is TransactionStatus.PrepareCommit or TransactionStatus.PrepareAbort;
 
     /// <summary>True if the producer id has no further epoch for a client.</summary>
     public bool IsEpochExhausted => ProducerEpoch >= LastEpoch;
 
-    /// <summary>The state of a producer that begins.</summary>
+    /// <summary>The state of a new producer.</summary>
     public static TransactionState New(long producerId, int timeoutMs, long nowMs) => new()
     {
         ProducerId = producerId,
@@ -86,14 +80,14 @@ internal sealed record TransactionState
     public TransactionState NextEpoch(short previousEpoch, int timeoutMs, long nowMs) =>
         Begin(ProducerId, (short)(ProducerEpoch + 1), previousEpoch, timeoutMs, nowMs);
 
-    /// <summary>Gives the producer another id, since the epochs of this one are used up.</summary>
+    /// <summary>Gives the producer a new id, because the epochs of the current one are exhausted.</summary>
     public TransactionState NextProducer(long producerId, short previousEpoch, int timeoutMs, long nowMs) =>
         Begin(producerId, epoch: 0, previousEpoch, timeoutMs, nowMs);
 
-    /// <summary>Says once more what a process was told whose answer was lost.</summary>
+    /// <summary>Repeats the current id and epoch for a producer that missed the response.</summary>
     public TransactionState SameEpoch(int timeoutMs, long nowMs) => Begin(ProducerId, ProducerEpoch, PreviousEpoch, timeoutMs, nowMs);
 
-    /// <summary>Adds partitions to the transaction, and opens one if none is.</summary>
+    /// <summary>Adds partitions to the transaction, and opens one if necessary.</summary>
     public TransactionState Add(IEnumerable<TopicPartition> partitions, short clientVersion, long nowMs) => this with
     {
         PreviousProducerId = ProducerId,
@@ -104,11 +98,11 @@ internal sealed record TransactionState
         ClientVersion = clientVersion,
     };
 
-    /// <summary>Decides how the transaction ends; from now on nothing changes that.</summary>
-    /// <param name="isCommitted">Whether its records count.</param>
+    /// <summary>Decides the transaction's result, which is final.</summary>
+    /// <param name="isCommitted">True for a commit, false for an abort.</param>
     /// <param name="clientVersion">The version of the protocol.</param>
-    /// <param name="isFenced">Whether the producer loses its epoch, which the protocol before version 2 does only then.</param>
-    /// <param name="nextProducerId">The producer id to go on with if this one's epochs are used up.</param>
+    /// <param name="isFenced">Whether the producer is fenced. Before protocol version 2, only fencing raises the epoch.</param>
+    /// <param name="nextProducerId">The next producer id if the current one's epochs are exhausted.</param>
     /// <param name="nowMs">The time.</param>
     public TransactionState Prepare(bool isCommitted, short clientVersion, bool isFenced, long nextProducerId, long nowMs)
     {
@@ -132,7 +126,7 @@ internal sealed record TransactionState
     public bool IsFollowedBy(long producerId, short epoch) =>
         Complete(LastUpdateMs) is var next && (next.ProducerId, next.ProducerEpoch) == (producerId, epoch);
 
-    /// <summary>Notes that all partitions know how the transaction ended.</summary>
+    /// <summary>The state after all markers are written.</summary>
     public TransactionState Complete(long nowMs)
     {
         bool isReplaced = NextProducerId != RecordBatch.NoProducerId;

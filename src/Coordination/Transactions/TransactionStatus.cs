@@ -1,6 +1,6 @@
 namespace Compat.Coordination.Transactions;
 
-/// <summary>Where a transactional id stands. Numbers are those of its records, names those of the admin APIs.</summary>
+/// <summary>The status of a transactional id. Records store the numbers, and the admin APIs show the names.</summary>
 internal enum TransactionStatus : sbyte
 {
     /// <summary>The producer has its id and epoch, and no transaction yet.</summary>
@@ -9,10 +9,10 @@ internal enum TransactionStatus : sbyte
     /// <summary>A transaction is open.</summary>
     Ongoing = 1,
 
-    /// <summary>The transaction is committed; its partitions do not all know it yet.</summary>
+    /// <summary>The transaction is committed, and its markers are being written.</summary>
     PrepareCommit = 2,
 
-    /// <summary>The transaction is aborted; its partitions do not all know it yet.</summary>
+    /// <summary>The transaction is aborted, and its markers are being written.</summary>
     PrepareAbort = 3,
 
     /// <summary>The last transaction was committed.</summary>
@@ -21,7 +21,7 @@ internal enum TransactionStatus : sbyte
     /// <summary>The last transaction was aborted.</summary>
     CompleteAbort = 5,
 
-    /// <summary>A state of Kafka's coordinator between two others, which is never logged. Only filters name it.</summary>
+    /// <summary>A transient state of Kafka's coordinator that is never logged. Only filters name it.</summary>
     Dead = 6,
 
     /// <summary>Like <see cref="Dead"/>.</summary>

@@ -4,8 +4,8 @@ using Compat.Wire;
 namespace Compat.Coordination.Transactions;
 
 /// <summary>
-/// A request that comes while partitions are told how the last transaction ended. Kafka answers CONCURRENT_TRANSACTIONS at once, after which
-/// clients pause for longer than that takes. Here it is decided a moment later; only if the end takes long is it refused like that.
+/// A request that arrives while the previous transaction's markers are being written. Kafka returns CONCURRENT_TRANSACTIONS at once, and clients then back off for longer
+/// than the markers take. This broker holds the request, and returns that error only after a timeout.
 /// </summary>
 internal abstract class WaitingRequest : ShardTimer
 {
@@ -20,7 +20,7 @@ internal abstract class WaitingRequest : ShardTimer
 }
 
 /// <inheritdoc/>
-/// <param name="entry">The transactional id that it is about.</param>
+/// <param name="entry">The request's transactional id.</param>
 /// <param name="reply">The reply.</param>
 /// <param name="decide">The decision; null while it has to wait.</param>
 internal sealed class WaitingRequest<TResponse>(TransactionEntry entry, Reply<TResponse> reply, Func<TransactionEntry, Turn, TResponse?> decide) : WaitingRequest
@@ -39,7 +39,7 @@ internal sealed class WaitingRequest<TResponse>(TransactionEntry entry, Reply<TR
         return true;
     }
 
-    /// <summary>It has waited long enough.</summary>
+    /// <summary>The wait has timed out.</summary>
     public override void Ring(Turn turn)
     {
         entry.Remove(this);

@@ -3,16 +3,16 @@ using Compat.Coordination.Runtime;
 
 namespace Compat.Coordination.Groups.Assigned;
 
-/// <summary>From a change to the members' partitions: the group's epoch, the target, and each member's way to it.</summary>
+/// <summary>Assignment: the group epoch, the target assignment, and the reconciliation of each member.</summary>
 internal abstract partial class AssignedGroup<TKey, TMember>
 {
-    /// <summary>How often members are to heartbeat while the group is changing, milliseconds. Each step of a hand-over takes one heartbeat.</summary>
+    /// <summary>The heartbeat interval in milliseconds while the group is changing. Each step of a handover takes one heartbeat.</summary>
     public const int BusyHeartbeatIntervalMs = 500;
 
-    // After a change more follow, as a rule: services start, stop and are replaced one instance after the other.
+    // Changes usually come in series, because services start, stop and replace one instance after another.
     private const long BusyMs = 10_000;
 
-    // An assignment takes about this many partitions and members a millisecond, and may take a tenth of the time.
+    // An assignment handles about this many partitions and members per millisecond, and may use a tenth of the shard's time.
     private const int AssignedInMs = 1000;
     private const int ShareOfTime = 10;
 
@@ -22,10 +22,10 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     /// <summary>Raises the epoch if members, topics or settings have changed, and assigns if that is due.</summary>
     protected abstract void UpdateTargets(bool hasChanged, Turn turn);
 
-    /// <summary>Counts that the group called for another assignment.</summary>
+    /// <summary>Counts a rebalance in the metrics.</summary>
     protected abstract void CountRebalance();
 
-    /// <summary>Calls for another assignment.</summary>
+    /// <summary>Raises the group epoch, which triggers a new assignment.</summary>
     protected virtual void RaiseEpoch(Turn turn)
     {
         turn.Append(Record(type.Epoch, null, EpochValue(Epoch + 1)));
@@ -34,16 +34,16 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     }
 
     /// <summary>
-    /// Whether an assignment is due and may be made now. It is made at once, so that a new member gets its share with the answer to its first heartbeat.
-    /// Only a large group that many join in a row waits a little, for as long as its assignments would otherwise fill the time of its shard.
+    /// Whether an assignment is due and may run now. It normally runs at once, so a new member gets its partitions in its first heartbeat response. Only a large group
+    /// with many consecutive joins waits briefly, so that its assignments do not monopolize the shard.
     /// </summary>
     protected bool IsAssignmentDue(Turn turn) => Epoch > TargetEpoch && turn.UptimeMs >= _mayAssignAtMs;
 
-    /// <summary>Takes over an assignment: what each member is to have.</summary>
-    /// <param name="targets">The members by id.</param>
-    /// <param name="intervalMs">The least time before the next one, as configured.</param>
+    /// <summary>Logs a new target assignment.</summary>
+    /// <param name="targets">The target of each member id.</param>
+    /// <param name="intervalMs">The configured minimum time before the next assignment.</param>
     /// <param name="turn">The turn.</param>
-    /// <returns>False, and nothing is changed, when a member's part does not fit into a record.</returns>
+    /// <returns>False, with nothing changed, if a member's target does not fit into a record.</returns>
     protected bool SetTargets(IReadOnlyDictionary<string, PartitionSet<TKey>> targets, int intervalMs, Turn turn)
     {
         int partitions = 0;
@@ -117,8 +117,8 @@ internal abstract partial class AssignedGroup<TKey, TMember>
 
     /// <summary>Moves a member one step towards its target.</summary>
     /// <param name="member">The member.</param>
-    /// <param name="target">What it is to have.</param>
-    /// <param name="report">What it says that it has.</param>
+    /// <param name="target">Its target assignment.</param>
+    /// <param name="report">The partitions that it reports as owned.</param>
     /// <param name="turn">The turn.</param>
     protected void Reconcile(TMember member, PartitionSet<TKey> target, in OwnedReport<TKey> report, Turn turn)
     {
@@ -147,10 +147,10 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     protected virtual Holding<TKey> Next(TMember member, Holding<TKey> has, PartitionSet<TKey> target, PartitionSet<TKey> untaken, in OwnedReport<TKey> report) =>
         Reconciliation.Next(has, TargetEpoch, target, untaken, report, (key, partition) => IsFree(member, key, partition));
 
-    /// <summary>Begins or ends the time that a member has to give up what others are to get.</summary>
+    /// <summary>Starts or cancels the member's timeout for revoking partitions.</summary>
     /// <param name="member">The member.</param>
-    /// <param name="before">What it had before this turn.</param>
-    /// <param name="target">What it is to have.</param>
+    /// <param name="before">Its assignment before this turn.</param>
+    /// <param name="target">Its target assignment.</param>
     /// <param name="turn">The turn.</param>
     private static void TimeRebalance(TMember member, Holding<TKey> before, PartitionSet<TKey> target, Turn turn)
     {
@@ -164,14 +164,12 @@ internal abstract partial class AssignedGroup<TKey, TMember>
         }
     }
 
-    /// <summary>
-    /// When a member is to heartbeat next, milliseconds from now. Soon while the group changes, so that partitions do not wait for their next owner.
-    /// </summary>
+    /// <summary>The time in milliseconds until the member's next heartbeat. It is short while the group changes, so that partitions move quickly.</summary>
     protected int HeartbeatIntervalMs(TMember member, int configuredMs, Turn turn) =>
         turn.UptimeMs < _busyUntilMs || member.Holding.State == MemberState.Waiting || Epoch > TargetEpoch
             ? Math.Min(configuredMs, BusyHeartbeatIntervalMs)
             : configuredMs;
 
-    // A key with its partitions, the epoch of each, and the rest of the record, all of it rather too large.
+    // A generous estimate: the fixed part, each key, and each partition with its epoch.
     private static int SizeInRecord(PartitionSet<TKey> target) => 512 + (target.Count * 256) + (target.PartitionCount * 2 * sizeof(int));
 }

@@ -8,7 +8,7 @@ namespace Compat.Coordination.Groups.Assigned;
 /// <summary>How members join, prove their identity and epoch, and leave.</summary>
 internal abstract partial class AssignedGroup<TKey, TMember>
 {
-    /// <summary>How long a member may be silent.</summary>
+    /// <summary>The member's session timeout.</summary>
     protected abstract int SessionTimeoutMs(TMember member);
 
     /// <summary>Checks a heartbeat that joins or stays in the group.</summary>
@@ -17,7 +17,7 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     /// <param name="epoch">The member epoch in the request.</param>
     /// <param name="maxSize">The limit of members.</param>
     /// <param name="report">The partitions that the sender owns.</param>
-    /// <param name="known">The member, or the static member whose place it takes; null for a new one.</param>
+    /// <param name="known">The member, or the static member that it replaces; null for a new one.</param>
     protected ApiError Admit(string memberId, string? instanceId, int epoch, int maxSize, in OwnedReport<TKey> report, out TMember? known)
     {
         if (epoch == Holding<TKey>.JoinEpoch)
@@ -58,7 +58,7 @@ internal abstract partial class AssignedGroup<TKey, TMember>
 
     /// <summary>Logs a member's metadata. The successor of a static member gets the partitions that were kept for it.</summary>
     /// <param name="memberId">The member.</param>
-    /// <param name="known">The member as it was, or the static member whose place it takes; null for a new one.</param>
+    /// <param name="known">The existing member, or the static member that it replaces; null for a new one.</param>
     /// <param name="metadata">The metadata; null if it is that of <paramref name="known"/>.</param>
     /// <param name="turn">The turn.</param>
     /// <returns>The member; null if the metadata is too large for a record.</returns>

@@ -9,7 +9,7 @@ namespace Compat.Coordination.Groups.Assigned;
 /// <summary>The records that all such groups have. A subclass converts the values whose layout depends on the group type.</summary>
 internal abstract partial class AssignedGroup<TKey, TMember>
 {
-    /// <summary>Applies a record. A subclass first takes the epoch record and the kinds that only it has.</summary>
+    /// <summary>Applies a record. A subclass first handles the epoch record and its own record kinds.</summary>
     public virtual void Apply(GroupRecord record)
     {
         switch (record.Value)

@@ -10,7 +10,7 @@ namespace Compat.Coordination.Groups.Assigned;
 /// raises the target epoch to it. Each member then reaches its target through its own heartbeats, without a barrier.
 /// </summary>
 /// <remarks>The invariant: group epoch >= target epoch >= epoch of every member.</remarks>
-/// <typeparam name="TKey">What partitions belong to: a topic's id, or a subtopology with the role of its tasks.</typeparam>
+/// <typeparam name="TKey">The key of partitions: a topic id, or a subtopology with a task role.</typeparam>
 /// <typeparam name="TMember">The members.</typeparam>
 internal abstract partial class AssignedGroup<TKey, TMember>(string groupId, AssignedGroupType type, GroupEnvironment environment) : Group(groupId)
     where TKey : IComparable<TKey>, IEquatable<TKey>
@@ -59,7 +59,7 @@ internal abstract partial class AssignedGroup<TKey, TMember>(string groupId, Ass
     /// <summary>The number of partitions in the last assignment.</summary>
     protected int TargetPartitionCount => _targets.Values.Sum(target => target.PartitionCount);
 
-    /// <summary>What the group shares with the coordinator's other groups.</summary>
+    /// <summary>The services that all groups of the coordinator share.</summary>
     protected GroupEnvironment Environment => environment;
 
     /// <summary>A member's target assignment.</summary>
@@ -87,7 +87,7 @@ internal abstract partial class AssignedGroup<TKey, TMember>(string groupId, Ass
     /// <inheritdoc/>
     public override void MarkDead()
     {
-        // Timers that still ring find no member.
+        // Timers that fire later find no member.
         _members.Clear();
         _staticMembers.Clear();
     }

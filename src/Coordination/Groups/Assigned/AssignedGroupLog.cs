@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Coordination.Groups.Assigned;
 
-/// <summary>What groups whose broker assigns tell of themselves.</summary>
+/// <summary>Log messages of groups with broker-side assignment.</summary>
 internal static partial class AssignedGroupLog
 {
     [LoggerMessage(LogLevel.Debug, "Group {Group}: removed {Member}, which sent no heartbeat for its session timeout.")]

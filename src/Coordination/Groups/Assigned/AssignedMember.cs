@@ -5,7 +5,7 @@ using Compat.Wire;
 namespace Compat.Coordination.Groups.Assigned;
 
 /// <summary>A member of a group with broker-side assignment. Its logged state changes only when a record is applied.</summary>
-/// <typeparam name="TKey">What partitions belong to.</typeparam>
+/// <typeparam name="TKey">The key of partitions.</typeparam>
 /// <param name="logged">The metadata until its record is applied; compaction may leave the member's assignment first.</param>
 internal abstract class AssignedMember<TKey>(IWireMessage logged)
     where TKey : IComparable<TKey>, IEquatable<TKey>
@@ -15,7 +15,7 @@ internal abstract class AssignedMember<TKey>(IWireMessage logged)
     /// <summary>The value of the member's metadata record.</summary>
     public IWireMessage Logged { get; set; } = logged;
 
-    /// <summary>The name that a static member keeps over restarts; null for a dynamic one.</summary>
+    /// <summary>The instance id of a static member; null for a dynamic one.</summary>
     public virtual string? InstanceId => null;
 
     /// <summary>How long the member may take to revoke partitions.</summary>
@@ -33,10 +33,10 @@ internal abstract class AssignedMember<TKey>(IWireMessage logged)
     /// <summary>The deadline for that confirmation, milliseconds of the monotonic clock.</summary>
     public long TakesUntilMs { get; set; }
 
-    /// <summary>Rings when the member has been silent for its session timeout.</summary>
+    /// <summary>Fires when the member's session timeout expires.</summary>
     public ShardTimer Session { get; set; } = null!;
 
-    /// <summary>Rings when the member has blocked others for its rebalance timeout.</summary>
+    /// <summary>Fires when the member has blocked others for its rebalance timeout.</summary>
     public ShardTimer Rebalance { get; set; } = null!;
 
     /// <summary>Cancels both timers.</summary>

@@ -1,14 +1,14 @@
 namespace Compat.Coordination.Groups.Assigned;
 
-/// <summary>How far a member is with what it is to have. The numbers are on disk and never change.</summary>
+/// <summary>The reconciliation state of a member. The numbers are stored on disk and must never change.</summary>
 internal enum MemberState : sbyte
 {
-    /// <summary>It has all that it is to have in its epoch.</summary>
+    /// <summary>The member has its whole target for its epoch.</summary>
     Stable = 0,
 
-    /// <summary>It was told to give partitions up and has not said yet that it did.</summary>
+    /// <summary>The member must revoke partitions and has not confirmed that yet.</summary>
     Revoking = 1,
 
-    /// <summary>Others still have partitions that it is to have.</summary>
+    /// <summary>Other members still own partitions of its target.</summary>
     Waiting = 2,
 }

@@ -2,11 +2,11 @@ using Compat.Coordination.Groups.Common;
 
 namespace Compat.Coordination.Groups.Assigned;
 
-/// <summary>What a request says of the partitions that its sender has now.</summary>
-/// <param name="Owned">The partitions; null when the request does not say it, because nothing has changed.</param>
+/// <summary>The partitions that the sender of a request reports as owned.</summary>
+/// <param name="Owned">The partitions; null if the request omits them because nothing has changed.</param>
 /// <param name="IsFinal">
-/// True when the member is between two assignments: it has nothing but these, and is not about to take what an earlier answer gave it. A member that
-/// joins is, and a classic one whenever it joins again.
+/// True if the member is between two assignments: it owns only these partitions, and no earlier response is still in flight. This holds for every joining member and for
+/// every rejoin of a classic member.
 /// </param>
 internal readonly record struct OwnedReport<TKey>(PartitionSet<TKey>? Owned, bool IsFinal)
     where TKey : IComparable<TKey>, IEquatable<TKey>
@@ -14,6 +14,6 @@ internal readonly record struct OwnedReport<TKey>(PartitionSet<TKey>? Owned, boo
     /// <summary>The report of a member that joins.</summary>
     public static OwnedReport<TKey> Nothing => new(PartitionSet<TKey>.Empty, IsFinal: true);
 
-    /// <summary>Whether the member says that it has none of some partitions.</summary>
+    /// <summary>Whether the member reports that it owns none of the given partitions.</summary>
     public bool IsWithout(PartitionSet<TKey> partitions) => Owned is { } owned && owned.Intersect(partitions).IsEmpty;
 }

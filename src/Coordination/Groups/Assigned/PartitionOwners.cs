@@ -2,8 +2,8 @@ using Compat.Coordination.Groups.Common;
 
 namespace Compat.Coordination.Groups.Assigned;
 
-/// <summary>Which member of a group has each partition, and since which epoch. One member at a time: this is where it is decided.</summary>
-/// <typeparam name="TKey">What partitions belong to.</typeparam>
+/// <summary>The single owner of each partition in a group, and the epoch in which it got the partition.</summary>
+/// <typeparam name="TKey">The key of partitions.</typeparam>
 internal sealed class PartitionOwners<TKey>
     where TKey : IComparable<TKey>, IEquatable<TKey>
 {
@@ -20,7 +20,7 @@ internal sealed class PartitionOwners<TKey>
     /// <summary>Changes a member's partitions. All count as assigned in <paramref name="epoch"/>, because records before Kafka 4.2 have no more detail.</summary>
     public void Set(string memberId, PartitionSet<TKey> before, PartitionSet<TKey> after, int epoch)
     {
-        // Compaction may have left the next owner's record before the one that gives the partition up.
+        // After compaction, the next owner's record may precede the record that revokes the partition.
         foreach ((TKey, int) lost in before.Except(after).Pairs.Where(pair => SinceOf(memberId, pair.Key, pair.Partition) is not null))
         {
             _owners.Remove(lost);

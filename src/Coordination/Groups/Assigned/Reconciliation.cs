@@ -2,17 +2,15 @@ using Compat.Coordination.Groups.Common;
 
 namespace Compat.Coordination.Groups.Assigned;
 
-/// <summary>
-/// Leads one member from what it has to what it is to have, a step a heartbeat: it gives up first, and gets what others have given up. Pure.
-/// </summary>
+/// <summary>Moves a member towards its target, one step per heartbeat. It revokes partitions first, then gets those that others have revoked. Pure.</summary>
 internal static class Reconciliation
 {
-    /// <summary>The next step; the same object when the member has to do something first.</summary>
-    /// <param name="has">What the member has.</param>
+    /// <summary>The next step; the same object if the member must act first.</summary>
+    /// <param name="has">The member's current assignment.</param>
     /// <param name="targetEpoch">The epoch of the target.</param>
-    /// <param name="target">What it is to have.</param>
-    /// <param name="untaken">What it was given and has never said that it has.</param>
-    /// <param name="report">What it says that it has.</param>
+    /// <param name="target">Its target assignment.</param>
+    /// <param name="untaken">The assigned partitions that it has never confirmed.</param>
+    /// <param name="report">The partitions that it reports as owned.</param>
     /// <param name="isFree">Whether no other member has a partition.</param>
     public static Holding<TKey> Next<TKey>(
         Holding<TKey> has, int targetEpoch, PartitionSet<TKey> target, PartitionSet<TKey> untaken, in OwnedReport<TKey> report, Func<TKey, int, bool> isFree)
@@ -30,8 +28,8 @@ internal static class Reconciliation
         {
             if (!lost.Intersect(untaken).IsEmpty || (report.Owned is { } owned && !lost.Except(owned).IsEmpty))
             {
-                // The member may be taking them at this moment, or the answer that gave them was lost. Either way it takes them first, and then gives
-                // them up. Otherwise a report without them could mean both, and if they counted as free, it and their next owner would both read them.
+                // The member may be taking them right now, or the response that assigned them was lost. It must confirm them before it revokes them. Otherwise a report
+                // without them is ambiguous, and freeing them could leave two members reading the same partition.
                 return wasRevoking ? has with { State = MemberState.Waiting, Revoking = PartitionSet<TKey>.Empty } : has;
             }
 

@@ -54,7 +54,7 @@ internal abstract class SubscribedGroup<TMember>(string groupId, AssignedGroupTy
     /// <summary>Whether the subscribed topics may have changed although no member and no topic has.</summary>
     protected virtual bool NeedsRefresh(MetadataImage image) => false;
 
-    /// <summary>Updates what the group derives from its subscriptions and <see cref="Image"/>.</summary>
+    /// <summary>Updates the state that the group derives from its subscriptions and <see cref="Image"/>.</summary>
     protected abstract void Refresh(Turn turn);
 
     /// <summary>Whether the targets cover all partitions.</summary>

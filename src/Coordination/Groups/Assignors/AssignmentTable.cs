@@ -5,12 +5,12 @@ using Compat.Wire;
 namespace Compat.Coordination.Groups.Assignors;
 
 /// <summary>
-/// An assignment while it is made: members, topics and partitions are numbers, and each partition has an owner. It starts with what the members have now and
-/// may keep. The order of members and topics does not depend on the order in which they came, so neither does the result.
+/// An assignment under construction. Members, topics and partitions are indexes, and each partition has an owner. It starts with the current assignments that are still
+/// valid. Members and topics are sorted, so the result does not depend on the input order.
 /// </summary>
 internal sealed class AssignmentTable
 {
-    /// <summary>The owner of a partition that is still to be assigned.</summary>
+    /// <summary>The owner of an unassigned partition.</summary>
     public const int Nobody = -1;
 
     private readonly Dictionary<Uuid, int> _topicPlaces = [];
@@ -41,13 +41,13 @@ internal sealed class AssignmentTable
     /// <summary>The subscribed topics that have partitions, by id.</summary>
     public Topic[] Topics { get; }
 
-    /// <summary>The place of the owner of each partition; the partitions of a topic follow each other.</summary>
+    /// <summary>The member index of each partition's owner. The partitions of a topic are adjacent.</summary>
     public int[] Owners { get; }
 
     /// <summary>Whether all members read the same topics.</summary>
     public bool HasEqualSubscriptions { get; }
 
-    /// <summary>Partitions that each member has now.</summary>
+    /// <summary>The number of partitions of each member.</summary>
     public int[] Loads()
     {
         int[] loads = new int[Members.Length];
@@ -62,7 +62,7 @@ internal sealed class AssignmentTable
         return loads;
     }
 
-    /// <summary>The table as an assignment. Each partition has an owner by now.</summary>
+    /// <summary>Converts the table to an assignment. Every partition must have an owner.</summary>
     public Dictionary<string, PartitionSet<Uuid>> ToAssignment()
     {
         var entries = new ImmutableArray<PartitionSet<Uuid>.Entry>.Builder?[Members.Length];
@@ -145,10 +145,10 @@ internal sealed class AssignmentTable
         /// <summary>Its partitions.</summary>
         public int PartitionCount { get; } = partitionCount;
 
-        /// <summary>The place of partition 0 in the table.</summary>
+        /// <summary>The index of partition 0 in the table.</summary>
         public int FirstPartition { get; set; }
 
-        /// <summary>The places of the members that read it, in ascending order.</summary>
+        /// <summary>The indexes of its subscribers, in ascending order.</summary>
         public int[] Subscribers { get; set; } = [];
     }
 }

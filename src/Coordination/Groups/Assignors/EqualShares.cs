@@ -2,9 +2,7 @@ using System.Numerics;
 
 namespace Compat.Coordination.Groups.Assignors;
 
-/// <summary>
-/// Balances members that all read the same topics: their numbers of partitions differ by one at most. Only what a member has too much is taken from it.
-/// </summary>
+/// <summary>Balances members with equal subscriptions, so that their partition counts differ by at most one. A member loses only its surplus.</summary>
 internal sealed class EqualShares(AssignmentTable table, RackMap? racks, int[] loads)
 {
     private readonly int[] _missing = new int[loads.Length];

@@ -2,10 +2,10 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Groups.Assignors;
 
-/// <summary>What an assignor has to know of the cluster.</summary>
+/// <summary>The topic metadata that an assignor needs.</summary>
 internal interface ITopicDescriptions
 {
-    /// <summary>The partitions of a topic; 0 when there is no such topic.</summary>
+    /// <summary>The partition count of a topic; 0 if the topic does not exist.</summary>
     int PartitionCount(Uuid topicId);
 
     /// <summary>The racks in which the partition has replicas, in any order; empty when none is known.</summary>

@@ -3,19 +3,19 @@ using Compat.Coordination.Runtime;
 namespace Compat.Coordination.Groups.Assignors;
 
 /// <summary>
-/// Balances members that read different topics as well as their topics allow: nobody has two partitions more than a member that could take one of them,
-/// directly or through others that pass one on.
+/// Balances members with different subscriptions as far as their topics allow. No member has two partitions more than a member that could take one of them, directly or
+/// through a chain of moves.
 /// </summary>
 internal sealed class MixedShares(AssignmentTable table, int[] loads)
 {
-    // What each member has of which topic; empty lists stay.
+    // The partitions of each member by topic. Empty lists are kept.
     private readonly Dictionary<int, List<int>>[] _held = [.. loads.Select(_ => new Dictionary<int, List<int>>())];
     private readonly bool[] _isSettled = new bool[loads.Length];
 
     /// <summary>Balances the table.</summary>
     public void Balance()
     {
-        // Topics with few readers first: the readers of the others can make up for them.
+        // Topics with few subscribers come first, because the other topics can then even out the load.
         foreach (int topic in Enumerable.Range(0, table.Topics.Length).OrderBy(topic => table.Topics[topic].Subscribers.Length))
         {
             GiveFreeOnes(topic);
@@ -64,10 +64,10 @@ internal sealed class MixedShares(AssignmentTable table, int[] loads)
     }
 
     /// <summary>
-    /// Finds the shortest way on which the member gets rid of a partition to one that has at least two fewer. If there is none, nobody on any such way will ever
-    /// take or give one again: all members that are heavier are settled already.
+    /// Finds the shortest chain of moves that shifts a partition from the member to one with at least two fewer. If there is none, all reachable members are final,
+    /// because all heavier members are already settled.
     /// </summary>
-    /// <returns>The member that has one more now.</returns>
+    /// <returns>The member that gained a partition.</returns>
     private int Relieve(int heavy)
     {
         var steps = new Dictionary<int, Step> { [heavy] = default };

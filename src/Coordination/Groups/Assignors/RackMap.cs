@@ -2,10 +2,10 @@ using Compat.Platform;
 
 namespace Compat.Coordination.Groups.Assignors;
 
-/// <summary>Which member is in which rack, and which partition has a replica there. Racks without a member do not count.</summary>
+/// <summary>The racks of members and of partitions' replicas. Racks without a member are ignored.</summary>
 internal sealed class RackMap(int[] rackOfMember, ulong[] racksOfPartition, int count)
 {
-    /// <summary>The racks that are told apart; members in further ones are placed like members without a rack.</summary>
+    /// <summary>The limit of distinct racks. Members in further racks count as members without a rack.</summary>
     public const int MaxRacks = 64;
 
     /// <summary>The racks that have members.</summary>
@@ -45,10 +45,10 @@ internal sealed class RackMap(int[] rackOfMember, ulong[] racksOfPartition, int 
         return hasOthers || (hasNone && Array.Exists(racksOfPartition, found => found != 0)) ? new RackMap(rackOfMember, racksOfPartition, racks.Length) : null;
     }
 
-    /// <summary>The place of the member's rack; <see cref="Count"/> when it has none.</summary>
+    /// <summary>The index of the member's rack; <see cref="Count"/> if it has none.</summary>
     public int RackOf(int member) => rackOfMember[member];
 
-    /// <summary>The racks in which the partition has a replica, a bit each.</summary>
+    /// <summary>A bit mask of the racks in which the partition has a replica.</summary>
     public ulong RacksOf(int partition) => racksOfPartition[partition];
 
     /// <summary>Whether the partition has a replica in the rack.</summary>

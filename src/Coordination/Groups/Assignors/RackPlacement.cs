@@ -3,15 +3,15 @@ using System.Numerics;
 namespace Compat.Coordination.Groups.Assignors;
 
 /// <summary>
-/// Exchanges partitions between members so that as many as possible are read within their rack. Members keep their numbers of partitions, or two that differ
-/// by one change them. Each exchange brings at least one partition home; without such a gain nothing moves.
+/// Exchanges partitions between members so that as many as possible are read rack-locally. Members keep their partition counts, except that two members whose counts
+/// differ by one may swap them. Each exchange makes at least one more partition rack-local.
 /// </summary>
-/// <remarks>A maximum matching by augmenting paths. Members in one rack are interchangeable, so a path leads over racks, and those are few.</remarks>
+/// <remarks>This is a maximum matching by augmenting paths. Members in one rack are interchangeable, so the paths run over racks, which are few.</remarks>
 /// <param name="table">The table.</param>
 /// <param name="racks">Its racks.</param>
-/// <param name="loads">The partitions that each member has, of these topics and all others.</param>
-/// <param name="topics">Topics that have the same readers.</param>
-/// <param name="mayChangeLoads">Whether a member may pass a partition to one that has fewer. Not when they read other topics, too: that changes what can be balanced.</param>
+/// <param name="loads">The partition count of each member, over all topics.</param>
+/// <param name="topics">Topics with the same subscribers.</param>
+/// <param name="mayChangeLoads">Whether a member may pass a partition to one that has fewer. False if they also read other topics, where that could break the balance.</param>
 internal sealed class RackPlacement(AssignmentTable table, RackMap racks, int[] loads, AssignmentTable.Topic[] topics, bool mayChangeLoads)
 {
     private const int Nothing = -1;
@@ -19,14 +19,14 @@ internal sealed class RackPlacement(AssignmentTable table, RackMap racks, int[] 
     private readonly int[][] _membersOfRack =
         [.. Enumerable.Range(0, racks.Count).Select(rack => topics[0].Subscribers.Where(member => racks.RackOf(member) == rack).ToArray())];
 
-    // Candidates by rack: those with a replica in another rack, too, and those without one here. Stale entries are dropped lazily.
+    // Candidates by rack: local partitions that also have a replica in another rack, and remote partitions. Stale entries are dropped lazily.
     private readonly Stack<int>?[,] _atHomeElsewhere = new Stack<int>?[racks.Count, racks.Count];
     private readonly Stack<int>[] _strangers = [.. Enumerable.Range(0, racks.Count).Select(_ => new Stack<int>())];
 
-    // The load of the heaviest member for which no way was found that leads through the rack.
+    // The highest member load for which no path through the rack was found.
     private readonly int[] _closedUpTo = new int[racks.Count];
 
-    /// <summary>Makes all exchanges that bring a gain.</summary>
+    /// <summary>Makes all exchanges that improve rack locality.</summary>
     public void Improve()
     {
         foreach (int partition in Partitions())
@@ -70,7 +70,7 @@ internal sealed class RackPlacement(AssignmentTable table, RackMap racks, int[] 
 
             if (Top(_strangers[rack], rack) is var stranger && stranger != Nothing)
             {
-                // The way may have led back to the partition's own rack: then its place is the free one.
+                // If the path led back to the partition's own rack, the partition itself vacates the slot.
                 Exchange(partition, entering, table.Owners[stranger], stranger == partition ? Nothing : stranger);
                 return true;
             }
@@ -108,7 +108,7 @@ internal sealed class RackPlacement(AssignmentTable table, RackMap racks, int[] 
         }
     }
 
-    // Backwards from the last rack: each partition takes the place of the one that moved on.
+    // Walks back from the last rack. Each partition takes the slot of the one that moved on.
     private void Exchange(int partition, int[] entering, int taker, int displaced)
     {
         int first = table.Owners[partition];

@@ -4,8 +4,8 @@ using Compat.Wire;
 namespace Compat.Coordination.Groups.Assignors;
 
 /// <summary>
-/// Gives each member a range of each topic, and the same range of topics with the same number of partitions, as joins of such topics need it. Ranges follow
-/// the order of instance ids and then of member ids, as in Apache Kafka.
+/// Gives each member a range of each topic. Topics with equal partition counts get equal ranges, as joins require. Ranges follow the order of instance ids and then of
+/// member ids, as in Apache Kafka.
 /// </summary>
 internal sealed class RangeAssignor : IPartitionAssignor
 {

@@ -1,13 +1,11 @@
 namespace Compat.Coordination.Groups.Assignors;
 
-/// <summary>
-/// Divides topics with the same readers into as many shares as there are readers, then finds a reader for each share. A share is a range of each topic.
-/// </summary>
+/// <summary>Divides topics with the same subscribers into one share per subscriber, then assigns the shares. A share is a range of each topic.</summary>
 internal sealed class RangeDivision(AssignmentTable table, RackMap? racks, AssignmentTable.Topic[] topics)
 {
     private readonly int[] _members = topics[0].Subscribers;
 
-    // The share of each partition, by the number of partitions that its topic has.
+    // The share of each partition, keyed by the topic's partition count.
     private readonly Dictionary<int, int[]> _shares = [];
 
     /// <summary>Gives the partitions to their members.</summary>

@@ -3,14 +3,14 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Groups.Assignors;
 
-/// <summary>The members' subscriptions. Members with the same collection of topics are looked at once.</summary>
+/// <summary>The members' subscriptions. A topic collection that several members share is examined once.</summary>
 internal sealed class Subscriptions
 {
     private readonly HashSet<Uuid>[] _topicsOfMember;
     private readonly Dictionary<Uuid, List<int>> _subscribers = [];
     private readonly int[] _all;
 
-    /// <summary>The subscriptions of members, by their places.</summary>
+    /// <summary>Indexes the subscriptions by the members' positions.</summary>
     public Subscriptions(MemberSpec[] members)
     {
         var distinct = new Dictionary<IReadOnlyCollection<Uuid>, HashSet<Uuid>>(ReferenceEqualityComparer.Instance);

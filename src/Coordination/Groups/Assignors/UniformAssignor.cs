@@ -3,10 +3,7 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Groups.Assignors;
 
-/// <summary>
-/// Gives all members equally many partitions, whatever their topics. Among such assignments it prefers those in which members read from replicas in their own
-/// rack, and among these the one that moves the fewest partitions.
-/// </summary>
+/// <summary>Gives all members equal partition counts, across topics. Among such assignments it prefers rack-local reads, and then the fewest moved partitions.</summary>
 internal sealed class UniformAssignor : IPartitionAssignor
 {
     /// <inheritdoc/>

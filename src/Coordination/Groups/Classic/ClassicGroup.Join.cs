@@ -8,19 +8,19 @@ namespace Compat.Coordination.Groups.Classic;
 /// <summary>JoinGroup: whether a client may join, under which member id, and whether that causes a rebalance.</summary>
 internal sealed partial class ClassicGroup
 {
-    // From this version on a dynamic member is told its id first and joins with it, so that a lost answer leaves no ghost (KIP-394).
+    // From this version on, a dynamic member first gets its id and then joins with it, so a lost response leaves no orphaned member (KIP-394).
     internal const short MemberIdRequiredVersion = 4;
 
-    // From this version on the leader can be told that the assignment stands and it need not make one (KIP-814).
+    // From this version on, the response can tell the leader to skip the assignment (KIP-814).
     private const short SkipAssignmentVersion = 9;
 
-    /// <summary>A member wants to be in the next generation.</summary>
+    /// <summary>Handles JoinGroup.</summary>
     public void Join(GroupCall<JoinGroupRequest> call, Reply<JoinGroupResponse> reply, Turn turn)
     {
         JoinGroupRequest request = call.Request;
         if (!HasRoomFor(request))
         {
-            // A member that was in the group is out of it now; the others go on without it.
+            // An existing member is removed, and the rebalance continues without it.
             Remove(request.MemberId, turn);
             turn.Answer(reply, ClassicErrors.Join("", ErrorCode.GroupMaxSizeReached));
             MaybeCompleteJoin(turn);
@@ -74,7 +74,7 @@ internal sealed partial class ClassicGroup
         {
             _members.AddPending(memberId, call.Request.SessionTimeoutMs, turn);
 
-            // Held back, it would become an error, and each further try leave another id that the group waits for.
+            // A held response could time out, and each retry would leave another pending id for the group to wait for.
             Turn.AnswerAtOnce(reply, ClassicErrors.Join(memberId, ErrorCode.MemberIdRequired));
         }
         else
@@ -90,7 +90,7 @@ internal sealed partial class ClassicGroup
         ClassicMember member = _members.Add(memberId, call, turn);
         member.Await(reply, turn);
 
-        // The member does not know its id until it is answered and cannot send heartbeats; a client that is still there joins again.
+        // The member cannot send heartbeats until the response gives it its id. A live client rejoins after this timeout.
         turn.Set(member.Session, _limits.NewMemberJoinTimeoutMs);
         RebalanceOrCompleteJoin(RebalanceCause.MemberJoined, memberId, call.Request.Reason, turn);
     }
@@ -100,7 +100,7 @@ internal sealed partial class ClassicGroup
         JoinGroupRequest request = call.Request;
         bool isPending = _members.IsPending(request.MemberId);
 
-        // Only dynamic members get an id to come back with.
+        // Only dynamic members get a pending id.
         ErrorCode error = !isPending ? _members.Validate(request.MemberId, request.GroupInstanceId)
             : request.GroupInstanceId is not null ? ErrorCode.UnknownServerError
             : ErrorCode.None;
@@ -122,10 +122,10 @@ internal sealed partial class ClassicGroup
     {
         bool changesNothing = State switch
         {
-            // It did not get the answer to its last join, perhaps.
+            // The member may have missed its last JoinGroup response.
             ClassicGroupState.CompletingRebalance => member.Protocols.Matches(request.Protocols),
 
-            // A leader joins again to reassign the partitions: it may have seen that their number changed.
+            // A leader rejoins to reassign the partitions, for example after the partition count has changed.
             ClassicGroupState.Stable => !IsLeader(member.MemberId) && member.Protocols.Matches(request.Protocols),
             _ => false,
         };
@@ -140,7 +140,7 @@ internal sealed partial class ClassicGroup
         RebalanceOrCompleteJoin(RebalanceCause.MemberRejoined, member.MemberId, request.Reason, turn);
     }
 
-    /// <summary>A static member is back, perhaps while its earlier self is still thought alive.</summary>
+    /// <summary>Handles a returning static member, whose previous session may not have expired yet.</summary>
     private void RejoinStatic(
         GroupCall<JoinGroupRequest> call, ClassicMember old, string memberId, Reply<JoinGroupResponse> reply, Turn turn)
     {
@@ -165,7 +165,7 @@ internal sealed partial class ClassicGroup
         RebalanceOrCompleteJoin(RebalanceCause.StaticMemberReturned, memberId, call.Request.Reason, turn);
     }
 
-    /// <summary>Gives a static member that came back its old place, without a rebalance for the others.</summary>
+    /// <summary>Restores a returning static member without a rebalance.</summary>
     private void ResumeStatic(ClassicMember member, string? oldLeader, short version, Reply<JoinGroupResponse> reply, Turn turn)
     {
         if (!turn.TryAppend(ToRecord(static other => other.Assignment)))
@@ -182,7 +182,7 @@ internal sealed partial class ClassicGroup
         }
         else
         {
-            // An older client that is told it leads would assign partitions again; told the old leader's id, it does not.
+            // An older client would compute a new assignment if it were named leader, so the response names the old leader's id.
             response.Leader = oldLeader ?? "";
             response.Members.Clear();
         }

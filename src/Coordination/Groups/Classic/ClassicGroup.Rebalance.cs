@@ -4,16 +4,16 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Groups.Classic;
 
-/// <summary>The rebalance: members join, and the next generation begins with those that did.</summary>
+/// <summary>The rebalance: members rejoin, and those that joined form the next generation.</summary>
 internal sealed partial class ClassicGroup
 {
-    // The first rebalance of an empty group waits a while for more members, and again a while for each that came meanwhile.
+    // The first rebalance of an empty group waits for more members. The delay repeats while new members keep joining.
     private bool _hasMemberJoinedDuringDelay;
     private long _initialDelayMs;
     private long _initialRemainingMs;
     private bool _isInitialDelay;
 
-    /// <summary>What the waiting JoinGroup or SyncGroup requests wait for.</summary>
+    /// <summary>Describes why JoinGroup or SyncGroup requests are waiting.</summary>
     public RebalanceWait DescribeRebalance(Turn turn)
     {
         bool awaitsAssignment = State == ClassicGroupState.CompletingRebalance;
@@ -75,10 +75,10 @@ internal sealed partial class ClassicGroup
         }
     }
 
-    /// <summary>Has all members join again.</summary>
-    /// <param name="cause">Why.</param>
+    /// <summary>Starts a rebalance, in which all members must rejoin.</summary>
+    /// <param name="cause">The cause.</param>
     /// <param name="memberId">The member that caused it; empty when there is none or several.</param>
-    /// <param name="clientReason">What the client gave as its reason (KIP-800).</param>
+    /// <param name="clientReason">The client's stated reason (KIP-800).</param>
     /// <param name="turn">The turn.</param>
     private void PrepareRebalance(RebalanceCause cause, string memberId, string? clientReason, Turn turn)
     {
@@ -124,7 +124,7 @@ internal sealed partial class ClassicGroup
 
     private void MaybeCompleteJoin(Turn turn)
     {
-        // The first rebalance is over when its delay is, however many have joined.
+        // The first rebalance ends only with its delay, even if all members have joined.
         if (State == ClassicGroupState.PreparingRebalance && _previousState != ClassicGroupState.Empty && _members.HaveAllJoined)
         {
             CompleteJoin(turn);
@@ -143,7 +143,7 @@ internal sealed partial class ClassicGroup
 
         if (_members.Count > 0 && !_members.TryElectLeader())
         {
-            // Static members are left, and none has joined: wait until their sessions tell whether they are alive.
+            // Only static members remain, and none has rejoined. Wait until they rejoin or their sessions expire.
             turn.Set(_joinTimer, _members.RebalanceTimeoutMs);
             return;
         }

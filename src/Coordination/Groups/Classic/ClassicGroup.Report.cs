@@ -27,7 +27,7 @@ internal sealed partial class ClassicGroup
                 topics.UnionWith(ConsumerProtocol.ReadTopics(first.Metadata) ?? []);
             }
 
-            // A waiting request proves the member alive, and it sends no heartbeats meanwhile.
+            // A waiting request keeps the member alive; it sends no heartbeats meanwhile.
             bool waits = member.AwaitingJoin is not null || member.AwaitingSync is not null;
             long sessionEndsMs = waits ? -1 : turn.RingsAtMs(member.Session);
             string step = waits ? MemberSteps.Waits

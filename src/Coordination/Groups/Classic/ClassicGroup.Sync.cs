@@ -9,7 +9,7 @@ internal sealed partial class ClassicGroup
 {
     private readonly HashSet<string> _pendingSync = [];
 
-    /// <summary>A member wants its assignment; the leader brings all of them.</summary>
+    /// <summary>Handles SyncGroup. The leader's request contains the assignments of all members.</summary>
     public void Sync(SyncGroupRequest request, Reply<SyncGroupResponse> reply, Turn turn)
     {
         ErrorCode error = Validate(request.MemberId, request.GroupInstanceId, request.GenerationId) is not ErrorCode.None and var invalid ? invalid
@@ -42,7 +42,7 @@ internal sealed partial class ClassicGroup
         }
     }
 
-    /// <summary>Members that did not fetch their assignment in time are out.</summary>
+    /// <summary>Removes the members that did not send SyncGroup in time.</summary>
     private void SyncTimeIsUp(Turn turn)
     {
         if (State is not (ClassicGroupState.CompletingRebalance or ClassicGroupState.Stable) || _pendingSync.Count == 0)

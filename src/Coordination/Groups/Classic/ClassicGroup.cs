@@ -33,7 +33,7 @@ internal sealed partial class ClassicGroup : Group, IClassicMembership
     /// <param name="groupId">The group's id.</param>
     /// <param name="stateTimestampMs">The time of its last change of state, milliseconds since 1970; -1 if unknown.</param>
     /// <param name="limits">Its limits.</param>
-    /// <param name="environment">What it shares with the coordinator's other groups.</param>
+    /// <param name="environment">The services that all groups of the coordinator share.</param>
     public ClassicGroup(string groupId, long stateTimestampMs, ClassicGroupLimits limits, GroupEnvironment environment)
         : base(groupId)
     {
@@ -102,7 +102,7 @@ internal sealed partial class ClassicGroup : Group, IClassicMembership
     /// <inheritdoc/>
     public override void Delete(Turn turn) => turn.Append(GroupRecords.GroupTombstone(GroupId));
 
-    /// <summary>Ends the rebalance and all sessions, because a consumer group takes the members over. Waiting members rejoin.</summary>
+    /// <summary>Ends the rebalance and all sessions, because the group is converted to a consumer group. Waiting members rejoin.</summary>
     public void Abandon(Turn turn)
     {
         _members.DismissAll(ErrorCode.RebalanceInProgress, turn);

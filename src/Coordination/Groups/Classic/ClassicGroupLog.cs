@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Coordination.Groups.Classic;
 
-/// <summary>What a classic group tells of itself.</summary>
+/// <summary>Log messages of classic groups.</summary>
 internal static partial class ClassicGroupLog
 {
     [LoggerMessage(LogLevel.Debug, "Group {Group}: rebalance after generation {Generation}: {Cause} {Member} ({ClientReason}).")]

@@ -1,12 +1,10 @@
 namespace Compat.Coordination.Groups.Classic;
 
-/// <summary>
-/// The states of a classic group. The names are what ListGroups and DescribeGroups show.
-/// </summary>
+/// <summary>The states of a classic group. ListGroups and DescribeGroups show these names.</summary>
 /// <remarks>
 /// <code>
 /// Empty -> PreparingRebalance            a member joins
-/// PreparingRebalance -> CompletingRebalance   all have joined again, or the rebalance timeout is over
+/// PreparingRebalance -> CompletingRebalance   all have rejoined, or the rebalance timeout expires
 /// PreparingRebalance -> Empty            no member is left
 /// CompletingRebalance -> Stable          the leader's assignment is in the log
 /// CompletingRebalance, Stable -> PreparingRebalance   a member joins, leaves, fails or changes its protocols
@@ -15,7 +13,7 @@ namespace Compat.Coordination.Groups.Classic;
 /// </remarks>
 internal enum ClassicGroupState
 {
-    /// <summary>No members; perhaps offsets.</summary>
+    /// <summary>The group has no members but may have offsets.</summary>
     Empty,
 
     /// <summary>Members are joining the next generation.</summary>
@@ -24,9 +22,9 @@ internal enum ClassicGroupState
     /// <summary>The generation has begun and waits for its leader's assignment.</summary>
     CompletingRebalance,
 
-    /// <summary>Every member may have its assignment.</summary>
+    /// <summary>The assignment is logged, and members can fetch it.</summary>
     Stable,
 
-    /// <summary>Deleted; nothing refers to the group but timers that have not rung.</summary>
+    /// <summary>The group is deleted. Only pending timers still refer to it.</summary>
     Dead,
 }

@@ -9,20 +9,20 @@ internal sealed class ClassicMember(string memberId, string? groupInstanceId, st
 {
     public string MemberId => memberId;
 
-    /// <summary>The name that a static member keeps through restarts (KIP-345); null for a dynamic one.</summary>
+    /// <summary>The instance id of a static member (KIP-345); null for a dynamic one.</summary>
     public string? GroupInstanceId => groupInstanceId;
 
     public string ClientId => clientId;
 
     public string ClientHost => clientHost;
 
-    /// <summary>Rings when the session expires.</summary>
+    /// <summary>Fires when the session expires.</summary>
     public ShardTimer Session => session;
 
     /// <summary>How long the member may take to rejoin in a rebalance.</summary>
     public int RebalanceTimeoutMs { get; set; }
 
-    /// <summary>How long the member may be silent.</summary>
+    /// <summary>The member's session timeout.</summary>
     public int SessionTimeoutMs { get; set; }
 
     /// <summary>Set by <see cref="ClassicMembers"/>, which counts the supporters of each protocol.</summary>
@@ -40,7 +40,7 @@ internal sealed class ClassicMember(string memberId, string? groupInstanceId, st
     /// <summary>True until the member has its first generation. It cannot send heartbeats before, so its join must time out.</summary>
     public bool IsNew { get; set; }
 
-    /// <summary>True when a request of the member is waiting, which proves it alive.</summary>
+    /// <summary>True while a request of the member is waiting, which keeps its session alive.</summary>
     public bool IsHeldUp => !IsNew && (AwaitingJoin is not null || AwaitingSync is not null);
 
     /// <summary>Restarts the session timeout.</summary>

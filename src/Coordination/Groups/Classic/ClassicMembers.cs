@@ -15,7 +15,7 @@ internal sealed class ClassicMembers(Action<string, Turn> expire)
     /// <summary>The limit of pending members; one more is refused as if the group were full.</summary>
     public const int MaxPending = 100_000;
 
-    // A member may name no timeout at all, and a static one that is gone is waited for repeatedly.
+    // A member may send a timeout of 0, and the group waits repeatedly for an absent static member.
     private const int MinRebalanceTimeoutMs = 100;
 
     private readonly Dictionary<string, ClassicMember> _members = [];
@@ -131,7 +131,7 @@ internal sealed class ClassicMembers(Action<string, Turn> expire)
         return joined is not null;
     }
 
-    /// <summary>Applies a record. Known members keep what the log lacks: their other protocols and their waiting requests.</summary>
+    /// <summary>Applies a record. Known members keep their unlogged state: their other protocols and their waiting requests.</summary>
     public void Apply(GroupMetadataValue logged)
     {
         Leader = logged.Leader;

@@ -6,7 +6,7 @@ internal enum RebalanceCause
     /// <summary>A member joined.</summary>
     MemberJoined,
 
-    /// <summary>A member joined again with other protocols or metadata, or the leader joined again to reassign the partitions.</summary>
+    /// <summary>A member rejoined with other protocols or metadata, or the leader rejoined to reassign the partitions.</summary>
     MemberRejoined,
 
     /// <summary>A static member came back.</summary>
@@ -15,7 +15,7 @@ internal enum RebalanceCause
     /// <summary>Members left.</summary>
     MembersLeft,
 
-    /// <summary>A member was silent for its session timeout.</summary>
+    /// <summary>A member's session expired.</summary>
     SessionExpired,
 
     /// <summary>Members did not fetch their assignment in time.</summary>
@@ -24,9 +24,9 @@ internal enum RebalanceCause
     /// <summary>The leader's assignment could not be logged.</summary>
     AssignmentNotLogged,
 
-    /// <summary>The group was loaded and has more members than it may.</summary>
+    /// <summary>The loaded group exceeds group.max.size.</summary>
     OverCapacity,
 
-    /// <summary>The broker assigned before, and the members have to do it again.</summary>
+    /// <summary>The group was downgraded from a consumer group and needs a new assignment.</summary>
     ProtocolChanged,
 }

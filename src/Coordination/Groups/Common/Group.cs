@@ -4,13 +4,13 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups.Common;
 
-/// <summary>What all types of groups have in common: offsets, listing, deletion.</summary>
+/// <summary>The base class of all group types: offsets, listing and deletion.</summary>
 internal abstract class Group(string groupId)
 {
     /// <summary>The group's id.</summary>
     public string GroupId { get; } = groupId;
 
-    /// <summary>The kind's name in ListGroups: classic, consumer, ...</summary>
+    /// <summary>The group type in ListGroups, such as classic or consumer.</summary>
     public abstract string TypeName { get; }
 
     /// <summary>The state's name in ListGroups.</summary>
@@ -22,7 +22,7 @@ internal abstract class Group(string groupId)
     /// <summary>True when the group has no members.</summary>
     public abstract bool IsEmpty { get; }
 
-    /// <summary>Members of the group.</summary>
+    /// <summary>The number of members.</summary>
     public abstract int MemberCount { get; }
 
     /// <summary>
@@ -36,7 +36,7 @@ internal abstract class Group(string groupId)
 
     /// <summary>Whether the sender of a request may commit its offsets.</summary>
     /// <param name="request">The request; its topics have their names and ids.</param>
-    /// <param name="apiVersion">The version of OffsetCommit that the client speaks; nothing in a transaction.</param>
+    /// <param name="apiVersion">The client's OffsetCommit version; unused in a transaction.</param>
     /// <param name="isTransactional">Whether the offsets are part of a transaction.</param>
     public abstract ErrorCode ValidateCommit(OffsetCommitRequest request, short apiVersion, bool isTransactional);
 
@@ -46,23 +46,23 @@ internal abstract class Group(string groupId)
     /// <summary>Whether offsets may be deleted.</summary>
     public virtual ErrorCode ValidateOffsetDelete() => ErrorCode.None;
 
-    /// <summary>Takes a commit as a sign of life of the member that sent it, where the protocol says so.</summary>
+    /// <summary>Renews the session of a committing member, if the protocol does that.</summary>
     public virtual void NoteCommit(string memberId, Turn turn)
     {
     }
 
-    /// <summary>Starts the timers of a group that was loaded, and does what its state calls for.</summary>
+    /// <summary>Starts the timers of a loaded group and resumes its unfinished work.</summary>
     public abstract void ResumeAfterLoad(Turn turn);
 
-    /// <summary>The group's records were deleted; timers that still ring find it so.</summary>
+    /// <summary>Marks the group as deleted, so that pending timers do nothing.</summary>
     public abstract void MarkDead();
 
     /// <summary>Deletes the group's records.</summary>
     public abstract void Delete(Turn turn);
 
-    /// <summary>Adds the members, their subscriptions and what a rebalance waits for to the group's report.</summary>
+    /// <summary>Adds the members, their subscriptions and the rebalance state to the group's report.</summary>
     public abstract void AddTo(ListGroupsResponse.GroupReport report, Turn turn);
 
-    /// <summary>The answers that clients wait for.</summary>
+    /// <summary>The pending responses.</summary>
     public virtual IEnumerable<Reply> Waiting() => [];
 }

@@ -1,6 +1,6 @@
 namespace Compat.Coordination.Groups.Common;
 
-/// <summary>What the group coordinator counts since it was made. Any thread may read.</summary>
+/// <summary>The group coordinator's counters. Any thread may read them.</summary>
 public sealed class GroupCoordinatorMetrics
 {
     private long _completedRebalances;
@@ -14,19 +14,19 @@ public sealed class GroupCoordinatorMetrics
     /// <summary>Rebalances of classic groups that got an assignment.</summary>
     public long CompletedRebalances => Interlocked.Read(ref _completedRebalances);
 
-    /// <summary>How often members or topics of consumer groups called for another assignment.</summary>
+    /// <summary>Rebalances of consumer groups, caused by changes of members or topics.</summary>
     public long ConsumerGroupRebalances => Interlocked.Read(ref _consumerGroupRebalances);
 
-    /// <summary>How often share groups called for another assignment.</summary>
+    /// <summary>Rebalances of share groups.</summary>
     public long ShareGroupRebalances => Interlocked.Read(ref _shareGroupRebalances);
 
-    /// <summary>How often members, topics or settings of streams groups called for another assignment.</summary>
+    /// <summary>Rebalances of streams groups, caused by changes of members, topics or settings.</summary>
     public long StreamsGroupRebalances => Interlocked.Read(ref _streamsGroupRebalances);
 
     /// <summary>Offsets committed, one for each partition of each commit.</summary>
     public long OffsetCommits => Interlocked.Read(ref _offsetCommits);
 
-    /// <summary>Offsets removed because their retention was over.</summary>
+    /// <summary>Offsets removed because their retention expired.</summary>
     public long OffsetExpirations => Interlocked.Read(ref _offsetExpirations);
 
     /// <summary>Offsets removed by request, or with their group or topic.</summary>

@@ -5,16 +5,16 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Coordination.Groups.Common;
 
-/// <summary>What all groups of a coordinator share.</summary>
-/// <param name="Metrics">What is counted.</param>
+/// <summary>The services that all groups of a coordinator share.</summary>
+/// <param name="Metrics">The counters.</param>
 /// <param name="Metadata">The cluster's metadata.</param>
-/// <param name="ShareStates">How far share groups are.</param>
-/// <param name="Logger">Where a rebalance and its reason are told, at debug level: it is the members' business, not the broker's.</param>
+/// <param name="ShareStates">The delivery state of share groups.</param>
+/// <param name="Logger">The log. Rebalances appear at debug level, because they concern the clients and not the broker.</param>
 internal sealed record GroupEnvironment(GroupCoordinatorMetrics Metrics, MetadataLoader Metadata, IShareStates ShareStates, ILogger Logger)
 {
     /// <summary>The topics that patterns match. Unless this is set, searches run on the caller's thread.</summary>
     public TopicPatterns Patterns { get; init; } = new(Logger, static search => search());
 
-    /// <summary>The numbers by which groups know that their topics have changed.</summary>
+    /// <summary>The hashes by which groups detect changes of their topics.</summary>
     public TopicHashes TopicHashes { get; } = new();
 }

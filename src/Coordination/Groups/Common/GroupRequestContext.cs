@@ -1,8 +1,8 @@
 namespace Compat.Coordination.Groups.Common;
 
-/// <summary>What the coordinator needs to know of a request beside its body.</summary>
-/// <param name="ApiVersion">The version the client speaks; some answers depend on it.</param>
-/// <param name="ClientId">The client's name, which its member id begins with; empty when it gave none.</param>
+/// <summary>The context of a group request.</summary>
+/// <param name="ApiVersion">The request's version; some responses depend on it.</param>
+/// <param name="ClientId">The client id, which prefixes the member id; empty if the client sent none.</param>
 /// <param name="ClientHost">The client's address as Kafka prints it: <c>/127.0.0.1</c>.</param>
 public readonly record struct GroupRequestContext(short ApiVersion, string ClientId, string ClientHost)
 {
@@ -10,7 +10,7 @@ public readonly record struct GroupRequestContext(short ApiVersion, string Clien
     public TopicSight? Sight { get; init; }
 }
 
-/// <summary>Which topics a client may see, by the access rules as they are when it is asked.</summary>
+/// <summary>The topics that a client may see. Each call uses the current access rules.</summary>
 /// <param name="User">The client's principal.</param>
 /// <param name="Sees">Whether it may see a topic.</param>
 public sealed record TopicSight(string User, Func<string, bool> Sees);

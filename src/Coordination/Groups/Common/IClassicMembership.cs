@@ -4,7 +4,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups.Common;
 
-/// <summary>A group that members of the classic protocol may be in.</summary>
+/// <summary>A group that accepts members of the classic protocol.</summary>
 internal interface IClassicMembership
 {
     /// <summary>JoinGroup.</summary>
@@ -16,6 +16,6 @@ internal interface IClassicMembership
     /// <summary>Heartbeat.</summary>
     ErrorCode Heartbeat(HeartbeatRequest request, Turn turn);
 
-    /// <summary>LeaveGroup, for members of any protocol: administrators remove members by it.</summary>
+    /// <summary>LeaveGroup. It applies to members of any protocol, because administrators use it to remove members.</summary>
     LeaveGroupResponse Leave(LeaveGroupRequest request, Turn turn);
 }

@@ -1,6 +1,6 @@
 namespace Compat.Coordination.Groups.Common;
 
-/// <summary>How far a member is in a rebalance, as group reports name it. The group waits for members whose step begins with "must".</summary>
+/// <summary>A member's rebalance step in group reports. The group waits for members whose step begins with "must".</summary>
 public static class MemberSteps
 {
     /// <summary>It has its assignment.</summary>
@@ -9,7 +9,7 @@ public static class MemberSteps
     /// <summary>It waits for other members.</summary>
     public const string Waits = "waits";
 
-    /// <summary>It is a static member that has left for a while and keeps its partitions.</summary>
+    /// <summary>It is a static member that has left temporarily and keeps its partitions.</summary>
     public const string Away = "away";
 
     /// <summary>It has not rejoined.</summary>
@@ -21,7 +21,7 @@ public static class MemberSteps
     /// <summary>It has not asked for its assignment.</summary>
     public const string MustSync = "must-sync";
 
-    /// <summary>It has not confirmed that it gave partitions up.</summary>
+    /// <summary>It has not confirmed a revocation.</summary>
     public const string MustRevoke = "must-revoke";
 
     /// <summary>It learns of the new assignment with its next heartbeat.</summary>

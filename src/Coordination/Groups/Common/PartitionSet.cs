@@ -4,10 +4,9 @@ using System.Collections.Immutable;
 namespace Compat.Coordination.Groups.Common;
 
 /// <summary>
-/// Partitions of topics, by their ids, or tasks of subtopologies, by their names. Immutable, without duplicates and in order, so that equal sets are written
-/// alike. Set operations take linear time.
+/// A set of partitions by topic id, or of tasks by subtopology name. It is immutable and sorted, so equal sets serialize identically. Set operations take linear time.
 /// </summary>
-/// <typeparam name="TKey">What the partitions belong to.</typeparam>
+/// <typeparam name="TKey">The key of partitions.</typeparam>
 internal sealed class PartitionSet<TKey> : IEquatable<PartitionSet<TKey>>, IReadOnlyCollection<PartitionSet<TKey>.Entry>
     where TKey : IComparable<TKey>, IEquatable<TKey>
 {
@@ -31,10 +30,10 @@ internal sealed class PartitionSet<TKey> : IEquatable<PartitionSet<TKey>>, IRead
     /// <summary>No partitions.</summary>
     public static PartitionSet<TKey> Empty { get; } = new([]);
 
-    /// <summary>Partitions of all keys together.</summary>
+    /// <summary>The total number of partitions.</summary>
     public int PartitionCount { get; }
 
-    /// <summary>Keys with at least one partition.</summary>
+    /// <summary>The number of keys with at least one partition.</summary>
     public int Count => _entries.Length;
 
     /// <summary>True when there is no partition.</summary>

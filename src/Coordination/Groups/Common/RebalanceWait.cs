@@ -1,6 +1,6 @@
 namespace Compat.Coordination.Groups.Common;
 
-/// <summary>What the members of a classic group wait for.</summary>
+/// <summary>Describes why the members of a classic group are waiting.</summary>
 public sealed class RebalanceWait
 {
     /// <summary>Whether the group rebalances. The other values have no meaning otherwise.</summary>
@@ -15,7 +15,7 @@ public sealed class RebalanceWait
     /// <summary>How many members the group waits for.</summary>
     public int Awaited { get; init; }
 
-    /// <summary>The awaited member that may stay the longest; null if only pending members are awaited.</summary>
+    /// <summary>The awaited member whose session expires last; null if only pending members are awaited.</summary>
     public string? MemberId { get; init; }
 
     /// <summary>That member's host.</summary>
@@ -24,6 +24,6 @@ public sealed class RebalanceWait
     /// <summary>Whether that member's session ends before the rebalance timeout.</summary>
     public bool EndsWithSession { get; init; }
 
-    /// <summary>The time until the group goes on if the awaited members stay silent.</summary>
+    /// <summary>The time until the rebalance continues if the awaited members stay silent.</summary>
     public long LeftMs { get; init; }
 }

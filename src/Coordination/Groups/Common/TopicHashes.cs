@@ -8,19 +8,19 @@ using Compat.Wire;
 namespace Compat.Coordination.Groups.Common;
 
 /// <summary>
-/// Numbers that change when a topic's partitions or racks do. A group logs the number of all its topics, and its next coordinator knows whether they
-/// have changed since. Apache Kafka computes the same ones, so a group that moves between the two is not reassigned. Thread-safe.
+/// Hashes of topics' partitions and racks. A group logs the hash of all its topics, so its next coordinator can detect changes. Apache Kafka computes the same hashes, so
+/// a group that moves between the two is not reassigned. Thread-safe.
 /// </summary>
 internal sealed class TopicHashes
 {
     private const byte Version = 0;
 
-    // One for each topic that a group reads; the oldest go when a cluster deletes and creates topics all day.
+    // The cache has one entry per subscribed topic. It is cleared at this size, because deleted topics would otherwise accumulate.
     private const int MaxRemembered = 100_000;
 
     private readonly ConcurrentDictionary<Uuid, (TopicImage Topic, ClusterImage Cluster, long Hash)> _hashes = new();
 
-    /// <summary>The number of some topics, which come in the order of their names; 0 when there is none.</summary>
+    /// <summary>The combined hash of topics, which must be sorted by name; 0 if there are none.</summary>
     public long Of(IEnumerable<TopicImage> topics, ClusterImage cluster)
     {
         XxHash3? hash = null;
@@ -84,7 +84,7 @@ internal sealed class TopicHashes
         hash.Append(bytes[..value.WriteLittleEndian(bytes)]);
     }
 
-    // Its UTF-16 units and their number. All supported platforms are little-endian.
+    // Hashes the UTF-16 code units and their count. All supported platforms are little-endian.
     private static void Append(XxHash3 hash, string text)
     {
         hash.Append(MemoryMarshal.AsBytes(text.AsSpan()));

@@ -11,8 +11,8 @@ using Compat.Wire.Messages;
 namespace Compat.Coordination.Groups.Consumer;
 
 /// <summary>
-/// Members that speak the classic protocol. The broker is their leader: each JoinGroup is answered alone and at once, with the member's epoch as its
-/// generation, and SyncGroup brings what the broker assigned. They learn of changes by REBALANCE_IN_PROGRESS in their heartbeats.
+/// Members that use the classic protocol. The broker acts as their leader. Each JoinGroup gets an immediate response with the member epoch as its generation, and
+/// SyncGroup returns the broker's assignment. REBALANCE_IN_PROGRESS in a heartbeat signals a change.
 /// </summary>
 internal sealed partial class ConsumerGroup
 {
@@ -220,7 +220,7 @@ internal sealed partial class ConsumerGroup
             : ErrorCode.None;
     }
 
-    /// <summary>Whether joining again brings the member on: it has to catch up, to give something up, or can get all that it waits for.</summary>
+    /// <summary>Whether the member must rejoin: its epoch is old, it has partitions to revoke, or all its missing partitions are free.</summary>
     private bool HasToRejoin(ConsumerMember member) => member.Holding.Epoch < TargetEpoch || member.Holding.State switch
     {
         MemberState.Revoking => true,

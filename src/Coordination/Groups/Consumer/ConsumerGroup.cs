@@ -17,7 +17,7 @@ namespace Compat.Coordination.Groups.Consumer;
 /// <param name="groupId">The group's id.</param>
 /// <param name="config">Its current settings.</param>
 /// <param name="classicLimits">The limits of the classic group that may replace it.</param>
-/// <param name="environment">What it shares with the coordinator's other groups.</param>
+/// <param name="environment">The services that all groups of the coordinator share.</param>
 /// <param name="resumeAsClassic">Resumes the classic group that has replaced this one.</param>
 internal sealed partial class ConsumerGroup(
     string groupId, Func<ConsumerGroupConfig> config, ClassicGroupLimits classicLimits, GroupEnvironment environment, Action<string, Turn> resumeAsClassic)
@@ -33,7 +33,7 @@ internal sealed partial class ConsumerGroup(
     /// <summary>The assignor with the most votes. Members without a preference do not vote, and the first configured assignor wins a tie.</summary>
     private string PreferredAssignor => Config.Assignors.MaxBy(name => Members.Count(member => member.Metadata.ServerAssignor == name))!;
 
-    /// <summary>ConsumerGroupHeartbeat. One without changes in a stable group writes nothing.</summary>
+    /// <summary>Handles ConsumerGroupHeartbeat. A heartbeat without changes in a stable group writes nothing.</summary>
     public ConsumerGroupHeartbeatResponse Heartbeat(in GroupCall<ConsumerGroupHeartbeatRequest> call, Turn turn)
     {
         ConsumerGroupHeartbeatRequest request = call.Request;

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Coordination.Groups.Consumer;
 
-/// <summary>What a consumer group tells of itself.</summary>
+/// <summary>Log messages of consumer groups.</summary>
 internal static partial class ConsumerGroupLog
 {
     [LoggerMessage(LogLevel.Information, "Group {Group}: changed from the classic protocol to group.protocol=consumer with {Members} members.")]

@@ -5,7 +5,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups.Consumer;
 
-/// <summary>A member of a classic group as a consumer group takes it over.</summary>
+/// <summary>A member of a classic group, converted for a consumer group.</summary>
 /// <param name="MemberId">Its id.</param>
 /// <param name="Metadata">Its metadata.</param>
 /// <param name="Assignment">The assignment from its leader.</param>
@@ -14,7 +14,7 @@ internal sealed record AdoptedMember(string MemberId, ConsumerGroupMemberMetadat
 /// <summary>Translates members between the classic protocol and the consumer protocol. Pure.</summary>
 internal static class GroupConversion
 {
-    /// <summary>Translates the members of a classic group, or says why the group cannot be upgraded.</summary>
+    /// <summary>Translates the members of a classic group, or returns the reason why the group cannot be upgraded.</summary>
     public static ApiError TryUpgrade(ClassicGroup group, ConsumerGroupConfig config, List<AdoptedMember> members)
     {
         string? obstacle = !config.MigrationPolicy.HasFlag(GroupMigrationPolicy.Upgrade) ? "online upgrade is disabled"

@@ -18,7 +18,7 @@ internal sealed class ResolvedPatterns(string groupId, GroupEnvironment environm
     // The search results that were last compared with the logged topics. They stay the same objects until a matching topic is created or deleted.
     private readonly Dictionary<string, IReadOnlyCollection<string>> _compared = [];
 
-    // Whether access rules apply, as far as members with a pattern have shown.
+    // True once a member with a pattern has shown that access rules apply.
     private bool _hasSights;
     private bool _isSightNew;
 

@@ -3,7 +3,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups.Offsets;
 
-/// <summary>OffsetFetch: a partition without an offset, or of an unknown group, is answered with offset -1 and no error.</summary>
+/// <summary>OffsetFetch. A partition without an offset, or of an unknown group, gets offset -1 and no error.</summary>
 internal sealed partial class CommittedOffsets
 {
     private const long NoOffset = -1;
@@ -35,7 +35,7 @@ internal sealed partial class CommittedOffsets
         .GroupBy(entry => entry.Key.Topic, entry => entry.Key.Partition)
         .Select(topic => new OffsetFetchRequest.OffsetFetchRequestTopics { Name = topic.Key, PartitionIndexes = [.. topic] });
 
-    /// <summary>Whether an offset is of the topic that is asked for, and not of one of the same name that was deleted.</summary>
+    /// <summary>Whether an offset belongs to the requested topic, and not to a deleted topic with the same name.</summary>
     private static bool IsOf(CommittedOffset? offset, Uuid topicId) =>
         offset is not null && (offset.TopicId == Uuid.Zero || topicId == Uuid.Zero || offset.TopicId == topicId);
 

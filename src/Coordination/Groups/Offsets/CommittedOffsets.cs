@@ -8,8 +8,7 @@ using Compat.Wire.Records;
 namespace Compat.Coordination.Groups.Offsets;
 
 /// <summary>
-/// The offsets of all groups of a shard. Offsets committed in a transaction lie apart until it ends; the one with
-/// the higher record offset wins then, as compaction would decide.
+/// The offsets of all groups of a shard. A transaction's offsets are kept separately until it ends. The commit with the higher record offset then wins, as in compaction.
 /// </summary>
 internal sealed partial class CommittedOffsets(int maxMetadataLength, long retentionMs, GroupCoordinatorMetrics metrics)
 {
@@ -28,7 +27,7 @@ internal sealed partial class CommittedOffsets(int maxMetadataLength, long reten
         }
     }
 
-    /// <summary>Takes over an offset commit or the deletion of one.</summary>
+    /// <summary>Applies an offset commit or its tombstone.</summary>
     public void Apply(OffsetCommitRecord record, RecordPosition position)
     {
         var key = new OffsetKey(record.Key.Group, record.Key.Topic, record.Key.Partition);
@@ -51,7 +50,7 @@ internal sealed partial class CommittedOffsets(int maxMetadataLength, long reten
         }
     }
 
-    /// <summary>Ends a transaction: what it committed counts now, or never did.</summary>
+    /// <summary>Ends a transaction, and applies or discards its offsets.</summary>
     public void ApplyTransactionEnd(long producerId, bool committed)
     {
         foreach ((OffsetKey key, CommittedOffset offset) in _transactions.Take(producerId))
@@ -63,7 +62,7 @@ internal sealed partial class CommittedOffsets(int maxMetadataLength, long reten
         }
     }
 
-    /// <summary>Commits the offsets of a request whose sender may commit.</summary>
+    /// <summary>Commits the offsets of a request whose sender has been validated.</summary>
     public OffsetCommitResponse Commit(OffsetCommitRequest request, Turn turn)
     {
         long expires = request.RetentionTimeMs < 0 ? OffsetCommitRecord.NoExpiry : turn.NowMs + request.RetentionTimeMs;

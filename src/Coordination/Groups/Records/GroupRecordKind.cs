@@ -1,12 +1,12 @@
 namespace Compat.Coordination.Groups.Records;
 
 /// <summary>
-/// The kinds of records in <c>__consumer_offsets</c>; a record's key begins with its kind, and from <see cref="GroupMetadata"/>
-/// on with the group's id behind that. The numbers are on disk and never change.
+/// The kinds of records in <c>__consumer_offsets</c>. A key begins with the kind; from <see cref="GroupMetadata"/> on, the group id follows. The numbers are stored on
+/// disk and must never change.
 /// </summary>
 internal enum GroupRecordKind : short
 {
-    /// <summary>An offset commit of before Kafka 0.9.</summary>
+    /// <summary>An offset commit from before Kafka 0.9.</summary>
     LegacyOffsetCommit = 0,
 
     /// <summary>An offset commit.</summary>
@@ -18,22 +18,22 @@ internal enum GroupRecordKind : short
     /// <summary>The epoch of a consumer group (KIP-848).</summary>
     ConsumerGroupMetadata = 3,
 
-    /// <summary>The topics that a consumer group reads, as Kafka before 4.1 wrote it. Only deleted here.</summary>
+    /// <summary>The topics of a consumer group, written by Kafka before 4.1. This broker only deletes it.</summary>
     ConsumerGroupPartitionMetadata = 4,
 
-    /// <summary>What a member of a consumer group says of itself.</summary>
+    /// <summary>The metadata of a consumer group member.</summary>
     ConsumerGroupMemberMetadata = 5,
 
     /// <summary>The epoch of a consumer group's assignment.</summary>
     ConsumerGroupTargetAssignmentMetadata = 6,
 
-    /// <summary>What a member of a consumer group is to have.</summary>
+    /// <summary>The target assignment of a consumer group member.</summary>
     ConsumerGroupTargetAssignmentMember = 7,
 
-    /// <summary>What a member of a consumer group has.</summary>
+    /// <summary>The current assignment of a consumer group member.</summary>
     ConsumerGroupCurrentMemberAssignment = 8,
 
-    /// <summary>What a member of a share group says of itself (KIP-932).</summary>
+    /// <summary>The metadata of a share group member (KIP-932).</summary>
     ShareGroupMemberMetadata = 10,
 
     /// <summary>The epoch of a share group.</summary>
@@ -42,13 +42,13 @@ internal enum GroupRecordKind : short
     /// <summary>The epoch of a share group's assignment.</summary>
     ShareGroupTargetAssignmentMetadata = 12,
 
-    /// <summary>What a member of a share group is to read.</summary>
+    /// <summary>The target assignment of a share group member.</summary>
     ShareGroupTargetAssignmentMember = 13,
 
-    /// <summary>What a member of a share group reads.</summary>
+    /// <summary>The current assignment of a share group member.</summary>
     ShareGroupCurrentMemberAssignment = 14,
 
-    /// <summary>For which partitions there is progress of a share group.</summary>
+    /// <summary>The partitions for which a share group has delivery state.</summary>
     ShareGroupStatePartitionMetadata = 15,
 
     /// <summary>The topics that a regular expression of a consumer group matches.</summary>
@@ -57,16 +57,16 @@ internal enum GroupRecordKind : short
     /// <summary>The epoch of a streams group (KIP-1071).</summary>
     StreamsGroupMetadata = 17,
 
-    /// <summary>What a member of a streams group says of itself.</summary>
+    /// <summary>The metadata of a streams group member.</summary>
     StreamsGroupMemberMetadata = 19,
 
     /// <summary>The epoch of a streams group's assignment.</summary>
     StreamsGroupTargetAssignmentMetadata = 20,
 
-    /// <summary>The tasks that a member of a streams group is to have.</summary>
+    /// <summary>The target tasks of a streams group member.</summary>
     StreamsGroupTargetAssignmentMember = 21,
 
-    /// <summary>The tasks that a member of a streams group has.</summary>
+    /// <summary>The current tasks of a streams group member.</summary>
     StreamsGroupCurrentMemberAssignment = 22,
 
     /// <summary>The topology of a streams group.</summary>

@@ -4,10 +4,10 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups.Records;
 
-/// <summary>Reads and makes the records of <c>__consumer_offsets</c>.</summary>
+/// <summary>Reads and creates the records of <c>__consumer_offsets</c>.</summary>
 internal static class GroupRecords
 {
-    /// <summary>Reads a record; null when it is of a kind that is not known here.</summary>
+    /// <summary>Reads a record; null if its kind is unknown.</summary>
     /// <exception cref="WireFormatException">The record is of a known kind and malformed, or of an unknown version.</exception>
     public static CoordinatorRecord? Read(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte>? value)
     {

@@ -2,13 +2,13 @@ using System.Globalization;
 
 namespace Compat.Coordination.Groups.Share;
 
-/// <summary>Durations as ISO 8601 writes them: <c>PnDTnHnMn.nS</c>.</summary>
+/// <summary>Parses ISO 8601 durations: <c>PnDTnHnMn.nS</c>.</summary>
 internal static class IsoDuration
 {
     private static readonly (char Name, int Seconds)[] DateUnits = [('D', 86_400)];
     private static readonly (char Name, int Seconds)[] TimeUnits = [('H', 3_600), ('M', 60), ('S', 1)];
 
-    /// <summary>Reads a duration that is not negative. One that is too long for a <see cref="TimeSpan"/> is the longest that there is.</summary>
+    /// <summary>Reads a non-negative duration. One that exceeds the range of <see cref="TimeSpan"/> becomes the maximum.</summary>
     public static bool TryRead(string text, out TimeSpan duration)
     {
         duration = default;

@@ -46,7 +46,7 @@ internal sealed class ShareGroup(string groupId, Func<ShareGroupConfig> config, 
     /// <summary>The record that creates a group.</summary>
     public static GroupRecord NewGroupRecord(string groupId) => new(Kinds.Epoch, groupId, null, new ShareGroupMetadataValue { Epoch = 1 });
 
-    /// <summary>ShareGroupHeartbeat. One without changes in a stable group writes nothing.</summary>
+    /// <summary>Handles ShareGroupHeartbeat. A heartbeat without changes in a stable group writes nothing.</summary>
     public ShareGroupHeartbeatResponse Heartbeat(in GroupCall<ShareGroupHeartbeatRequest> call, Turn turn)
     {
         ShareGroupHeartbeatRequest request = call.Request;

@@ -11,21 +11,21 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Coordination.Groups.Share;
 
 /// <summary>
-/// The partitions for which share coordinators keep the progress of a group: those for which it was begun, is being begun, and is being forgotten. It is
-/// logged apart from the group, and outlives it until everything is forgotten.
+/// The partitions for which share coordinators hold a group's state: initialized, initializing or being deleted. This record is separate from the group's, and outlives
+/// the group until all state is deleted.
 /// </summary>
 internal sealed partial class ShareProgress(string groupId, GroupEnvironment environment)
 {
-    // A group is made in epoch 1, and the first members have it in 2.
+    // A group is created in epoch 1, and its first members raise the epoch to 2.
     private const int FirstAssignedEpoch = 2;
 
     private PartitionSet<Uuid> _starting = PartitionSet<Uuid>.Empty;
     private ImmutableHashSet<Uuid> _forgotten = [];
 
-    /// <summary>The partitions for which there is progress.</summary>
+    /// <summary>The partitions whose state is initialized.</summary>
     public PartitionSet<Uuid> Started { get; private set; } = PartitionSet<Uuid>.Empty;
 
-    /// <summary>Whether progress of a group before is still being forgotten. Until then no new group begins.</summary>
+    /// <summary>Whether old state is still being deleted. No new group starts until that ends.</summary>
     public bool IsForgetting => !_forgotten.IsEmpty;
 
     /// <summary>Whether nothing is logged.</summary>
@@ -33,7 +33,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
 
     private TopicsImage Topics => environment.Metadata.Image.Topics;
 
-    /// <summary>Takes over a record.</summary>
+    /// <summary>Applies a record.</summary>
     public void Apply(ShareGroupStatePartitionMetadataValue? value)
     {
         _starting = SetOf(value?.InitializingTopics);
@@ -41,7 +41,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
         _forgotten = [.. (value?.DeletingTopics ?? []).Select(topic => topic.TopicId)];
     }
 
-    /// <summary>Resumes what a coordinator before has begun, and finds out whether share coordinators still have what they had.</summary>
+    /// <summary>Resumes the previous coordinator's work, and checks that the share coordinators have not lost state.</summary>
     public void ResumeAfterLoad(int epoch, Turn turn)
     {
         if (!Started.IsEmpty)
@@ -61,11 +61,11 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
     }
 
     /// <summary>
-    /// Begins the progress in partitions that the group has not read before. Partitions that are younger than the group's subscription are read from their
-    /// beginning, whatever the group's settings say: members hear of them a little later than producers.
+    /// Initializes the state of partitions that the group has not read before. Partitions created after the subscription are read from their start regardless of the
+    /// group's settings, because members learn of them later than producers.
     /// </summary>
-    /// <param name="partitions">All that the group reads.</param>
-    /// <param name="isNewTopic">Whether a topic was created after members have subscribed to it.</param>
+    /// <param name="partitions">All partitions of the group.</param>
+    /// <param name="isNewTopic">Whether a topic was created after members subscribed to it.</param>
     /// <param name="epoch">The group's epoch.</param>
     /// <param name="turn">The turn.</param>
     public void Start(PartitionSet<Uuid> partitions, Func<Uuid, bool> isNewTopic, int epoch, Turn turn)
@@ -79,10 +79,10 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
         }
     }
 
-    /// <summary>Notes that progress was begun, wherever.</summary>
+    /// <summary>Records that the state of these partitions is initialized.</summary>
     public void NoteStarted(PartitionSet<Uuid> partitions, Turn turn) => TryLog(_starting.Except(partitions), Started.Union(partitions), _forgotten, turn);
 
-    /// <summary>Forgets the progress in some topics.</summary>
+    /// <summary>Deletes the state of some topics.</summary>
     public void Forget(IReadOnlyCollection<Uuid> topicIds, Turn turn)
     {
         PartitionSet<Uuid> forgotten = Started.Union(_starting).Where((topicId, _) => topicIds.Contains(topicId));
@@ -92,7 +92,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
         }
     }
 
-    /// <summary>Forgets everything: the group is deleted.</summary>
+    /// <summary>Deletes all state, because the group is deleted.</summary>
     public void Forget(Turn turn) => Forget([.. Started.Union(_starting).Select(topic => topic.Key)], turn);
 
     /// <summary>Whether a partition was added to a topic that members have read. An administrator may have chosen some partitions for a group without members.</summary>
@@ -101,7 +101,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
     private static PartitionSet<Uuid> SetOf(List<ShareGroupStatePartitionMetadataValue.TopicPartitionsInfo>? topics) =>
         PartitionSet<Uuid>.From(topics ?? [], topic => (topic.TopicId, topic.Partitions));
 
-    /// <summary>All partitions of some topics: the record does not say for which of them there was progress.</summary>
+    /// <summary>All partitions of some topics. The record does not list which of them had state.</summary>
     private PartitionSet<Uuid> PartitionsOf(IEnumerable<Uuid> topicIds) => PartitionSet<Uuid>.From(topicIds, AllOf);
 
     private (Uuid TopicId, IEnumerable<int> Partitions) AllOf(Uuid topicId) =>
@@ -109,7 +109,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
 
     private bool TryLog(PartitionSet<Uuid> starting, PartitionSet<Uuid> started, ImmutableHashSet<Uuid> forgotten, Turn turn)
     {
-        // What is kept for a deleted topic its coordinator forgets by itself.
+        // The share coordinator removes the state of deleted topics itself.
         starting = starting.Where((topicId, _) => Exists(topicId));
         started = started.Where((topicId, _) => Exists(topicId));
         ShareGroupStatePartitionMetadataValue? value = starting.IsEmpty && started.IsEmpty && forgotten.IsEmpty ? null : new()
@@ -130,11 +130,11 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
 
     private List<SharePartitionId> IdsOf(PartitionSet<Uuid> partitions) => [.. partitions.Pairs.Select(pair => new SharePartitionId(groupId, pair.Key, pair.Partition))];
 
-    /// <summary>Has share coordinators begin the progress in partitions.</summary>
+    /// <summary>Initializes the state of partitions at their share coordinators.</summary>
     /// <param name="progress">The group's progress.</param>
     /// <param name="epoch">The group's epoch.</param>
     /// <param name="partitions">The partitions.</param>
-    /// <param name="young">Those of them that are read from their beginning. In the others the group begins where its settings say.</param>
+    /// <param name="young">Those that are read from their start. In the others, share.auto.offset.reset applies.</param>
     private sealed class StartWork(ShareProgress progress, int epoch, PartitionSet<Uuid> partitions, PartitionSet<Uuid> young) : PostCommitWork
     {
         public override string Name => "begin the progress of a share group";
@@ -144,8 +144,8 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
             List<SharePartitionId> ids = progress.IdsOf(partitions);
             ShareStateAnswer[] answers = await Task.WhenAll(ids.Select(StartAsync)).WaitAsync(stopped).ConfigureAwait(false);
 
-            // A later epoch means that there is progress already. The coordinator may not have heard yet of a topic that is new, but one that was deleted is unknown
-            // here as well.
+            // FENCED_STATE_EPOCH means that newer state exists. Other errors are retried unless the topic was deleted, because the share coordinator may not know a new
+            // topic yet.
             if (ids.Zip(answers).FirstOrDefault(each => each.Second.ErrorCode is not (ErrorCode.None or ErrorCode.FencedStateEpoch) && progress.Exists(each.First.TopicId))
                 is { Second: { } failed })
             {
@@ -155,7 +155,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
 
         public override void Finish(Turn turn)
         {
-            // What was forgotten in the meantime has no progress, and the group that comes next begins it again.
+            // Partitions deleted in the meantime have no state. The next group initializes them again.
             PartitionSet<Uuid> begun = partitions.Intersect(progress._starting);
             if (!begun.IsEmpty)
             {
@@ -170,7 +170,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
                 return await progress.States.StartAsync(new ShareStateStart(id, epoch, ShareState.NoStartOffset)).ConfigureAwait(false);
             }
 
-            // An offset that is named is gone back to. When this is done again, the group may have read on.
+            // An explicit offset resets the state. On a retry the group may already have advanced, so check first.
             ShareStateAnswer known = await progress.States.SummarizeAsync(id).ConfigureAwait(false);
             return known.ErrorCode != ErrorCode.None || known.StartOffset != ShareState.NoStartOffset
                 ? known
@@ -179,8 +179,8 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
     }
 
     /// <summary>
-    /// Begins progress again that share coordinators have lost, with a disk or by a loss of power. Members would wait for it for ever. The group goes on where its
-    /// settings have one begin.
+    /// Reinitializes state that share coordinators have lost through a disk or power failure. Members would otherwise wait forever. The group restarts at
+    /// share.auto.offset.reset.
     /// </summary>
     private sealed class RestoreWork(ShareProgress progress, int epoch, PartitionSet<Uuid> partitions) : PostCommitWork
     {
@@ -205,7 +205,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
         }
     }
 
-    /// <summary>Has share coordinators forget the progress in partitions.</summary>
+    /// <summary>Deletes the state of partitions at their share coordinators.</summary>
     private sealed class ForgetWork(ShareProgress progress, IReadOnlyCollection<Uuid> topicIds, PartitionSet<Uuid> partitions) : PostCommitWork
     {
         public override string Name => "forget the progress of a share group";

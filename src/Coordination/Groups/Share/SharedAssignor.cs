@@ -5,12 +5,12 @@ using Compat.Wire;
 namespace Compat.Coordination.Groups.Share;
 
 /// <summary>
-/// Gives each partition to one member, as evenly as may be, and members that are left without any a partition that others have as well. A partition that
-/// has to be shared is shared by as few as may be, and members keep what they have as far as that allows.
+/// Assigns each partition to one member, as evenly as possible. A member that is left without a partition shares one with the fewest readers. Members keep their
+/// partitions where the balance allows it.
 /// </summary>
 internal static class SharedAssignor
 {
-    /// <summary>The name that Kafka knows it by.</summary>
+    /// <summary>The assignor's name in Kafka.</summary>
     public const string Name = "simple";
 
     /// <summary>Assigns partitions to members.</summary>
@@ -49,10 +49,10 @@ internal static class SharedAssignor
             }
         }
 
-        /// <summary>The partition that the fewest have; the one that the member had, if no other has fewer.</summary>
+        /// <summary>Picks the partition with the fewest members. The member's previous partition wins a tie.</summary>
         public (Uuid TopicId, int Partition)? TryTakeLeast(MemberSpec member, ITopicDescriptions topics)
         {
-            // Members with the same topics have one queue. What others have taken since it was made is put right when it comes up.
+            // Members with the same topics share a queue. A stale priority is corrected when its entry is dequeued.
             if (!_queues.TryGetValue(member.SubscribedTopicIds, out var queue))
             {
                 _queues.Add(member.SubscribedTopicIds, queue = new());

@@ -3,15 +3,15 @@ using Task = Compat.Coordination.Groups.Streams.StickyTaskAssignor.Task;
 namespace Compat.Coordination.Groups.Streams;
 
 /// <summary>
-/// Places standby tasks: each in a process of its own, with other tags than the earlier ones if there are tags, where the state is already, and otherwise on
-/// the least loaded member. With too few processes there are fewer standbys.
+/// Places standby tasks, each in a different process. It prefers members with different tags, then members that already have the state, then the least loaded one. With
+/// too few processes there are fewer standbys.
 /// </summary>
 internal sealed class StandbyPlacement(TaskMember[] members, Task[] tasks, TaskWishes wishes)
 {
     private readonly Task[] _tasks = [.. tasks.Where(task => task.Subtopology.IsStateful)];
     private readonly int[] _loads = new int[members.Length];
 
-    /// <summary>Places all copies.</summary>
+    /// <summary>Places all standby tasks.</summary>
     public void Place()
     {
         int processes = members.Select(member => member.ProcessId).Distinct().Count();
@@ -21,7 +21,7 @@ internal sealed class StandbyPlacement(TaskMember[] members, Task[] tasks, TaskW
             return;
         }
 
-        // The standbys that stay are settled for all tasks before new ones are placed.
+        // All tasks keep their existing standbys before any new one is placed.
         foreach (Task task in _tasks)
         {
             while (task.Standbys.Count < copies && Keepable(task) is { } holder)
@@ -43,7 +43,7 @@ internal sealed class StandbyPlacement(TaskMember[] members, Task[] tasks, TaskW
         }
     }
 
-    // Each move brings two members closer to each other, so it ends, and without such a gain nothing moves.
+    // Each move reduces the load difference of two members, so the loop terminates.
     private bool TryEvenOut()
     {
         bool hasMoved = false;
@@ -74,7 +74,7 @@ internal sealed class StandbyPlacement(TaskMember[] members, Task[] tasks, TaskW
         _loads[member]++;
     }
 
-    /// <summary>A member that has the state already (a standby is preferred to the former active task) and is no worse a place than any other.</summary>
+    /// <summary>A member that already has the state and whose tags are no worse than any other's. A standby is preferred to the former active owner.</summary>
     private int? Keepable(Task task)
     {
         if (task.Holders.Count == 0)
@@ -104,7 +104,7 @@ internal sealed class StandbyPlacement(TaskMember[] members, Task[] tasks, TaskW
         return Enumerable.Range(0, members.Length).Where(member => !taken.Contains(members[member].ProcessId));
     }
 
-    /// <summary>How often a member has the same tag as another one with the state.</summary>
+    /// <summary>How many tag values a member shares with the task's other owners.</summary>
     private int SharedTags(Task task, int member) => wishes.Tags.Sum(tag =>
         members[member].Tags.TryGetValue(tag, out string? value) ? Others(task).Count(other => members[other].Tags.GetValueOrDefault(tag) == value) : 0);
 

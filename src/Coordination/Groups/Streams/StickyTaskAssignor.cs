@@ -3,8 +3,8 @@ using Compat.Coordination.Groups.Common;
 namespace Compat.Coordination.Groups.Streams;
 
 /// <summary>
-/// Gives all members equally many active tasks, and the copies of their states to other processes. Tasks stay where they are, or go where a copy of their state
-/// is; one whose state is far from there builds it up first. Deterministic.
+/// Gives all members equal numbers of active tasks, and places standbys in other processes. A task stays with its member or moves to one that has its state. If the new
+/// member lags too much, it warms up first. Deterministic.
 /// </summary>
 internal sealed class StickyTaskAssignor
 {
@@ -93,7 +93,7 @@ internal sealed class StickyTaskAssignor
         }
     }
 
-    // First what others have a copy of, then at even distances, so that a new member gets a part of every subtopology.
+    // First releases tasks whose state another member has. The rest are evenly spaced, so that a new member gets a part of every subtopology.
     private void Release(int member, int count, int[] missing)
     {
         int[] room = [.. missing];
@@ -128,7 +128,7 @@ internal sealed class StickyTaskAssignor
         }
     }
 
-    /// <summary>A member with room that has the state of a task, or has it on the disk of its process; the lowest lag comes first.</summary>
+    /// <summary>The member with spare capacity and the lowest lag among those that have the task's state, or whose process has it on disk.</summary>
     private int HolderWith(Task task, int[] room)
     {
         int best = Nobody;
@@ -148,8 +148,8 @@ internal sealed class StickyTaskAssignor
     }
 
     /// <summary>
-    /// Leaves a task with the member that has it while its next one would first have to read much of the state. That one builds it up beside, and gets the task at
-    /// the assignment after it has reported that it is done.
+    /// Keeps a task with its current owner while the next owner lags too much. The next owner gets a warm-up task, and takes over in the first assignment after it
+    /// reports that it has caught up.
     /// </summary>
     private void KeepUntilWarm()
     {
@@ -209,10 +209,10 @@ internal sealed class StickyTaskAssignor
         return members;
     }
 
-    /// <summary>A task while it is assigned. Members are their places.</summary>
+    /// <summary>A task during the assignment. Members are identified by index.</summary>
     internal sealed class Task(ConfiguredSubtopology subtopology, int partition)
     {
-        /// <summary>The part that it is a task of.</summary>
+        /// <summary>The task's subtopology.</summary>
         public ConfiguredSubtopology Subtopology { get; } = subtopology;
 
         /// <summary>Its number.</summary>

@@ -6,10 +6,10 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups.Streams;
 
-/// <summary>What calls for an assignment, and how it is made.</summary>
+/// <summary>The triggers and the computation of an assignment.</summary>
 internal sealed partial class StreamsGroup
 {
-    // What the group went by last; null until somebody has asked since it was made or loaded.
+    // The inputs of the last check; null until the first heartbeat after creation or load.
     private MetadataImage? _image;
     private StreamsGroupConfig? _config;
     private ConfiguredTopology? _configured;
@@ -55,7 +55,7 @@ internal sealed partial class StreamsGroup
         }
         catch (InvalidTopologyException mistake)
         {
-            // Refused here when a group is made with it, but another broker may have accepted it.
+            // This broker rejects such a topology when it creates a group, but another broker may have accepted it.
             return new ConfiguredTopology([], [], new TopologyProblem(StreamsStatus.IncorrectlyPartitionedTopics, mistake.Message));
         }
     }
@@ -117,7 +117,7 @@ internal sealed partial class StreamsGroup
                 : 0);
     }
 
-    /// <summary>Whether a state that was waited for is there, so that its task can move.</summary>
+    /// <summary>Whether a warm-up task has caught up, so that its active task can move.</summary>
     private bool CanMoveWarmTasks() => _configured is { IsReady: true } && Epoch == TargetEpoch
         && Assign().Any(member => !member.Value.Equals(TargetOf(member.Key)));
 
@@ -126,8 +126,8 @@ internal sealed partial class StreamsGroup
         partitions.Where((key, partition) => _configured!.IsReady && partition < _configured.Find(key.Subtopology)?.TaskCount);
 
     /// <summary>
-    /// Within a member a task changes its role without leaving: a copy becomes the active one when the member before has given that up, and the other way round
-    /// the copy is there at once. So the client goes on with the state that it has open.
+    /// A task changes its role within a member without being revoked, so the client keeps its open state. A standby or warm-up task becomes active once the previous
+    /// owner has revoked it. An active task becomes a standby at once.
     /// </summary>
     protected override Holding<TaskKey> Next(
         StreamsMember member, Holding<TaskKey> has, PartitionSet<TaskKey> target, PartitionSet<TaskKey> untaken, in OwnedReport<TaskKey> report)
@@ -161,7 +161,7 @@ internal sealed partial class StreamsGroup
         };
     }
 
-    /// <summary>What a member can have now of what it is to have. It keeps the copies of tasks that others still process.</summary>
+    /// <summary>The part of its target that a member can have now. It keeps its copies of tasks that others still process.</summary>
     protected override PartitionSet<TaskKey> Reachable(StreamsMember member, PartitionSet<TaskKey> target)
     {
         PartitionSet<TaskKey> assigned = member.Holding.Assigned;
@@ -174,7 +174,7 @@ internal sealed partial class StreamsGroup
             .Union(PartitionSet<TaskKey>.From(waiting.Select(task => (task.Copy!.Value, task.Partition))));
     }
 
-    /// <summary>The role in which the member has the state of a task that it is to have in another one, without processing it.</summary>
+    /// <summary>The standby or warm-up role in which the member has a task that it should get in another role.</summary>
     private static TaskKey? CopyOf(PartitionSet<TaskKey> tasks, TaskKey wanted, int partition)
     {
         foreach (TaskRole role in new[] { TaskRole.Standby, TaskRole.WarmUp })

@@ -4,10 +4,10 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups.Streams;
 
-/// <summary>Where applications find each other's states (interactive queries): the partitions behind the address that each member names.</summary>
+/// <summary>Endpoints for interactive queries: the partitions that each member's address serves.</summary>
 internal sealed partial class StreamsGroup
 {
-    // Rises when an address or the tasks behind one change. Members name the last one that they know. Never logged.
+    // Increases when an endpoint or its tasks change. Members send the last value that they know. Not logged.
     private int _endpointEpoch;
 
     private List<StreamsGroupHeartbeatResponse.EndpointToPartitions> PartitionsByEndpoint()
@@ -41,7 +41,7 @@ internal sealed partial class StreamsGroup
 
             foreach (string name in subtopology.Topics)
             {
-                // Topics of one part need not have the same number of partitions.
+                // The topics of a subtopology may have different partition counts.
                 int count = _image!.Topics.TryGet(name, out TopicImage? topic) ? topic.Partitions.Length : 0;
                 List<int> read = [.. tasks.Partitions.Where(partition => partition < count)];
                 if (read.Count > 0)

@@ -9,12 +9,12 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups.Streams;
 
-/// <summary>StreamsGroupHeartbeat: by it members join, stay, report, are given tasks, and leave.</summary>
+/// <summary>StreamsGroupHeartbeat, with which members join, report, receive tasks and leave.</summary>
 internal sealed partial class StreamsGroup
 {
     private const short TaskOffsetsVersion = 1;
 
-    /// <summary>A member's heartbeat. One that says nothing new in a settled group writes nothing.</summary>
+    /// <summary>Handles a heartbeat. A heartbeat without changes in a stable group writes nothing.</summary>
     public StreamsHeartbeat Heartbeat(in GroupCall<StreamsGroupHeartbeatRequest> call, Turn turn)
     {
         StreamsGroupHeartbeatRequest request = call.Request;
@@ -61,7 +61,7 @@ internal sealed partial class StreamsGroup
         return Answer(call, member, had, report, turn);
     }
 
-    /// <summary>Whether a group can be made with a topology: whether there could be topics that fit to it.</summary>
+    /// <summary>Validates the topology of a new group. It is invalid if no set of topics could satisfy it.</summary>
     public static ApiError CheckNewTopology(StreamsGroupHeartbeatRequest.TopologyData sent, TopicsImage topics)
     {
         try
@@ -75,7 +75,7 @@ internal sealed partial class StreamsGroup
         }
     }
 
-    /// <summary>An application that changes its topology needs another group, or a higher epoch of members that come later: the first topology stays.</summary>
+    /// <summary>A group keeps its first topology, so a changed topology needs a new group. A member with an older topology epoch is accepted and reported as stale.</summary>
     private ApiError CheckTopology(StreamsGroupHeartbeatRequest.TopologyData sent) =>
         _topology is null || _topology.Epoch > sent.Epoch || _topology.IsSameAs(Topology.From(sent))
             ? ApiError.None
@@ -108,7 +108,7 @@ internal sealed partial class StreamsGroup
         return ApiError.None;
     }
 
-    /// <summary>Lets the first assignment wait for more members. Until then the first one has the epoch before it.</summary>
+    /// <summary>Delays the first assignment to wait for more members. Until then, members have the epoch before that assignment.</summary>
     private void Delay(Turn turn)
     {
         _delayedUntilMs = turn.UptimeMs + Config.InitialRebalanceDelayMs;
@@ -197,7 +197,7 @@ internal sealed partial class StreamsGroup
                 $"Streams group member {_shutdownBy} encountered a fatal error and requested a shutdown for the entire application.");
         }
 
-        // Clients of version 0 end when they do not know a status.
+        // Clients of version 0 fail on an unknown status.
         string[] missing = [.. Config.RackAwareTags.Except(member.Metadata.ClientTags.Select(tag => tag.Key))];
         if (apiVersion > 0 && missing.Length > 0)
         {

@@ -5,10 +5,7 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Groups.Streams;
 
-/// <summary>
-/// The instances of an application of Kafka Streams (KIP-1071). They say what the application consists of; the broker makes its internal topics and assigns its
-/// tasks.
-/// </summary>
+/// <summary>The instances of a Kafka Streams application (KIP-1071). They send the topology, and the broker creates its internal topics and assigns its tasks.</summary>
 internal sealed partial class StreamsGroup(string groupId, Func<StreamsGroupConfig> config, GroupEnvironment environment)
     : AssignedGroup<TaskKey, StreamsMember>(groupId, Kinds, environment)
 {
@@ -31,7 +28,7 @@ internal sealed partial class StreamsGroup(string groupId, Func<StreamsGroupConf
     {
         base.ResumeAfterLoad(turn);
 
-        // Members know the number of another coordinator, and must not take this one's for the same.
+        // Members still have the previous coordinator's endpoint epoch, so the new one must differ from it.
         _endpointEpoch = IsEmpty ? 0 : (int)(turn.NowMs / 1000 % int.MaxValue);
     }
 

@@ -4,8 +4,8 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups.Streams;
 
-/// <summary>What follows a heartbeat of a member of a streams group.</summary>
-/// <param name="Response">The answer.</param>
+/// <summary>The result of a streams group heartbeat.</summary>
+/// <param name="Response">The response.</param>
 /// <param name="MissingTopics">Internal topics that the group needs and that do not exist yet.</param>
 public sealed record StreamsHeartbeat(StreamsGroupHeartbeatResponse Response, IReadOnlyList<CreateTopicsRequest.CreatableTopic> MissingTopics)
 {

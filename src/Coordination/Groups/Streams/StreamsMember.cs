@@ -8,16 +8,16 @@ internal sealed class StreamsMember() : AssignedMember<TaskKey>(new StreamsGroup
 {
     public StreamsGroupMemberMetadataValue Metadata => (StreamsGroupMemberMetadataValue)Logged;
 
-    /// <summary>How far its states are, as it last said. Never logged: it says so again.</summary>
+    /// <summary>The last reported offsets of its state stores. Not logged, because the member repeats the report.</summary>
     public IReadOnlyList<StreamsGroupHeartbeatRequest.TaskOffset> Offsets { get; set; } = [];
 
-    /// <summary>How far the changelogs of its copies are, as it last said.</summary>
+    /// <summary>The last reported end offsets of its changelogs.</summary>
     public IReadOnlyList<StreamsGroupHeartbeatRequest.TaskOffset> EndOffsets { get; set; } = [];
 
     /// <summary>False for clients before Kafka 4.4. They get no warm-up tasks, because they never report that one has caught up.</summary>
     public bool ReportsOffsets { get; set; } = true;
 
-    /// <summary>The process that the member is a thread of. One that does not say it is alone.</summary>
+    /// <summary>The member's process. A member that reports none counts as its own process.</summary>
     public string ProcessId => Metadata.ProcessId.Length == 0 ? MemberId : Metadata.ProcessId;
 
     public override string? InstanceId => Metadata.InstanceId;

@@ -34,7 +34,7 @@ internal static class StreamsMemberMetadata
         });
     }
 
-    /// <summary>Whether tasks are assigned in the same way to both.</summary>
+    /// <summary>Whether two versions of a member's metadata lead to the same assignment.</summary>
     public static bool IsAssignedAlike(StreamsGroupMemberMetadataValue one, StreamsGroupMemberMetadataValue other) =>
         one.RackId == other.RackId
         && one.TopologyEpoch == other.TopologyEpoch

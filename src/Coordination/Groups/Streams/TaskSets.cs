@@ -3,7 +3,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups.Streams;
 
-/// <summary>Between the sets of tasks here and the lists in messages and records, which have one for each role.</summary>
+/// <summary>Converts between task sets and the per-role lists of messages and records.</summary>
 internal static class TaskSets
 {
     /// <summary>The tasks of three lists.</summary>

@@ -6,8 +6,8 @@ using TopicInfo = Compat.Wire.Messages.StreamsGroupTopologyValue.TopicInfo;
 namespace Compat.Coordination.Groups.Streams;
 
 /// <summary>
-/// What an application of Kafka Streams consists of, as its members say it and the log keeps it: parts that read topics, write to repartition topics, and log
-/// their states to changelog topics.
+/// The topology of a Kafka Streams application, as members send it and the log stores it. Its subtopologies read topics, write repartition topics, and log their state to
+/// changelog topics.
 /// </summary>
 internal sealed class Topology(StreamsGroupTopologyValue value)
 {
@@ -17,7 +17,7 @@ internal sealed class Topology(StreamsGroupTopologyValue value)
     /// <summary>The version that the application gives its topology.</summary>
     public int Epoch => Value.Epoch;
 
-    /// <summary>The parts, by id.</summary>
+    /// <summary>The subtopologies, sorted by id.</summary>
     public IReadOnlyList<Subtopology> Subtopologies { get; } = [.. value.Subtopologies.OrderBy(subtopology => subtopology.SubtopologyId, StringComparer.Ordinal)];
 
     /// <summary>All topics that members read, in order.</summary>
@@ -54,7 +54,7 @@ internal sealed class Topology(StreamsGroupTopologyValue value)
         }),
     });
 
-    /// <summary>Whether two topologies say the same.</summary>
+    /// <summary>Whether two topologies are equal.</summary>
     public bool IsSameAs(Topology other) => MessageBytes.AreEqual(Sorted(), other.Sorted());
 
     private StreamsGroupTopologyValue Sorted() => new() { Epoch = Epoch, Subtopologies = [.. Subtopologies] };

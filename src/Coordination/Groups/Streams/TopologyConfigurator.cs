@@ -7,18 +7,18 @@ using TopicInfo = Compat.Wire.Messages.StreamsGroupTopologyValue.TopicInfo;
 namespace Compat.Coordination.Groups.Streams;
 
 /// <summary>
-/// Finds the number of partitions of each internal topic. A repartition topic has as many as the topics that the part reads which writes to it, or as those it
-/// is joined with; a changelog topic has one for each task.
+/// Derives the partition counts of internal topics. A repartition topic follows the sources of the subtopology that writes it, or its copartitioned topics. A changelog
+/// topic has one partition per task.
 /// </summary>
 internal sealed class TopologyConfigurator(Topology topology, TopicsImage topics)
 {
     private const int MostNamed = 3;
 
-    // Partitions of internal topics, as far as they are decided.
+    // The partition counts of internal topics that are decided so far.
     private readonly Dictionary<string, int> _decided = [];
 
-    /// <summary>Fits a topology to the topics that there are.</summary>
-    /// <exception cref="InvalidTopologyException">No topics could ever fit.</exception>
+    /// <summary>Resolves a topology against the existing topics.</summary>
+    /// <exception cref="InvalidTopologyException">No set of topics could satisfy the topology.</exception>
     public static ConfiguredTopology Configure(Topology topology, TopicsImage topics)
     {
         var configurator = new TopologyConfigurator(topology, topics);
@@ -69,7 +69,7 @@ internal sealed class TopologyConfigurator(Topology topology, TopicsImage topics
             _decided[topic.Name] = topic.Partitions;
         }
 
-        // Parts can read what they write to over others. Then those topics count that are known.
+        // Subtopologies can form a cycle. The sources with a known partition count then decide.
         while (TryDecideNext(isWhole: true) || TryDecideNext(isWhole: false))
         {
         }
@@ -112,7 +112,7 @@ internal sealed class TopologyConfigurator(Topology topology, TopicsImage topics
         return false;
     }
 
-    /// <summary>Gives topics that are joined the same number of partitions, as far as they are still to be made.</summary>
+    /// <summary>Gives copartitioned repartition topics the same partition count, or reports a mismatch.</summary>
     private TopologyProblem? Align(Subtopology subtopology, StreamsGroupTopologyValue.CopartitionGroup group)
     {
         string[] external = [.. group.SourceTopics.Select(index => At(subtopology.SourceTopics, index))];

@@ -1,18 +1,18 @@
 namespace Compat.Coordination.Shares.Delivery;
 
-/// <summary>What a member says of a record, as numbered in ShareFetch and ShareAcknowledge.</summary>
+/// <summary>A member's acknowledgement of a record, numbered as in ShareFetch and ShareAcknowledge.</summary>
 public enum AcknowledgeType : sbyte
 {
     /// <summary>There is no record at the offset.</summary>
     Gap = 0,
 
-    /// <summary>It is done.</summary>
+    /// <summary>The record was processed.</summary>
     Accept = 1,
 
-    /// <summary>Somebody is to try again.</summary>
+    /// <summary>The record should be redelivered.</summary>
     Release = 2,
 
-    /// <summary>Nobody is to try again.</summary>
+    /// <summary>The record must not be redelivered.</summary>
     Reject = 3,
 
     /// <summary>The member needs more time.</summary>

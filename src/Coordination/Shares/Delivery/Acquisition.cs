@@ -1,10 +1,10 @@
 namespace Compat.Coordination.Shares.Delivery;
 
-/// <summary>What a member asks for.</summary>
+/// <summary>A member's request for records.</summary>
 /// <param name="MemberId">The member.</param>
 /// <param name="MaxRecords">How many records it wants.</param>
-/// <param name="BatchSize">About how many it wants to acknowledge together.</param>
-/// <param name="IsExact">False: a batch of the log that was begun is completed, within <see cref="Surplus"/> (share.acquire.mode).</param>
+/// <param name="BatchSize">The approximate number of records that it acknowledges together.</param>
+/// <param name="IsExact">If false, the member also gets the rest of the last log batch, up to <see cref="Surplus"/> (share.acquire.mode).</param>
 public readonly record struct Acquisition(string MemberId, int MaxRecords, int BatchSize, bool IsExact)
 {
     private const long MinCeiling = 500;
@@ -20,5 +20,5 @@ public readonly record struct Acquisition(string MemberId, int MaxRecords, int B
 /// <summary>A batch of the log as it was read.</summary>
 /// <param name="BaseOffset">Its first offset.</param>
 /// <param name="LastOffset">Its last offset.</param>
-/// <param name="IsSkipped">Whether nobody is to get it: a marker, or part of a transaction that was aborted.</param>
+/// <param name="IsSkipped">Whether it is not delivered, because it is a marker or part of an aborted transaction.</param>
 public readonly record struct ReadBatch(long BaseOffset, long LastOffset, bool IsSkipped);

@@ -1,13 +1,13 @@
 namespace Compat.Coordination.Shares.Delivery;
 
 /// <summary>
-/// How the records of a share partition ended under this leader. The stored state only says that they are finished. The journal lists the last rejected and
-/// undeliverable ones, so the others were accepted. All methods are thread-safe.
+/// The outcomes of a share partition's records under this leader. The stored state only marks them as finished. The journal lists the latest rejected and undeliverable
+/// records; all others were accepted. Thread-safe.
 /// </summary>
 /// <param name="leaderEpoch">The partition's leader epoch.</param>
 /// <param name="stateEpoch">The group's state epoch.</param>
 /// <param name="firstStart">The offset at which the group started, if that happened under this leader; otherwise 0.</param>
-/// <param name="completeFrom">The first offset that no member had before the journal began.</param>
+/// <param name="completeFrom">The first offset that had not been delivered when the journal began.</param>
 internal sealed class DeliveryJournal(int leaderEpoch, int stateEpoch, long firstStart, long completeFrom)
 {
     /// <summary>The most ranges of archived records that are kept.</summary>

@@ -1,13 +1,13 @@
 namespace Compat.Coordination.Shares.Delivery;
 
-/// <summary>Where records go that a share group has given up (KIP-1191).</summary>
+/// <summary>The dead-letter queue for a share group's undeliverable records (KIP-1191).</summary>
 public interface IDeadLetters
 {
-    /// <summary>Writes a record, or what is known of it, to the group's dead-letter topic. False if that cannot be now.</summary>
-    /// <param name="partition">Where the record is.</param>
+    /// <summary>Writes a record, or its description, to the group's dead-letter topic. False if the write failed and must be retried.</summary>
+    /// <param name="partition">The record's share partition.</param>
     /// <param name="offset">Its offset.</param>
     /// <param name="deliveryCount">How often it was delivered.</param>
-    /// <param name="isRejected">Whether a member has rejected it, rather than tried it too often.</param>
-    /// <param name="stopped">Cancelled when somebody else leads the partition.</param>
+    /// <param name="isRejected">True if a member rejected it; false if it reached the delivery limit.</param>
+    /// <param name="stopped">Cancelled when this broker stops leading the partition.</param>
     Task<bool> TryWriteAsync(SharePartitionId partition, long offset, int deliveryCount, bool isRejected, CancellationToken stopped);
 }

@@ -2,12 +2,10 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Shares.Delivery;
 
-/// <summary>Members say what has become of records, or say nothing for too long.</summary>
+/// <summary>Acknowledgements, releases and lock expiry.</summary>
 public sealed partial class InFlightRecords
 {
-    /// <summary>
-    /// Takes note of what a member says. Nothing is changed unless all of it can be, and it holds once <see cref="Complete"/> says that it is logged.
-    /// </summary>
+    /// <summary>Applies a member's acknowledgements, all or none. They take effect when <see cref="Complete"/> confirms that they are logged.</summary>
     public ErrorCode Acknowledge(
         string memberId, IReadOnlyList<Acknowledgement> acknowledgements, DeliveryLimits limits, long nowMs, out StateChange change)
     {
@@ -35,7 +33,7 @@ public sealed partial class InFlightRecords
         return ErrorCode.None;
     }
 
-    /// <summary>Ends a change that was being logged. If that has failed, the records stay with their member until its lock ends.</summary>
+    /// <summary>Completes a change after its write. If the write failed, the member keeps the records until its lock expires.</summary>
     public void Complete(StateChange change, bool isLogged, DeliveryLimits limits, long nowMs)
     {
         foreach (RecordSpan span in change.Spans)
@@ -52,14 +50,14 @@ public sealed partial class InFlightRecords
         Finish(change);
     }
 
-    /// <summary>Takes all records away from a member, or those that were delivered from one offset to another.</summary>
+    /// <summary>Releases all records of a member, or those in an offset range.</summary>
     public StateChange Release(string memberId, DeliveryLimits limits, long firstOffset = 0, long lastOffset = long.MaxValue) =>
         Release(span => span.MemberId == memberId && firstOffset <= span.FirstOffset && span.LastOffset <= lastOffset, limits);
 
-    /// <summary>Takes records away from members that have had them for too long.</summary>
+    /// <summary>Releases the records whose locks have expired.</summary>
     public StateChange ReleaseExpired(DeliveryLimits limits, long nowMs) => Release(span => span.LockedUntilMs <= nowMs, limits);
 
-    /// <summary>Ends the way of records to the dead-letter topic.</summary>
+    /// <summary>Archives records whose dead letters are written.</summary>
     public StateChange Archive(in DeliveredBatch deadLetters)
     {
         var change = new StateChange();
@@ -87,7 +85,7 @@ public sealed partial class InFlightRecords
 
         if (_spans.Count == 0 || acknowledgement.LastOffset >= EndOffset)
         {
-            // The leader before may have given them to the member. They are delivered again.
+            // The previous leader may have delivered them to the member. They will be redelivered.
             return ErrorCode.InvalidRecordState;
         }
 
@@ -133,7 +131,7 @@ public sealed partial class InFlightRecords
         var change = new StateChange();
         foreach (RecordSpan span in _spans)
         {
-            // What is being logged is decided already.
+            // A span with a pending write already has its next state.
             if (span is { State: DeliveryState.Acquired, NextState: null } && isReleased(span))
             {
                 Settle(span, StateAfter(AcknowledgeType.Release, span, limits));

@@ -1,15 +1,15 @@
 namespace Compat.Coordination.Shares.Delivery;
 
-/// <summary>Records are given to a member.</summary>
+/// <summary>Acquisition of records by a member.</summary>
 public sealed partial class InFlightRecords
 {
-    /// <summary>Gives a member records that were read: first those that others have given back, then new ones.</summary>
-    /// <param name="request">What it asks for.</param>
-    /// <param name="readFrom">The offset that was asked of the log.</param>
-    /// <param name="batches">What the log had there.</param>
-    /// <param name="limits">What the group may do.</param>
+    /// <summary>Acquires records from the batches that were read: first released records, then new ones.</summary>
+    /// <param name="request">The member's request.</param>
+    /// <param name="readFrom">The offset at which the read started.</param>
+    /// <param name="batches">The batches that the read returned.</param>
+    /// <param name="limits">The group's limits.</param>
     /// <param name="nowMs">The owner's clock.</param>
-    /// <returns>What the member has now; empty when others were faster, or when all that was read is to be skipped.</returns>
+    /// <returns>The acquired records; empty if other members were faster, or if all batches are skipped.</returns>
     public List<DeliveredBatch> Acquire(in Acquisition request, long readFrom, IReadOnlyList<ReadBatch> batches, DeliveryLimits limits, long nowMs)
     {
         var acquired = new List<DeliveredBatch>();
@@ -25,7 +25,7 @@ public sealed partial class InFlightRecords
         return acquired;
     }
 
-    /// <summary>Records that were given back and are no longer in the log, or are not to be delivered, are finished.</summary>
+    /// <summary>Archives released records that are no longer in the log or must not be delivered.</summary>
     private void SkipMissing(long readFrom, IReadOnlyList<ReadBatch> batches, long nowMs)
     {
         long next = readFrom;
@@ -53,7 +53,7 @@ public sealed partial class InFlightRecords
         }
     }
 
-    /// <summary>Acquires what others have given back; says how many more the member may have.</summary>
+    /// <summary>Acquires released records, and returns how many more the member may have.</summary>
     private long AcquireAgain(in Acquisition request, IReadOnlyList<ReadBatch> batches, DeliveryLimits limits, long nowMs, List<DeliveredBatch> acquired)
     {
         long left = request.MaxRecords;
@@ -141,7 +141,7 @@ public sealed partial class InFlightRecords
         span.LockedUntilMs = nowMs + limits.LockMs;
     }
 
-    /// <summary>The last of so many records, or up to a surplus more to reach the end of its batch.</summary>
+    /// <summary>The offset after <paramref name="count"/> records, extended by at most the surplus to the end of its batch.</summary>
     private static long LastWithin(long first, long count, long surplus, IReadOnlyList<ReadBatch> batches)
     {
         long last = first + count - 1;

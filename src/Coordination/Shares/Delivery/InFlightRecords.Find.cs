@@ -3,7 +3,7 @@ namespace Compat.Coordination.Shares.Delivery;
 /// <summary>The state of a single record.</summary>
 public sealed partial class InFlightRecords
 {
-    /// <summary>What has become of a record. The journal, if there is one, knows how finished records ended.</summary>
+    /// <summary>The delivery state of a record. The journal, if there is one, supplies the outcome of finished records.</summary>
     internal RecordDelivery Find(long offset, DeliveryLimits limits, long nowMs, DeliveryJournal? journal)
     {
         if (offset >= EndOffset)

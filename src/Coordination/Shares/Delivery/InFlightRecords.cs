@@ -4,30 +4,30 @@ using Compat.Log.Segments;
 namespace Compat.Coordination.Shares.Delivery;
 
 /// <summary>
-/// The records of a partition that a share group works on: from the start offset, before which all are finished, to the end offset, from which on nobody
-/// has had any. It knows no clock, log or thread: its owner passes times in and serializes the calls.
+/// The in-flight records of a share partition. All records before the start offset are finished, and none from the end offset on has been delivered. It has no clock, log
+/// or thread: its owner passes in the time and serializes the calls.
 /// </summary>
 public sealed partial class InFlightRecords
 {
-    // In order and without gaps. Finished spans are one, so that their number goes with that of the records in hands.
+    // Sorted and without gaps. Adjacent finished spans are merged, so the count grows only with the unfinished records.
     private readonly List<RecordSpan> _spans = [];
 
-    /// <summary>Goes on from what the leader before has logged.</summary>
+    /// <summary>Restores the state that the previous leader logged.</summary>
     /// <param name="startOffset">All records before it are finished.</param>
-    /// <param name="delivered">What is known of those from there on.</param>
-    /// <param name="limits">What the group may do.</param>
+    /// <param name="delivered">The logged state of the records from the start offset on.</param>
+    /// <param name="limits">The group's limits.</param>
     /// <param name="nowMs">The owner's clock.</param>
     public InFlightRecords(long startOffset, IEnumerable<DeliveredBatch> delivered, DeliveryLimits limits, long nowMs)
     {
         StartOffset = EndOffset = startOffset;
         foreach (DeliveredBatch batch in delivered.Where(batch => batch.LastOffset >= startOffset).OrderBy(batch => batch.FirstOffset))
         {
-            // Members had what is between, and said nothing of it.
+            // The records in the gap were delivered but never acknowledged.
             Add(Math.Max(batch.FirstOffset, EndOffset) - 1, DeliveryState.Available, 0);
             RecordSpan? span = Add(batch.LastOffset, batch.State == DeliveryState.Acquired ? DeliveryState.Available : batch.State, batch.DeliveryCount);
             if (span is { State: DeliveryState.Available } && limits.PauseMs > 0)
             {
-                // Since when it waits is not logged. Too long a pause is better than one that is cut short.
+                // The start of the backoff is not logged. Restarting it is safer than cutting it short.
                 span.DueAtMs = nowMs + limits.PauseAfter(batch.DeliveryCount);
             }
         }
@@ -38,10 +38,10 @@ public sealed partial class InFlightRecords
     /// <summary>All records before it are finished.</summary>
     public long StartOffset { get; private set; }
 
-    /// <summary>The first record that nobody has had.</summary>
+    /// <summary>The first offset that has never been delivered.</summary>
     public long EndOffset { get; private set; }
 
-    /// <summary>How many records from the start offset on are finished, or will be once it is logged.</summary>
+    /// <summary>The number of records from the start offset on that are finished, or will be after their pending write.</summary>
     public int FinishedCount
     {
         get
@@ -56,13 +56,13 @@ public sealed partial class InFlightRecords
         }
     }
 
-    /// <summary>Whether no record is in hands, on its way to the dead-letter topic, or being logged.</summary>
+    /// <summary>Whether no record is acquired, waiting for its dead letter, or being logged.</summary>
     public bool IsIdle => _spans.TrueForAll(span => span is { State: not (DeliveryState.Acquired or DeliveryState.Archiving), NextState: null });
 
     /// <summary>Whether there are released records that no member has acquired again.</summary>
     public bool HasReleased => _spans.Exists(span => span.State == DeliveryState.Available);
 
-    /// <summary>The next time at which something happens without anybody asking: a lock ends, or a pause does.</summary>
+    /// <summary>The next time at which a lock or a backoff expires.</summary>
     public long NextDueMs(long nowMs)
     {
         long next = long.MaxValue;
@@ -81,7 +81,7 @@ public sealed partial class InFlightRecords
         return next;
     }
 
-    /// <summary>Where to read on for a member; null when as many records are in hands as the group may have.</summary>
+    /// <summary>The next offset to read for a member; null if the group has reached its limit of in-flight records.</summary>
     public long? FindNext(DeliveryLimits limits, long nowMs)
     {
         foreach (RecordSpan span in _spans)
@@ -95,7 +95,7 @@ public sealed partial class InFlightRecords
         return EndOffset - StartOffset < limits.Records ? EndOffset : null;
     }
 
-    /// <summary>The last offset that a member may get if it wants so many records: beyond it, nothing has to be read.</summary>
+    /// <summary>The last offset that must be read to deliver so many records.</summary>
     public long FindLast(int maxRecords, long nowMs)
     {
         long left = maxRecords;
@@ -114,7 +114,7 @@ public sealed partial class InFlightRecords
         return EndOffset + left - 1;
     }
 
-    /// <summary>Leaves out what the log no longer has.</summary>
+    /// <summary>Drops the records before the log start offset.</summary>
     public void RemoveBefore(long offset)
     {
         if (offset <= StartOffset)
@@ -137,7 +137,7 @@ public sealed partial class InFlightRecords
     /// <summary>The first span that ends at an offset or after it.</summary>
     private int IndexOf(long offset) => OrderedSearch.FirstAtOrAfter<RecordSpan>(CollectionsMarshal.AsSpan(_spans), offset, static span => span.LastOffset);
 
-    /// <summary>The span at an index, cut so that it lies within two offsets. The next one is behind it.</summary>
+    /// <summary>Splits the span at an index so that it lies within two offsets. The index then points to that part.</summary>
     private RecordSpan Cut(ref int index, long first, long last)
     {
         if (_spans[index].FirstOffset < first)
@@ -181,13 +181,13 @@ public sealed partial class InFlightRecords
         return span;
     }
 
-    /// <summary>Joins a span with its neighbours where nothing tells them apart any more.</summary>
+    /// <summary>Merges a span with neighbours that have the same state.</summary>
     private void Join(RecordSpan span)
     {
         int index = IndexOf(span.FirstOffset);
         if (index >= _spans.Count || !ReferenceEquals(_spans[index], span))
         {
-            // The log has lost it in the meantime.
+            // The span was removed in the meantime.
             return;
         }
 

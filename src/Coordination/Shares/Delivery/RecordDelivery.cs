@@ -2,13 +2,13 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Shares.Delivery;
 
-/// <summary>What has become of a record in a share group, in more detail than the stored <see cref="DeliveryState"/>.</summary>
+/// <summary>The outcome of a record in a share group, in more detail than the stored <see cref="DeliveryState"/>.</summary>
 public enum DeliveryOutcome
 {
     /// <summary>The group has no start offset in the partition yet.</summary>
     NotStarted,
 
-    /// <summary>The group started behind the record.</summary>
+    /// <summary>The group started after the record.</summary>
     Skipped,
 
     /// <summary>No member has had it.</summary>
@@ -37,7 +37,7 @@ public enum DeliveryOutcome
 }
 
 /// <summary>One record in one share group.</summary>
-/// <param name="Outcome">What has become of it.</param>
+/// <param name="Outcome">Its outcome.</param>
 /// <param name="StartOffset">The group's first unfinished offset. For a skipped record, the offset at which the group started.</param>
 public sealed record RecordDelivery(DeliveryOutcome Outcome, long StartOffset)
 {
@@ -53,13 +53,13 @@ public sealed record RecordDelivery(DeliveryOutcome Outcome, long StartOffset)
     /// <summary>Whether its dead letter has yet to be written.</summary>
     public bool AwaitsDeadLetter { get; init; }
 
-    /// <summary>Reads the state of a partition that no member reads now; null if the share coordinator refuses.</summary>
+    /// <summary>Reads the stored state of a partition that no member reads now; null if the share coordinator returns an error.</summary>
     public static async Task<RecordDelivery?> ReadStoredAsync(SharePartitionEnvironment environment, SharePartitionId id, int leaderEpoch, long offset)
     {
         ShareStateAnswer state = await environment.States.SummarizeAsync(id).ConfigureAwait(false);
         if (state is { ErrorCode: ErrorCode.None, StartOffset: >= 0 } && offset >= state.StartOffset)
         {
-            // With the stored leader epoch, the read fences nobody and writes nothing.
+            // With the stored leader epoch, the read fences no leader and writes nothing.
             state = await environment.States.ReadAsync(new ShareStateRead(id, state.LeaderEpoch)).ConfigureAwait(false);
         }
 

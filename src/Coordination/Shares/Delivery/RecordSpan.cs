@@ -1,6 +1,6 @@
 namespace Compat.Coordination.Shares.Delivery;
 
-/// <summary>Records one after another that have the same state in a share group.</summary>
+/// <summary>Consecutive records with the same state in a share group.</summary>
 internal sealed class RecordSpan
 {
     public long FirstOffset { get; set; }
@@ -16,24 +16,24 @@ internal sealed class RecordSpan
     /// <summary>The member that has acquired them; empty when none has.</summary>
     public string MemberId { get; set; } = "";
 
-    /// <summary>Until when it may, on the owner's clock.</summary>
+    /// <summary>When the member's lock expires, on the owner's clock.</summary>
     public long LockedUntilMs { get; set; }
 
     /// <summary>When they may be delivered again.</summary>
     public long DueAtMs { get; set; }
 
-    /// <summary>Where the batch begins with which they were delivered first.</summary>
+    /// <summary>The first offset of the batch in which they were first delivered.</summary>
     public long BatchOffset { get; init; }
 
     /// <summary>How many records that batch had.</summary>
     public long BatchLength { get; set; }
 
-    /// <summary>The state they are to get, while that is being logged.</summary>
+    /// <summary>Their next state while its write is pending.</summary>
     public DeliveryState? NextState { get; set; }
 
     public bool IsFinished => State is DeliveryState.Acknowledged or DeliveryState.Archived;
 
-    /// <summary>Whether nobody has to look at them again, once what is being logged is.</summary>
+    /// <summary>Whether they are finished, or will be after the pending write.</summary>
     public bool WillBeFinished => IsFinished || NextState is DeliveryState.Acknowledged or DeliveryState.Archived;
 
     /// <summary>Whether they can be given to a member now.</summary>
@@ -48,7 +48,7 @@ internal sealed class RecordSpan
         return rest;
     }
 
-    /// <summary>Whether the next span can be told from this one only by its offsets.</summary>
+    /// <summary>Whether the next span differs from this one only in its offsets.</summary>
     public bool ContinuesIn(RecordSpan next) =>
         NextState is null && next.NextState is null
         && ((IsFinished && next.IsFinished)

@@ -2,7 +2,7 @@ using Compat.Platform;
 
 namespace Compat.Coordination.Shares.Delivery;
 
-/// <summary>Records that are given up.</summary>
+/// <summary>Dead letters.</summary>
 public sealed partial class SharePartition
 {
     private static Backoff DeadLetterRetries => Backoff.FromMilliseconds(20, 30_000);
@@ -32,7 +32,7 @@ public sealed partial class SharePartition
                     return;
                 }
 
-                // Each by itself, while the next one is written: the next leader writes those again that are not logged.
+                // Each record is logged separately, during the next write. The next leader repeats the dead letters that are not logged.
                 await logged.ConfigureAwait(false);
                 logged = ReleaseAsync((records, _) => records.Archive(deadLetter));
             }

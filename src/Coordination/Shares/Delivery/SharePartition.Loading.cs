@@ -4,17 +4,16 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Coordination.Shares.Delivery;
 
-/// <summary>Taking over what share coordinators know of the group.</summary>
+/// <summary>Loading the group's state from the share coordinator.</summary>
 public sealed partial class SharePartition
 {
     private static Backoff LoadRetries => Backoff.FromMilliseconds(20, 1_000);
 
-    /// <summary>Takes over from the leader before.</summary>
+    /// <summary>Loads the state that the previous leader logged.</summary>
     public Task LoadAsync() => RepeatAsync(TryLoadAsync);
 
     /// <summary>
-    /// Finds out whether the group was deleted or sent elsewhere while it had no members, and this was kept in service all the same. Until that is known
-    /// nobody gets anything.
+    /// Checks whether the group was deleted or reset while it had no members and this object stayed in service. No records are delivered until the check completes.
     /// </summary>
     public Task ConfirmAsync()
     {
@@ -50,7 +49,7 @@ public sealed partial class SharePartition
 
         lock (_gate)
         {
-            // A group that was deleted and made again may have the same epoch. It has read nothing yet.
+            // A recreated group may have the same epoch, but it has no start offset yet.
             IsFenced |= state.StateEpoch != _stateEpoch || state.StartOffset == ShareState.NoStartOffset;
             _isInDoubt = false;
         }
@@ -65,10 +64,8 @@ public sealed partial class SharePartition
         return state.ErrorCode == ErrorCode.None && await ForgetLostAsync(state).ConfigureAwait(false) is { } left && await TryBeginAsync(left).ConfigureAwait(false);
     }
 
-    /// <summary>
-    /// Has the group forget records that the log has lost, with a disk or by a loss of power. Others will get their offsets, and would pass for done.
-    /// </summary>
-    /// <returns>What is left; null if that could not be logged.</returns>
+    /// <summary>Removes the state of records that the log has lost through a disk or power failure. New records reuse their offsets and would count as finished.</summary>
+    /// <returns>The remaining state; null if it could not be logged.</returns>
     private async ValueTask<ShareStateAnswer?> ForgetLostAsync(ShareStateAnswer state)
     {
         (long leaderStart, long end) = _findLog();
@@ -102,7 +99,7 @@ public sealed partial class SharePartition
         long start = state.StartOffset;
         if (start == ShareState.NoStartOffset)
         {
-            // Logged at once: the next leader would otherwise begin where the log ends by then, and the group would never see what came in between.
+            // Log it at once. Otherwise the next leader would start at a later log end, and the group would miss the records in between.
             start = _findStart();
             ShareStateAnswer logged = await _environment.States.WriteAsync(new ShareStateWrite(Id, state.StateEpoch, LeaderEpoch, start, 0, [])).ConfigureAwait(false);
             if (logged.ErrorCode != ErrorCode.None)

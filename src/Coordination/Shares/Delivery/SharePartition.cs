@@ -5,12 +5,12 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Coordination.Shares.Delivery;
 
 /// <summary>
-/// A partition as its leader delivers it to a share group, in one leader epoch. What members have is known only here; what has become of records is logged
-/// by the share coordinator before it counts. All methods may be called from any thread.
+/// Delivers one partition to a share group, on the leader and for one leader epoch. Locks exist only in memory. An acknowledgement takes effect after the share
+/// coordinator has logged it. Thread-safe.
 /// </summary>
 public sealed partial class SharePartition : IDisposable
 {
-    // Markers and aborted records go by one after the other, and most of the time a member says something soon.
+    // Skipped markers and aborted records are logged late, because they come in series and an acknowledgement usually follows soon.
     private const int SkipsLoggedAfterMs = 1_000;
 
     private readonly SharePartitionEnvironment _environment;
@@ -27,19 +27,19 @@ public sealed partial class SharePartition : IDisposable
     private bool _isInDoubt;
     private long _alarmDueMs = long.MaxValue;
 
-    // Changes that are being logged, and those that could not be: they are known here alone.
+    // The number of pending or failed writes. Their changes exist only in memory.
     private int _unlogged;
 
-    // How many records were finished by the last change. Those that nobody gets are finished without anybody saying so.
+    // The number of finished records at the last write. Skipped records finish without an acknowledgement.
     private long _loggedProgress;
 
-    /// <summary>Makes a partition that is not served before <see cref="LoadAsync"/> has ended.</summary>
+    /// <summary>Creates a partition, which delivers nothing until <see cref="LoadAsync"/> completes.</summary>
     /// <param name="id">The share partition.</param>
     /// <param name="leaderEpoch">The epoch in which this broker leads it.</param>
-    /// <param name="findStart">Where a group begins that has never read it.</param>
-    /// <param name="findLog">Where the log ended when this broker became the leader, and where it ends now.</param>
-    /// <param name="changed">Has members that wait look again.</param>
-    /// <param name="environment">What it has in common with others.</param>
+    /// <param name="findStart">The start offset for a group that has never read the partition.</param>
+    /// <param name="findLog">The log end offset when this broker became the leader, and the current one.</param>
+    /// <param name="changed">Wakes waiting fetches.</param>
+    /// <param name="environment">The services that all share partitions use.</param>
     public SharePartition(SharePartitionId id, int leaderEpoch, Func<long> findStart, Func<(long LeaderStart, long End)> findLog, Action changed, SharePartitionEnvironment environment)
     {
         Id = id;
@@ -64,7 +64,7 @@ public sealed partial class SharePartition : IDisposable
     /// <summary>Whether the group's state has arrived from the share coordinator.</summary>
     public bool IsLoaded => Volatile.Read(ref _records) is not null;
 
-    /// <summary>How many records are between the first that is not finished and the last that was delivered.</summary>
+    /// <summary>The number of records from the first unfinished one to the last delivered one.</summary>
     public int InFlightCount
     {
         get
@@ -82,15 +82,15 @@ public sealed partial class SharePartition : IDisposable
 
     private long Progress => _records!.StartOffset + _records.FinishedCount;
 
-    /// <summary>Gives a member records, as far as there are any for it.</summary>
-    /// <param name="request">What it asks for.</param>
-    /// <param name="read">Reads the log from an offset on, up to the batch with another offset or further; nothing if there is nothing.</param>
+    /// <summary>Acquires the available records for a member.</summary>
+    /// <param name="request">The member's request.</param>
+    /// <param name="read">Reads the batches from the first offset to at least the second; empty if there are none.</param>
     public IReadOnlyList<DeliveredBatch> Deliver(in Acquisition request, Func<long, long, IReadOnlyList<ReadBatch>> read)
     {
         DeliveryLimits limits = Limits;
         lock (_gate)
         {
-            // The log is read with the lock held: two members that read the same would both have done it for one.
+            // The log is read under the lock. Otherwise two members would read the same batches, and one read would be wasted.
             long before = -1;
             bool hasSkipped = false;
             while (_records is not null && !IsFenced && !_isInDoubt && _records.FindNext(limits, NowMs) is { } next && next != before)
@@ -108,7 +108,7 @@ public sealed partial class SharePartition : IDisposable
                     break;
                 }
 
-                // All of it was to be skipped.
+                // All batches were skipped.
                 hasSkipped = true;
                 before = next;
             }
@@ -119,8 +119,8 @@ public sealed partial class SharePartition : IDisposable
         return [];
     }
 
-    /// <summary>Whether there may be something for a member that waits.</summary>
-    /// <param name="end">Up to where the group may read the log.</param>
+    /// <summary>Whether a waiting member may get records now.</summary>
+    /// <param name="end">The offset up to which the group may read the log.</param>
     public bool HasNews(long end)
     {
         lock (_gate)
@@ -129,7 +129,7 @@ public sealed partial class SharePartition : IDisposable
         }
     }
 
-    /// <summary>What has become of a record; null while the state is not loaded or is obsolete.</summary>
+    /// <summary>The delivery state of a record; null while the state is not loaded or is stale.</summary>
     public RecordDelivery? Find(long offset)
     {
         lock (_gate)
@@ -138,7 +138,7 @@ public sealed partial class SharePartition : IDisposable
         }
     }
 
-    /// <summary>Leaves out what the log no longer has.</summary>
+    /// <summary>Drops the records before the log start offset.</summary>
     public void RemoveBefore(long offset)
     {
         lock (_gate)
@@ -147,7 +147,7 @@ public sealed partial class SharePartition : IDisposable
         }
     }
 
-    /// <summary>Takes note of what a member says of its records; answered once that is logged.</summary>
+    /// <summary>Applies a member's acknowledgements, and completes when they are logged.</summary>
     public async Task<ErrorCode> AcknowledgeAsync(string memberId, IReadOnlyList<Acknowledgement> acknowledgements)
     {
         StateChange change;
@@ -159,7 +159,7 @@ public sealed partial class SharePartition : IDisposable
                 return ErrorCode.NotLeaderOrFollower;
             }
 
-            // No leader can have given records that there are not.
+            // No leader can have delivered records beyond the log end.
             long end = _findLog().End;
             if (acknowledgements.Any(acknowledgement => acknowledgement.LastOffset >= end))
             {
@@ -179,7 +179,7 @@ public sealed partial class SharePartition : IDisposable
         bool isNews;
         lock (_gate)
         {
-            // If it failed, the records are with their member as before.
+            // If the write failed, the member keeps the records.
             _unlogged--;
             DeliveryLimits limits = Limits;
             bool wasFull = _records.FindNext(limits, NowMs) is null;
@@ -192,7 +192,7 @@ public sealed partial class SharePartition : IDisposable
             IsFenced |= IsOver(answer.ErrorCode);
             WakeWhenDue();
 
-            // Members that wait have looked. Records that are done are no news to them, unless there was no room for others.
+            // Finished records matter to waiting members only if the in-flight limit was reached.
             isNews = IsFenced || wasFull || change.Batches.Any(batch => batch.State == DeliveryState.Available);
         }
 
@@ -209,21 +209,18 @@ public sealed partial class SharePartition : IDisposable
         return IsOver(answer.ErrorCode) ? ErrorCode.NotLeaderOrFollower : answer.ErrorCode;
     }
 
-    /// <summary>Gives records of a member to others, as when its connection is gone.</summary>
+    /// <summary>Releases a member's records, for example when its connection closes.</summary>
     /// <param name="memberId">The member.</param>
-    /// <param name="acquired">What it was just given; null for all that it has.</param>
+    /// <param name="acquired">The records that it has just acquired; null for all its records.</param>
     public Task ReleaseAsync(string memberId, IReadOnlyList<DeliveredBatch>? acquired = null) =>
         ReleaseAsync((records, limits) => records.Release(memberId, limits, acquired?[0].FirstOffset ?? 0, acquired?[^1].LastOffset ?? long.MaxValue));
 
-    /// <summary>
-    /// Ends its service if it can be loaded again as it is: nobody has records, none is on its way to the dead-letter topic, and everything is logged.
-    /// </summary>
+    /// <summary>Unloads the partition if a reload would lose nothing: no record is acquired or waiting for its dead letter, and all changes are logged.</summary>
     public bool TryRetire()
     {
         lock (_gate)
         {
-            // After a load it is unknown since when records wait, so each waits for a whole pause. One that is not loaded yet may be of a group that
-            // does not exist.
+            // A reload would restart the backoff of released records. A partition that is not loaded may retire, because its group may not exist.
             if (_unlogged > 0 || (_records is { } records && (!records.IsIdle || (Limits.PauseMs > 0 && records.HasReleased))))
             {
                 return false;
@@ -236,7 +233,7 @@ public sealed partial class SharePartition : IDisposable
         return true;
     }
 
-    /// <summary>Which partition of which group, and how far the group is, for log lines.</summary>
+    /// <summary>The group, the partition and the in-flight range, for log lines.</summary>
     public override string ToString()
     {
         lock (_gate)
@@ -246,7 +243,7 @@ public sealed partial class SharePartition : IDisposable
         }
     }
 
-    /// <summary>Ends its service; what members have comes back with the next leader.</summary>
+    /// <summary>Stops delivery. The next leader redelivers the acquired records.</summary>
     public void Dispose()
     {
         IsFenced = true;
@@ -257,7 +254,7 @@ public sealed partial class SharePartition : IDisposable
 
     private static bool IsFencing(ErrorCode error) => error is ErrorCode.FencedLeaderEpoch or ErrorCode.FencedStateEpoch;
 
-    /// <summary>Whether a write was refused for good. INVALID_REQUEST says that there is no such state: the group was deleted.</summary>
+    /// <summary>Whether a write failed permanently. INVALID_REQUEST means that the state does not exist, because the group was deleted.</summary>
     private static bool IsOver(ErrorCode error) => IsFencing(error) || error == ErrorCode.InvalidRequest;
 
     private async Task ReleaseAsync(Func<InFlightRecords, DeliveryLimits, StateChange> release)
@@ -277,7 +274,7 @@ public sealed partial class SharePartition : IDisposable
 
         if (change.Batches.Count > 0)
         {
-            // Others have them before it is logged. If that fails, a later leader counts a delivery less.
+            // Other members may acquire them before the write. If it fails, a later leader counts one delivery less.
             _changed();
         }
 
@@ -288,7 +285,7 @@ public sealed partial class SharePartition : IDisposable
             IsFenced |= IsOver(answer.ErrorCode);
             if (answer.ErrorCode != ErrorCode.None)
             {
-                // It may have been the last to say how far the group is.
+                // The failed write may have been the last one with the group's progress.
                 _loggedProgress = 0;
                 Wake(NowMs + SkipsLoggedAfterMs, isNeeded: !IsFenced);
             }
@@ -297,7 +294,7 @@ public sealed partial class SharePartition : IDisposable
         WriteDeadLetters(change.Batches);
     }
 
-    /// <summary>Makes an attempt that is repeated if it fails, and that nobody hears of.</summary>
+    /// <summary>Runs one attempt of retried background work, and logs an exception as a failure.</summary>
     private async Task<bool> TryAsync(Func<Task<bool>> attempt)
     {
         try
@@ -348,7 +345,7 @@ public sealed partial class SharePartition : IDisposable
     {
         lock (_gate)
         {
-            // Before anything is released: whoever gets it may need the next alarm.
+            // Reset before the release, because a member that acquires the records may need the next alarm.
             _alarmDueMs = long.MaxValue;
         }
 
@@ -358,11 +355,11 @@ public sealed partial class SharePartition : IDisposable
             WakeWhenDue();
         }
 
-        // A pause may be over as well.
+        // A backoff may have expired too.
         _changed();
     }
 
-    /// <summary>Rings when the lock of a record ends.</summary>
+    /// <summary>Fires when a record's lock or backoff expires.</summary>
     private sealed class Alarm(SharePartition partition) : Deadline
     {
         public override void Pass() => partition.OnAlarm();

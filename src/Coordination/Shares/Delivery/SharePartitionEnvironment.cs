@@ -3,13 +3,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Coordination.Shares.Delivery;
 
-/// <summary>What the share partitions of a broker have in common.</summary>
-/// <param name="States">Where their state is kept.</param>
-/// <param name="LimitsOf">What a group may do, by its id.</param>
-/// <param name="Deadlines">When locks end.</param>
-/// <param name="DeadLetters">Where records go that are given up.</param>
+/// <summary>The services that a broker's share partitions use.</summary>
+/// <param name="States">The store of their state.</param>
+/// <param name="LimitsOf">The limits of a group, by group id.</param>
+/// <param name="Deadlines">The timers for locks and backoffs.</param>
+/// <param name="DeadLetters">The destination of undeliverable records.</param>
 /// <param name="Time">The clocks.</param>
-/// <param name="Logger">Logs what fails where nobody waits for it.</param>
+/// <param name="Logger">Logs failures of background work.</param>
 public sealed record SharePartitionEnvironment(
     IShareStates States, Func<string, DeliveryLimits> LimitsOf, DeadlineQueue Deadlines, IDeadLetters DeadLetters, TimeProvider Time, ILogger Logger)
 {

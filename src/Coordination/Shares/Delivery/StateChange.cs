@@ -1,14 +1,14 @@
 namespace Compat.Coordination.Shares.Delivery;
 
-/// <summary>What has changed, or is to change once it is logged.</summary>
+/// <summary>A state change, which may still be waiting for its write.</summary>
 public sealed class StateChange
 {
     private readonly List<DeliveredBatch> _batches = [];
 
-    /// <summary>What is to be logged.</summary>
+    /// <summary>The batches to log.</summary>
     public IReadOnlyList<DeliveredBatch> Batches => _batches;
 
-    /// <summary>The spans that are to change.</summary>
+    /// <summary>The affected spans.</summary>
     internal List<RecordSpan> Spans { get; } = [];
 
     internal void Add(RecordSpan span, DeliveryState state)
