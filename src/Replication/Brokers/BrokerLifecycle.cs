@@ -9,14 +9,11 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Replication.Brokers;
 
 /// <summary>
-/// Keeps a broker in its cluster (KIP-631): registers its process with the active controller, sends heartbeats, and asks for
-/// leave before it stops. The same for a controller in this process and in another.
+/// Manages a broker's cluster membership (KIP-631): registration, heartbeats and controlled shutdown. It works the same with a local and a remote controller.
 /// </summary>
-/// <remarks>
-/// One loop sends one request at a time. It rests for the heartbeat's interval, or until there is something to say.
-/// </remarks>
-/// <param name="options">What the broker says of itself.</param>
-/// <param name="controller">The way to the active controller, with a connection of its own.</param>
+/// <remarks>One loop sends one request at a time. It waits for the heartbeat interval, or until there is a change to report.</remarks>
+/// <param name="options">The broker's registration data and timeouts.</param>
+/// <param name="controller">The channel to the active controller, with its own connection.</param>
 /// <param name="offlineDirectories">The ids of the log directories that failed.</param>
 /// <param name="time">For intervals.</param>
 /// <param name="logger">Logs the broker's state changes.</param>
@@ -27,14 +24,13 @@ public sealed partial class BrokerLifecycle(
     TimeProvider time,
     ILogger<BrokerLifecycle> logger) : IMetadataPublisher, IAsyncDisposable
 {
-    // No fields: the messages of this class would be prepared together with them, at every start.
+    // These are properties, because static fields would initialize this class's log messages at every start.
     private static TimeSpan FirstRetry => TimeSpan.FromMilliseconds(20);
     private static TimeSpan ShutdownPoll => TimeSpan.FromMilliseconds(50);
 
     /// <summary>
-    /// How long a broker stays after its partitions have other leaders, while the metadata still lists it: clients that send to it are told the new
-    /// leader, after the 100 ms that librdkafka may pause before it sends. A client that learns of the new leader from an answer that does not
-    /// list the former one any more forgets the partition with it, and looks again after up to a second.
+    /// How long a broker stays listed after its partitions have other leaders. Clients that still send to it learn the new leader, even after librdkafka's pause of up to
+    /// 100 ms. A client whose metadata response no longer lists the old leader forgets the partition, and retries after up to a second.
     /// </summary>
     private static TimeSpan FarewellPause => TimeSpan.FromMilliseconds(200);
 
@@ -65,13 +61,13 @@ public sealed partial class BrokerLifecycle(
     /// </summary>
     public bool IsWithdrawn => _isFencedForSpace && IsSuspended();
 
-    /// <summary>The epoch of the registration, by which this broker's requests are fenced; -1 before it.</summary>
+    /// <summary>The registration's epoch, which fences the requests of earlier processes; -1 before the registration.</summary>
     public long BrokerEpoch => Interlocked.Read(ref _brokerEpoch);
 
-    /// <summary>True if there are other brokers that could take over what this one leads.</summary>
+    /// <summary>True if other active brokers could take over this one's leaderships.</summary>
     public bool HasSuccessors => Volatile.Read(ref _image).Cluster.Brokers.Values.Any(broker => broker.IsActive && broker.Id != options.BrokerId);
 
-    /// <summary>True once a controller has let this process serve. Before that it leads nothing.</summary>
+    /// <summary>True once a controller has unfenced this process. Before that it leads nothing.</summary>
     public bool IsLetIn => _serving.Task.IsCompletedSuccessfully;
 
     /// <summary>Whether a controller has been told that a log directory failed.</summary>
@@ -80,9 +76,9 @@ public sealed partial class BrokerLifecycle(
     /// <summary>
     /// Registers, and returns when the broker is unfenced in its own image, so that it may serve.
     /// </summary>
-    /// <param name="isBusy">Whether the broker is still following an image. After a crash its logs may take long to open, and that time does not count.</param>
+    /// <param name="isBusy">Whether the broker is still applying an image. Opening the logs after a crash may take long, and that time does not count.</param>
     /// <param name="cancellation">Ends the wait.</param>
-    /// <exception cref="BrokerRegistrationException">The controller will never let this broker in, or did not in time.</exception>
+    /// <exception cref="BrokerRegistrationException">The controller rejected this broker permanently, or did not unfence it in time.</exception>
     public async Task StartAsync(Func<bool>? isBusy = null, CancellationToken cancellation = default)
     {
         _loop.Start(stopping => _isRegistered ? HeartbeatAsync(stopping) : RegisterAsync(stopping));
@@ -108,10 +104,8 @@ public sealed partial class BrokerLifecycle(
         }
     }
 
-    /// <summary>
-    /// Hands over what the broker leads and returns when the controller lets it stop, or the time is over.
-    /// </summary>
-    /// <param name="timeout">The most to wait: without a controller no other broker can take over.</param>
+    /// <summary>Hands over the broker's leaderships. It returns when the controller permits the shutdown or the timeout expires.</summary>
+    /// <param name="timeout">The longest wait. Without a controller, no other broker can take over.</param>
     public async Task ShutDownAsync(TimeSpan timeout)
     {
         if (!IsLetIn || _loop.IsStopped)
@@ -130,7 +124,7 @@ public sealed partial class BrokerLifecycle(
         }
     }
 
-    /// <summary>Says at once what the next heartbeat would say: a directory failed, or there is another controller.</summary>
+    /// <summary>Sends a heartbeat at once, for example after a directory failure or a controller change.</summary>
     public void SendNow() => _loop.Wake();
 
     /// <inheritdoc/>
@@ -139,7 +133,7 @@ public sealed partial class BrokerLifecycle(
         Volatile.Write(ref _image, image);
         if (image.Features.EffectiveMetadataVersion.HasDirectories && SelfIn(image) is { Directories.IsEmpty: true })
         {
-            // The registration has the directories in it from now on. Not only at the change: an earlier registration may still be unanswered then.
+            // Register again with the directories. Every image is checked, because an earlier registration may still be in flight when the version changes.
             _isRegistered = false;
         }
         if (SelfIn(image) is { Fenced: false })
@@ -179,7 +173,7 @@ public sealed partial class BrokerLifecycle(
                 Refuse($"{error}, {ErrorCodes.Message(error.Value)}");
                 break;
             case ErrorCode.UnsupportedVersion when Volatile.Read(ref _image) is { Features.MetadataVersion: not null } image:
-                // The answer does not say what is missing here, but the image does: without one it is waited for.
+                // The response does not name the unsupported feature, but the image does. Without an image, the registration is retried.
                 Refuse($"{error}, {image.Features.DescribeUnsupported(image.Cluster)}");
                 break;
         }
@@ -219,7 +213,7 @@ public sealed partial class BrokerLifecycle(
             _released.TrySetResult();
             await _loop.StopAsync().ConfigureAwait(false);
         }
-        // What is not caught up yet is said again with the next image.
+        // A broker that has not caught up sends another heartbeat with the next image.
         return Succeeded(!wantsShutdown ? options.HeartbeatInterval : HasSuccessors ? FarewellPause : ShutdownPoll);
     }
 
@@ -235,7 +229,7 @@ public sealed partial class BrokerLifecycle(
         var retries = new Backoff(FirstRetry, options.HeartbeatInterval);
         TimeSpan rest = retries.After(++_failures);
         string failure = error is { } code ? $"the controller answers {code}" : reason ?? "no answer";
-        // It may last for hours, and is said once.
+        // A failure may last for hours, so it is logged once.
         if (retries.After(_failures + 1) == retries.Longest && failure != _failure)
         {
             _failure = failure;

@@ -8,7 +8,7 @@ using static Compat.Platform.Settings.ConfigTime;
 
 namespace Compat.Replication.Brokers;
 
-/// <summary>What a broker says of itself to the controller.</summary>
+/// <summary>The data and timeouts of a broker's registration.</summary>
 public sealed record BrokerLifecycleOptions(SettingReader Read = default) : SettingSet
 {
     /// <summary>node.id.</summary>
@@ -23,13 +23,13 @@ public sealed record BrokerLifecycleOptions(SettingReader Read = default) : Sett
     /// <summary>Its advertised listeners.</summary>
     public required ImmutableArray<BrokerEndpoint> Endpoints { get; init; }
 
-    /// <summary>Ids of its log directories that work; one at least.</summary>
+    /// <summary>The ids of its online log directories; at least one.</summary>
     public required ImmutableArray<Uuid> Directories { get; init; }
 
     /// <summary>broker.rack, or null.</summary>
     public string? Rack { get; init; }
 
-    /// <summary>The broker epoch in which the former process ended in order, -1 if it did not.</summary>
+    /// <summary>The broker epoch of the previous process if that shut down cleanly; otherwise -1.</summary>
     public long PreviousBrokerEpoch { get; init; } = -1;
 
     public TimeSpan RegistrationTimeout { get; init; } = Milliseconds(Read.Int("initial.broker.registration.timeout.ms", 60_000, null,

@@ -6,17 +6,17 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Brokers;
 
 /// <summary>
-/// Probes the brokers that a new controller only assumes to be alive. Live ones send it a heartbeat at once; where nothing
-/// listens the process is gone, perhaps with the former controller, and its leaderships need not wait for its session to end.
+/// Probes the brokers that a new controller only assumes to be alive. Live ones send a heartbeat at once. If nothing listens, the process has ended, perhaps with the
+/// previous controller, and its leaderships can move before its session expires.
 /// </summary>
 /// <param name="controller">This node's controller, which is told which brokers were not found.</param>
 /// <param name="peers">The other nodes.</param>
-/// <param name="listenerName">inter.broker.listener.name: the listener that brokers have for other nodes.</param>
+/// <param name="listenerName">inter.broker.listener.name.</param>
 public sealed class BrokerProbe(QuorumController controller, IPeers peers, string listenerName)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>Looks for all brokers but this node's own that are not fenced. Completes when each is found or was given up.</summary>
+    /// <summary>Probes all unfenced brokers except this node's own. It completes when each probe has a response or has failed.</summary>
     public Task RunAsync(MetadataImage image) => Task.WhenAll(image.Cluster.Brokers.Values
         .Where(broker => !broker.Fenced && broker.Id != controller.NodeId)
         .Select(ProbeAsync));

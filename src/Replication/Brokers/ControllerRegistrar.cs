@@ -9,13 +9,12 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Replication.Brokers;
 
 /// <summary>
-/// Keeps a controller registered (KIP-919): whenever the image does not say of it what it is, it tells the active
-/// controller, be it another one or itself.
+/// Keeps a controller registered (KIP-919). Whenever the image lacks this process's registration, it sends one to the active controller, which may be local.
 /// </summary>
 /// <param name="nodeId">node.id.</param>
 /// <param name="incarnationId">A random id of the process.</param>
 /// <param name="endpoints">The controller's listeners.</param>
-/// <param name="controller">The way to the active controller.</param>
+/// <param name="controller">The channel to the active controller.</param>
 /// <param name="time">For pauses.</param>
 /// <param name="logger">Logs refusals.</param>
 public sealed partial class ControllerRegistrar(
@@ -32,7 +31,7 @@ public sealed partial class ControllerRegistrar(
     private readonly RequestLoop _loop = new(time);
     private volatile bool _isNeeded;
 
-    /// <summary>Begins to keep the registration.</summary>
+    /// <summary>Starts the registration loop.</summary>
     public void Start() =>
         _loop.Start(async stopping => _isNeeded && !await RegisterAsync(stopping).ConfigureAwait(false) ? RetryPause : Timeout.InfiniteTimeSpan);
 

@@ -3,15 +3,14 @@ using Compat.Replication.Metadata;
 namespace Compat.Replication.Brokers;
 
 /// <summary>
-/// Brokers whose connection has just broken while the metadata still says that they are there. A client that lost its connection to the
-/// same process asks at once who leads now; if it were told the broker that is gone, it would try that one and only ask again after a
-/// second. So Metadata requests wait until the metadata knows, which takes some ten milliseconds.
+/// Brokers whose connection has just broken while the metadata still lists them as unfenced. A client that lost the same broker asks for the leader at once. If it got
+/// the dead broker again, it would retry only after a second. So Metadata requests wait for the fencing, which takes tens of milliseconds.
 /// </summary>
-/// <param name="loader">What the metadata knows.</param>
+/// <param name="loader">The cluster's metadata.</param>
 /// <param name="time">For the longest wait.</param>
 public sealed class VanishedBrokers(MetadataLoader loader, TimeProvider time)
 {
-    /// <summary>The longest wait: a connection may break although the broker is there.</summary>
+    /// <summary>The longest wait. A connection may break although the broker is alive.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
@@ -34,7 +33,7 @@ public sealed class VanishedBrokers(MetadataLoader loader, TimeProvider time)
         }
     }
 
-    /// <summary>Waits until the image has removed or fenced all vanished brokers, but not longer than that usually takes.</summary>
+    /// <summary>Waits until the image has removed or fenced all vanished brokers, for at most <see cref="MaxWait"/>.</summary>
     public Task WhenKnownAsync()
     {
         lock (_lock)
@@ -48,7 +47,7 @@ public sealed class VanishedBrokers(MetadataLoader loader, TimeProvider time)
 
     private async Task EndAsync(int brokerId)
     {
-        // It must not end before it is in its place.
+        // Yield, so that the task cannot complete before it is stored.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         using var over = new CancellationTokenSource(MaxWait, time);
         Task known = loader.WaitUntilAsync(image => !IsThere(image, brokerId), over.Token).AsTask();

@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Replication.Brokers;
 
 /// <summary>
-/// Chooses the voters of a quorum that no setting lists. The founder votes alone until three controllers run, because two voters would stop at
-/// the loss of either. A voter that returns with a new disk replaces its former self. Only the leader acts, so no change needs a permission.
+/// Chooses the voters of a quorum that no setting lists. The founder is the only voter until three controllers run, because two voters would stop at the loss of either.
+/// A voter that returns with a new disk replaces its old entry. Only the leader acts, so changes need no authorization.
 /// </summary>
 /// <param name="quorum">The quorum.</param>
 /// <param name="loader">Supplies the registered controllers.</param>
@@ -28,7 +28,7 @@ public sealed partial class VoterKeeper(KRaftQuorum quorum, MetadataLoader loade
     private static TimeSpan LongPause => TimeSpan.FromMilliseconds(500);
     private static TimeSpan MaxWait => TimeSpan.FromSeconds(10);
 
-    /// <summary>Begins to keep the voters.</summary>
+    /// <summary>Starts the loop that adjusts the voters.</summary>
     public void Start() => _loop.Start(async stopping => loader.Image.Cluster.Controllers.Count < Voters ? Timeout.InfiniteTimeSpan
         : await TryChangeAsync().WaitAsync(stopping).ConfigureAwait(false) ? ShortPause
         : LongPause);

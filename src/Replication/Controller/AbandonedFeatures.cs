@@ -4,18 +4,18 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Controller;
 
 /// <summary>
-/// Features that are on although no broker supports them any more, as after Apache Kafka's last broker has gone: its clusters begin with transactions and
-/// new kinds of groups, and a broker without them could never register. They are turned off with the registration that lacks them.
+/// Enabled features that no live broker supports, for example after the last Apache Kafka broker has left. A broker without them could never register, so its
+/// registration turns them off.
 /// </summary>
 /// <param name="Names">The features to turn off.</param>
-/// <param name="MayBeLater">True if the broker has to ask again, because the brokers with these features are only assumed to be alive.</param>
+/// <param name="MayBeLater">True if the broker must retry, because the brokers with these features are only assumed to be alive.</param>
 internal sealed record AbandonedFeatures(string[] Names, bool MayBeLater)
 {
-    /// <summary>What turns them off.</summary>
+    /// <summary>The records that turn them off.</summary>
     public IReadOnlyList<MetadataRecord> Records =>
         [.. Names.Select(name => FeatureCatalog.ToRecord(name, 0))];
 
-    /// <summary>Finds those that keep a broker out and are unused: neither this controller nor another live broker supports them.</summary>
+    /// <summary>Finds the features that block a registration and that neither this controller nor another live broker supports.</summary>
     public static AbandonedFeatures Of(ControllerTurn turn, BrokerRegistrationRequest request)
     {
         FeaturesImage features = turn.Image.Features;
@@ -35,7 +35,7 @@ internal sealed record AbandonedFeatures(string[] Names, bool MayBeLater)
             MayBeLater: holders.Length > 0 && holders.All(session => session.IsSupposed));
     }
 
-    /// <summary>What an administrator has to know of it.</summary>
+    /// <summary>The notice for administrators.</summary>
     public string Describe(int brokerId) =>
         $"Turned off for the whole cluster, because broker {brokerId} registers without them and no broker that has them is alive: {string.Join(", ", Names)}. "
         + "Clients that need them are refused; kafka-features upgrade turns them on again once every broker has them.";

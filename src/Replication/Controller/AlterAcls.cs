@@ -8,8 +8,7 @@ using Filter = Compat.Wire.Messages.DeleteAclsRequest.DeleteAclsFilter;
 namespace Compat.Replication.Controller;
 
 /// <summary>
-/// Decides CreateAcls and DeleteAcls. One that is wrong fails alone, also where Apache Kafka fails all of the request. A rule that is there already is made
-/// again without a record.
+/// Decides CreateAcls and DeleteAcls. An invalid entry fails alone, even where Apache Kafka fails the whole request. Creating an existing rule succeeds without a record.
 /// </summary>
 internal static class AlterAcls
 {
@@ -74,7 +73,7 @@ internal static class AlterAcls
         return new Decision<DeleteAclsResponse>([.. records.Values], response);
     }
 
-    // A rule is all that it says; only its id is nothing to its users.
+    // Rules are equal if all fields except the id are equal.
     private static AclFilter Identity(AccessControlEntryRecord rule) =>
         new(rule.ResourceType, rule.ResourceName, rule.PatternType, rule.Principal, rule.Host, rule.Operation, rule.PermissionType);
 

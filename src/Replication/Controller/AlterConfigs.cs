@@ -3,10 +3,10 @@ using Compat.Wire;
 
 namespace Compat.Replication.Controller;
 
-/// <summary>What AlterConfigs and IncrementalAlterConfigs share, and topics that are created with configurations.</summary>
+/// <summary>Validation shared by AlterConfigs, IncrementalAlterConfigs and CreateTopics.</summary>
 internal static class AlterConfigs
 {
-    /// <summary>Longest value, in characters: what an append makes must fit, too.</summary>
+    /// <summary>The longest value, in characters. The result of an append must also fit.</summary>
     public const int MaxValueLength = short.MaxValue;
 
     /// <summary>Checks all values a resource would have.</summary>
@@ -55,7 +55,7 @@ internal static class AlterConfigs
         }
     }
 
-    /// <summary>The answer when a request names a resource several times.</summary>
+    /// <summary>The error for a resource that a request names several times.</summary>
     public static ApiError DuplicateResource =>
         new(ErrorCode.InvalidRequest, "Each resource must appear at most once.");
 

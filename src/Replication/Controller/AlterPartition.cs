@@ -6,9 +6,8 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Controller;
 
 /// <summary>
-/// Decides AlterPartition (KIP-497): a leader says which replicas are in sync. Only the leader of the present epochs may say
-/// so, and only replicas whose broker lives, is the process that the leader means (KIP-903) and has their log may be in the ISR.
-/// A leader that names only other members of the ISR hands the partition over to them. Apache Kafka refuses that.
+/// Decides AlterPartition (KIP-497), with which a leader changes the ISR. The leader must have the current epochs. Each member's broker must be active, have the broker
+/// epoch that the leader saw (KIP-903), and have the log online. A leader that names only other ISR members hands the partition over to them, which Apache Kafka rejects.
 /// </summary>
 internal sealed class AlterPartition(ControllerTurn turn, int brokerId)
 {
@@ -92,7 +91,7 @@ internal sealed class AlterPartition(ControllerTurn turn, int brokerId)
     }
 
     private ErrorCode CheckEpochs(PartitionRegistration partition, AlterPartitionRequest.PartitionData request) =>
-        // A leader that knows more than this controller knows a newer controller.
+        // A higher epoch means that the leader has seen a newer controller.
         request.LeaderEpoch > partition.LeaderEpoch || request.PartitionEpoch > partition.PartitionEpoch ? ErrorCode.NotController
         : request.LeaderEpoch < partition.LeaderEpoch ? ErrorCode.FencedLeaderEpoch
         : brokerId != partition.Leader ? ErrorCode.InvalidRequest

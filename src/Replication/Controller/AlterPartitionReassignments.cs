@@ -5,8 +5,8 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Controller;
 
 /// <summary>
-/// Decides AlterPartitionReassignments (KIP-455): begins to move partitions to other brokers, or goes back. A move that goes
-/// on ends by itself, when the leader says that the new replicas are in sync.
+/// Decides AlterPartitionReassignments (KIP-455), which starts or cancels a reassignment. A reassignment completes when the leader reports that the new replicas are in
+/// sync.
 /// </summary>
 internal sealed class AlterPartitionReassignments(ControllerTurn turn, bool allowsOtherFactor)
 {

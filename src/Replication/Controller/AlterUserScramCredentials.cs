@@ -7,10 +7,7 @@ using Upsertion = Compat.Wire.Messages.AlterUserScramCredentialsRequest.ScramCre
 
 namespace Compat.Replication.Controller;
 
-/// <summary>
-/// Decides AlterUserScramCredentials (KIP-554): each user changes once in a request, or not at all. Of a password only the keys are kept by which it can
-/// be checked.
-/// </summary>
+/// <summary>Decides AlterUserScramCredentials (KIP-554). A request may change each user only once. Only the keys that verify a password are stored.</summary>
 internal static class AlterUserScramCredentials
 {
     private const short NeededLevel = 11;
@@ -27,7 +24,7 @@ internal static class AlterUserScramCredentials
 
         void Alter(string user, ApiError error, Func<MetadataRecord> record)
         {
-            // As in Kafka, the fault of a user's first entry is reported before its repetition.
+            // As in Kafka, an error in a user's first entry takes precedence over the duplicate error.
             error = !error.IsError && repeated.Contains(user) ? new ApiError(ErrorCode.DuplicateResource, "A user credential cannot be altered twice in the same request") : error;
             if (!error.IsError)
             {
@@ -60,7 +57,7 @@ internal static class AlterUserScramCredentials
 
     private static MetadataRecord RecordOf(Deletion deletion) => new(new RemoveUserScramCredentialRecord { Name = deletion.Name, Mechanism = deletion.Mechanism }, 0);
 
-    // The request's bytes are gone when the record is written.
+    // Copies the bytes, because the request's memory is reused before the record is written.
     private static MetadataRecord RecordOf(Upsertion upsertion)
     {
         ScramHash hash = ScramHash.Find(upsertion.Mechanism)!;

@@ -2,12 +2,12 @@ using Compat.Wire;
 
 namespace Compat.Replication.Controller;
 
-/// <summary>An error of the protocol with the text that goes with it.</summary>
+/// <summary>A protocol error with its message.</summary>
 /// <param name="Code">The error, or none.</param>
-/// <param name="Message">The text, null if there is none or if there is no error.</param>
+/// <param name="Message">The message; null if there is none.</param>
 public readonly record struct ApiError(ErrorCode Code, string? Message)
 {
-    /// <summary>An error with its own general text.</summary>
+    /// <summary>An error with its default message.</summary>
     public ApiError(ErrorCode code)
         : this(code, code == ErrorCode.None ? null : ErrorCodes.Message(code))
     {

@@ -5,8 +5,8 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Controller;
 
 /// <summary>
-/// Decides AssignReplicasToDirs (KIP-858): a broker says in which log directory its replicas are. A replica in one that is
-/// offline leaves the ISR. One whose former directory the broker no longer has has a new log, so it is no longer eligible to lead.
+/// Decides AssignReplicasToDirs (KIP-858), with which a broker reports the log directories of its replicas. A replica in an offline directory leaves the ISR. A replica
+/// whose previous directory is lost has a new log, so it is no longer eligible to lead.
 /// </summary>
 internal sealed class AssignReplicasToDirs(ControllerTurn turn, BrokerRegistration broker)
 {

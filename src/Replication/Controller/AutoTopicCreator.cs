@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Replication.Controller;
 
-/// <summary>How topics are created by themselves.</summary>
+/// <summary>The settings for automatic topic creation.</summary>
 public sealed record AutoTopicOptions
 {
     /// <summary>num.partitions if this broker sets it; null leaves it to the controller.</summary>
@@ -18,33 +18,30 @@ public sealed record AutoTopicOptions
     /// <summary>The topics of this broker's coordinators.</summary>
     public IReadOnlyList<InternalTopic> InternalTopics { get; init; } = [];
 
-    /// <summary>How many controllers the configuration names. As a rule they are brokers, too, which may not all have started yet.</summary>
+    /// <summary>The number of configured controllers. They are usually brokers too, and may not all have started yet.</summary>
     public int Voters { get; init; }
 }
 
-/// <summary>Creates topics on demand through the controller. The topics of coordinators get the settings that those need.</summary>
-/// <param name="controller">Creates them.</param>
-/// <param name="loader">Where they are waited for.</param>
-/// <param name="options">What the topics are like.</param>
+/// <summary>Creates topics on demand through the controller. Coordinator topics get the settings that their coordinators need.</summary>
+/// <param name="controller">The channel to the controller.</param>
+/// <param name="loader">The metadata in which new topics appear.</param>
+/// <param name="options">The settings of new topics.</param>
 /// <param name="time">Limits the wait for a topic.</param>
 /// <param name="logger">Logs failures.</param>
 public sealed partial class AutoTopicCreator(
     IControllerChannel controller, MetadataLoader loader, AutoTopicOptions options, TimeProvider time, ILogger<AutoTopicCreator> logger)
 {
-    // All that a client asks for over the same connection waits behind this. When it is over the client asks again, and finds the topic.
+    // Later requests on the client's connection queue behind this wait. After a timeout the client retries and finds the topic.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
 
-    // Much longer: a request that runs out takes the connection with it, and others have theirs under way on it.
+    // Much longer, because a timeout closes the connection, which other requests share.
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
-    // Clients ask again several times a second; the same failure is said once in a row.
+    // Clients retry several times a second, so consecutive equal failures are logged once.
     private volatile string? _lastFailure;
 
-    /// <summary>
-    /// Creates topics and waits until they are in this broker's image, but not for long. A topic that exists already, because
-    /// another request was faster, is a success.
-    /// </summary>
-    /// <param name="topics">Names; bad ones are answered as such.</param>
+    /// <summary>Creates topics and waits briefly until they are in this broker's image. A topic that another request has just created counts as a success.</summary>
+    /// <param name="topics">The names; invalid ones get an error.</param>
     /// <param name="cancellation">Ends the wait, not the creation.</param>
     /// <returns>The error of every topic: INVALID_TOPIC_EXCEPTION, or UNKNOWN_TOPIC_OR_PARTITION if it could not be created.</returns>
     public async ValueTask<IReadOnlyDictionary<string, ErrorCode>> CreateAsync(
@@ -68,7 +65,7 @@ public sealed partial class AutoTopicCreator(
     /// <summary>Creates topics with given settings, and waits for them in the same way.</summary>
     /// <param name="topics">The topics.</param>
     /// <param name="cancellation">Ends the wait, not the creation.</param>
-    /// <returns>Why topics could not be created, by their names.</returns>
+    /// <returns>The reason for each topic that could not be created, by name.</returns>
     public async ValueTask<IReadOnlyDictionary<string, string>> CreateAsync(
         IReadOnlyCollection<CreateTopicsRequest.CreatableTopic> topics, CancellationToken cancellation = default)
     {
@@ -90,7 +87,7 @@ public sealed partial class AutoTopicCreator(
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            // It may be there in a moment, or have been deleted again.
+            // The topic may appear in a moment, or may already have been deleted.
             foreach (CreateTopicsRequest.CreatableTopic topic in request.Topics.Where(topic => results[topic.Name] == ErrorCode.None))
             {
                 results[topic.Name] = ErrorCode.UnknownTopicOrPartition;
@@ -118,7 +115,7 @@ public sealed partial class AutoTopicCreator(
             cancellation).ConfigureAwait(false);
     }
 
-    // The topics of coordinators that do not exist here would be made with settings that those could not live with.
+    // The topic of a coordinator that this broker lacks would get unsuitable settings.
     private ErrorCode Check(string topic) =>
         !TopicName.IsValid(topic) ? ErrorCode.InvalidTopicException
         : topic == TopicName.ClusterMetadata || (TopicName.IsInternal(topic) && Internal(topic) is null) ? ErrorCode.UnknownTopicOrPartition
@@ -146,8 +143,8 @@ public sealed partial class AutoTopicCreator(
 
     private InternalTopic? Internal(string topic) => options.InternalTopics.FirstOrDefault(candidate => candidate.Name == topic);
 
-    // Our controllers begin with the brokers that are there, and add replicas as others come. One of Apache Kafka goes by this number, and what
-    // the first client finds stays for good there: so it is told to wait for a cluster that is still starting.
+    // Our controllers start with the available brokers and add replicas as others join. An Apache Kafka controller uses this number permanently, so it includes the
+    // configured nodes that are still starting.
     private short ReplicasOfInternalTopics() =>
         (short)Math.Clamp(Math.Max(ReplicaPlacer.UsableOf(loader.Image.Cluster).Length, options.Voters), 1, InternalTopic.MostReplicas);
 

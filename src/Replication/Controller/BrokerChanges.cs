@@ -6,12 +6,12 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Controller;
 
 /// <summary>
-/// What a change of a broker's state does to the partitions. Each gives records that may be split: those of partitions
-/// come first, so that a controller that continues after a part of them finds the broker unchanged and repeats the change.
+/// The partition changes that follow a change of a broker's state. The records may be split into batches. When a broker is fenced or removed, the partition records come
+/// first, so a controller that takes over midway finds the broker unchanged and repeats the change.
 /// </summary>
 internal static class BrokerChanges
 {
-    /// <summary>Fences a broker: it leaves every ISR and leads nothing, and others get the copies that it has not finished.</summary>
+    /// <summary>Fences a broker. It leaves every ISR and loses its leaderships, and other brokers get the replicas that it has not finished copying.</summary>
     public static List<MetadataRecord> Fence(ControllerTurn turn, BrokerRegistration broker) => WithMissingReplicas(
         turn,
         [
@@ -19,7 +19,7 @@ internal static class BrokerChanges
             Change(broker, 0, record => record.Fenced = BrokerRegistration.FenceChange),
         ]);
 
-    /// <summary>Ends a broker's fencing: it may lead what has no leader, and hold what has too few replicas.</summary>
+    /// <summary>Unfences a broker. It may lead leaderless partitions, and take replicas of partitions that have too few.</summary>
     public static List<MetadataRecord> Unfence(ControllerTurn turn, BrokerRegistration broker)
     {
         MetadataRecord unfence = Change(broker, 0, record => record.Fenced = BrokerRegistration.UnfenceChange);
@@ -31,7 +31,7 @@ internal static class BrokerChanges
             ]);
     }
 
-    /// <summary>Begins a controlled shutdown: others lead what the broker leads.</summary>
+    /// <summary>Begins a controlled shutdown, which moves the broker's leaderships to others.</summary>
     public static List<MetadataRecord> BeginControlledShutdown(ControllerTurn turn, BrokerRegistration broker)
     {
         var records = new List<MetadataRecord>();
@@ -43,17 +43,14 @@ internal static class BrokerChanges
         return records;
     }
 
-    /// <summary>Takes a registration away.</summary>
+    /// <summary>Removes a registration.</summary>
     public static List<MetadataRecord> Unregister(ControllerTurn turn, BrokerRegistration broker) =>
     [
         .. LeaveIsr(turn, broker.Id),
         new MetadataRecord(new UnregisterBrokerRecord { BrokerId = broker.Id, BrokerEpoch = broker.Epoch }, 0),
     ];
 
-    /// <summary>
-    /// The end of a former process of a broker. If that did not end in order, the broker may have lost what it had not
-    /// flushed, and is not eligible to lead (KIP-966).
-    /// </summary>
+    /// <summary>Ends a broker's previous process. After an unclean shutdown the broker may have lost unflushed records, and is not eligible to lead (KIP-966).</summary>
     public static List<MetadataRecord> EndIncarnation(ControllerTurn turn, int brokerId, bool isClean) =>
         turn.HasEligibleLeaderReplicas && !isClean
             ? Update(
@@ -66,7 +63,7 @@ internal static class BrokerChanges
                 })
             : LeaveIsr(turn, brokerId);
 
-    /// <summary>Log directories of a broker are lost; those of its replicas that were in them leave the ISR.</summary>
+    /// <summary>Takes log directories offline. The replicas in them leave the ISR.</summary>
     public static List<MetadataRecord> LoseDirectories(ControllerTurn turn, BrokerRegistration broker, IReadOnlyList<Uuid> offline)
     {
         ImmutableArray<Uuid> lost = [.. broker.Directories.Where(offline.Contains)];
@@ -79,7 +76,7 @@ internal static class BrokerChanges
             ];
     }
 
-    /// <summary>Other log directories of a broker take no new replicas (KIP-1066); null if the broker does not say.</summary>
+    /// <summary>Updates the log directories that take no new replicas (KIP-1066). The list is null if the broker does not report it.</summary>
     public static List<MetadataRecord> CordonDirectories(BrokerRegistration broker, IReadOnlyList<Uuid>? cordoned)
     {
         bool isChange = cordoned is not null && !cordoned.ToHashSet().SetEquals(broker.CordonedDirectories ?? []);

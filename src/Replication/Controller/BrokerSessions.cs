@@ -4,47 +4,42 @@ using Compat.Wire;
 
 namespace Compat.Replication.Controller;
 
-/// <summary>What the active controller knows of a broker beside the log.</summary>
+/// <summary>The active controller's unlogged state of a broker.</summary>
 public sealed record BrokerSession
 {
     /// <summary>The broker epoch that it belongs to.</summary>
     public required long BrokerEpoch { get; init; }
 
-    /// <summary>When the broker was last heard of.</summary>
+    /// <summary>The time of the broker's last heartbeat.</summary>
     public required TimeSpan LastContact { get; init; }
 
-    /// <summary>True if this controller has not heard of the broker and only supposes that it lives, because it did before.</summary>
+    /// <summary>True if this controller has had no heartbeat from the broker, and assumes that it is alive because it is unfenced.</summary>
     public bool IsSupposed { get; init; }
 
-    /// <summary>Up to where the broker follows the metadata log, -1 while it has not said so.</summary>
+    /// <summary>The broker's offset in the metadata log; -1 until it reports one.</summary>
     public long MetadataOffset { get; init; } = -1;
 
-    /// <summary>
-    /// The offset at which the broker led nothing any more; all others have to know that before it may stop. Null if
-    /// it is not stopping.
-    /// </summary>
+    /// <summary>The offset at which the broker lost its last leadership. It may stop once all other brokers have reached that offset. Null if it is not stopping.</summary>
     public long? ControlledShutdownOffset { get; init; }
 
-    /// <summary>The connection that the last heartbeat came by, null if it came from this process.</summary>
+    /// <summary>The connection of the last heartbeat; null if it came from this process.</summary>
     public long? ConnectionId { get; init; }
 
-    /// <summary>The cordoned log directories that the last heartbeat named; null if it did not say.</summary>
+    /// <summary>The cordoned log directories in the last heartbeat; null if it did not report them.</summary>
     public ImmutableArray<Uuid>? CordonedDirectories { get; init; }
 }
 
 /// <summary>
-/// The sessions of the brokers: soft state of the active controller. Each controller starts its own, and none is logged.
-/// Immutable, so that decisions upon it are pure.
+/// The brokers' sessions, which are soft state of the active controller. Each controller starts its own, and none is logged. Immutable, so that decisions are pure.
 /// </summary>
-/// <param name="ByBroker">The sessions by broker id. A broker without one is fenced, or was never heard of.</param>
+/// <param name="ByBroker">The sessions by broker id. A broker without one is fenced, or has sent no heartbeat.</param>
 public sealed record BrokerSessions(SortedMap<int, BrokerSession> ByBroker)
 {
     /// <summary>No sessions.</summary>
     public static BrokerSessions None { get; } = new(SortedMap<int, BrokerSession>.Empty);
 
     /// <summary>
-    /// The sessions that a controller begins with: it assumes that brokers that are not fenced are alive, except
-    /// the broker of its own process: the process that was registered under that id has ended.
+    /// The initial sessions of a controller. It assumes that unfenced brokers are alive. The exception is its own node id, whose registered process must have ended.
     /// </summary>
     public static BrokerSessions Begin(MetadataImage image, int nodeId, TimeSpan now)
     {
@@ -64,13 +59,13 @@ public sealed record BrokerSessions(SortedMap<int, BrokerSession> ByBroker)
     public BrokerSession? Of(int brokerId, long brokerEpoch) =>
         ByBroker.TryGetValue(brokerId, out BrokerSession? session) && session.BrokerEpoch == brokerEpoch ? session : null;
 
-    /// <summary>The sessions with another one of a broker.</summary>
+    /// <summary>The sessions with a broker's session added or replaced.</summary>
     public BrokerSessions With(int brokerId, BrokerSession session) => new(ByBroker.SetItem(brokerId, session));
 
     /// <summary>The sessions without a broker's.</summary>
     public BrokerSessions Without(int brokerId) => new(ByBroker.Remove(brokerId));
 
-    /// <summary>The sessions as if all brokers had just been heard of, after a time in which the controller could receive no heartbeats.</summary>
+    /// <summary>Restarts all sessions, after a time in which the controller could not receive heartbeats.</summary>
     public BrokerSessions Renew(TimeSpan now) =>
         ByBroker.Aggregate(None, (renewed, entry) => renewed.With(entry.Key, entry.Value with { LastContact = now }));
 

@@ -5,8 +5,8 @@ using Compat.Wire;
 namespace Compat.Replication.Controller;
 
 /// <summary>
-/// The way to the active controller: a call if it is this node's, else a request to the leader of the metadata quorum. A
-/// channel has one connection, so that what must not wait behind other requests has a channel of its own.
+/// The channel to the active controller: a direct call if it is local, otherwise a request to the leader of the metadata quorum. A channel has one connection, so
+/// requests that must not queue behind others need their own channel.
 /// </summary>
 /// <param name="local">This node's controller, which may never be the active one.</param>
 /// <param name="leader">The leader of the quorum as this node knows it.</param>

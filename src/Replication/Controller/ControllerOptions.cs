@@ -22,7 +22,7 @@ public sealed record ControllerOptions(SettingReader Read = default) : TopicDefa
     /// <summary>The id of the cluster, which a registering broker must name.</summary>
     public required string ClusterId { get; init; }
 
-    /// <summary>The replicas that a <c>__consumer_offsets</c> without a target of its own should get; 0 keeps its replicas.</summary>
+    /// <summary>The replication factor for a <c>__consumer_offsets</c> that has no target of its own; 0 keeps its replicas.</summary>
     public short OffsetsTargetReplicationFactor { get; init; }
 
     /// <summary>Whether the user chose default.replication.factor. Otherwise a topic gets fewer replicas if there are fewer brokers.</summary>

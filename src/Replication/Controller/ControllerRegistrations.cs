@@ -4,7 +4,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Replication.Controller;
 
-/// <summary>Decides ControllerRegistration (KIP-919) and UnregisterController: what controllers say of themselves.</summary>
+/// <summary>Decides ControllerRegistration (KIP-919) and UnregisterController.</summary>
 internal static class ControllerRegistrations
 {
     public static Decision<ControllerRegistrationResponse> Decide(ControllerTurn turn, ControllerRegistrationRequest request)

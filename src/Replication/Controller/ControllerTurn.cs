@@ -2,15 +2,12 @@ using Compat.Replication.Metadata;
 
 namespace Compat.Replication.Controller;
 
-/// <summary>
-/// What a decision may look at: everything comes in with the turn, so that the same turn and request always give the
-/// same decision.
-/// </summary>
-/// <param name="Image">The state that the decision follows: committed records and those appended before it.</param>
+/// <summary>All inputs of a decision, so that the same turn and request always give the same result.</summary>
+/// <param name="Image">The state after all earlier records, committed or only appended.</param>
 /// <param name="Options">The configuration of the controller.</param>
-/// <param name="Configs">What is known about configurations.</param>
-/// <param name="Random">The source of new ids and of where a placement begins.</param>
-/// <param name="NextOffset">The offset that the first record of the decision will have at least.</param>
+/// <param name="Configs">The definitions of configurations.</param>
+/// <param name="Random">The source of new ids and of the starting point of placements.</param>
+/// <param name="NextOffset">The lowest offset that the decision's first record can get.</param>
 public sealed record ControllerTurn(
     MetadataImage Image,
     ControllerOptions Options,
@@ -18,22 +15,21 @@ public sealed record ControllerTurn(
     Random Random,
     long NextOffset)
 {
-    /// <summary>When the brokers were last heard of, as the active controller knows it.</summary>
+    /// <summary>The active controller's broker sessions.</summary>
     public BrokerSessions Sessions { get; init; } = BrokerSessions.None;
 
-    /// <summary>The time on a clock that never goes back; says something only against other times of the same controller.</summary>
+    /// <summary>The time on a monotonic clock. It is only comparable with other times of the same controller.</summary>
     public TimeSpan Now { get; init; }
 
     /// <summary>The level of kraft.version, which the quorum keeps.</summary>
     public short KRaftVersion { get; init; }
 
     /// <summary>
-    /// Raises kraft.version to a level, or only finds out whether that could be, and says why not. The quorum keeps it, so that this is no record
-    /// of a decision.
+    /// Raises kraft.version to a level, or only validates that, and returns the reason for a failure. The quorum stores the level, so it is not a record of the decision.
     /// </summary>
     public Func<short, bool, string?> UpgradeKRaftVersion { get; init; } = static (_, _) => null;
 
-    /// <summary>Whether the client may create or delete so many partitions more, by its quota (KIP-599). Asked once for each topic whose change is in order.</summary>
+    /// <summary>Whether the client's quota allows creating or deleting so many more partitions (KIP-599). Called once for each topic whose change is valid.</summary>
     public Func<int, bool> MayChangePartitions { get; init; } = static _ => true;
 
     /// <summary>The node ids of the quorum's voters.</summary>
@@ -51,30 +47,27 @@ public sealed record ControllerTurn(
     /// <summary>The metadata version that the records are written in.</summary>
     public MetadataVersion MetadataVersion => Image.Features.EffectiveMetadataVersion;
 
-    /// <summary>True if it is kept which replicas outside the ISR may lead without loss (KIP-966).</summary>
+    /// <summary>True if eligible leader replicas are tracked (KIP-966).</summary>
     public bool HasEligibleLeaderReplicas => Image.Features.LevelOf(FeatureCatalog.EligibleLeaderReplicas) > 0;
 
-    /// <summary>The turn after some records, for a decision that goes on from what it has decided.</summary>
+    /// <summary>The turn after some records, for a decision that builds on its own earlier records.</summary>
     internal ControllerTurn After(params IReadOnlyCollection<MetadataRecord> records) =>
         this with { Image = Image.After(records), NextOffset = NextOffset + records.Count };
 }
 
-/// <summary>What a decision comes to.</summary>
+/// <summary>The result of a decision.</summary>
 /// <param name="Records">Records that take effect together; none if nothing changes.</param>
-/// <param name="Response">The answer once they are committed.</param>
-/// <typeparam name="TResponse">The type of the answer.</typeparam>
+/// <param name="Response">The response, sent once they are committed.</param>
+/// <typeparam name="TResponse">The type of the response.</typeparam>
 public readonly record struct Decision<TResponse>(IReadOnlyList<MetadataRecord> Records, TResponse Response)
 {
-    /// <summary>True if the records may be split into several batches, because repeating the request repairs a part.</summary>
+    /// <summary>True if the records may be split into several batches, because a retry completes a partial change.</summary>
     public bool MayBeSplit { get; init; }
 
-    /// <summary>
-    /// What becomes of the sessions, given the offset of the last record of the log with the decision's own; null if
-    /// they stay as they are.
-    /// </summary>
+    /// <summary>Computes the new sessions from the log's last offset after the append; null if they do not change.</summary>
     public Func<long, BrokerSessions>? Sessions { get; init; }
 
-    /// <summary>A line that the administrator of the cluster should read once the records are in the log; null if there is none.</summary>
+    /// <summary>A warning for the cluster's administrator, logged once the records are appended; null if there is none.</summary>
     public string? Notice { get; init; }
 
     /// <summary>The same decision without the type of its response.</summary>

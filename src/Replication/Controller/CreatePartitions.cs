@@ -4,7 +4,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Replication.Controller;
 
-/// <summary>Decides CreatePartitions: every topic succeeds or fails by itself.</summary>
+/// <summary>Decides CreatePartitions. Each topic succeeds or fails independently.</summary>
 internal sealed class CreatePartitions(ControllerTurn turn)
 {
     private readonly List<MetadataRecord> _records = [];

@@ -4,10 +4,10 @@ using Compat.Wire.Messages;
 
 namespace Compat.Replication.Controller;
 
-/// <summary>Decides CreateTopics: every topic succeeds or fails by itself.</summary>
+/// <summary>Decides CreateTopics. Each topic succeeds or fails independently.</summary>
 internal sealed class CreateTopics(ControllerTurn turn, CreateTopicsRequest request)
 {
-    /// <summary>Most partitions that one request may create, as in Kafka.</summary>
+    /// <summary>The limit of partitions that one request may create, as in Kafka.</summary>
     public const int MaxPartitionsPerRequest = 10_000;
 
     private readonly List<MetadataRecord> _records = [];

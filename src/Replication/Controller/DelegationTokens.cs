@@ -10,11 +10,11 @@ namespace Compat.Replication.Controller;
 /// <param name="Name">The name.</param>
 public readonly record struct Requester(string Type, string Name)
 {
-    /// <summary>As records write it: <c>User:alice</c>.</summary>
+    /// <summary>The form used in records: <c>User:alice</c>.</summary>
     public override string ToString() => $"{Type}:{Name}";
 }
 
-/// <summary>Decides what becomes of delegation tokens (KIP-48, KIP-373): a token stands for its owner, who renews and ends it, as do its renewers.</summary>
+/// <summary>Decides the delegation token requests (KIP-48, KIP-373). A token authenticates as its owner. The owner and the renewers can renew or expire it.</summary>
 public static class DelegationTokens
 {
     private const short NeededLevel = 14;
@@ -92,7 +92,7 @@ public static class DelegationTokens
         return new Decision<ExpireDelegationTokenResponse>([new MetadataRecord(changed, 0)], new() { ExpiryTimestampMs = changed.ExpirationTimestamp });
     }
 
-    /// <summary>Removes tokens that have expired; the answer says whether there are more.</summary>
+    /// <summary>Removes expired tokens. The result is true if there may be more.</summary>
     internal static Decision<bool> DecideExpired(ControllerTurn turn, long now)
     {
         MetadataRecord[] records = [.. turn.Image.Retained.Of<DelegationTokenRecord>().Where(token => HasExpired(token, now)).Limit(MostRemovals).Select(Remove)];

@@ -16,7 +16,7 @@ internal sealed class DeleteTopics(ControllerTurn turn)
     {
         if (!turn.Options.DeleteTopicEnable && turn.Options.IsRemovingSeedData?.Invoke() != true)
         {
-            // Versions below 3 have no code of their own for it.
+            // Versions below 3 have no TOPIC_DELETION_DISABLED.
             ApiError disabled = version < 3
                 ? new ApiError(ErrorCode.InvalidRequest, "This version does not support topic deletion.")
                 : new ApiError(ErrorCode.TopicDeletionDisabled);

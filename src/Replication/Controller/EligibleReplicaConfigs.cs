@@ -6,13 +6,12 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Controller;
 
 /// <summary>
-/// What eligible leader replicas (KIP-966) ask of min.insync.replicas. Eligibility follows from it, so it has to be the same on
-/// all nodes, which a value of one broker or of a node's start is not. When it changes, replicas that were eligible by the
-/// former value no longer are.
+/// The rules for min.insync.replicas under eligible leader replicas (KIP-966). Eligibility depends on it, so all nodes must agree, which excludes per-broker and static
+/// values. A change clears the replicas that were eligible under the old value.
 /// </summary>
 internal static class EligibleReplicaConfigs
 {
-    /// <summary>The records that go with turning the feature on: one value for the whole cluster, and none of single brokers.</summary>
+    /// <summary>The records for enabling the feature. They set a cluster-wide value and remove per-broker values.</summary>
     public static IEnumerable<MetadataRecord> RecordsToEnable(ControllerTurn turn)
     {
         ConfigurationsImage configs = turn.Image.Configs;
@@ -44,7 +43,7 @@ internal static class EligibleReplicaConfigs
                 : ApiError.None;
     }
 
-    /// <summary>The record that goes with changes of a resource, if there has to be one.</summary>
+    /// <summary>The record that clears the eligible leader replicas, if the changes require it.</summary>
     public static IEnumerable<MetadataRecord> RecordsToFollow(ControllerTurn turn, ConfigResource resource, IEnumerable<MetadataRecord> changes)
     {
         if (turn.HasEligibleLeaderReplicas && FindChange(changes) is not null)

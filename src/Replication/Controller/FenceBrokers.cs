@@ -3,13 +3,13 @@ using Compat.Replication.Metadata;
 namespace Compat.Replication.Controller;
 
 /// <summary>
-/// Decides which brokers are gone. Fencing early is always safe, because a fenced broker leads nothing, and one that
-/// lives is unfenced with its next heartbeat; it only costs that its leaderships move.
+/// Decides which brokers are dead. Early fencing is always safe, because a fenced broker leads nothing and a live one is unfenced by its next heartbeat. The only cost is
+/// that its leaderships move.
 /// </summary>
 internal static class FenceBrokers
 {
-    /// <summary>Fences the broker that was not heard of for longest, if its session is over; true if there may be more.</summary>
-    /// <remarks>One at a time, so that no leader is elected that is fenced next.</remarks>
+    /// <summary>Fences the broker with the oldest heartbeat if its session has expired. The result is true if there may be more.</summary>
+    /// <remarks>One at a time, so that no broker is elected and then fenced.</remarks>
     public static Decision<bool> DecideExpired(ControllerTurn turn)
     {
         foreach ((int id, BrokerSession session) in turn.Sessions.ByBroker.OrderBy(entry => entry.Value.LastContact))
@@ -21,10 +21,10 @@ internal static class FenceBrokers
         return Decision<bool>.Unchanged(false);
     }
 
-    /// <summary>Fences a broker whose connection broke, unless it has been heard of by another one since.</summary>
+    /// <summary>Fences a broker whose connection broke, unless it has since sent a heartbeat on another one.</summary>
     /// <param name="turn">The turn.</param>
     /// <param name="brokerId">The broker.</param>
-    /// <param name="brokerEpoch">The epoch in which it was heard of by the connection.</param>
+    /// <param name="brokerEpoch">The epoch in that connection's heartbeats.</param>
     /// <param name="connectionId">The connection.</param>
     public static Decision<bool> DecideConnectionLost(ControllerTurn turn, int brokerId, long brokerEpoch, long connectionId) =>
         turn.Sessions.Of(brokerId, brokerEpoch)?.ConnectionId == connectionId
@@ -34,7 +34,7 @@ internal static class FenceBrokers
     /// <summary>Fences a broker that was only assumed to be alive, and whose address refuses connections.</summary>
     /// <param name="turn">The turn.</param>
     /// <param name="brokerId">The broker.</param>
-    /// <param name="brokerEpoch">The epoch in which it was looked for.</param>
+    /// <param name="brokerEpoch">The epoch in which it was probed.</param>
     public static Decision<bool> DecideNotFound(ControllerTurn turn, int brokerId, long brokerEpoch) =>
         turn.Sessions.Of(brokerId, brokerEpoch) is { IsSupposed: true }
             ? Fence(turn, brokerId, brokerEpoch)

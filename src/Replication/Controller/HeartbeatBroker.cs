@@ -5,8 +5,7 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Controller;
 
 /// <summary>
-/// Decides BrokerHeartbeat (KIP-631): a broker is unfenced once it has seen its own registration, and may stop once it leads
-/// nothing and all others know that.
+/// Decides BrokerHeartbeat (KIP-631). A broker is unfenced once it has replayed its own registration. It may stop once it leads nothing and all other brokers know that.
 /// </summary>
 internal sealed class HeartbeatBroker(ControllerTurn turn, BrokerHeartbeatRequest request, BrokerRegistration broker)
 {
@@ -22,7 +21,7 @@ internal sealed class HeartbeatBroker(ControllerTurn turn, BrokerHeartbeatReques
 
     /// <param name="turn">The turn.</param>
     /// <param name="request">The request.</param>
-    /// <param name="connectionId">The connection that it came by, null if it came from this process.</param>
+    /// <param name="connectionId">The request's connection; null if it came from this process.</param>
     public static Decision<BrokerHeartbeatResponse> Decide(ControllerTurn turn, BrokerHeartbeatRequest request, long? connectionId) =>
         turn.Image.Cluster.BrokerInEpoch(request.BrokerId, request.BrokerEpoch) is { } broker
             ? new HeartbeatBroker(turn, request, broker).Decide(connectionId)
@@ -61,7 +60,7 @@ internal sealed class HeartbeatBroker(ControllerTurn turn, BrokerHeartbeatReques
 
     private bool Leads() => turn.Image.Topics.ById.Values.Any(topic => topic.Partitions.Any(partition => partition.Leader == broker.Id));
 
-    /// <summary>True if all brokers that clients may ask have followed the log to where this one led nothing any more.</summary>
+    /// <summary>True if all active brokers have replayed the log up to where this one lost its last leadership.</summary>
     private bool HaveOthersCaughtUp() =>
         _session?.ControlledShutdownOffset is { } offset
         && turn.Image.Cluster.Brokers.Values.All(other => !other.IsActive

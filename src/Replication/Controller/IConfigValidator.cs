@@ -2,13 +2,10 @@ using Compat.Replication.Metadata;
 
 namespace Compat.Replication.Controller;
 
-/// <summary>What the controller asks about configurations; the definitions belong to other layers.</summary>
+/// <summary>The controller's access to configuration definitions, which belong to other layers.</summary>
 public interface IConfigValidator
 {
-    /// <summary>
-    /// Checks all values that a resource would have. INVALID_CONFIG with a text for a bad name or value,
-    /// INVALID_REQUEST for a bad resource.
-    /// </summary>
+    /// <summary>Validates all values that a resource would have. The error is INVALID_CONFIG for a bad name or value, and INVALID_REQUEST for a bad resource.</summary>
     /// <param name="resource">The resource.</param>
     /// <param name="values">All of its values as they would be.</param>
     /// <param name="existing">All of its values as they are.</param>

@@ -44,7 +44,7 @@ internal sealed class IncrementalAlterConfigs(ControllerTurn turn)
             string name = request.Configs[i].Name;
             error = Apply(resource, request.Configs[i], values);
             string? value = values.GetValueOrDefault(name);
-            // A broker's value is written even if it does not change: it makes brokers read files that it names again.
+            // A broker's value is written even if it is unchanged, because that makes brokers reload the files that it names.
             if (value != existing.GetValueOrDefault(name) || resource.Type == ConfigResourceType.Broker)
             {
                 changes.Add(resource.ToRecord(name, value));

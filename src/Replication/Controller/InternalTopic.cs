@@ -1,9 +1,9 @@
 namespace Compat.Replication.Controller;
 
-/// <summary>What a coordinator's topic is like. It is created when the first client looks for the coordinator.</summary>
+/// <summary>The definition of a coordinator's topic. It is created when the first client looks up the coordinator.</summary>
 /// <param name="Name">The topic's name.</param>
 /// <param name="Partitions">Its partitions.</param>
-/// <param name="ReplicationFactor">Its replicas if this broker's settings say; null for as many as there are brokers, but no more than <see cref="MostReplicas"/>.</param>
+/// <param name="ReplicationFactor">The configured replication factor; null for the number of brokers, up to <see cref="MostReplicas"/>.</param>
 /// <param name="Configs">Its settings.</param>
 public sealed record InternalTopic(string Name, int Partitions, short? ReplicationFactor, IReadOnlyDictionary<string, string> Configs)
 {

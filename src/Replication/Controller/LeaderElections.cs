@@ -3,12 +3,12 @@ using Compat.Replication.Metadata;
 namespace Compat.Replication.Controller;
 
 /// <summary>
-/// Decides the elections that need no request: leaderships go back to the preferred replicas (auto.leader.rebalance.enable), and
-/// partitions that stay without a leader get an unclean one where their settings allow it. True if there may be more to do.
+/// Decides the periodic elections: preferred leaders (auto.leader.rebalance.enable), and unclean elections for leaderless partitions whose settings allow them. The
+/// result is true if there may be more.
 /// </summary>
 internal static class LeaderElections
 {
-    /// <summary>Most elections of one decision, as in Kafka, so that others are not kept waiting.</summary>
+    /// <summary>The limit of elections in one decision, as in Kafka, so that other decisions are not delayed.</summary>
     public const int MaxElections = 1_000;
 
     /// <summary>Elects preferred leaders.</summary>

@@ -4,7 +4,7 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Controller;
 
 /// <summary>
-/// Decides AlterConfigs, which replaces all values of a resource: as IncrementalAlterConfigs that sets the values of the request and deletes all others.
+/// Decides AlterConfigs, which replaces all values of a resource. It runs as an IncrementalAlterConfigs that sets the request's values and deletes all others.
 /// </summary>
 internal static class LegacyAlterConfigs
 {

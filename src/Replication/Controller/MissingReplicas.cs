@@ -8,17 +8,17 @@ namespace Compat.Replication.Controller;
 /// </summary>
 internal static class MissingReplicas
 {
-    // Any partition has as many, so nothing is added.
+    // Every partition has one replica, so this target adds none.
     private const short AsItIs = 1;
 
     /// <summary>The target of a partition whose replicas an operator has chosen.</summary>
     public static short TargetOfChoice(string topic) => topic == TopicName.ConsumerOffsets ? AsItIs : (short)0;
 
-    /// <summary>Whether there may be something to do; cheap, because it is asked whenever a broker comes or goes.</summary>
+    /// <summary>Whether any partition may need replicas. It is cheap, because it runs whenever a broker is fenced or unfenced.</summary>
     public static bool MayBeIn(ControllerTurn turn) => turn.Image.Topics.ById.Values.Any(topic => topic.Partitions.Any(partition =>
         TargetOf(turn, topic, partition) is var target && (partition.Replicas.Length < target || (target > AsItIs && partition.IsReassigning))));
 
-    /// <summary>Begins the reassignments for which there are brokers.</summary>
+    /// <summary>Starts the reassignments for which brokers are available.</summary>
     public static List<MetadataRecord> Add(ControllerTurn turn)
     {
         var records = new List<MetadataRecord>();
@@ -34,7 +34,7 @@ internal static class MissingReplicas
         return records;
     }
 
-    /// <summary>Before partitions had a target, <c>__consumer_offsets</c> stayed with the brokers that its first consumer found.</summary>
+    /// <summary>Earlier releases created <c>__consumer_offsets</c> without a target, on the brokers that ran at that time.</summary>
     private static short TargetOf(ControllerTurn turn, TopicImage topic, PartitionRegistration partition) =>
         partition.TargetReplicationFactor == 0 && topic.Name == TopicName.ConsumerOffsets
             ? turn.Options.OffsetsTargetReplicationFactor
@@ -44,7 +44,7 @@ internal static class MissingReplicas
     {
         PartitionRegistration partition = topic.Partitions[index];
         short target = TargetOf(turn, topic, partition);
-        // A broker that has left before it had a copy may never come back; if it does, and is still needed, it is added again.
+        // A broker that left before it had a copy may never return. If it does and is still needed, it is added again.
         List<int> replicas = [.. partition.Replicas.Where(replica =>
             !partition.AddingReplicas.Contains(replica) || partition.Isr.Contains(replica) || turn.Image.Cluster.IsActive(replica))];
         int present = replicas.Count;
@@ -58,7 +58,7 @@ internal static class MissingReplicas
             return null;
         }
 
-        // The first is the preferred leader: each broker of as many partitions.
+        // The first replica is the preferred leader. Rotating spreads the leaderships evenly.
         replicas.Sort();
         int first = index % replicas.Count;
         return new PartitionChange(turn, topic, index)
@@ -68,7 +68,7 @@ internal static class MissingReplicas
         };
     }
 
-    /// <summary>A broker in a rack of its own if there is one, and of those the one that was given least.</summary>
+    /// <summary>Prefers a broker in a new rack, and then the one with the fewest added replicas.</summary>
     private static BrokerRegistration? Choose(ClusterImage cluster, List<int> replicas, Dictionary<BrokerRegistration, int> added) => added.Keys
         .Where(broker => !replicas.Contains(broker.Id))
         .OrderBy(broker => replicas.Exists(replica => cluster.TryGetBroker(replica, out BrokerRegistration? other) && other.Rack == broker.Rack))

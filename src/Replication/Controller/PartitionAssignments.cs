@@ -6,7 +6,7 @@ namespace Compat.Replication.Controller;
 /// <summary>Turns chosen replicas into registrations of new partitions.</summary>
 internal static class PartitionAssignments
 {
-    /// <summary>Checks replicas that a client chose; the text of an INVALID_REPLICA_ASSIGNMENT, or null if they are good.</summary>
+    /// <summary>Validates replicas that a client chose. It returns the message for INVALID_REPLICA_ASSIGNMENT, or null if they are valid.</summary>
     /// <param name="cluster">The brokers.</param>
     /// <param name="replicas">The chosen replicas.</param>
     /// <param name="expectedCount">The number that the other partitions have, or null for the first.</param>
@@ -44,7 +44,7 @@ internal static class PartitionAssignments
     /// <param name="turn">The turn.</param>
     /// <param name="topic">The name of the partition's topic.</param>
     /// <param name="replicas">The brokers.</param>
-    /// <param name="targetReplicationFactor">The replicas that the partition gets once there are as many brokers; 0 for these.</param>
+    /// <param name="targetReplicationFactor">The replication factor to reach once there are enough brokers; 0 for no target.</param>
     public static PartitionRegistration Register(ControllerTurn turn, string topic, IReadOnlyList<int> replicas, short targetReplicationFactor)
     {
         ClusterImage cluster = turn.Image.Cluster;
@@ -61,7 +61,7 @@ internal static class PartitionAssignments
         };
     }
 
-    /// <summary>The directory of a new replica: known if the broker has only one, else the broker will say.</summary>
+    /// <summary>The directory of a new replica. It is known if the broker has only one; otherwise the broker reports it later.</summary>
     public static Uuid DefaultDirectory(ClusterImage cluster, int brokerId) =>
         !cluster.TryGetBroker(brokerId, out BrokerRegistration? broker) ? DirectoryIds.Unassigned
         : broker.Directories.Length switch

@@ -5,23 +5,22 @@ using Compat.Wire.Messages;
 
 namespace Compat.Replication.Controller;
 
-/// <summary>Which leader an election looks for.</summary>
+/// <summary>The kind of a leader election.</summary>
 internal enum Election
 {
-    /// <summary>The present leader if it may stay, else any replica that has everything.</summary>
+    /// <summary>Keeps the current leader if possible, and otherwise elects any replica that has all committed records.</summary>
     Online,
 
     /// <summary>The first replica if it may lead.</summary>
     Preferred,
 
-    /// <summary>A replica that may lack records rather than none.</summary>
+    /// <summary>Elects a replica that may lack records if there is no other.</summary>
     Unclean,
 }
 
 /// <summary>
-/// A change of one partition in the making. The properties say what is wanted; <see cref="Build"/> completes a reassignment
-/// whose new replicas are in sync, follows the eligible leader replicas (KIP-966), elects a leader if the present one cannot
-/// stay, and gives one record, or none if everything stays as it is. Every change of a partition that exists goes through here.
+/// A pending change of one partition. The properties describe the wanted state. <see cref="Build"/> completes a reassignment whose new replicas are in sync, updates the
+/// eligible leader replicas (KIP-966), and elects a leader if the current one cannot stay. Every change of an existing partition uses this class.
 /// </summary>
 internal sealed class PartitionChange
 {
@@ -48,7 +47,7 @@ internal sealed class PartitionChange
         TargetReplicationFactor = _before.TargetReplicationFactor;
     }
 
-    /// <summary>Which leader to look for.</summary>
+    /// <summary>The kind of election.</summary>
     public Election Election { get; set; } = Election.Online;
 
     /// <summary>The wanted ISR.</summary>
@@ -57,22 +56,22 @@ internal sealed class PartitionChange
     /// <summary>The wanted replicas.</summary>
     public ImmutableArray<int> Replicas { get; set; }
 
-    /// <summary>The replicas that a reassignment is to take away.</summary>
+    /// <summary>The replicas that a reassignment removes.</summary>
     public ImmutableArray<int> RemovingReplicas { get; set; }
 
-    /// <summary>The replicas that a reassignment is to bring in.</summary>
+    /// <summary>The replicas that a reassignment adds.</summary>
     public ImmutableArray<int> AddingReplicas { get; set; }
 
     /// <summary>1 while the leader recovers from an unclean election, else 0.</summary>
     public sbyte LeaderRecoveryState { get; set; }
 
-    /// <summary>Replicas that the partition is to get once there are as many brokers; 0 for no more than it has.</summary>
+    /// <summary>The replication factor to reach once there are enough brokers; 0 for no target.</summary>
     public short TargetReplicationFactor { get; set; }
 
     /// <summary>A broker that must not lead, even if the image allows it.</summary>
     public int? Excluded { get; set; }
 
-    /// <summary>A broker that may have lost what it acknowledged, and so is not eligible to lead.</summary>
+    /// <summary>A broker that may have lost acknowledged records, and so is not eligible to lead.</summary>
     public int? UncleanShutdown { get; set; }
 
     /// <summary>A broker whose log of the partition may be a new one, and so is not eligible to lead before it is in sync.</summary>
@@ -85,7 +84,7 @@ internal sealed class PartitionChange
         return this;
     }
 
-    /// <summary>Says in which log directory a replica is.</summary>
+    /// <summary>Sets the log directory of a replica.</summary>
     public void SetDirectory(int replica, Uuid directory) => _directories[replica] = directory;
 
     /// <summary>The record of the change, or null if nothing changes.</summary>
@@ -129,8 +128,8 @@ internal sealed class PartitionChange
     }
 
     /// <summary>
-    /// As long as the ISR is smaller than min.insync.replicas nothing new is acknowledged, so a replica that was in it when it
-    /// became too small still has everything.
+    /// While the ISR is smaller than min.insync.replicas, nothing new is committed. So a replica that was in the ISR when it became too small still has all committed
+    /// records.
     /// </summary>
     private void UpdateEligibleReplicas()
     {
@@ -155,11 +154,11 @@ internal sealed class PartitionChange
         _record.Leader = leader;
         if (isUnclean)
         {
-            // What the others have beyond the new leader's log is lost.
+            // Records beyond the new leader's log end are lost.
             _record.Isr = [leader];
             _record.LeaderRecoveryState = 1;
             _eligible = [];
-            // A reassignment away from brokers that are gone for good would otherwise never complete.
+            // A reassignment away from permanently lost brokers would otherwise never complete.
             Isr = [leader];
             CompleteReassignment();
         }
@@ -211,7 +210,7 @@ internal sealed class PartitionChange
         && broker.IsActive
         && DirectoryIds.IsOnline(DirectoryOf(replica), broker.Directories);
 
-    /// <summary>When no replica is left that surely has all records, the last leader has most.</summary>
+    /// <summary>If no replica is known to have all records, the last leader has the most.</summary>
     private bool CanElectLastKnownLeader() =>
         HasEligible
         && Isr.IsEmpty
@@ -220,7 +219,7 @@ internal sealed class PartitionChange
         && Replicas.Contains(_before.LastKnownElr[0])
         && MayLead(_before.LastKnownElr[0]);
 
-    /// <summary>Replicas that leave fetch on until they learn of it; a new leader epoch fences them.</summary>
+    /// <summary>Removed replicas keep fetching until they learn of the change. A new leader epoch fences them.</summary>
     private void RaiseLeaderEpochIfReplicasLeave()
     {
         if (_record.Leader == PartitionRegistration.NoLeaderChange && _before.Replicas.Any(replica => !Replicas.Contains(replica)))
@@ -239,7 +238,7 @@ internal sealed class PartitionChange
 
     private void SetIsr()
     {
-        // Without eligible replicas the last of the ISR stays in it: no other replica has all records.
+        // Without eligible leader replicas, the last ISR member stays in the ISR, because no other replica has all records.
         if (_record.Isr is null && (!Isr.IsEmpty || HasEligible) && !Isr.SequenceEqual(_before.Isr))
         {
             _record.Isr = [.. Isr];

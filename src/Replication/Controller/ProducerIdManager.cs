@@ -5,13 +5,13 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Controller;
 
 /// <summary>
-/// Hands out producer ids of the blocks that the controller gives to this broker. The next block is asked for before
-/// the present one is used up, so that producers wait for the metadata log only if ids are used up faster than that.
+/// Allocates producer ids from the blocks that the controller gives to this broker. It requests the next block before the current one is exhausted, so producers rarely
+/// wait for the metadata log.
 /// </summary>
-/// <param name="allocate">Asks the controller for a block; null if it cannot be had at present.</param>
+/// <param name="allocate">Requests a block from the controller; null if none is available now.</param>
 public sealed class ProducerIdManager(Func<CancellationToken, ValueTask<ProducerIdBlock?>> allocate)
 {
-    /// <summary>Ids left in a block when the next one is asked for.</summary>
+    /// <summary>The number of ids left in a block when the next one is requested.</summary>
     private const int PrefetchAt = ProducerIdBlock.Size / 10;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
@@ -71,7 +71,7 @@ public sealed class ProducerIdManager(Func<CancellationToken, ValueTask<Producer
         }
     }
 
-    /// <summary>Waits until an id is at hand, or none can be had at present.</summary>
+    /// <summary>Waits until an id is available or the request for a block has failed.</summary>
     public async ValueTask PrepareAsync(CancellationToken cancellation = default)
     {
         Task<ProducerIdBlock?> pending;
@@ -110,7 +110,7 @@ public sealed class ProducerIdManager(Func<CancellationToken, ValueTask<Producer
 
     private async Task<ProducerIdBlock?> RequestAsync()
     {
-        // The caller holds the lock: what follows must not run before it has stored the task.
+        // The caller holds the lock, and must store the task before the rest of this method runs.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         ProducerIdBlock? block = null;
         try

@@ -9,7 +9,7 @@ namespace Compat.Replication.Controller;
 /// <param name="Count">Number of ids in it.</param>
 public readonly record struct ProducerIdBlock(long First, int Count)
 {
-    /// <summary>Ids a block has.</summary>
+    /// <summary>The number of ids in a block.</summary>
     public const int Size = 1000;
 }
 

@@ -35,8 +35,8 @@ public sealed partial class QuorumController
             cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Appends the records with which a restore removes the former state. False if this node is not active or they were not committed.</summary>
-    /// <param name="recordsFor">The records for the controller's image. Any first part of them must be valid alone.</param>
+    /// <summary>Appends the records with which a restore removes the previous state. False if this node is not active or they were not committed.</summary>
+    /// <param name="recordsFor">The records for the controller's image. Every prefix of them must be valid by itself.</param>
     /// <param name="cancellation">Ends the wait, not the change.</param>
     public ValueTask<bool> ClearAsync(Func<MetadataImage, List<MetadataRecord>> recordsFor, CancellationToken cancellation) => SubmitAsync(
         turn => new Decision<bool>(recordsFor(turn.Image), true) { MayBeSplit = true }, _ => false, NoTimeout, cancellation);
@@ -53,7 +53,7 @@ public sealed partial class QuorumController
 
     /// <summary>Notes that a broker's address refuses connections, when the broker has sent no heartbeat since this controller became active.</summary>
     /// <param name="brokerId">The broker.</param>
-    /// <param name="brokerEpoch">The epoch in which it was looked for.</param>
+    /// <param name="brokerEpoch">The epoch in which it was probed.</param>
     public async ValueTask BrokerNotFoundAsync(int brokerId, long brokerEpoch) => await SubmitAsync(
         turn => FenceBrokers.DecideNotFound(turn, brokerId, brokerEpoch),
         _ => false,

@@ -2,19 +2,13 @@ using Compat.Replication.Quorum;
 
 namespace Compat.Replication.Controller;
 
-/// <content>What time decides: sessions and tokens end, leaderships go back, leaderless partitions are looked at again.</content>
+/// <content>Timed decisions: session and token expiry, preferred leader elections and unclean elections.</content>
 public sealed partial class QuorumController
 {
-    /// <summary>
-    /// A check that comes later than this after its time means that the whole process was paused. Brokers that could not be
-    /// heard of in that time are not fenced for it.
-    /// </summary>
+    /// <summary>A check that is this late means that the whole process was paused. Brokers are not fenced for the heartbeats that it missed in that time.</summary>
     private static readonly TimeSpan StandstillAbove = TimeSpan.FromSeconds(1);
 
-    /// <summary>
-    /// Before what could not be appended is decided again. The quorum may have another leader of whom this controller has not heard yet,
-    /// or its log may have failed.
-    /// </summary>
+    /// <summary>The pause before a failed append is retried. The quorum may have a new leader that this controller does not know yet, or its log may have failed.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     private readonly ITimer _sessionTimer;
@@ -49,12 +43,12 @@ public sealed partial class QuorumController
     private void Await(ITimer timer, TimeSpan? interval) =>
         timer.Change(_epoch >= 0 && interval is { } due ? due : Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
-    /// <summary>Sessions only become longer, so a check that is due already is early enough for all.</summary>
+    /// <summary>Sessions are only extended, so a check that is already scheduled is early enough for all.</summary>
     private void AwaitFirstEnd(TimeSpan atLeast = default)
     {
         if (_sessionCheckDue is null && _sessions.FirstEnd(_options.SessionTimeout) is { } end)
         {
-            // A session lives until its very end.
+            // A session is still valid at its exact end time.
             TimeSpan wait = end - Now + TimeSpan.FromMilliseconds(1);
             wait = wait < atLeast ? atLeast : wait;
             _sessionCheckDue = Now + wait;

@@ -8,9 +8,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Compat.Replication.Controller;
 
 /// <summary>
-/// The active controller of the cluster, if this node leads the metadata quorum. Requests become decisions one at a
-/// time, each upon the records of all before it whether or not those are committed yet, so that many requests share
-/// one flush of the log. An answer is given when its records are committed and this node's image contains them.
+/// The cluster's active controller while this node leads the metadata quorum. It decides one request at a time, on top of all earlier records whether or not they are
+/// committed, so that many requests share one flush. It responds when the records are committed and in this node's image.
 /// </summary>
 public sealed partial class QuorumController : IDisposable
 {
@@ -30,11 +29,11 @@ public sealed partial class QuorumController : IDisposable
     private List<MetadataRecord> _activation = [];
     private int _epoch = -1;
 
-    /// <summary>Makes a controller that is not active before <see cref="OnLeaderChange"/> says so.</summary>
+    /// <summary>Creates a controller, which is inactive until <see cref="OnLeaderChange"/> makes it the leader.</summary>
     /// <param name="options">Its configuration.</param>
-    /// <param name="quorum">Where decisions are appended.</param>
-    /// <param name="loader">Replays what is committed.</param>
-    /// <param name="configs">Knows configurations.</param>
+    /// <param name="quorum">The quorum to which decisions are appended.</param>
+    /// <param name="loader">Replays the committed records.</param>
+    /// <param name="configs">The definitions of configurations.</param>
     /// <param name="time">For the time limits of requests and the sessions of brokers.</param>
     /// <param name="random">For topic ids and placements; used under a lock.</param>
     /// <param name="logger">Logs events for administrators. Optional.</param>
@@ -61,7 +60,7 @@ public sealed partial class QuorumController : IDisposable
         _tokenTimer = CreateTimer(RemoveExpiredTokens);
     }
 
-    /// <summary>True if this node decides.</summary>
+    /// <summary>True if this node is the active controller.</summary>
     public bool IsActive
     {
         get
@@ -74,8 +73,8 @@ public sealed partial class QuorumController : IDisposable
     }
 
     /// <summary>
-    /// Follows the leadership of the quorum; to be called by the loader, after it has replayed all before it. A log
-    /// without a metadata version is new: its first controller appends the records that formatting left, and what these ask for.
+    /// Applies a leader change of the quorum. The loader calls it after replaying all earlier records. A log without a metadata version is new, so its first controller
+    /// appends the bootstrap records and those that they require.
     /// </summary>
     public void OnLeaderChange(LeaderAndEpoch leader)
     {
@@ -90,7 +89,7 @@ public sealed partial class QuorumController : IDisposable
         }
     }
 
-    /// <summary>Ends the decisions that time brings.</summary>
+    /// <summary>Stops the timers.</summary>
     public void Dispose()
     {
         _sessionTimer.Dispose();
@@ -99,7 +98,7 @@ public sealed partial class QuorumController : IDisposable
         _tokenTimer.Dispose();
     }
 
-    /// <summary>Appends what has to stand before all decisions; those wait for it if the log has no room.</summary>
+    /// <summary>Appends the activation records, which must precede all decisions. Decisions fail while the disk has no space for them.</summary>
     private Proposal Activate()
     {
         Proposal proposal = Append(_activation);
@@ -156,7 +155,7 @@ public sealed partial class QuorumController : IDisposable
         };
     }
 
-    /// <summary>Decides and appends what was decided; the sessions follow once that is in the log.</summary>
+    /// <summary>Runs a decision and appends its records. The sessions change only after the append.</summary>
     private (Proposal Proposal, TResponse Response) Decide<TResponse>(Func<ControllerTurn, Decision<TResponse>> decide)
     {
         Proposal activated = Activate();
@@ -207,7 +206,7 @@ public sealed partial class QuorumController : IDisposable
         {
             return new Proposal(ProposalStatus.Appended, _epoch, _image.Provenance.LastContainedOffset);
         }
-        // The image first: records that contradict it are a bug that must not reach the log.
+        // Apply to the image first, because records that contradict it are a bug and must not reach the log.
         MetadataImage image = _image.After(records);
         Proposal proposal = _quorum.Append(_epoch, records);
         if (proposal.Status == ProposalStatus.Appended)

@@ -6,9 +6,8 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Controller;
 
 /// <summary>
-/// Decides BrokerRegistration (KIP-631). A new process of a broker gets a new broker epoch, the offset of its registration, and
-/// begins fenced: what its former process led gets other leaders, or none until the broker has caught up. The same
-/// process may register again to change what it says of itself.
+/// Decides BrokerRegistration (KIP-631). A new process gets a new broker epoch, which is the offset of its registration, and starts fenced. The previous process's
+/// partitions get other leaders, or none until the broker has caught up. The same process may register again to update its data.
 /// </summary>
 internal sealed class RegisterBroker(ControllerTurn turn, BrokerRegistrationRequest request)
 {
@@ -16,7 +15,7 @@ internal sealed class RegisterBroker(ControllerTurn turn, BrokerRegistrationRequ
 
     /// <param name="turn">The turn.</param>
     /// <param name="request">The request.</param>
-    /// <param name="version">Its version; from 3 on it says how the former process ended.</param>
+    /// <param name="version">Its version. From version 3 on, it reports whether the previous shutdown was clean.</param>
     public static Decision<BrokerRegistrationResponse> Decide(ControllerTurn turn, BrokerRegistrationRequest request, short version)
     {
         var abandoned = AbandonedFeatures.Of(turn, request);
@@ -24,7 +23,7 @@ internal sealed class RegisterBroker(ControllerTurn turn, BrokerRegistrationRequ
         ErrorCode error = decision.Check();
         if (error != ErrorCode.None)
         {
-            // A broker ends when it hears that it lacks a feature, and asks again after any other error.
+            // A broker exits after UNSUPPORTED_VERSION, but retries after this error.
             error = error == ErrorCode.UnsupportedVersion && abandoned.MayBeLater ? ErrorCode.FeatureUpdateFailed : error;
             return Decision<BrokerRegistrationResponse>.Unchanged(new BrokerRegistrationResponse { ErrorCode = error });
         }
@@ -46,8 +45,8 @@ internal sealed class RegisterBroker(ControllerTurn turn, BrokerRegistrationRequ
         : ErrorCode.None;
 
     /// <summary>
-    /// After its election a controller only assumes that the brokers are alive. A process that has one of the former process's log
-    /// directories also has their locks, so the former process has ended.
+    /// After its election a controller only assumes that the brokers are alive. A process that has one of the previous process's log directories also holds its lock, so
+    /// the previous process has ended.
     /// </summary>
     private bool IsAnotherAlive()
     {
@@ -67,7 +66,7 @@ internal sealed class RegisterBroker(ControllerTurn turn, BrokerRegistrationRequ
         && !turn.Image.Cluster.Brokers.Values.Any(other =>
             other.Id != request.BrokerId && other.Directories.Any(request.LogDirs.Contains));
 
-    /// <summary>The broker has to support the level of every feature that is on, and may not ask for one that is off.</summary>
+    /// <summary>The broker must support the level of every enabled feature, and must not require a disabled one.</summary>
     private bool AreFeaturesSupported()
     {
         FeaturesImage finalized = turn.Image.Features;

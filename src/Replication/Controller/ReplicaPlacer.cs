@@ -3,14 +3,10 @@ using Compat.Replication.Metadata;
 namespace Compat.Replication.Controller;
 
 /// <summary>
-/// Chooses brokers for new partitions as Kafka does (KIP-631): leaders go around the racks, the copies of a partition go to as
-/// many racks as there are, and within a rack around its brokers. Brokers that are fenced or stopping are chosen last and never as leaders.
-/// Brokers whose log directories are all cordoned are not chosen.
+/// Chooses brokers for new partitions as Kafka does (KIP-631). Leaders rotate over the racks, a partition's replicas spread over as many racks as possible, and each rack
+/// rotates over its brokers. Fenced or stopping brokers are chosen last and never as leaders. Brokers whose log directories are all cordoned are not chosen.
 /// </summary>
-/// <remarks>
-/// The order is shuffled after as many partitions as there are active brokers, or else the copies of one broker's partitions
-/// would always be on the same others.
-/// </remarks>
+/// <remarks>The order is shuffled after as many partitions as there are active brokers. Otherwise one broker's partitions would always have the same followers.</remarks>
 internal sealed class ReplicaPlacer
 {
     private readonly Random _random;
@@ -107,7 +103,7 @@ internal sealed class ReplicaPlacer
         public int Next(int round) => Active.Next(round) is >= 0 and int broker ? broker : Inactive.Next(round);
     }
 
-    /// <summary>Brokers in a circle: each partition takes every broker at most once and begins one further than the one before.</summary>
+    /// <summary>A ring of brokers. Each partition takes a broker at most once, and starts one position after the previous partition.</summary>
     private sealed class Carousel
     {
         private readonly int[] _brokers;

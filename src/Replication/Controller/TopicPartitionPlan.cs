@@ -7,7 +7,7 @@ namespace Compat.Replication.Controller;
 /// <summary>Plans the partitions of a topic to be created.</summary>
 internal sealed class TopicPartitionPlan(ControllerTurn turn, string topicName)
 {
-    /// <summary>Plans by the client's assignments if there are any, else by numbers.</summary>
+    /// <summary>Uses the client's assignments if there are any, and otherwise the partition count and replication factor.</summary>
     public ApiError Plan(CreateTopicsRequest.CreatableTopic topic, out IReadOnlyList<PartitionRegistration> partitions) =>
         topic.Assignments.Count > 0 ? PlanAssigned(topic, out partitions) : PlanPlaced(topic, out partitions);
 
@@ -94,10 +94,10 @@ internal sealed class TopicPartitionPlan(ControllerTurn turn, string topicName)
     }
 
     /// <summary>Places partitions on brokers of the controller's choice.</summary>
-    /// <param name="count">How many.</param>
+    /// <param name="count">The number of partitions.</param>
     /// <param name="replicationFactor">The replicas of each.</param>
-    /// <param name="targetReplicationFactor">The replicas of each once there are as many brokers; 0 for no more.</param>
-    /// <param name="partitions">The partitions, none with an error.</param>
+    /// <param name="targetReplicationFactor">The replication factor to reach once there are enough brokers; 0 for no target.</param>
+    /// <param name="partitions">The partitions; empty on an error.</param>
     public ApiError Place(int count, short replicationFactor, short targetReplicationFactor, out IReadOnlyList<PartitionRegistration> partitions)
     {
         // The placer puts an active broker first in each assignment.

@@ -4,20 +4,19 @@ using Compat.Replication.Metadata;
 namespace Compat.Replication.Controller;
 
 /// <summary>
-/// The settings of topics that decisions about partitions depend on, as of the image of the turn: the topic's own, else this
-/// node's, else the cluster's, else what this node was started with.
+/// The topic settings that partition decisions depend on, from the turn's image. The precedence is topic, this node, cluster default, and this node's static
+/// configuration.
 /// </summary>
 internal static class TopicSettings
 {
-    /// <summary>The least number of replicas that an acks=all record is written to.</summary>
+    /// <summary>The minimum number of in-sync replicas for an acks=all write.</summary>
     public const string MinInsyncReplicasName = "min.insync.replicas";
 
-    /// <summary>Whether a replica that may lack records leads rather than none.</summary>
+    /// <summary>Whether a replica that may lack records can be elected.</summary>
     public const string UncleanElectionName = "unclean.leader.election.enable";
 
     /// <summary>
-    /// min.insync.replicas of a partition, but no more than it has replicas, as its leader counts them. Not as many as another
-    /// partition of the topic has, which may be moved while this one stays.
+    /// A partition's min.insync.replicas, capped at its own replica count as on its leader. Other partitions of the topic may have been reassigned to a different count.
     /// </summary>
     public static int MinInsyncReplicas(this ControllerTurn turn, string topic, int replicaCount)
     {
@@ -29,7 +28,7 @@ internal static class TopicSettings
     public static bool AllowsUncleanElection(this ControllerTurn turn, string topic) =>
         Find(turn, topic, UncleanElectionName, ConfigType.Boolean) as bool? ?? turn.Options.Log.UncleanLeaderElectionEnable;
 
-    // Read as when it was accepted.
+    // Parses the value in the same way as its validation did.
     private static object? Find(ControllerTurn turn, string topic, string name, ConfigType type)
     {
         ConfigurationsImage configs = turn.Image.Configs;

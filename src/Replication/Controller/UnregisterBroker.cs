@@ -4,7 +4,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Replication.Controller;
 
-/// <summary>Decides UnregisterBroker (KIP-631): the cluster forgets a broker, though not that it has replicas.</summary>
+/// <summary>Decides UnregisterBroker (KIP-631). The registration is removed, but partitions keep the broker as a replica.</summary>
 internal static class UnregisterBroker
 {
     public static Decision<UnregisterBrokerResponse> Decide(ControllerTurn turn, UnregisterBrokerRequest request) =>

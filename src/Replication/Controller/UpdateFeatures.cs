@@ -16,7 +16,7 @@ internal sealed class UpdateFeatures(ControllerTurn turn)
 
     /// <param name="turn">The turn.</param>
     /// <param name="request">The request.</param>
-    /// <param name="version">Its version; up to 1 the answer names every feature.</param>
+    /// <param name="version">Its version. Up to version 1, the response lists every feature.</param>
     public static Decision<UpdateFeaturesResponse> Decide(ControllerTurn turn, UpdateFeaturesRequest request, short version) =>
         new UpdateFeatures(turn).Decide(request, version);
 
@@ -52,8 +52,8 @@ internal sealed class UpdateFeatures(ControllerTurn turn)
     });
 
     /// <summary>
-    /// An upgrade to all that a release of Kafka has, as by <c>kafka-features upgrade --release-version</c>, names features that are missing here:
-    /// says which, and how to have the others.
+    /// Lists the requested features that this broker lacks, and the command that upgrades the others. <c>kafka-features upgrade --release-version</c> requests all
+    /// features of a Kafka release.
     /// </summary>
     private string? DescribeMissingFeatures(UpdateFeaturesRequest request)
     {
@@ -87,7 +87,7 @@ internal sealed class UpdateFeatures(ControllerTurn turn)
         }
         if (feature == FeatureCatalog.KRaftVersion)
         {
-            // The empty record is committed behind those of the quorum, and the answer waits for it.
+            // The no-op record is committed after the quorum's own records, and the response waits for it.
             _kraftVersion = level;
             _records.Add(new MetadataRecord(new NoOpRecord(), 0));
             return turn.UpgradeKRaftVersion(level, true);

@@ -3,17 +3,17 @@ using Compat.Wire.Messages;
 
 namespace Compat.Replication.Metadata;
 
-/// <summary>What the name of an access rule stands for, with the numbers of requests and records.</summary>
+/// <summary>How the name of an access rule is matched, numbered as in requests and records.</summary>
 public enum AclPatternType : sbyte
 {
-    /// <summary>The resource of this name, or with * every one.</summary>
+    /// <summary>The resource with this name, or every resource for *.</summary>
     Literal = 3,
 
-    /// <summary>Every resource whose name begins so.</summary>
+    /// <summary>Every resource whose name has this prefix.</summary>
     Prefixed = 4,
 }
 
-/// <summary>The access rules of the cluster, found by what they are about.</summary>
+/// <summary>The cluster's access rules, indexed by resource.</summary>
 public sealed class AccessRulesImage
 {
     /// <summary>The name of a rule for all resources of its type.</summary>
@@ -21,7 +21,7 @@ public sealed class AccessRulesImage
 
     private readonly PersistentMap<Place, AccessControlEntryRecord[]> _byPlace;
 
-    // No rule is for names that begin with more than this. Names of groups and transactions may have any length, and each longer beginning would cost its own.
+    // The longest prefix of any rule. It bounds the lookups, because group and transactional ids may have any length.
     private readonly int _longestPrefix;
 
     private AccessRulesImage(PersistentMap<Uuid, AccessControlEntryRecord> byId, PersistentMap<Place, AccessControlEntryRecord[]> byPlace, int longestPrefix)
@@ -38,7 +38,7 @@ public sealed class AccessRulesImage
     /// <summary>All rules by their ids.</summary>
     public PersistentMap<Uuid, AccessControlEntryRecord> ById { get; }
 
-    /// <summary>The rules that hold for a resource.</summary>
+    /// <summary>The rules that apply to a resource.</summary>
     public IEnumerable<AccessControlEntryRecord> For(AclResourceType type, string name)
     {
         IEnumerable<AccessControlEntryRecord> found = At(type, AclPatternType.Literal, name);
@@ -55,7 +55,7 @@ public sealed class AccessRulesImage
         return found;
     }
 
-    /// <summary>The image after a record; the same image if it is no access rule.</summary>
+    /// <summary>The image after a record; the same image if the record is not about access rules.</summary>
     internal AccessRulesImage Apply(object record) => record switch
     {
         AccessControlEntryRecord rule => Without(rule.Id).With(rule),

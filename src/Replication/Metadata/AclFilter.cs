@@ -2,26 +2,26 @@ using Compat.Wire.Messages;
 
 namespace Compat.Replication.Metadata;
 
-/// <summary>Which access rules a request means. What is null, or 1 where it is a number, means any.</summary>
+/// <summary>A request's filter for access rules. A null string or the number 1 matches any value.</summary>
 public readonly record struct AclFilter(
     sbyte ResourceType, string? ResourceName, sbyte PatternType, string? Principal, string? Host, sbyte Operation, sbyte PermissionType)
 {
     private const sbyte Any = 1;
 
-    // Rules that hold for a resource of this name, whatever they are called.
+    // Matches all rules that apply to the named resource, including wildcard and prefixed ones.
     private const sbyte Match = 2;
 
     private const sbyte LastResourceType = 7;
     private const sbyte LastOperation = 15;
     private const sbyte LastPermission = 3;
 
-    /// <summary>What of the filter does not exist, as Kafka names it; null if all of it does.</summary>
+    /// <summary>Kafka's name for the invalid part of the filter; null if the filter is valid.</summary>
     public string? Unknown =>
         ResourceType is < Any or > LastResourceType || PatternType is < Any or > (sbyte)AclPatternType.Prefixed ? "patternFilter"
         : Operation is < Any or > LastOperation || PermissionType is < Any or > LastPermission ? "entryFilter"
         : null;
 
-    /// <summary>Whether it means a rule.</summary>
+    /// <summary>Whether a rule matches.</summary>
     public bool Matches(AccessControlEntryRecord rule) =>
         (ResourceType == Any || ResourceType == rule.ResourceType)
         && (PatternType is Any or Match || PatternType == rule.PatternType)

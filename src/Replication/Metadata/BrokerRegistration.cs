@@ -26,16 +26,16 @@ public sealed record BrokerRegistration
     /// <summary>The rack it is in, or null.</summary>
     public string? Rack { get; init; }
 
-    /// <summary>True until it has caught up, and again when it is not heard of: a fenced broker leads nothing.</summary>
+    /// <summary>True until it has caught up, and again when its heartbeats stop. A fenced broker leads nothing.</summary>
     public bool Fenced { get; init; } = true;
 
     /// <summary>True while it hands over its leaderships before it stops.</summary>
     public bool InControlledShutdown { get; init; }
 
-    /// <summary>Ids of the log directories that work.</summary>
+    /// <summary>The ids of its online log directories.</summary>
     public ImmutableArray<Uuid> Directories { get; init; } = [];
 
-    /// <summary>Ids of the log directories that take no new partitions; null if the broker did not say.</summary>
+    /// <summary>The ids of the log directories that take no new partitions; null if the broker did not report them.</summary>
     public ImmutableArray<Uuid>? CordonedDirectories { get; init; }
 
     /// <summary>True if the broker may lead partitions and be given new ones.</summary>
@@ -82,7 +82,7 @@ public sealed record BrokerRegistration
     /// <summary>In <see cref="BrokerRegistrationChangeRecord"/>: the broker becomes fenced.</summary>
     public const sbyte FenceChange = 1;
 
-    /// <summary>In <see cref="BrokerRegistrationChangeRecord"/>: the broker may work.</summary>
+    /// <summary>In <see cref="BrokerRegistrationChangeRecord"/>: the broker becomes unfenced.</summary>
     public const sbyte UnfenceChange = -1;
 
     /// <summary>The record that recreates this registration.</summary>

@@ -25,10 +25,7 @@ public sealed record ClusterImage(
     /// <summary>True if the broker may lead partitions.</summary>
     public bool IsActive(int brokerId) => TryGetBroker(brokerId, out BrokerRegistration? broker) && broker.IsActive;
 
-    /// <summary>
-    /// Whether a replica may join the ISR: its broker is alive, stays, and is the process that fetched (KIP-841, KIP-903), and the replica's log
-    /// directory has not failed.
-    /// </summary>
+    /// <summary>Whether a replica may join the ISR: its broker is active and is the process that fetched (KIP-841, KIP-903), and its log directory is online.</summary>
     /// <param name="partition">The partition.</param>
     /// <param name="brokerId">The replica.</param>
     /// <param name="brokerEpoch">The broker epoch that it fetched with, -1 if it named none.</param>

@@ -6,7 +6,7 @@ namespace Compat.Replication.Metadata;
 /// <param name="Epoch">The epoch in which it was appended.</param>
 /// <param name="AppendTimestampMs">When it was appended, Unix milliseconds.</param>
 /// <param name="SizeInBytes">Its size in the log.</param>
-/// <param name="Records">Its records; none for a control batch, which moves offsets only.</param>
+/// <param name="Records">Its records; none for a control batch, which only advances the offset.</param>
 public sealed record CommittedBatch(
     long BaseOffset,
     long LastOffset,

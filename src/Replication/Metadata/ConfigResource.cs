@@ -2,10 +2,10 @@ using Compat.Wire.Messages;
 
 namespace Compat.Replication.Metadata;
 
-/// <summary>Kinds of things that have configurations, with their numbers in requests and records.</summary>
+/// <summary>The resource types that have configurations, numbered as in requests and records.</summary>
 public enum ConfigResourceType : sbyte
 {
-    /// <summary>Nothing known.</summary>
+    /// <summary>An unknown type.</summary>
     Unknown = 0,
 
     /// <summary>A topic.</summary>
@@ -24,7 +24,7 @@ public enum ConfigResourceType : sbyte
     Group = 32,
 }
 
-/// <summary>Something that has configurations.</summary>
+/// <summary>A resource that has configurations.</summary>
 /// <param name="Type">Its kind.</param>
 /// <param name="Name">Its name; empty for the default of all brokers.</param>
 public sealed record ConfigResource(ConfigResourceType Type, string Name)

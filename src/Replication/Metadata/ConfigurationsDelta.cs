@@ -3,7 +3,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Replication.Metadata;
 
-/// <summary>What a batch of records does to the configurations.</summary>
+/// <summary>The configuration changes of a series of records.</summary>
 public sealed class ConfigurationsDelta(ConfigurationsImage before)
 {
     private readonly Dictionary<ConfigResource, ImmutableSortedDictionary<string, string>.Builder> _changed = [];
@@ -25,7 +25,7 @@ public sealed class ConfigurationsDelta(ConfigurationsImage before)
         }
     }
 
-    /// <summary>A topic's configurations go with the topic.</summary>
+    /// <summary>Removes the configurations of a deleted topic.</summary>
     internal void Remove(ConfigResource resource)
     {
         if (_changed.ContainsKey(resource) || before.ByResource.ContainsKey(resource))

@@ -5,10 +5,10 @@ namespace Compat.Replication.Metadata;
 /// <summary>Reserved values where a log directory's id is expected (KIP-858).</summary>
 public static class DirectoryIds
 {
-    /// <summary>The partition was made before directories had ids.</summary>
+    /// <summary>The partition was created before directories had ids.</summary>
     public static Uuid Migrating => Uuid.Zero;
 
-    /// <summary>The broker has not said yet in which of its directories the replica is.</summary>
+    /// <summary>The broker has not reported the replica's directory yet.</summary>
     public static Uuid Unassigned { get; } = new(0, 1);
 
     /// <summary>The directory is one of those that the broker lost.</summary>
@@ -24,7 +24,7 @@ public static class DirectoryIds
         {
             return true;
         }
-        // A broker that registered before directories had ids names none; it would not run with all of them lost.
+        // A broker that registered before directories had ids lists none. It would not run if all were lost.
         return directory != Lost && (brokerDirectories.Count == 0 || brokerDirectories.Contains(directory));
     }
 }

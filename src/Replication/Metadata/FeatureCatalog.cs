@@ -2,16 +2,13 @@ using Compat.Wire.Messages;
 
 namespace Compat.Replication.Metadata;
 
-/// <summary>
-/// The features of KIP-584 that this broker has. A feature that clients or other brokers could rely on is listed only
-/// once it works, because a finalized level is a promise: share groups and streams groups are not in here yet.
-/// </summary>
+/// <summary>The features (KIP-584) that this broker supports. A feature is listed only if it works, because clients and other brokers rely on a finalized level.</summary>
 public static class FeatureCatalog
 {
-    /// <summary>The feature that says how the quorum's voters are known (KIP-853); kept by the quorum itself.</summary>
+    /// <summary>The feature that determines how the quorum's voters are configured (KIP-853). The quorum stores it itself.</summary>
     public const string KRaftVersion = "kraft.version";
 
-    /// <summary>The feature that keeps which replicas outside the ISR may lead without loss (KIP-966).</summary>
+    /// <summary>The feature that tracks eligible leader replicas (KIP-966).</summary>
     public const string EligibleLeaderReplicas = "eligible.leader.replicas.version";
 
     /// <summary>The version of the transaction protocol that clients and coordinators speak (KIP-890).</summary>
@@ -26,7 +23,7 @@ public static class FeatureCatalog
     /// <summary>The protocol of Kafka Streams applications whose tasks the broker assigns (KIP-1071).</summary>
     public const string StreamsVersion = "streams.version";
 
-    /// <summary>The levels of kraft.version that this node has as a voter.</summary>
+    /// <summary>The levels of kraft.version that this node supports as a voter.</summary>
     public static VersionRange KRaftVersions { get; } = new(0, 1);
 
     /// <summary>Supported levels by feature, sorted by name. Level 0 means that a feature is off.</summary>
@@ -43,12 +40,12 @@ public static class FeatureCatalog
         }.ToSortedMap(feature => feature.Key, feature => feature.Value);
 
     /// <summary>
-    /// False for a record that would turn on what is not in here: the tool that formatted the directory may support more, and a cluster whose first
-    /// controller is this broker begins without it.
+    /// False for a bootstrap record that enables an unsupported feature. The tool that formatted the directory may support more, and the cluster then starts without that
+    /// feature.
     /// </summary>
     public static bool MayBegin(MetadataRecord record) => record.Message is not FeatureLevelRecord feature || Supported.ContainsKey(feature.Name);
 
-    /// <summary>True if there is a feature of a name.</summary>
+    /// <summary>True if this broker supports the feature.</summary>
     public static bool IsKnown(string feature) => Supported.ContainsKey(feature);
 
     /// <summary>The record that sets the level of a feature.</summary>

@@ -2,7 +2,7 @@ using Compat.Client.Peers;
 
 namespace Compat.Replication.Metadata;
 
-/// <summary>The commands of Kafka's tool for features that a message tells an administrator to type.</summary>
+/// <summary>The kafka-features commands that error messages suggest.</summary>
 internal static class FeatureCommands
 {
     /// <summary>Turns features off.</summary>

@@ -3,14 +3,14 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Metadata;
 
 /// <summary>The feature levels that the cluster has agreed on. Immutable.</summary>
-/// <param name="MetadataVersion">The level of metadata.version, null before the first record that says it.</param>
+/// <param name="MetadataVersion">The level of metadata.version; null before its first record.</param>
 /// <param name="Finalized">The levels above 0 of the other features that are kept in the log, by name.</param>
 public sealed record FeaturesImage(MetadataVersion? MetadataVersion, SortedMap<string, short> Finalized)
 {
-    /// <summary>Nothing agreed on.</summary>
+    /// <summary>No finalized features.</summary>
     public static FeaturesImage Empty { get; } = new(null, SortedMap<string, short>.Empty);
 
-    /// <summary>The metadata version, or the newest one while the log does not say it.</summary>
+    /// <summary>The metadata version, or the latest one while the log has none.</summary>
     public MetadataVersion EffectiveMetadataVersion => MetadataVersion ?? Metadata.MetadataVersion.Latest;
 
     /// <summary>The level of a feature, 0 if it is not enabled.</summary>
@@ -18,8 +18,8 @@ public sealed record FeaturesImage(MetadataVersion? MetadataVersion, SortedMap<s
         ? MetadataVersion?.Level ?? 0
         : Finalized.GetValueOrDefault(feature);
 
-    /// <summary>Says which finalized levels this broker does not have, and which command lets it in.</summary>
-    /// <param name="cluster">Where the command finds the cluster.</param>
+    /// <summary>Describes the finalized levels that this broker does not support, and the command that lets it register.</summary>
+    /// <param name="cluster">Supplies the address for the command.</param>
     public string DescribeUnsupported(ClusterImage cluster)
     {
         KeyValuePair<string, short>[] missing =

@@ -9,7 +9,7 @@ namespace Compat.Replication.Metadata;
 /// </summary>
 public sealed class FirstLeaderEpochs
 {
-    /// <summary>The most names that are remembered. Past it they are replaced by one epoch for all names.</summary>
+    /// <summary>The limit of remembered names. Beyond it, one epoch replaces them for all names.</summary>
     internal const int MaxNames = 10_000;
 
     // Leaves half of the range for elections.

@@ -2,7 +2,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Replication.Metadata;
 
-/// <summary>Turns an image back into the records that make it.</summary>
+/// <summary>Converts an image into the records that recreate it.</summary>
 internal static class ImageWriter
 {
     public static IEnumerable<MetadataRecord> Records(MetadataImage image) => Features(image.Features)

@@ -3,8 +3,8 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Metadata;
 
 /// <summary>
-/// Records applied to an image, as a difference: replay any number of records, then <see cref="Apply"/> makes one new
-/// image of all of them. For one thread. Transactions are not its concern: see <see cref="MetadataLoader"/>.
+/// The changes of a series of records to an image. Replay any number of records, then call <see cref="Apply"/> for the new image. Not thread-safe.
+/// <see cref="MetadataLoader"/> handles transactions.
 /// </summary>
 /// <param name="before">The image that the records are applied to.</param>
 public sealed class MetadataDelta(MetadataImage before)

@@ -1,15 +1,12 @@
 namespace Compat.Replication.Metadata;
 
-/// <summary>
-/// Everything that the cluster has agreed on, as of one offset of the metadata log. Immutable, so a reader takes one
-/// image and sees one moment; it costs a reader neither lock nor allocation.
-/// </summary>
+/// <summary>The cluster metadata at one offset of the metadata log. It is immutable, so a reader gets a consistent view without a lock or an allocation.</summary>
 public sealed record MetadataImage
 {
     /// <summary>The image before the first record.</summary>
     public static MetadataImage Empty { get; } = new();
 
-    /// <summary>Up to where in the log it goes.</summary>
+    /// <summary>Its position in the log.</summary>
     public MetadataProvenance Provenance { get; init; } = MetadataProvenance.Empty;
 
     /// <summary>Feature levels.</summary>
@@ -30,7 +27,7 @@ public sealed record MetadataImage
     /// <summary>First producer id that was never given to a broker.</summary>
     public long NextProducerId { get; init; }
 
-    /// <summary>The access rules, as they are found by what they are about; <see cref="Retained"/> has their records.</summary>
+    /// <summary>The access rules, indexed by resource. <see cref="Retained"/> has their records.</summary>
     public AccessRulesImage AccessRules { get; init; } = AccessRulesImage.Empty;
 
     /// <summary>Records that are kept whole.</summary>

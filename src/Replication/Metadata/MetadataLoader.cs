@@ -3,11 +3,11 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Metadata;
 
 /// <summary>
-/// Replays the committed metadata log into images and hands them to publishers. All batches that come together make
-/// one image, and a transaction of the log (KIP-868) becomes visible whole or not at all.
+/// Replays the committed metadata log into images and passes them to publishers. Batches that arrive together form one image, and a metadata transaction (KIP-868)
+/// becomes visible atomically.
 /// </summary>
-/// <param name="onLeaderChange">Told of leaders, after all images that precede them.</param>
-/// <param name="onFatal">Told why metadata cannot be followed any more.</param>
+/// <param name="onLeaderChange">Called for each leader change, after all images that precede it.</param>
+/// <param name="onFatal">Called with the cause when the metadata can no longer be followed.</param>
 public sealed class MetadataLoader(Action<LeaderAndEpoch> onLeaderChange, Action<Exception> onFatal) : IMetadataQuorumListener
 {
     private readonly List<IMetadataPublisher> _publishers = [];
@@ -19,28 +19,26 @@ public sealed class MetadataLoader(Action<LeaderAndEpoch> onLeaderChange, Action
     private volatile MetadataImage _image = MetadataImage.Empty;
     private long _bytesSinceSnapshot;
 
-    /// <summary>The newest image that all publishers have followed.</summary>
+    /// <summary>The newest image that all publishers have applied.</summary>
     public MetadataImage Image => _image;
 
     /// <summary>True while the log is within a transaction, whose records are not in the image.</summary>
     public bool IsInTransaction => _transaction is not null;
 
-    /// <summary>Bytes of log behind the image since the last snapshot was loaded or taken.</summary>
+    /// <summary>The bytes of log replayed since the last snapshot was loaded or taken.</summary>
     public long BytesSinceSnapshot => Interlocked.Read(ref _bytesSinceSnapshot);
 
-    /// <summary>Adds a publisher; before the quorum is started.</summary>
+    /// <summary>Adds a publisher. Call it before the quorum starts.</summary>
     public void AddPublisher(IMetadataPublisher publisher) => _publishers.Add(publisher);
 
     /// <summary>Resets <see cref="BytesSinceSnapshot"/> to 0.</summary>
     public void ResetBytesSinceSnapshot() => Interlocked.Exchange(ref _bytesSinceSnapshot, 0);
 
-    /// <summary>
-    /// Waits until all publishers have followed an image that contains an offset. False if that will never happen.
-    /// </summary>
+    /// <summary>Waits until all publishers have applied an image that contains an offset. False if that will never happen.</summary>
     public ValueTask<bool> WaitUntilAppliedAsync(long offset, CancellationToken cancellation = default) =>
         _waiters.WaitAsync(offset, cancellation);
 
-    /// <summary>Waits until all publishers have followed an image of which a condition is true. False if that will never happen.</summary>
+    /// <summary>Waits until all publishers have applied an image that satisfies a condition. False if that will never happen.</summary>
     public async ValueTask<bool> WaitUntilAsync(Func<MetadataImage, bool> condition, CancellationToken cancellation = default)
     {
         while (true)
@@ -72,7 +70,7 @@ public sealed class MetadataLoader(Action<LeaderAndEpoch> onLeaderChange, Action
             IsOffsetBatchAligned: true);
         _transaction = null;
         ResetBytesSinceSnapshot();
-        // At the start the log follows, so the snapshot alone would show an old state.
+        // At startup the log still follows, and the snapshot alone would show stale state.
         if (_hasPublished)
         {
             MetadataImage image = _delta.Apply(_position);

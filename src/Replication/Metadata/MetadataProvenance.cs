@@ -1,6 +1,6 @@
 namespace Compat.Replication.Metadata;
 
-/// <summary>Up to where in the metadata log an image goes.</summary>
+/// <summary>An image's position in the metadata log.</summary>
 /// <param name="LastContainedOffset">Offset of the last record in it, -1 if none.</param>
 /// <param name="LastContainedEpoch">Epoch of that record's batch, -1 if none.</param>
 /// <param name="LastContainedLogTimeMs">Append time of that batch, Unix milliseconds, -1 if none.</param>

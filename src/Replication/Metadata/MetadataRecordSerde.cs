@@ -25,7 +25,7 @@ public static class MetadataRecordSerde
     }
 
     /// <summary>Reads a record's value.</summary>
-    /// <exception cref="WireFormatException">The bytes are no record that this broker knows.</exception>
+    /// <exception cref="WireFormatException">The bytes are not a record that this broker knows.</exception>
     public static MetadataRecord Read(ReadOnlyMemory<byte> value)
     {
         var reader = new WireReader(value);

@@ -16,8 +16,8 @@ public readonly record struct MetadataVersion(short Level) : IComparable<Metadat
     public const short MaxLevel = 33;
 
     /// <summary>
-    /// What a new cluster begins with: the level of Kafka 4.0, the latest that the nodes of every Kafka 4 can read. The later ones have
-    /// nothing that is needed before an operator asks for it, and an upgrade can be done later, but no downgrade.
+    /// The level of a new cluster: that of Kafka 4.0, which every Kafka 4 node can read. Later levels add only optional features. An operator can upgrade later, but
+    /// cannot downgrade.
     /// </summary>
     public const short NewClusterLevel = 25;
 
@@ -36,13 +36,13 @@ public readonly record struct MetadataVersion(short Level) : IComparable<Metadat
     /// <summary>The newest level.</summary>
     public static MetadataVersion Latest => new(MaxLevel);
 
-    /// <summary>True if a smaller ISR needs a new leader epoch, as brokers before 3.6 do (KAFKA-15021).</summary>
+    /// <summary>True if shrinking the ISR needs a new leader epoch, as for brokers before 3.6 (KAFKA-15021).</summary>
     public bool RaisesLeaderEpochWhenIsrShrinks => Level < IsrShrinksWithoutNewEpochLevel;
 
     /// <summary>True if controllers are registered (KIP-919).</summary>
     public bool HasControllerRegistration => Level >= ControllerRegistrationLevel;
 
-    /// <summary>True if the registration of a controller can be taken away.</summary>
+    /// <summary>True if a controller can be unregistered.</summary>
     public bool HasControllerUnregistration => Level >= ControllerUnregistrationLevel;
 
     /// <summary>True if eligible leader replicas can be kept (KIP-966).</summary>
@@ -65,7 +65,7 @@ public readonly record struct MetadataVersion(short Level) : IComparable<Metadat
     public short RegisterBrokerRecordVersion =>
         (short)(Level >= CordonedDirectoriesLevel ? 4 : Level >= DirectoriesLevel ? 3 : Level >= 8 ? 2 : 1);
 
-    /// <summary>Says to a user that something needs a later level than this one.</summary>
+    /// <summary>The error message for a feature that needs a higher level.</summary>
     public string DescribeTooOld(string what, short needed) =>
         $"{what} needs {FeatureName} {needed}, and this cluster is at {Level}: kafka-features upgrade --feature {FeatureName}={needed} raises it.";
 

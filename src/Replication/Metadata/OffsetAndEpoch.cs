@@ -8,7 +8,7 @@ namespace Compat.Replication.Metadata;
 /// <param name="Epoch">The epoch of the last contained record.</param>
 public readonly record struct OffsetAndEpoch(long Offset, int Epoch) : IComparable<OffsetAndEpoch>
 {
-    /// <summary>The name of the snapshot that formatting a directory leaves in it.</summary>
+    /// <summary>The id of the bootstrap snapshot, which formatting a directory creates.</summary>
     public static OffsetAndEpoch Bootstrap => new(0, 0);
 
     /// <inheritdoc/>

@@ -1,10 +1,7 @@
 namespace Compat.Replication.Metadata;
 
-/// <summary>
-/// Waits for an offset to be reached, ended in order of offset by one call. No timers: a wait ends by the
-/// offset, by the end of all waits or by its own cancellation.
-/// </summary>
-/// <typeparam name="TResult">What a wait ends with.</typeparam>
+/// <summary>Waits for offsets, which complete in offset order. There are no timers: a wait ends when its offset is reached, all waits are ended, or it is cancelled.</summary>
+/// <typeparam name="TResult">The result of a wait.</typeparam>
 /// <param name="reached">The result of a wait for an offset that is reached.</param>
 internal sealed class OffsetWaiters<TResult>(TResult reached)
 {
@@ -48,7 +45,7 @@ internal sealed class OffsetWaiters<TResult>(TResult reached)
         }
     }
 
-    /// <summary>Ends all waits under way, but none to come.</summary>
+    /// <summary>Ends all pending waits, but not future ones.</summary>
     public void EndPending(TResult result)
     {
         lock (_gate)
@@ -60,7 +57,7 @@ internal sealed class OffsetWaiters<TResult>(TResult reached)
         }
     }
 
-    /// <summary>No further offset will be reached: ends all waits, those to come included.</summary>
+    /// <summary>Ends all pending and future waits, because no further offset will be reached.</summary>
     public void End(TResult result)
     {
         lock (_gate)

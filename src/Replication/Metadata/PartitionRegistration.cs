@@ -5,13 +5,10 @@ using Compat.Wire.Messages;
 
 namespace Compat.Replication.Metadata;
 
-/// <summary>
-/// What the cluster has agreed on for one partition. Immutable. The leader epoch rises with every election, the
-/// partition epoch with every change.
-/// </summary>
+/// <summary>The metadata of one partition. Immutable. The leader epoch increases with every election, and the partition epoch with every change.</summary>
 public sealed class PartitionRegistration
 {
-    /// <summary>In place of a leader's id: the partition has none.</summary>
+    /// <summary>The leader id of a partition without a leader.</summary>
     public const int NoLeader = -1;
 
     /// <summary>In a change record: the leader stays and its epoch does not rise.</summary>
@@ -23,13 +20,13 @@ public sealed class PartitionRegistration
     /// <summary>For each replica the id of its log directory, see <see cref="DirectoryIds"/>.</summary>
     public required ImmutableArray<Uuid> Directories { get; init; }
 
-    /// <summary>Replicas that have everything that was acknowledged.</summary>
+    /// <summary>The in-sync replicas, which have all committed records.</summary>
     public required ImmutableArray<int> Isr { get; init; }
 
-    /// <summary>Replicas that a reassignment takes away.</summary>
+    /// <summary>Replicas that a reassignment removes.</summary>
     public ImmutableArray<int> RemovingReplicas { get; init; } = [];
 
-    /// <summary>Replicas that a reassignment brings in.</summary>
+    /// <summary>Replicas that a reassignment adds.</summary>
     public ImmutableArray<int> AddingReplicas { get; init; } = [];
 
     /// <summary>Replicas outside the ISR that may still lead without loss (KIP-966).</summary>
@@ -41,10 +38,10 @@ public sealed class PartitionRegistration
     /// <summary>Id of the leading broker or <see cref="NoLeader"/>.</summary>
     public required int Leader { get; init; }
 
-    /// <summary>How often the partition was given a leader.</summary>
+    /// <summary>The leader epoch.</summary>
     public required int LeaderEpoch { get; init; }
 
-    /// <summary>How often the registration was changed.</summary>
+    /// <summary>The partition epoch.</summary>
     public required int PartitionEpoch { get; init; }
 
     /// <summary>1 after an unclean election until the leader has recovered, else 0.</summary>
@@ -53,10 +50,10 @@ public sealed class PartitionRegistration
     /// <summary>Replicas that the partition gets once there are enough brokers; 0 if there is no target.</summary>
     public short TargetReplicationFactor { get; init; }
 
-    /// <summary>True while a reassignment is going on.</summary>
+    /// <summary>True while a reassignment is in progress.</summary>
     public bool IsReassigning => !RemovingReplicas.IsEmpty || !AddingReplicas.IsEmpty;
 
-    /// <summary>The directory of a replica; <see cref="DirectoryIds.Unassigned"/> if it is not one.</summary>
+    /// <summary>The directory of a replica; <see cref="DirectoryIds.Unassigned"/> if the broker is not a replica.</summary>
     public Uuid DirectoryOf(int brokerId)
     {
         int index = Replicas.IndexOf(brokerId);
@@ -149,7 +146,7 @@ public sealed class PartitionRegistration
         {
             return [];
         }
-        // Most partitions have an ISR equal to their replicas; ten thousand of them share the array.
+        // Most partitions have an ISR equal to their replicas, and sharing the array saves memory.
         if (!sharedIfEqual.IsDefault && CollectionsMarshal.AsSpan(values).SequenceEqual(sharedIfEqual.AsSpan()))
         {
             return sharedIfEqual;

@@ -5,16 +5,15 @@ using System.Numerics;
 namespace Compat.Replication.Metadata;
 
 /// <summary>
-/// An immutable hash map made for the metadata image: a lookup costs two hash computations and no allocation, and a
-/// changed copy shares everything but the small shards that the change touched, so that an image of ten thousand
-/// topics follows a single change in microseconds. Order of enumeration is not specified.
+/// An immutable hash map for the metadata image. A lookup costs two hash computations and no allocation. A modified copy shares all shards that the change did not touch,
+/// so an image of ten thousand topics applies a single change in microseconds. The enumeration order is unspecified.
 /// </summary>
-/// <typeparam name="TKey">The key; its own equality decides.</typeparam>
+/// <typeparam name="TKey">The key, compared by its default equality.</typeparam>
 /// <typeparam name="TValue">The value.</typeparam>
 public sealed class PersistentMap<TKey, TValue> : IReadOnlyCollection<KeyValuePair<TKey, TValue>>
     where TKey : notnull
 {
-    /// <summary>Entries a shard holds on average before the map gets more shards; bounds what one change copies.</summary>
+    /// <summary>The target number of entries per shard. It bounds how much one change copies.</summary>
     private const int EntriesPerShard = 32;
 
     private readonly Dictionary<TKey, TValue>?[] _shards;
@@ -73,7 +72,7 @@ public sealed class PersistentMap<TKey, TValue> : IReadOnlyCollection<KeyValuePa
         }
     }
 
-    /// <summary>The map with another value of a key, new or present.</summary>
+    /// <summary>The map with a key added or replaced.</summary>
     public PersistentMap<TKey, TValue> With(TKey key, TValue value)
     {
         Builder changed = ToBuilder();
@@ -106,7 +105,7 @@ public sealed class PersistentMap<TKey, TValue> : IReadOnlyCollection<KeyValuePa
         return (int)(((ulong)mixed * (uint)shardCount) >> 32);
     }
 
-    /// <summary>Collects changes and makes one new map of them. For one thread.</summary>
+    /// <summary>Collects changes for one new map. Not thread-safe.</summary>
     public sealed class Builder
     {
         private Dictionary<TKey, TValue>?[] _shards;
@@ -123,7 +122,7 @@ public sealed class PersistentMap<TKey, TValue> : IReadOnlyCollection<KeyValuePa
         /// <summary>Number of entries as changed so far.</summary>
         public int Count { get; private set; }
 
-        /// <summary>Sets the value of a key, new or present.</summary>
+        /// <summary>Adds or replaces the value of a key.</summary>
         public void Set(TKey key, TValue value)
         {
             Dictionary<TKey, TValue> shard = OwnShard(ShardOf(key, _shards.Length));
@@ -149,7 +148,7 @@ public sealed class PersistentMap<TKey, TValue> : IReadOnlyCollection<KeyValuePa
             return true;
         }
 
-        /// <summary>The map with all changes. The builder may be used on; it copies again what it changes then.</summary>
+        /// <summary>The map with all changes. The builder remains usable, and copies the shards that it changes afterwards.</summary>
         public PersistentMap<TKey, TValue> ToImmutable()
         {
             _ownsRoot = false;

@@ -5,8 +5,8 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Metadata;
 
 /// <summary>
-/// Records of credentials, access rules, quotas and delegation tokens, latest by key. They are kept whole, so that no snapshot loses what
-/// Apache Kafka wrote and this broker does not act upon.
+/// The latest record per key of credentials, access rules, quotas and delegation tokens. They are kept whole, so that snapshots preserve fields that Apache Kafka wrote
+/// and this broker does not use.
 /// </summary>
 /// <param name="ByKey">The records that recreate the areas' state, by area and key.</param>
 public sealed record RetainedRecordsImage(ImmutableSortedDictionary<string, MetadataRecord> ByKey)

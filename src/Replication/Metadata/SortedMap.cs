@@ -3,10 +3,10 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Compat.Replication.Metadata;
 
-/// <summary>Makes such maps.</summary>
+/// <summary>Creates sorted maps.</summary>
 public static class SortedMap
 {
-    /// <summary>A map of what things have as their key and value; of two with the same key the last one counts.</summary>
+    /// <summary>Builds a map from a sequence. The last item with a key wins.</summary>
     public static SortedMap<TKey, TValue> ToSortedMap<TSource, TKey, TValue>(this IEnumerable<TSource> source, Func<TSource, TKey> keyOf, Func<TSource, TValue> valueOf)
         where TKey : notnull
     {
@@ -21,8 +21,8 @@ public static class SortedMap
 }
 
 /// <summary>
-/// An immutable map in the order of its keys, strings by their characters. It is for few entries, such as the nodes of a cluster: each change copies
-/// them all. The framework's own map is a tree with pooled enumerators, whose code a start would have to load for each kind of key and value.
+/// An immutable map sorted by key, with ordinal order for strings. It suits few entries, such as the nodes of a cluster, because each change copies them all. The
+/// framework's map is a tree with pooled enumerators, whose code the start would have to load for each key and value type.
 /// </summary>
 /// <typeparam name="TKey">The key.</typeparam>
 /// <typeparam name="TValue">The value.</typeparam>
@@ -56,7 +56,7 @@ public sealed class SortedMap<TKey, TValue> : IReadOnlyCollection<KeyValuePair<T
     public IEnumerable<TValue> Values => _values;
 
     /// <summary>The value of a key.</summary>
-    /// <exception cref="KeyNotFoundException">It has none.</exception>
+    /// <exception cref="KeyNotFoundException">The key is missing.</exception>
     public TValue this[TKey key] => TryGetValue(key, out TValue? value) ? value : throw new KeyNotFoundException($"There is no {key}.");
 
     /// <summary>Finds the value of a key.</summary>
@@ -73,7 +73,7 @@ public sealed class SortedMap<TKey, TValue> : IReadOnlyCollection<KeyValuePair<T
     /// <summary>The value of a key, or the default of its type.</summary>
     public TValue? GetValueOrDefault(TKey key) => TryGetValue(key, out TValue? value) ? value : default;
 
-    /// <summary>The map with another value of a key, new or present.</summary>
+    /// <summary>The map with a key added or replaced.</summary>
     public SortedMap<TKey, TValue> SetItem(TKey key, TValue value)
     {
         int index = Find(key);
@@ -105,7 +105,7 @@ public sealed class SortedMap<TKey, TValue> : IReadOnlyCollection<KeyValuePair<T
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    /// <summary>Where a key is, or the complement of where it would be.</summary>
+    /// <summary>The index of a key, or the complement of its insertion point.</summary>
     private int Find(TKey key)
     {
         (int low, int high) = (0, _keys.Length - 1);

@@ -5,7 +5,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Replication.Metadata;
 
-/// <summary>What a batch of records does to one topic.</summary>
+/// <summary>The changes of a series of records to one topic.</summary>
 public sealed class TopicDelta(string name, Uuid id, TopicImage? before)
 {
     private readonly SortedDictionary<int, PartitionRegistration> _changed = [];

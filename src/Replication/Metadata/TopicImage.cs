@@ -9,7 +9,7 @@ public sealed class TopicImage(string name, Uuid id, ImmutableArray<PartitionReg
     /// <summary>The topic's name.</summary>
     public string Name { get; } = name;
 
-    /// <summary>The id that it keeps for life; a topic recreated under the same name has another one.</summary>
+    /// <summary>The topic's id. A topic recreated under the same name has another one.</summary>
     public Uuid Id { get; } = id;
 
     /// <summary>The partitions by index.</summary>

@@ -24,8 +24,8 @@ public static class TopicName
         SearchValues.Create("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-");
 
     /// <summary>
-    /// The reason why a name is refused, as the text that goes to the client with INVALID_TOPIC_EXCEPTION, or null if
-    /// the name is good: 1 to <see cref="MaxLength"/> characters of <c>[a-zA-Z0-9._-]</c>, not <c>.</c> and not <c>..</c>.
+    /// The message for INVALID_TOPIC_EXCEPTION, or null if the name is valid: 1 to <see cref="MaxLength"/> characters of <c>[a-zA-Z0-9._-]</c>, except <c>.</c> and
+    /// <c>..</c>.
     /// </summary>
     public static string? ReasonInvalid(string name)
     {
@@ -52,7 +52,7 @@ public static class TopicName
     /// <summary>True for the topics that coordinators own; clients see them marked as internal.</summary>
     public static bool IsInternal(string name) => name is ConsumerOffsets or TransactionState or ShareGroupState;
 
-    /// <summary>True if the name has a character that metric names cannot tell from another one.</summary>
+    /// <summary>True if the name has a dot or an underscore, which metric names do not distinguish.</summary>
     public static bool HasCollisionCharacters(string name) => name.AsSpan().ContainsAny('.', '_');
 
     /// <summary>The name with dots as underscores; two topics may not share it.</summary>

@@ -3,7 +3,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Replication.Metadata;
 
-/// <summary>What a batch of records does to the topics.</summary>
+/// <summary>The topic changes of a series of records.</summary>
 public sealed class TopicsDelta(TopicsImage before)
 {
     private readonly Dictionary<Uuid, TopicDelta> _changed = [];
@@ -12,7 +12,7 @@ public sealed class TopicsDelta(TopicsImage before)
     /// <summary>Topics that are new or changed, in the order of their first record.</summary>
     public IReadOnlyCollection<TopicDelta> Changed => _changed.Values;
 
-    /// <summary>Topics that are gone, as they were. A topic made and removed within the batch is in neither list.</summary>
+    /// <summary>The deleted topics, in their previous state. A topic created and deleted within the delta is in neither list.</summary>
     public IReadOnlyCollection<TopicImage> Deleted => _deleted.Values;
 
     internal void Replay(TopicRecord record) =>
@@ -56,7 +56,7 @@ public sealed class TopicsDelta(TopicsImage before)
         }
     }
 
-    /// <summary>Marks all differences between the image before and a whole new one, for a loaded snapshot.</summary>
+    /// <summary>Records all differences between the previous image and one loaded from a snapshot.</summary>
     internal void ReplayDifference(TopicsImage after)
     {
         foreach (TopicImage topic in before.ById.Values)
@@ -86,7 +86,7 @@ public sealed class TopicsDelta(TopicsImage before)
         PersistentMap<Uuid, TopicImage>.Builder byId = before.ById.ToBuilder();
         PersistentMap<string, string>.Builder byUnifiedName = before.ByUnifiedName.ToBuilder();
         int partitionCount = before.PartitionCount;
-        // The deletions first: a topic recreated under the name of a deleted one must win it.
+        // Deletions come first, so that a recreated topic keeps its name.
         foreach (TopicImage topic in _deleted.Values)
         {
             byId.Remove(topic.Id);
@@ -108,7 +108,7 @@ public sealed class TopicsDelta(TopicsImage before)
         return new TopicsImage(byName.ToImmutable(), byId.ToImmutable(), byUnifiedName.ToImmutable(), partitionCount);
     }
 
-    /// <summary>The topic as it is now.</summary>
+    /// <summary>The delta of a topic, which is created on first use.</summary>
     internal TopicDelta Touch(Uuid topicId)
     {
         if (_changed.TryGetValue(topicId, out TopicDelta? delta))

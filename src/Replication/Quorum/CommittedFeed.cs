@@ -34,16 +34,16 @@ internal sealed class CommittedFeed
         _worker = new SerialWorker(Deliver);
     }
 
-    /// <summary>Told of what the listener has thrown.</summary>
+    /// <summary>Called with an exception that the listener has thrown.</summary>
     public required Action<Exception> Failed { get; init; }
 
-    /// <summary>Whether the listener is busy with what it was told last.</summary>
+    /// <summary>Whether the listener is still handling its last call.</summary>
     public bool IsBusy => Volatile.Read(ref _tellingSince) != Resting;
 
-    /// <summary>For how long the listener has been busy with what it was told last; zero if it rests.</summary>
+    /// <summary>How long the listener has been handling its current call; zero if it is idle.</summary>
     public TimeSpan BusyFor => Volatile.Read(ref _tellingSince) is var since and not Resting ? _time.GetElapsedTime(since) : TimeSpan.Zero;
 
-    /// <summary>Whether this node leads and the listener has not been told yet.</summary>
+    /// <summary>Whether this node leads and the listener has not been notified yet.</summary>
     public bool HasUntoldLeadership
     {
         get
@@ -55,7 +55,7 @@ internal sealed class CommittedFeed
         }
     }
 
-    /// <summary>Tells everything that is known by now, and from then on the rest.</summary>
+    /// <summary>Delivers everything that is already known, and later events as they occur.</summary>
     public void Start(IMetadataQuorumListener listener)
     {
         lock (_delivery)
@@ -74,7 +74,7 @@ internal sealed class CommittedFeed
         }
     }
 
-    /// <summary>Another leads: what was appended may be replaced.</summary>
+    /// <summary>Drops this node's own batches, because another leader may replace them.</summary>
     public void ForgetOwn()
     {
         lock (_gate)
@@ -83,20 +83,20 @@ internal sealed class CommittedFeed
         }
     }
 
-    /// <param name="leader">Another leader or epoch.</param>
-    /// <param name="epochStartOffset">For this node itself: the offset that is told first.</param>
+    /// <param name="leader">The new leader and epoch.</param>
+    /// <param name="epochStartOffset">If this node leads, the offset that must be delivered before the leader change.</param>
     public void AddLeader(LeaderAndEpoch leader, long epochStartOffset)
     {
         lock (_gate)
         {
-            // If this node was not yet told that it leads, and no longer does, it need not be told.
+            // A leadership of this node that ended before it was delivered is dropped.
             _leaders.RemoveAll(waiting => waiting.EpochStartOffset >= 0);
             _leaders.Add((leader, epochStartOffset));
         }
         _worker.Signal();
     }
 
-    /// <summary>A leader has said for the first time what is committed: nothing is told before that is here.</summary>
+    /// <summary>Sets the first high watermark that a leader has reported. No batch is delivered until the local log reaches it.</summary>
     public void Expect(long committed)
     {
         Volatile.Write(ref _expected, committed);
@@ -110,17 +110,17 @@ internal sealed class CommittedFeed
         _worker.Signal();
     }
 
-    /// <summary>Ends with a reason; nothing else is told any more.</summary>
+    /// <summary>Stops the feed with a cause. Nothing else is delivered afterwards.</summary>
     public void Fail(Exception cause)
     {
         Interlocked.CompareExchange(ref _fatal, cause, null);
         _worker.Signal();
     }
 
-    /// <summary>Returns when everything is told.</summary>
+    /// <summary>Completes when everything is delivered.</summary>
     public Task DrainAsync() => _worker.DrainAsync();
 
-    /// <summary>Returns when everything is told that is known by now.</summary>
+    /// <summary>Delivers everything that is already known, on the calling thread.</summary>
     public void Deliver()
     {
         lock (_delivery)
@@ -139,7 +139,7 @@ internal sealed class CommittedFeed
             }
             catch (Exception e)
             {
-                // A listener that does not follow the log any more must not serve: the process ends.
+                // A listener that no longer follows the log must not serve, so the process exits.
                 Interlocked.CompareExchange(ref _fatal, e, null);
                 Failed(e);
             }
@@ -163,7 +163,7 @@ internal sealed class CommittedFeed
             DeliverSnapshot(listener);
             return true;
         }
-        // What a snapshot has is committed, and complete even if nothing follows it.
+        // A snapshot's content is committed, and complete even if no batch follows it.
         highWatermark = Math.Max(highWatermark, _nextOffset);
         if ((_nextOffset < highWatermark || _hasOnlySnapshot) && IsCaughtUp(highWatermark))
         {
@@ -179,9 +179,9 @@ internal sealed class CommittedFeed
     }
 
     /// <summary>
-    /// Whether all is here that a leader said first is committed, and so all that an earlier process of this node can have known: a leader
-    /// says nothing before a record of its own epoch is committed. Until then the snapshot is a past, and a broker that went by it would put
-    /// the logs of all topics made since aside.
+    /// Whether the log has reached the first high watermark that a leader reported. It then has all that an earlier process of this node can have seen, because a leader
+    /// reports none before a record of its own epoch is committed. Until then the snapshot is stale, and a broker that used it would treat the logs of all newer topics
+    /// as stray.
     /// </summary>
     private bool IsCaughtUp(long highWatermark) => highWatermark >= Volatile.Read(ref _expected);
 

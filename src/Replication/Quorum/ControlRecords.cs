@@ -12,8 +12,7 @@ internal static class ControlRecords
     private const short Version = 0;
 
     /// <summary>
-    /// What a leader appends first in its epoch, without which nothing of former epochs could commit. The voters are
-    /// added when the log does not have them yet, or not as they are now.
+    /// The first batch of a leader's epoch, without which records of earlier epochs cannot commit. It includes the voters if the log lacks them or has an outdated set.
     /// </summary>
     public static byte[] StartOfEpoch(
         long baseOffset, int epoch, long timestampMs, int leaderId, VoterSet voters, IEnumerable<int> grantingVoters, bool includeVoters)
@@ -34,7 +33,7 @@ internal static class ControlRecords
         return batch.Build();
     }
 
-    /// <summary>Other voters, and with them another level of kraft.version if it changes.</summary>
+    /// <summary>A batch with a new voter set, and with the level of kraft.version if that changes.</summary>
     public static byte[] ChangeOfVoters(long baseOffset, int epoch, long timestampMs, VoterSet voters, bool includeVersion)
     {
         using RecordBatchBuilder batch = Begin(baseOffset, epoch);
@@ -42,7 +41,7 @@ internal static class ControlRecords
         return batch.Build();
     }
 
-    /// <summary>What a snapshot begins with.</summary>
+    /// <summary>The first batch of a snapshot.</summary>
     public static byte[] SnapshotHeader(int epoch, long timestampMs, long lastContainedLogTimestampMs, VoterSet voters)
     {
         using RecordBatchBuilder batch = Begin(0, epoch);
@@ -55,7 +54,7 @@ internal static class ControlRecords
         return batch.Build();
     }
 
-    /// <summary>What a snapshot ends with; without it the snapshot is not whole.</summary>
+    /// <summary>The last batch of a snapshot, without which it is incomplete.</summary>
     public static byte[] SnapshotFooter(long baseOffset, int epoch, long timestampMs)
     {
         using RecordBatchBuilder batch = Begin(baseOffset, epoch);

@@ -3,9 +3,8 @@ using Compat.Replication.Metadata;
 namespace Compat.Replication.Quorum;
 
 /// <summary>
-/// The log of metadata records that the controllers agree on, as one node sees it. Shaped like Kafka's own
-/// (KIP-595, KIP-630): the leader appends and gets an offset at once, fenced by its epoch; waiting for the commit is a
-/// step of its own; one listener follows the committed log in order.
+/// One node's view of the replicated metadata log, modelled on Kafka's (KIP-595, KIP-630). The leader appends, fenced by its epoch, and gets an offset at once. Waiting
+/// for the commit is a separate step. One listener receives the committed log in order.
 /// </summary>
 public interface IMetadataQuorum : IAsyncDisposable
 {
@@ -18,10 +17,7 @@ public interface IMetadataQuorum : IAsyncDisposable
     /// <summary>The offset after the last committed record.</summary>
     long HighWatermark { get; }
 
-    /// <summary>
-    /// The records that a new cluster begins with, from the snapshot that formatting left. The first leader appends
-    /// them to the log; they take effect only from there.
-    /// </summary>
+    /// <summary>The first records of a new cluster, from the bootstrap snapshot. They take effect only when the first leader appends them to the log.</summary>
     IReadOnlyList<MetadataRecord> BootstrapRecords { get; }
 
     /// <summary>The level of kraft.version (KIP-853): 1 if the voters are kept in the log, 0 if in the configuration.</summary>
@@ -34,37 +30,32 @@ public interface IMetadataQuorum : IAsyncDisposable
     /// Starts to follow the log and to take part in elections. A node that is the only voter has replayed its log to
     /// the listener and leads when this returns.
     /// </summary>
-    /// <exception cref="IOException">The device fails or has no room.</exception>
+    /// <exception cref="IOException">The disk has failed or is full.</exception>
     void Start(IMetadataQuorumListener listener);
 
     /// <summary>
-    /// Appends a batch as the leader of an epoch. All of its records commit, or none. Does not wait for the disk. A leader whose
-    /// device has no room leaves the lead to another voter.
+    /// Appends a batch as the leader of an epoch, without waiting for the flush. Its records commit atomically. A leader with a full disk resigns in favour of another
+    /// voter.
     /// </summary>
-    /// <param name="epoch">The epoch that the caller believes to lead.</param>
-    /// <param name="records">One record at least.</param>
+    /// <param name="epoch">The epoch that the caller expects to lead.</param>
+    /// <param name="records">At least one record.</param>
     Proposal Append(int epoch, IReadOnlyList<MetadataRecord> records);
 
-    /// <summary>
-    /// Waits until it is known what became of an appended proposal. Does not wait for the listener to have seen it.
-    /// </summary>
+    /// <summary>Waits for the outcome of an appended proposal. It does not wait for the listener.</summary>
     ValueTask<ProposalOutcome> WaitAsync(Proposal proposal, CancellationToken cancellation = default);
 
     /// <summary>Raises kraft.version as the leader of an epoch. It takes effect at once and is committed with what is appended next.</summary>
-    /// <param name="epoch">The epoch that the caller believes to lead.</param>
+    /// <param name="epoch">The epoch that the caller expects to lead.</param>
     /// <param name="level">The new level.</param>
-    /// <param name="isTrial">True to only find out whether it could be.</param>
-    /// <returns>Why it cannot be; null if it can.</returns>
+    /// <param name="isTrial">True to only validate.</param>
+    /// <returns>The reason for a failure, or null.</returns>
     string? UpgradeKRaftVersion(int epoch, short level, bool isTrial);
 
-    /// <summary>Gives up the leadership of an epoch, if this node has it; nothing otherwise.</summary>
+    /// <summary>Resigns the leadership of an epoch, if this node has it.</summary>
     void Resign(int epoch);
 
-    /// <summary>
-    /// Starts a snapshot, or returns null if there is one as new as that already. The caller disposes the writer; a
-    /// writer that is disposed before it was frozen leaves nothing behind.
-    /// </summary>
-    /// <param name="id">Up to where it goes: committed, and at the end of a batch.</param>
+    /// <summary>Starts a snapshot; null if an equal or newer one exists. The caller disposes the writer. Disposing it before it is frozen deletes the partial file.</summary>
+    /// <param name="id">The snapshot's end, which must be committed and at the end of a batch.</param>
     /// <param name="lastContainedLogTimestampMs">Append time of the last record in it, Unix milliseconds.</param>
     IMetadataSnapshotWriter? CreateSnapshot(OffsetAndEpoch id, long lastContainedLogTimestampMs);
 
@@ -78,6 +69,6 @@ public interface IMetadataSnapshotWriter : IDisposable
     /// <summary>Adds records.</summary>
     void Append(IEnumerable<MetadataRecord> records);
 
-    /// <summary>Makes the snapshot durable under its final name and removes what of the log is not needed any more.</summary>
+    /// <summary>Makes the snapshot durable under its final name, and deletes the parts of the log that are no longer needed.</summary>
     void Freeze();
 }

@@ -13,7 +13,7 @@ public sealed partial class KRaftQuorum
     private long _lastToken;
     private bool _wantsFlush;
 
-    /// <summary>A request of another node; null if this node stops before it is answered.</summary>
+    /// <summary>Handles another node's request; null if this node stops before it responds.</summary>
     internal async ValueTask<QuorumAnswer?> ReceiveAsync(QuorumRequest request)
     {
         var answer = new TaskCompletionSource<QuorumAnswer>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -34,7 +34,7 @@ public sealed partial class KRaftQuorum
         return answer.Task.IsCompletedSuccessfully ? answer.Task.Result : null;
     }
 
-    /// <summary>Gives the core an input and does what follows. What fails ends this node's part in the quorum.</summary>
+    /// <summary>Gives the core an input and executes its effects. A failure ends this node's part in the quorum.</summary>
     private void Step(Action<QuorumCore> input)
     {
         lock (_gate)
@@ -92,7 +92,7 @@ public sealed partial class KRaftQuorum
         ScheduleTick();
     }
 
-    /// <summary>Carries out what the core wants, one after the other; what the device has no room for stays the first.</summary>
+    /// <summary>Executes the core's effects in order. An effect that fails for lack of disk space stays at the head of the queue.</summary>
     private StorageFullException? CarryOutEffects()
     {
         do
@@ -146,7 +146,7 @@ public sealed partial class KRaftQuorum
             case SendAnswer answer:
                 if (_asked.TryGetValue(answer.Token, out TaskCompletionSource<QuorumAnswer>? asked))
                 {
-                    // While it cannot be filled, the requester is still told that nothing comes.
+                    // The request stays registered until its data is read, so that a failure still cancels it.
                     QuorumAnswer filled = Fill(answer.Answer);
                     _asked.Remove(answer.Token);
                     asked.TrySetResult(filled);
@@ -197,7 +197,7 @@ public sealed partial class KRaftQuorum
         }
         catch (MetadataException)
         {
-            // A damaged transfer: the leader has it whole.
+            // The transfer was corrupt, so the snapshot is fetched again.
             _log.DiscardSnapshot(piece.Id);
             _core.SnapshotRejected(Now);
         }
@@ -208,7 +208,7 @@ public sealed partial class KRaftQuorum
         OffsetAndEpoch end;
         lock (_gate)
         {
-            // While the node is suspended, the core's log may end behind what the device has taken.
+            // While the node is suspended, the core's log end may be ahead of the stored log.
             if (_isStopped || _isSuspended || _core.Log.FlushedOffset == _core.Log.EndOffset)
             {
                 return;
@@ -249,7 +249,7 @@ public sealed partial class KRaftQuorum
         {
             if (core.IsLeader && !core.CanDecide && !core.IsOnlyVoter && _feed.HasUntoldLeadership)
             {
-                // A leader that decides nothing is worse than a silent one, whom others replace after as long.
+                // A leader that decides nothing is worse than a silent one, which the others replace after the same timeout.
                 LogBusy(_context.Logger, core.Epoch);
                 core.Resign(core.Epoch, Now);
                 return;

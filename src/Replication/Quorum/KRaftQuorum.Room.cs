@@ -7,7 +7,7 @@ namespace Compat.Replication.Quorum;
 
 /// <content>
 /// A full disk. Appends as the leader are refused, and a leader resigns unless it is the only voter. If a vote, fetched records or a snapshot do
-/// not fit, the node is suspended, as if its process was paused: it sends nothing that does not follow from what is on its disk. The other
+/// not fit, the node is suspended, as if its process was paused: it sends no message that depends on unwritten state. The other
 /// nodes continue without it, and it resumes where it stopped.
 /// </content>
 public sealed partial class KRaftQuorum
@@ -21,12 +21,10 @@ public sealed partial class KRaftQuorum
     /// <summary>Whether this node takes no part in the quorum because its disk is full.</summary>
     public bool IsSuspended => _isSuspended;
 
-    /// <summary>
-    /// Until when this node did not hear what changed in the cluster, as a timestamp of its clock: <see cref="long.MaxValue"/> while its device has no room.
-    /// </summary>
+    /// <summary>The timestamp until which this node missed cluster changes; <see cref="long.MaxValue"/> while its disk is full.</summary>
     public long UninformedUntil => _isSuspended ? long.MaxValue : Volatile.Read(ref _resumedAt);
 
-    /// <summary>The leader. A suspended node hears of no elections, so each call names the next of the other nodes that may lead.</summary>
+    /// <summary>The leader. A suspended node learns of no elections, so each call then returns the next of the other possible leaders.</summary>
     public LeaderAndEpoch GuessLeader()
     {
         lock (_gate)
@@ -41,7 +39,7 @@ public sealed partial class KRaftQuorum
         }
     }
 
-    /// <summary>Appends a proposal to the log before the core knows of it; null if there is room.</summary>
+    /// <summary>Appends a proposal to the log before the core knows of it. It returns null on success, or the rejection if the disk is full.</summary>
     private Proposal? Refusal(ReadOnlyMemory<byte> batch, int epoch)
     {
         try
@@ -65,7 +63,7 @@ public sealed partial class KRaftQuorum
         return Proposal.NotLeader(epoch);
     }
 
-    /// <summary>Proposals that wait for a flush without disk space are answered, because there is no telling how long it takes.</summary>
+    /// <summary>Retries a flush that lacks disk space. Waiting proposals get an unknown outcome, because the delay is unbounded.</summary>
     private void FlushLater()
     {
         _waiters.EndPending(ProposalOutcome.OutcomeUnknown);
@@ -79,7 +77,7 @@ public sealed partial class KRaftQuorum
             _isSuspended = true;
             KeepEffects();
             LogSuspended(_context.Logger, _log.DirectoryPath, cause.Message);
-            // This node no longer hears which node leads: its own broker and controller must not act on what it knew.
+            // This node no longer learns of leader changes, so its broker and controller must not rely on the last known leader.
             TellLeader(new LeaderAndEpoch(-1, _leader.Epoch), -1);
             CancelPendingRequests();
             _waiters.EndPending(ProposalOutcome.OutcomeUnknown);
@@ -87,7 +85,7 @@ public sealed partial class KRaftQuorum
         _timer.Change(RoomRetry, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>What was fetched lies in a frame that is given back once its answer is dealt with.</summary>
+    /// <summary>Copies the fetched bytes of pending effects, because their frame is released after the response is handled.</summary>
     private void KeepEffects()
     {
         QuorumEffect[] effects = [.. _effects];
@@ -115,10 +113,10 @@ public sealed partial class KRaftQuorum
         LogResumed(_context.Logger, _log.DirectoryPath);
         if (_core.Leader != _leader)
         {
-            // The controller begins again upon the whole log, of which a part may not be committed yet.
+            // The controller restarts on the whole log, part of which may not be committed yet.
             TellLeader(_core.Leader, _core.IsLeader ? _core.Log.EndOffset - 1 : -1);
         }
-        // A flush that ended meanwhile was not heard of.
+        // The core missed any flush that completed during the suspension.
         _wantsFlush = true;
     }
 
@@ -126,7 +124,7 @@ public sealed partial class KRaftQuorum
     {
         _leader = leader;
 
-        // A sole voter that begins an empty log has no past to hear of. What its controller appends at once shares the flush with the start of the epoch.
+        // A sole voter with an empty log has nothing to replay. Its controller's first records then share the flush with the start of the epoch.
         _feed.AddLeader(leader, epochStartOffset == 0 && _core.IsOnlyVoter ? -1 : epochStartOffset);
     }
 

@@ -15,7 +15,7 @@ public sealed partial class KRaftQuorum
         return answer is VoteAnswer given ? QuorumWire.Write(given, version) : new VoteResponse { ErrorCode = error };
     }
 
-    /// <summary>The leader of an epoch makes itself known.</summary>
+    /// <summary>The leader of an epoch announces itself.</summary>
     public async ValueTask<BeginQuorumEpochResponse> BeginQuorumEpochAsync(BeginQuorumEpochRequest request, short version)
     {
         (QuorumAnswer? answer, ErrorCode error) = await AnswerAsync(request.ClusterId, QuorumWire.Read(request)).ConfigureAwait(false);
@@ -29,7 +29,7 @@ public sealed partial class KRaftQuorum
         return answer is EndEpochAnswer given ? QuorumWire.Write(given, version) : new EndQuorumEpochResponse { ErrorCode = error };
     }
 
-    /// <summary>A replica of the metadata log asks for more of it; the answer waits for news as long as the request says.</summary>
+    /// <summary>A replica fetches the metadata log. The response waits for new data up to the request's maximum wait.</summary>
     public async ValueTask<FetchResponse> FetchAsync(FetchRequest request, short version)
     {
         (QuorumAnswer? answer, ErrorCode error) = await AnswerAsync(request.ClusterId, QuorumWire.Read(request, version)).ConfigureAwait(false);
@@ -43,21 +43,21 @@ public sealed partial class KRaftQuorum
         return answer is FetchSnapshotAnswer given ? QuorumWire.Write(given, version) : new FetchSnapshotResponse { ErrorCode = error };
     }
 
-    /// <summary>A voter tells the leader where it listens and which levels of kraft.version it has.</summary>
+    /// <summary>A voter reports its endpoints and levels of kraft.version to the leader.</summary>
     public async ValueTask<UpdateRaftVoterResponse> UpdateRaftVoterAsync(UpdateRaftVoterRequest request, short version)
     {
         (QuorumAnswer? answer, ErrorCode error) = await AnswerAsync(request.ClusterId, QuorumWire.Read(request)).ConfigureAwait(false);
         return answer is UpdateVoterAnswer given ? QuorumWire.Write(given) : new UpdateRaftVoterResponse { ErrorCode = error };
     }
 
-    /// <summary>An observer is to vote. The answer waits until that is committed, or only until it is in the log, as the request says.</summary>
+    /// <summary>Makes an observer a voter. The request chooses whether the response waits for the commit or only for the append.</summary>
     public async ValueTask<AddRaftVoterResponse> AddRaftVoterAsync(AddRaftVoterRequest request, short version)
     {
         (ErrorCode error, string? message) = await ChangeVotersAsync(request.ClusterId, QuorumWire.Read(request)).ConfigureAwait(false);
         return new AddRaftVoterResponse { ErrorCode = error, ErrorMessage = message };
     }
 
-    /// <summary>A voter is to vote no more. The answer waits until that is committed.</summary>
+    /// <summary>Removes a voter. The response waits for the commit.</summary>
     public async ValueTask<RemoveRaftVoterResponse> RemoveRaftVoterAsync(RemoveRaftVoterRequest request, short version)
     {
         (ErrorCode error, string? message) = await ChangeVotersAsync(request.ClusterId, QuorumWire.Read(request)).ConfigureAwait(false);

@@ -8,10 +8,10 @@ namespace Compat.Replication.Quorum;
 /// <param name="LogEndOffset">The end of its metadata log.</param>
 public readonly record struct QuorumStanding(string State, int VotedFor, long LogEndOffset);
 
-/// <summary>What metrics show of this node.</summary>
+/// <summary>This node's state, for metrics.</summary>
 public sealed partial class KRaftQuorum
 {
-    /// <summary>What this node is now.</summary>
+    /// <summary>This node's current role.</summary>
     public QuorumStanding Standing
     {
         get

@@ -10,11 +10,9 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Replication.Quorum;
 
 /// <summary>
-/// KRaft with its log, its timer and its peers: drives a <see cref="QuorumCore"/>. Inputs come from any thread, one at a time
-/// under a lock, and what follows from each is carried out before the next (KRaftQuorum.Effects.cs). A flush runs
-/// beside, so that one flush is for everything that was appended while the flush before it was under way; and so does
-/// the listener, which may make ten thousand partitions meanwhile. A node that is the only voter leads when
-/// <see cref="Start"/> returns.
+/// Drives a <see cref="QuorumCore"/> with its log, timer and peers. Inputs come from any thread and run under a lock, each with its effects (KRaftQuorum.Effects.cs).
+/// Flushes run concurrently, so one flush covers all that was appended during the previous one. The listener also runs concurrently, because it may create ten thousand
+/// partitions. A sole voter leads when <see cref="Start"/> returns.
 /// </summary>
 public sealed partial class KRaftQuorum : IMetadataQuorum
 {
@@ -44,7 +42,7 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
     /// <param name="options">The node.</param>
     /// <param name="context">Storage and time.</param>
     /// <param name="random">For election timeouts.</param>
-    /// <param name="peers">How the others are asked; null if there are none.</param>
+    /// <param name="peers">The connections to other nodes; null if there are none.</param>
     /// <exception cref="MetadataException">The log is damaged, or of a quorum with other voters.</exception>
     /// <exception cref="IOException">The device fails.</exception>
     public KRaftQuorum(MetadataQuorumOptions options, LogContext context, Random random, IPeers? peers = null)
@@ -103,10 +101,7 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
     /// <inheritdoc/>
     public long HighWatermark => Interlocked.Read(ref _highWatermark);
 
-    /// <summary>
-    /// Where the leader that this node follows is reached, if that is the one asked for: a node that only knows whom to ask for the quorum does
-    /// not know its voters.
-    /// </summary>
+    /// <summary>The address of a node if it is this node's leader. A node that has only bootstrap servers may not know the voters' addresses.</summary>
     public BrokerEndpoint? AddressOfLeader(int nodeId)
     {
         lock (_gate)
@@ -117,13 +112,13 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
         }
     }
 
-    /// <summary>Whether the other voters stop with this one, so that it is of no use to wait until they know.</summary>
+    /// <summary>Whether the other voters stop together with this one, so that it need not wait for them to acknowledge its resignation.</summary>
     public bool StopsWithOthers { get; set; }
 
-    /// <summary>Whether the listener is busy with what it was told, as with the logs after a crash.</summary>
+    /// <summary>Whether the listener is still handling a call, such as opening the logs after a crash.</summary>
     public bool IsListenerBusy => _feed.IsBusy;
 
-    /// <summary>Whether the listener has everything that was committed a moment ago. False after a pause or a cut. Takes no lock.</summary>
+    /// <summary>Whether the listener has all recently committed records. False after a pause or a network partition. It takes no lock.</summary>
     public bool IsCurrent => !_isSuspended && Now.ElapsedMs + (long)_feed.BusyFor.TotalMilliseconds <= Volatile.Read(ref _currentUntilMs);
 
     /// <inheritdoc/>
@@ -165,7 +160,7 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
                 throw new StorageFullException($"There is no room in {_log.DirectoryPath} to take part in the metadata quorum.");
             }
         }
-        // What the listener appends at once, as the controller of a new cluster does, shares the flush with the start of the epoch.
+        // The listener's first records, such as those of a new cluster's controller, share the flush with the start of the epoch.
         _feed.Start(listener);
         Volatile.Write(ref _isFlushHeld, false);
         if (_core.IsOnlyVoter)
@@ -218,7 +213,7 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
         }
         lock (_gate)
         {
-            // Once another leads, what it will make of this log is not known.
+            // Under another leader, the fate of this log's uncommitted records is unknown.
             bool isInLog = _core.Log.EndOffset > proposal.LastOffset && _core.Log.EpochBefore(proposal.LastOffset + 1) == proposal.Epoch;
             bool isDecided = isInLog && _core.HighWatermark > proposal.LastOffset;
             return isDecided || (isInLog && _core.IsLeader && !_isStopped)
@@ -266,9 +261,7 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
         }
     }
 
-    /// <summary>
-    /// Hands the leadership over, commits what this node can commit itself, lets the listener see it, and closes the log.
-    /// </summary>
+    /// <summary>Hands over the leadership, commits and delivers the records that this node can commit alone, and closes the log.</summary>
     public async ValueTask DisposeAsync()
     {
         lock (_gate)

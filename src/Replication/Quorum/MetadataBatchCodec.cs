@@ -51,13 +51,13 @@ public static class MetadataBatchCodec
         var records = new List<MetadataRecord>(batch.RecordCount);
         foreach (Record record in batch.Records(MaxBatchBytes))
         {
-            // A copy, because a record's bytes fields are slices of what it is read from.
+            // A copy, because a record's bytes fields are slices of its source buffer.
             records.Add(MetadataRecordSerde.Read(record.Value.ToArray()));
         }
         return records;
     }
 
-    /// <summary>Nothing may be served from a log that is not what was written.</summary>
+    /// <summary>Checks a batch's CRC. Nothing may be served from a corrupt log.</summary>
     internal static void ThrowIfDamaged(RecordBatch batch)
     {
         if (!batch.IsCrcValid())

@@ -10,10 +10,7 @@ using Compat.Wire.Records;
 
 namespace Compat.Replication.Quorum;
 
-/// <summary>
-/// The log of the partition <c>__cluster_metadata-0</c> with its snapshots: what every form of the quorum appends to and
-/// reads from.
-/// </summary>
+/// <summary>The log of the partition <c>__cluster_metadata-0</c>, with its snapshots.</summary>
 internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext context, PartitionLog log, MetadataSnapshots snapshots)
 {
     public static TopicPartition TopicPartition { get; } = new(TopicName.ClusterMetadata, 0);
@@ -26,13 +23,13 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
 
     public long EndOffset => log.LogEndOffset;
 
-    /// <summary>Opens the log, or makes it.</summary>
+    /// <summary>Opens or creates the log.</summary>
     public static MetadataLog Open(MetadataQuorumOptions options, LogContext context)
     {
         string directory = Path.Combine(options.LogDirectory, TopicPartition.ToString());
         context.Storage.CreateDirectory(directory);
 
-        // A vote is lost with the name of the directory that it is in.
+        // If the directory's entry were lost, the vote stored in it would be lost too.
         context.Storage.FlushDirectory(options.LogDirectory);
         var log = PartitionLog.Open(context, directory, new LogLoadOptions
         {
@@ -40,7 +37,7 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
             TopicId = Uuid.One,
             Config = ConfigOf(options),
 
-            // Committed records before the damage would be lost with it, and the logs of topics would belong to no topic.
+            // Truncating at the damage could lose committed records, and leave partition logs without a topic.
             IsDamageRefused = true,
             IsReadWhole = true,
         });
@@ -51,12 +48,12 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
         return metadataLog;
     }
 
-    /// <summary>True while what was appended cannot be made durable for want of room on the device.</summary>
+    /// <summary>True while the appended records cannot be flushed because the disk is full.</summary>
     public bool IsFlushRefused => log.IsFlushRefused;
 
     /// <summary>Appends batches that have their offsets and epochs.</summary>
-    /// <exception cref="StorageFullException">The device has no room; the log is as before.</exception>
-    /// <exception cref="IOException">The device does not take it.</exception>
+    /// <exception cref="StorageFullException">The disk is full; the log is unchanged.</exception>
+    /// <exception cref="IOException">The write failed.</exception>
     public void Append(ReadOnlyMemory<byte> batches, int epoch, bool isLeader)
     {
         AppendResult result = isLeader
@@ -72,8 +69,8 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
         }
     }
 
-    /// <summary>Returns when everything appended is on the device.</summary>
-    /// <exception cref="StorageFullException">The device has no room for what belongs to the records; it may be tried again.</exception>
+    /// <summary>Flushes all appended records to disk.</summary>
+    /// <exception cref="StorageFullException">The disk is full; the flush may be retried.</exception>
     /// <exception cref="IOException">The device fails.</exception>
     public void Flush() => log.Flush();
 
@@ -82,23 +79,23 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
     /// <summary>The batches from an offset to the end of the log as it is now.</summary>
     public IEnumerable<RecordBatch> ReadBatches(long fromOffset) => log.ReadBatches(fromOffset);
 
-    /// <summary>What the core has to know of the log.</summary>
+    /// <summary>The core's view of the log.</summary>
     public LogIndex Index() => new(StartOffset, EndOffset, log.Epochs, Snapshots.Earliest, Snapshots.Latest);
 
-    /// <summary>Removes what is at an offset, where a batch begins, and behind it.</summary>
+    /// <summary>Truncates the log to an offset, which must be the start of a batch.</summary>
     public void TruncateTo(long offset) => log.TruncateTo(offset);
 
-    /// <summary>Whole batches from an offset on, one at least.</summary>
+    /// <summary>Reads whole batches from an offset, at least one.</summary>
     public ReadOnlyMemory<byte> Read(long fromOffset, int maxBytes)
     {
         using LogReadResult result = log.Read(fromOffset, maxBytes, FetchIsolation.LogEnd, minOneBatch: true);
-        // What was trimmed a moment ago has a snapshot in its place, of which the next answer tells.
+        // A snapshot has replaced records that were just deleted, and the next response names it.
         return result.ErrorCode == ErrorCode.None ? result.Records.Memory
             : fromOffset < StartOffset ? ReadOnlyMemory<byte>.Empty
             : throw new IOException($"The metadata log cannot be read at offset {fromOffset}: {result.ErrorCode}");
     }
 
-    /// <summary>The piece of a snapshot that an answer is to have, or the answer that there is none.</summary>
+    /// <summary>Fills a response with its chunk of the snapshot, or with an error.</summary>
     public FetchSnapshotAnswer ReadSnapshot(FetchSnapshotAnswer answer)
     {
         if (Snapshots.SizeOf(answer.SnapshotId) is not { } size)
@@ -118,7 +115,7 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
         }
         catch (FileNotFoundException)
         {
-            // A newer one has just taken its place.
+            // A newer snapshot has just replaced it.
             return answer with { Error = ErrorCode.SnapshotNotFound };
         }
     }
@@ -155,10 +152,10 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
         return voters;
     }
 
-    /// <summary>Removes what was fetched of a snapshot.</summary>
+    /// <summary>Deletes a partly fetched snapshot.</summary>
     public void DiscardSnapshot(OffsetAndEpoch id) => context.Storage.DeleteFile(FetchedPath(id));
 
-    /// <summary>Begins a snapshot; its end removes what is not needed any more, and is told.</summary>
+    /// <summary>Starts a snapshot. Freezing it deletes obsolete data and calls <paramref name="onCreated"/>.</summary>
     public SnapshotFileWriter CreateSnapshot(
         OffsetAndEpoch id, long lastContainedLogTimestampMs, VoterSet voters, Action<OffsetAndEpoch> onCreated) => new(
             context.Storage,
@@ -175,7 +172,7 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
                 }
                 finally
                 {
-                    // Without room for a new segment the snapshot is there all the same.
+                    // The snapshot exists even if there is no disk space for a new segment.
                     onCreated(frozen);
                 }
             });
@@ -208,7 +205,7 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
         Snapshots.OnFrozen(id, size);
         if (id != OffsetAndEpoch.Bootstrap)
         {
-            // A new segment, so that the one before can go as a whole once this snapshot is the oldest.
+            // Roll, so that the previous segment can be deleted whole once this snapshot is the oldest.
             log.Roll();
             Clean();
         }
@@ -227,7 +224,7 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
         }
     }
 
-    // One that cannot be read is useless; there is a newer one.
+    // An unreadable snapshot counts as old, and a newer one exists.
     private bool IsOlder(OffsetAndEpoch snapshot, long timestampMs)
     {
         try
@@ -240,7 +237,7 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
         }
     }
 
-    /// <summary>A snapshot that was fetched but not yet followed by the removal of the log it replaces.</summary>
+    /// <summary>Completes an interrupted snapshot installation by removing the log that the snapshot replaces.</summary>
     private void TruncateToLatestSnapshot()
     {
         if (Snapshots.Latest is { } latest && latest.CompareTo(new OffsetAndEpoch(EndOffset, Math.Max(log.LatestEpoch, 0))) > 0)

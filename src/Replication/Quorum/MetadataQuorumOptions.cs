@@ -10,7 +10,7 @@ using static Compat.Platform.Settings.ConfigRule;
 
 namespace Compat.Replication.Quorum;
 
-/// <summary>What a quorum takes from the configuration of its node.</summary>
+/// <summary>The quorum's settings and its node.</summary>
 public sealed record MetadataQuorumOptions(SettingReader Read = default) : QuorumSettings(Read)
 {
     /// <summary>node.id.</summary>
@@ -42,7 +42,7 @@ public sealed record MetadataQuorumOptions(SettingReader Read = default) : Quoru
     /// <summary>The security protocol of the controller listener, as in <see cref="BrokerEndpoint.SecurityProtocol"/>.</summary>
     public short ControllerProtocol { get; init; }
 
-    /// <summary>How long a leader that stops waits at most until the others know.</summary>
+    /// <summary>The longest time that a stopping leader waits for the others to acknowledge its resignation.</summary>
     public TimeSpan ShutdownTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>True if other nodes are known that may vote.</summary>
@@ -55,12 +55,12 @@ public sealed record MetadataQuorumOptions(SettingReader Read = default) : Quoru
     internal int FetchMaxWaitMs => 500;
 
     /// <summary>
-    /// Voters that notice something together (a start, a broken connection) wait up to this before they ask for votes, so
-    /// that one of them is first. PreVote makes it harmless to be early.
+    /// The longest random delay before voters ask for votes after a common event, such as a start or a broken connection. It lets one of them be first. PreVote makes an
+    /// early attempt harmless.
     /// </summary>
     internal int ElectionJitterMs => 100;
 
-    /// <summary>Whom to ask for the leader. An address alone gets a negative id, as in Kafka.</summary>
+    /// <summary>The nodes to ask for the leader. A bare address gets a negative id, as in Kafka.</summary>
     internal ImmutableArray<QuorumNode> BootstrapNodes() => BootstrapServers.IsEmpty
         ? [.. Voters.Select(voter => voter.NodeAt(ControllerListener)).OfType<QuorumNode>()]
         : [.. BootstrapServers.Select((server, i) => new QuorumNode(-2 - i, server.Host, server.Port))];

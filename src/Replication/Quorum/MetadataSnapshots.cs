@@ -48,10 +48,8 @@ internal sealed class MetadataSnapshots(IStorage storage, string directory)
         }
     }
 
-    /// <summary>
-    /// Lists the directory and deletes what is left of unfinished snapshots, and those from before the log.
-    /// </summary>
-    /// <exception cref="MetadataException">The log begins after the newest snapshot: what was in between is lost.</exception>
+    /// <summary>Lists the directory, and deletes unfinished snapshots and those that end before the log's start.</summary>
+    /// <exception cref="MetadataException">The log starts after the newest snapshot, so the records in between are lost.</exception>
     public void Load(long logStartOffset)
     {
         foreach (StorageEntry entry in storage.List(directory))
@@ -100,7 +98,7 @@ internal sealed class MetadataSnapshots(IStorage storage, string directory)
         return (new MetadataSnapshot(id, timestampMs, reader.Records()), ControlRecords.Apply(VoterSet.Empty, header));
     }
 
-    /// <summary>The size of a snapshot in bytes, or null if there is none of that name. The bootstrap one is not for others.</summary>
+    /// <summary>The size of a snapshot in bytes; null if it does not exist. The bootstrap snapshot is not served to other nodes.</summary>
     public long? SizeOf(OffsetAndEpoch id)
     {
         lock (_gate)
@@ -109,10 +107,7 @@ internal sealed class MetadataSnapshots(IStorage storage, string directory)
         }
     }
 
-    /// <summary>
-    /// Notes a snapshot that was written. One that took long may be finished after a newer one was fetched: it is deleted, because the log no longer
-    /// continues it.
-    /// </summary>
+    /// <summary>Registers a finished snapshot. A slow one may finish after a newer one was fetched. It is then deleted, because the log no longer continues it.</summary>
     public void OnFrozen(OffsetAndEpoch id, long size)
     {
         lock (_gate)
@@ -132,10 +127,8 @@ internal sealed class MetadataSnapshots(IStorage storage, string directory)
         }
     }
 
-    /// <summary>
-    /// Forgets and deletes the oldest snapshots while a condition asks for it; the newest one always stays.
-    /// </summary>
-    /// <param name="shouldDelete">Asked with the oldest snapshot.</param>
+    /// <summary>Deletes the oldest snapshots while a condition holds. The newest one always stays.</summary>
+    /// <param name="shouldDelete">Called with the oldest snapshot.</param>
     /// <returns>The snapshot that the log may begin at, or null if none was deleted.</returns>
     public OffsetAndEpoch? DeleteOldest(Func<OffsetAndEpoch, bool> shouldDelete)
     {

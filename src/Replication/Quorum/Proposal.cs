@@ -3,32 +3,32 @@ namespace Compat.Replication.Quorum;
 /// <summary>The outcome of an attempt to append.</summary>
 public enum ProposalStatus
 {
-    /// <summary>Appended; whether it commits is told by <see cref="IMetadataQuorum.WaitAsync"/>.</summary>
+    /// <summary>Appended. <see cref="IMetadataQuorum.WaitAsync"/> reports whether it commits.</summary>
     Appended,
 
-    /// <summary>Not appended and never will be: the epoch given is not that of a leadership of this node.</summary>
+    /// <summary>Not appended, because this node does not lead the given epoch.</summary>
     NotLeader,
 
     /// <summary>Not appended: the batch exceeds <see cref="MetadataBatchCodec.MaxBatchBytes"/>.</summary>
     TooLarge,
 
-    /// <summary>Not appended: the device of the only voter has no room. Trying again is safe.</summary>
+    /// <summary>Not appended, because the sole voter's disk is full. A retry is safe.</summary>
     NoRoom,
 }
 
 /// <summary>An attempt to append a batch.</summary>
-/// <param name="Status">What became of it.</param>
+/// <param name="Status">The result of the append.</param>
 /// <param name="Epoch">The epoch it was appended in.</param>
 /// <param name="LastOffset">Offset of its last record, -1 if it was not appended.</param>
 public readonly record struct Proposal(ProposalStatus Status, int Epoch, long LastOffset)
 {
-    /// <summary>The answer of a node that does not lead the epoch.</summary>
+    /// <summary>The result on a node that does not lead the epoch.</summary>
     public static Proposal NotLeader(int epoch) => new(ProposalStatus.NotLeader, epoch, -1);
 
-    /// <summary>The answer to a batch that no log takes.</summary>
+    /// <summary>The result for a batch that exceeds the size limit.</summary>
     public static Proposal TooLarge(int epoch) => new(ProposalStatus.TooLarge, epoch, -1);
 
-    /// <summary>The answer of a node whose disk is full and that is the only voter.</summary>
+    /// <summary>The result on a sole voter whose disk is full.</summary>
     public static Proposal NoRoom(int epoch) => new(ProposalStatus.NoRoom, epoch, -1);
 }
 

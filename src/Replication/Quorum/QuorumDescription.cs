@@ -12,7 +12,7 @@ namespace Compat.Replication.Quorum;
 /// <param name="Observers">Other nodes that follow the log, as the leader knows them.</param>
 public sealed record QuorumDescription(LeaderAndEpoch Leader, long HighWatermark, ImmutableArray<QuorumVoter> Voters, ImmutableArray<QuorumVoter> Observers);
 
-/// <summary>A voter or observer and how far it has got.</summary>
+/// <summary>A voter or observer with its progress.</summary>
 /// <param name="NodeId">Its node id.</param>
 /// <param name="DirectoryId">The id of its metadata log directory.</param>
 /// <param name="LogEndOffset">The end of its log as the leader knows it, -1 if it does not.</param>

@@ -6,9 +6,8 @@ using Compat.Wire.Records;
 namespace Compat.Replication.Quorum;
 
 /// <summary>
-/// What a node begins with: the voters and the records of a new cluster. A directory that is new gets a bootstrap snapshot.
-/// With voters in the configuration kraft.version is 0 and the log does not keep them; without, the node begins as a quorum
-/// of its own with kraft.version 1, as if it had been formatted as standalone.
+/// A node's initial voters and the first records of a new cluster. A new directory gets a bootstrap snapshot. With configured voters, kraft.version is 0 and the log does
+/// not store them. Otherwise the node starts its own quorum with kraft.version 1, as if it had been formatted as standalone.
 /// </summary>
 internal sealed class QuorumFormatting(
     MetadataQuorumOptions options, MetadataLog log, VoterSet bootstrapVoters, IReadOnlyList<MetadataRecord> records)
@@ -49,7 +48,7 @@ internal sealed class QuorumFormatting(
     }
 
     /// <summary>The voters of snapshot and log.</summary>
-    /// <exception cref="MetadataException">The configuration and the log do not fit: there could be a second leader, or none.</exception>
+    /// <exception cref="MetadataException">The configuration contradicts the log, so there could be two leaders or none.</exception>
     public VoterHistory Voters()
     {
         VoterSet before = bootstrapVoters;
@@ -79,9 +78,9 @@ internal sealed class QuorumFormatting(
         return context.Storage.FileExists(path) ? [.. new SnapshotFileReader(context.Storage, path).Records()] : [];
     }
 
-    /// <summary>Compares what the log says with the configuration.</summary>
+    /// <summary>Compares the log's voters with the configuration.</summary>
     /// <param name="voters">The last voters of log and snapshots.</param>
-    /// <param name="named">The voters that the last leader has named, by which a log of kraft.version 0 knows them.</param>
+    /// <param name="named">The voters in the last leader change record, which is their only trace in a log of kraft.version 0.</param>
     private void Check(VoterSet voters, IReadOnlyList<int> named)
     {
         if (!options.CanBeVoter)
@@ -103,8 +102,8 @@ internal sealed class QuorumFormatting(
     }
 
     /// <summary>
-    /// The voters of the log count, and controller.quorum.voters may be older. But nodes whose disks are new know nothing else: if those that
-    /// it names beyond the log are a majority of it, they could elect a leader of their own.
+    /// The log's voters apply, and controller.quorum.voters may be outdated. But nodes with new disks know only that setting. If a majority of its entries is missing
+    /// from the log, they could elect their own leader.
     /// </summary>
     private void ThrowIfOthersCouldElect(VoterSet recorded)
     {

@@ -9,8 +9,7 @@ using FetchSnapshotRequest = Compat.Replication.Quorum.Core.FetchSnapshotRequest
 namespace Compat.Replication.Quorum;
 
 /// <summary>
-/// Sends the core's requests. Each node has two connections: fetches, which the leader keeps until there is news, are not to
-/// be in the way of votes. One that may become a voter is looked for by a connection that ends with the answer.
+/// Sends the core's requests. Each node has two connections, so that long-poll fetches do not delay votes. The probe of a future voter uses a temporary connection.
 /// </summary>
 internal sealed partial class QuorumSender(
     MetadataQuorumOptions options, IPeers? peers, Action<int, long, QuorumAnswer> onAnswer, Action<int, long, RequestFailure> onFailure, ILogger logger)
@@ -22,7 +21,7 @@ internal sealed partial class QuorumSender(
     private readonly CancellationTokenSource _stopping = new();
     private readonly ConcurrentDictionary<QuorumNode, bool> _strangers = new();
 
-    /// <summary>Sends a request. Does not wait, and tells of the answer on another thread.</summary>
+    /// <summary>Sends a request without waiting. The response is reported on another thread.</summary>
     public void Send(SendRequest send) => ThreadPool.UnsafeQueueUserWorkItem(
         static work => _ = work.Sender.SendAsync(work.Send), (Sender: this, Send: send), preferLocal: true);
 

@@ -6,7 +6,7 @@ using Compat.Wire;
 
 namespace Compat.Replication.Quorum;
 
-/// <summary>What a node must remember of elections.</summary>
+/// <summary>A node's persistent election state.</summary>
 /// <param name="LeaderId">The leader of the epoch, -1 if unknown.</param>
 /// <param name="LeaderEpoch">The latest epoch the node has taken part in.</param>
 /// <param name="VotedId">The candidate that it voted for in that epoch, -1 if none.</param>
@@ -69,7 +69,7 @@ internal sealed class QuorumStateFile(IStorage storage, string directory)
             dataVersion == 1 ? Uuid.Parse(root.GetProperty("votedDirectoryId").GetString()!) : Uuid.Zero);
     }
 
-    // Numbers and an id need no escaping, and a start is spared the machinery that would see to it.
+    // Numbers and an id need no escaping, so the start avoids loading a JSON writer.
     private static string Format(QuorumState state, VoterSet voters)
     {
         string vote = string.Create(

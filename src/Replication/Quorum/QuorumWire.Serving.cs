@@ -9,10 +9,10 @@ namespace Compat.Replication.Quorum;
 /// <summary>The serving side: requests of other nodes.</summary>
 internal sealed partial class QuorumWire
 {
-    /// <summary>The first version of Vote, BeginQuorumEpoch, EndQuorumEpoch and FetchSnapshot that says where the leader is (KIP-853).</summary>
+    /// <summary>The first version of Vote, BeginQuorumEpoch, EndQuorumEpoch and FetchSnapshot with the leader's endpoint (KIP-853).</summary>
     private const short FirstWithEndpoints = 1;
 
-    /// <summary>The first version of Fetch that says so.</summary>
+    /// <summary>The first version of Fetch with the leader's endpoint.</summary>
     private const short FirstFetchWithEndpoints = 17;
 
     /// <summary>The error of a request for another cluster or another partition, or None.</summary>

@@ -7,7 +7,7 @@ using Asked = (Compat.Replication.Quorum.Core.QuorumAnswer? Answer, Compat.Repli
 
 namespace Compat.Replication.Quorum;
 
-/// <summary>The core's messages as Kafka's, in every version. This part asks; QuorumWire.Serving.cs answers.</summary>
+/// <summary>Converts the core's messages to and from Kafka's, in every version. This part sends requests, and QuorumWire.Serving.cs serves them.</summary>
 internal sealed partial class QuorumWire(string? clusterId)
 {
     /// <summary>The first version of Vote with PreVote (KIP-996).</summary>
@@ -19,13 +19,13 @@ internal sealed partial class QuorumWire(string? clusterId)
     /// <summary>Fetch names the replica in a field of its own since KIP-903.</summary>
     private const short FirstFetchWithReplicaState = 15;
 
-    /// <summary>The first version of AddRaftVoter that says whether the answer waits for the commit.</summary>
+    /// <summary>The first version of AddRaftVoter that can ask for a response before the commit.</summary>
     private const short FirstAddVoterAnsweredAtOnce = 1;
 
-    /// <summary>ApiVersions says for whom it is meant (KIP-1242).</summary>
+    /// <summary>The first version of ApiVersions that names the intended node (KIP-1242).</summary>
     private const short FirstApiVersionsWithNode = 5;
 
-    /// <summary>Asks another node. The frame of the answer is in use until it is disposed.</summary>
+    /// <summary>Sends a request to another node. The response's frame stays in use until it is disposed.</summary>
     public async ValueTask<Asked> AskAsync(IPeerConnection connection, QuorumRequest request, TimeSpan timeout) => request switch
     {
         Core.VoteRequest vote => Read(
@@ -222,7 +222,7 @@ internal sealed partial class QuorumWire(string? clusterId)
     private RemoveRaftVoterRequest Write(RemoveVoterRequest remove) =>
         new() { ClusterId = clusterId, VoterId = remove.Voter.Id, VoterDirectoryId = remove.Voter.DirectoryId };
 
-    /// <summary>A node that is not the one that is meant says so: an endpoint may lead anywhere, as localhost does on another machine.</summary>
+    /// <summary>Names the intended node, so that another one rejects the request. An endpoint such as localhost may lead to the wrong machine.</summary>
     private ApiVersionsRequest Write(ProbeVoterRequest probe, short version)
     {
         bool saysWho = version >= FirstApiVersionsWithNode && clusterId is not null;
@@ -235,7 +235,7 @@ internal sealed partial class QuorumWire(string? clusterId)
         };
     }
 
-    // An answer without the partition, as for an error of the whole request, is worth as much as none.
+    // A response without the partition, as after a top-level error, counts as no response.
     private static VoteAnswer? ReadVote(VoteResponse response) =>
         response.Topics is [{ Partitions: [var partition] }]
             ? new VoteAnswer(

@@ -1,9 +1,6 @@
 namespace Compat.Replication.Quorum;
 
-/// <summary>
-/// Runs one piece of work on the thread pool, never twice at the same time, and at least once after each signal. Many
-/// signals while it runs make one further run.
-/// </summary>
+/// <summary>Runs one work item on the thread pool, never concurrently, and at least once after each signal. Several signals during a run cause one further run.</summary>
 /// <param name="body">The work. It must not throw.</param>
 internal sealed class SerialWorker(Action body) : IThreadPoolWorkItem
 {
@@ -19,7 +16,7 @@ internal sealed class SerialWorker(Action body) : IThreadPoolWorkItem
         }
     }
 
-    /// <summary>Asks for a last run and returns when the work rests. There must be no signals afterwards.</summary>
+    /// <summary>Requests a last run, and completes when the worker is idle. No signals may follow.</summary>
     public Task DrainAsync()
     {
         _idle = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

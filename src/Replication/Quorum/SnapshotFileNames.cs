@@ -8,7 +8,7 @@ internal static class SnapshotFileNames
 {
     public const string Suffix = ".checkpoint";
 
-    /// <summary>While it is written; what a crash leaves of it is deleted at the next start.</summary>
+    /// <summary>The suffix during a write. The next start deletes such files after a crash.</summary>
     public const string PartialSuffix = ".checkpoint.part";
 
     /// <summary>Marked for deletion by Kafka, which deletes it later.</summary>
@@ -21,7 +21,7 @@ internal static class SnapshotFileNames
 
     public static string PartialName(OffsetAndEpoch id) => id + "-0" + PartialSuffix;
 
-    /// <summary>While it is fetched from the leader.</summary>
+    /// <summary>The name during a fetch from the leader.</summary>
     public static string FetchedName(OffsetAndEpoch id) => id + "-1" + PartialSuffix;
 
     /// <summary>True if the name is that of a whole snapshot.</summary>
@@ -41,7 +41,7 @@ internal static class SnapshotFileNames
         return true;
     }
 
-    /// <summary>True for what is left of unfinished or deleted snapshots.</summary>
+    /// <summary>True for the files of unfinished or deleted snapshots.</summary>
     public static bool IsLeftover(string name) =>
         name.EndsWith(PartialSuffix, StringComparison.Ordinal) || name.EndsWith(DeletedSuffix, StringComparison.Ordinal);
 }

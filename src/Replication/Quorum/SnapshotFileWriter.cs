@@ -5,10 +5,7 @@ using Compat.Wire.Records;
 
 namespace Compat.Replication.Quorum;
 
-/// <summary>
-/// Writes a snapshot: to a temporary file, flushed, then renamed, then the directory flushed, so that the final name
-/// only ever stands for a whole snapshot.
-/// </summary>
+/// <summary>Writes a snapshot to a temporary file, flushes and renames it, and flushes the directory. So the final name always refers to a complete snapshot.</summary>
 internal sealed class SnapshotFileWriter : IMetadataSnapshotWriter
 {
     /// <summary>Bytes after which a batch is closed and written.</summary>
@@ -46,7 +43,7 @@ internal sealed class SnapshotFileWriter : IMetadataSnapshotWriter
         }
         catch (IOException)
         {
-            // No caller has the writer yet to dispose of it.
+            // The caller has no writer to dispose yet.
             Dispose();
             throw;
         }
@@ -59,7 +56,7 @@ internal sealed class SnapshotFileWriter : IMetadataSnapshotWriter
     /// <inheritdoc/>
     public void Append(IEnumerable<MetadataRecord> records)
     {
-        // One time for all: Apache Kafka's controllers end when a record's timestamp is not that of its batch.
+        // All records get one timestamp, because Apache Kafka's controllers exit if a record's timestamp differs from its batch's.
         long timestampMs = NowMs;
         RecordBatchBuilder? batch = null;
         try

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Replication.Quorum;
 
 /// <summary>
-/// Takes a snapshot of the image once enough of the log has been replayed since the last one, or enough time has gone
-/// by, so that a start reads little. Written beside the replay: an image does not change meanwhile.
+/// Takes a snapshot after enough bytes or time since the last one, so that a start has little to replay. It writes concurrently with the replay, which is safe because
+/// images are immutable.
 /// </summary>
 public sealed partial class SnapshotGenerator : IMetadataPublisher
 {
@@ -18,7 +18,7 @@ public sealed partial class SnapshotGenerator : IMetadataPublisher
     private MetadataImage? _wanted;
     private long _lastSnapshotAt;
 
-    /// <summary>Makes a generator; it is added to the loader as the last publisher.</summary>
+    /// <summary>Creates a generator, which must be the loader's last publisher.</summary>
     public SnapshotGenerator(
         IMetadataQuorum quorum,
         MetadataLoader loader,
@@ -69,7 +69,7 @@ public sealed partial class SnapshotGenerator : IMetadataPublisher
         }
         catch (ObjectDisposedException)
         {
-            // The node stops, and has its log.
+            // The node is stopping, and its log still has all records.
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

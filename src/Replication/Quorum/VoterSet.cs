@@ -13,7 +13,7 @@ namespace Compat.Replication.Quorum;
 /// <param name="Endpoints">Its listeners for controllers.</param>
 public sealed record Voter(int NodeId, Uuid DirectoryId, ImmutableArray<BrokerEndpoint> Endpoints)
 {
-    /// <summary>The levels of kraft.version that the voter has; only 0 while it has not said.</summary>
+    /// <summary>The levels of kraft.version that the voter supports; only 0 until it reports them.</summary>
     public VersionRange KRaftVersions { get; init; } = FeatureCatalog.KRaftVersions;
 
     internal ReplicaKey Key => new(NodeId, DirectoryId);
@@ -49,7 +49,7 @@ public sealed record Voter(int NodeId, Uuid DirectoryId, ImmutableArray<BrokerEn
     /// <summary>Where the voter is reached by a listener, or null.</summary>
     internal QuorumNode? NodeAt(string listener) => QuorumNode.At(NodeId, Endpoints, listener);
 
-    /// <summary>True if both say the same in a record, which has no security protocols.</summary>
+    /// <summary>True if both have the same record, which omits the security protocols.</summary>
     public bool Equals(Voter? other) => other is not null
         && NodeId == other.NodeId
         && DirectoryId == other.DirectoryId
@@ -62,12 +62,12 @@ public sealed record Voter(int NodeId, Uuid DirectoryId, ImmutableArray<BrokerEn
     private static (string Name, string Host, int Port) Address(BrokerEndpoint endpoint) => (endpoint.ListenerName, endpoint.Host, endpoint.Port);
 }
 
-/// <summary>The voters of the quorum and the level of kraft.version, as control records of the log say them.</summary>
+/// <summary>The quorum's voters and the level of kraft.version, as stored in control records.</summary>
 /// <param name="KRaftVersion">0 if the log does not keep the voters, 1 if it does.</param>
 /// <param name="Voters">The voters; empty while none are known.</param>
 public sealed record VoterSet(short KRaftVersion, ImmutableArray<Voter> Voters)
 {
-    /// <summary>Nothing known.</summary>
+    /// <summary>No known voters.</summary>
     public static VoterSet Empty { get; } = new(0, []);
 
     /// <summary>The node ids of the voters.</summary>
@@ -79,7 +79,7 @@ public sealed record VoterSet(short KRaftVersion, ImmutableArray<Voter> Voters)
     /// <summary>True if a replica votes.</summary>
     internal bool IsVoter(ReplicaKey replica) => Find(replica.Id) is { } voter && voter.Key.Covers(replica);
 
-    /// <summary>The voters with one of them as it is now.</summary>
+    /// <summary>The set with one voter replaced.</summary>
     internal VoterSet With(Voter changed) => this with { Voters = [.. Voters.Select(voter => voter.NodeId == changed.NodeId ? changed : voter)] };
 
     /// <summary>The voters and another one.</summary>

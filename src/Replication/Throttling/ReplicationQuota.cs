@@ -1,8 +1,7 @@
 namespace Compat.Replication.Throttling;
 
 /// <summary>
-/// A rate that is held over a sliding window, as Kafka holds those of replication: what was copied in the samples of the window, over the
-/// time that they cover so far. Safe for any number of threads.
+/// A rate limit over a sliding window, like Kafka's replication quotas. The rate is the bytes in the window's samples divided by the time that they cover. Thread-safe.
 /// </summary>
 /// <param name="time">The clock.</param>
 /// <param name="samples">replication.quota.window.num.</param>
@@ -17,7 +16,7 @@ public sealed class ReplicationQuota(TimeProvider time, int samples, TimeSpan sa
     private readonly TimeSpan _window = sample * samples;
     private long _bytesPerSecond = Unlimited;
 
-    /// <summary>The most bytes a second.</summary>
+    /// <summary>The limit in bytes per second.</summary>
     public long BytesPerSecond
     {
         get => Interlocked.Read(ref _bytesPerSecond);
@@ -41,14 +40,14 @@ public sealed class ReplicationQuota(TimeProvider time, int samples, TimeSpan sa
                 {
                     return false;
                 }
-                // The first moments of a window say nothing of a rate.
+                // At least one sample's time counts, because the first moments of a window would give an inflated rate.
                 TimeSpan covered = now - _samples[0].Start;
                 return _samples.Sum(each => each.Bytes) / (covered > sample ? covered : sample).TotalSeconds > limit;
             }
         }
     }
 
-    /// <summary>Counts what was copied.</summary>
+    /// <summary>Counts replicated bytes.</summary>
     public void Record(long bytes)
     {
         lock (_lock)

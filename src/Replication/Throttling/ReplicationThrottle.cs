@@ -3,32 +3,31 @@ using Compat.Replication.Partitions;
 namespace Compat.Replication.Throttling;
 
 /// <summary>
-/// What a broker may send to replicas that are copied slowly on purpose, and what it may fetch for them: those that topics name in
-/// leader.replication.throttled.replicas and follower.replication.throttled.replicas. Replicas in sync are never held back, or they would leave
-/// the in-sync set.
+/// Limits a broker's replication traffic for the replicas in leader.replication.throttled.replicas and follower.replication.throttled.replicas. In-sync replicas are
+/// never throttled, because they would drop out of the ISR.
 /// </summary>
 /// <param name="brokerId">node.id of this broker.</param>
 /// <param name="leader">leader.replication.throttled.rate.</param>
 /// <param name="follower">follower.replication.throttled.rate.</param>
 public sealed class ReplicationThrottle(int brokerId, ReplicationQuota leader, ReplicationQuota follower)
 {
-    /// <summary>What this broker may send.</summary>
+    /// <summary>The quota for sending.</summary>
     public ReplicationQuota Leader => leader;
 
-    /// <summary>What this broker may fetch.</summary>
+    /// <summary>The quota for fetching.</summary>
     public ReplicationQuota Follower => follower;
 
-    /// <summary>Whether a follower is to get nothing of a partition until the quota allows more.</summary>
+    /// <summary>Whether a follower gets no records of a partition until the quota allows more.</summary>
     public bool HoldsFollower(Partition partition, int followerId) =>
         IsLeaderThrottled(partition) && !partition.InSyncReplicas.Contains(followerId) && leader.IsExceeded;
 
-    /// <summary>Whether this broker is to fetch nothing of a partition that it follows until the quota allows more.</summary>
+    /// <summary>Whether this broker must not fetch a partition until the quota allows more.</summary>
     /// <param name="partition">The partition.</param>
-    /// <param name="highWatermark">What the leader said last is committed: a replica that has that much is in sync.</param>
+    /// <param name="highWatermark">The leader's last reported high watermark. A replica that has reached it is in sync.</param>
     public bool HoldsFetch(Partition partition, long highWatermark) =>
         IsFollowerThrottled(partition) && partition.Log.LogEndOffset < highWatermark && follower.IsExceeded;
 
-    /// <summary>Counts what was sent to a follower.</summary>
+    /// <summary>Counts the bytes sent to a follower.</summary>
     public void CountSent(Partition partition, long bytes)
     {
         if (IsLeaderThrottled(partition))
@@ -37,7 +36,7 @@ public sealed class ReplicationThrottle(int brokerId, ReplicationQuota leader, R
         }
     }
 
-    /// <summary>Counts what was fetched.</summary>
+    /// <summary>Counts the fetched bytes.</summary>
     public void CountFetched(Partition partition, long bytes)
     {
         if (IsFollowerThrottled(partition))

@@ -3,22 +3,22 @@ using Compat.Replication.Metadata;
 
 namespace Compat.Replication.Quorum.Core;
 
-/// <summary>How a fetch fits a log.</summary>
+/// <summary>The result of validating a fetch position against the log.</summary>
 internal enum FetchFit
 {
-    /// <summary>The asker's log is a prefix of this one.</summary>
+    /// <summary>The fetcher's log is a prefix of this one.</summary>
     Valid,
 
-    /// <summary>The asker's log has records that this one has not.</summary>
+    /// <summary>The fetcher's log has records that this one lacks.</summary>
     Diverging,
 
-    /// <summary>The asker needs what is only in a snapshot any more.</summary>
+    /// <summary>The fetcher needs records that remain only in a snapshot.</summary>
     NeedsSnapshot,
 }
 
 /// <summary>
-/// What the core knows of the log: where it begins and ends, which epoch wrote which stretch, and what is on the disk.
-/// A record is identified by offset and epoch, and so is the log before it.
+/// The core's view of the log: its start and end, the offsets of each epoch, and the flushed offset. An offset and epoch identify a record, and also the whole log before
+/// it.
 /// </summary>
 /// <remarks>Invariant: StartOffset &lt;= FlushedOffset &lt;= EndOffset; epochs and their start offsets both grow.</remarks>
 internal sealed class LogIndex(
@@ -30,14 +30,14 @@ internal sealed class LogIndex(
 
     public long EndOffset { get; private set; } = endOffset;
 
-    /// <summary>What is on the disk: everything below.</summary>
+    /// <summary>All records below it are on disk.</summary>
     public long FlushedOffset { get; private set; } = endOffset;
 
     public OffsetAndEpoch? EarliestSnapshot { get; private set; } = earliestSnapshot;
 
     public OffsetAndEpoch? LatestSnapshot { get; private set; } = latestSnapshot;
 
-    /// <summary>The epoch of the last record, that of the snapshot if there is none behind it, or 0.</summary>
+    /// <summary>The epoch of the last record; that of the snapshot if no record follows it; otherwise 0.</summary>
     public int LastEpoch => _epochs.Count > 0 ? _epochs[^1].Epoch : LatestSnapshot?.Epoch ?? 0;
 
     public OffsetAndEpoch End => new(EndOffset, LastEpoch);
@@ -61,10 +61,10 @@ internal sealed class LogIndex(
     /// <summary>Everything below an offset is on the disk.</summary>
     public void Flushed(long offset) => FlushedOffset = offset;
 
-    /// <summary>A snapshot was made of the committed log.</summary>
+    /// <summary>Adds a snapshot that was created from the committed log.</summary>
     public void AddSnapshot(OffsetAndEpoch id, OffsetAndEpoch earliest, long startOffset)
     {
-        // One that took long may be finished after a newer one was fetched.
+        // A slow snapshot may finish after a newer one was fetched.
         LatestSnapshot = LatestSnapshot is { } latest && latest.CompareTo(id) > 0 ? latest : id;
         EarliestSnapshot = earliest;
         if (startOffset > StartOffset)
@@ -79,7 +79,7 @@ internal sealed class LogIndex(
         }
     }
 
-    /// <summary>A snapshot took the place of the whole log.</summary>
+    /// <summary>Replaces the whole log with a snapshot.</summary>
     public void StartAt(OffsetAndEpoch snapshot)
     {
         (StartOffset, EndOffset, FlushedOffset) = (snapshot.Offset, snapshot.Offset, snapshot.Offset);
@@ -96,7 +96,7 @@ internal sealed class LogIndex(
         }
         int next = _epochs.FindIndex(entry => entry.Epoch > epoch);
         var end = new OffsetAndEpoch(_epochs[next].StartOffset, next == 0 ? epoch : _epochs[next - 1].Epoch);
-        // The oldest epoch may have no records left: then it ends where the snapshot in their place does.
+        // If the oldest epoch has no records left, it ends where the snapshot that replaced them ends.
         return EarliestSnapshot is { } earliest && end.Offset == earliest.Offset && end.Epoch == epoch ? earliest : end;
     }
 
@@ -121,7 +121,7 @@ internal sealed class LogIndex(
         return end.Epoch != epoch || end.Offset < offset ? (FetchFit.Diverging, end) : (FetchFit.Valid, default);
     }
 
-    /// <summary>Where this log has to be cut so that it agrees with one in which an epoch ends at an offset.</summary>
+    /// <summary>The offset to truncate this log to, given the end of an epoch in the leader's log.</summary>
     public long TruncationPoint(OffsetAndEpoch leaderEnd)
     {
         OffsetAndEpoch end = EndOfEpoch(leaderEnd.Epoch);

@@ -1,8 +1,6 @@
 namespace Compat.Replication.Quorum.Core;
 
-/// <summary>What time it is for the quorum.</summary>
-/// <param name="ElapsedMs">
-/// Milliseconds of a clock that never jumps, and pauses while this node writes its vote; all time limits are measured by it.
-/// </param>
-/// <param name="UnixMs">Unix milliseconds, for what people read.</param>
+/// <summary>The current time, as the quorum sees it.</summary>
+/// <param name="ElapsedMs">Milliseconds of a monotonic clock that pauses while this node writes its vote. All timeouts use it.</param>
+/// <param name="UnixMs">Unix milliseconds, for records and reports.</param>
 internal readonly record struct Moment(long ElapsedMs, long UnixMs);

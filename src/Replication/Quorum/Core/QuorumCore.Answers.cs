@@ -4,13 +4,13 @@ using Compat.Wire.Records;
 
 namespace Compat.Replication.Quorum.Core;
 
-/// <summary>What other nodes answer.</summary>
+/// <summary>Responses from other nodes.</summary>
 internal sealed partial class QuorumCore
 {
-    /// <summary>An answer has come.</summary>
+    /// <summary>Handles a response.</summary>
     /// <param name="from">The id of the node that was asked.</param>
-    /// <param name="correlationId">The number of the request.</param>
-    /// <param name="answer">The answer.</param>
+    /// <param name="correlationId">The request's correlation id.</param>
+    /// <param name="answer">The response.</param>
     /// <param name="now">The time.</param>
     public void Receive(int from, long correlationId, QuorumAnswer answer, Moment now)
     {
@@ -21,14 +21,14 @@ internal sealed partial class QuorumCore
             bool isProgress = Handle(from, answer);
             if (!isProgress && ReferenceEquals(before, _state))
             {
-                // Asking again at once would get the same answer.
+                // An immediate retry would get the same response.
                 Requests.BackOff(from, NowMs, isAside);
             }
         }
         Poll();
     }
 
-    /// <summary>There will be no answer.</summary>
+    /// <summary>Handles a request that got no response.</summary>
     public void Fail(int nodeId, long correlationId, RequestFailure failure, Moment now)
     {
         Now = now;
@@ -47,10 +47,8 @@ internal sealed partial class QuorumCore
         Poll();
     }
 
-    /// <summary>
-    /// Appends what was fetched from the leader of this epoch, as far as it continues the log.
-    /// </summary>
-    /// <returns>False if something does not.</returns>
+    /// <summary>Appends the batches fetched from this epoch's leader, as far as they continue the log.</summary>
+    /// <returns>False if the response has records and none of them was appended.</returns>
     internal bool AppendFetched(ReadOnlyMemory<byte> records)
     {
         int length = 0;
@@ -81,8 +79,8 @@ internal sealed partial class QuorumCore
         return length > 0 || records.IsEmpty;
     }
 
-    /// <summary>Cuts the log where the leader's log has another continuation.</summary>
-    /// <exception cref="MetadataException">That would remove what is committed.</exception>
+    /// <summary>Truncates the log where it diverges from the leader's.</summary>
+    /// <exception cref="MetadataException">The truncation would remove committed records.</exception>
     internal bool TruncateTo(OffsetAndEpoch leaderEnd)
     {
         long offset = Log.TruncationPoint(leaderEnd);
@@ -101,7 +99,7 @@ internal sealed partial class QuorumCore
         return true;
     }
 
-    /// <summary>True if the answer was worth something; after one that was not there is a pause.</summary>
+    /// <summary>True if the response made progress. Otherwise the next request backs off.</summary>
     private bool Handle(int from, QuorumAnswer answer)
     {
         if (answer is ChangeVotersAnswer or ProbeVoterAnswer)

@@ -5,10 +5,10 @@ using Compat.Wire;
 
 namespace Compat.Replication.Quorum.Core;
 
-/// <summary>What other nodes ask.</summary>
+/// <summary>Requests from other nodes.</summary>
 internal sealed partial class QuorumCore
 {
-    /// <summary>A request has come; it is answered by a <see cref="SendAnswer"/> with its token, now or later.</summary>
+    /// <summary>Handles a request. A <see cref="SendAnswer"/> with its token delivers the response, now or later.</summary>
     public void Receive(long token, QuorumRequest request, Moment now)
     {
         Now = now;
@@ -31,7 +31,7 @@ internal sealed partial class QuorumCore
         Poll();
     }
 
-    /// <summary>The epoch and the leader that an answer names: no leader, unless it was heard from recently.</summary>
+    /// <summary>The epoch and leader for responses. The leader is named only if this node has heard from it recently.</summary>
     internal LeaderAndEpoch NamedLeader => new(_state.NamedLeaderId, Epoch);
 
     internal QuorumNode? NamedLeaderEndpoint => _state.NamedLeaderId >= 0 ? _state.LeaderNode : null;
@@ -105,7 +105,7 @@ internal sealed partial class QuorumCore
             return new FetchSnapshotAnswer(error, NamedLeader, NamedLeaderEndpoint);
         }
         ((LeaderState)_state).OnHeardFrom(request.Replica);
-        // The reader finds out whether there is such a snapshot.
+        // The driver checks that the snapshot exists when it reads it.
         return new FetchSnapshotAnswer(
             ErrorCode.None, NamedLeader, NamedLeaderEndpoint, request.SnapshotId, Position: request.Position, MaxBytes: request.MaxBytes);
     }
@@ -139,6 +139,6 @@ internal sealed partial class QuorumCore
 
     private bool IsForThisNode(ReplicaKey voter) => !voter.IsSome || voter.Covers(Self);
 
-    /// <summary>A node at the endpoints that it names itself, or else at those of the voters.</summary>
+    /// <summary>A node at the endpoints in its request, or else at those in the voter set.</summary>
     internal QuorumNode? NodeOf(int id, ImmutableArray<BrokerEndpoint> endpoints) => QuorumNode.At(id, endpoints, Options.ControllerListener) ?? NodeOf(id);
 }

@@ -3,13 +3,10 @@ using Compat.Replication.Metadata;
 
 namespace Compat.Replication.Quorum.Core;
 
-/// <summary>Going from one state to the next.</summary>
+/// <summary>State transitions.</summary>
 internal sealed partial class QuorumCore
 {
-    /// <summary>
-    /// Enters a state: what it remembers goes to the disk first, then the state before ends what it has open, and only then
-    /// the new one speaks.
-    /// </summary>
+    /// <summary>Enters a state. The election state is persisted first, then the old state ends its pending work, and only then may the new one send messages.</summary>
     internal void Become(EpochState next)
     {
         EpochState before = _state;
@@ -45,7 +42,7 @@ internal sealed partial class QuorumCore
 
     internal void BecomeLeader(IEnumerable<int> grantingVoters) => Become(new LeaderState(this, Epoch, [.. grantingVoters]));
 
-    /// <summary>Goes along with what another node says of epoch and leader, as far as it is news.</summary>
+    /// <summary>Applies the epoch and leader that another node reports, if they are new.</summary>
     internal void Follow(LeaderAndEpoch leader, QuorumNode? endpoint)
     {
         bool isSettled = _state.LeaderNode is not null || (_state.LeaderId >= 0 && _state.LeaderId != leader.LeaderId);
@@ -67,7 +64,7 @@ internal sealed partial class QuorumCore
     private EpochState StateAfterStart(QuorumState remembered)
     {
         var votedFor = new ReplicaKey(remembered.VotedId, remembered.VotedDirectoryId);
-        // A start takes part in the next election soon: PreVote keeps it from disturbing a leader that it does not know yet.
+        // A starting node joins an election early. PreVote keeps it from disturbing a leader that it does not know yet.
         long soonMs = NowMs + RandomMs(Options.ElectionJitterMs);
         if (remembered.LeaderEpoch < Log.LastEpoch)
         {
@@ -97,7 +94,7 @@ internal sealed partial class QuorumCore
         int before = _effects.FindLastIndex(effect => effect is PersistElection);
         if (before >= 0 && _effects.Drop(before + 1).All(effect => effect is ChangeLeader))
         {
-            // No message left in between, so only the last matters.
+            // No message was sent in between, so only the last write matters.
             _effects.RemoveAt(before);
         }
         Emit(new PersistElection(remembered));

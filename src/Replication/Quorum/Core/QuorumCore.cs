@@ -3,36 +3,35 @@ using Compat.Wire.Records;
 
 namespace Compat.Replication.Quorum.Core;
 
-/// <summary>Why a request was not answered.</summary>
+/// <summary>The reason why a request got no response.</summary>
 internal enum RequestFailure
 {
-    /// <summary>The connection could not be made or broke: the node's process may have ended.</summary>
+    /// <summary>The connection failed or broke, so the node's process may have ended.</summary>
     Broken,
 
-    /// <summary>No answer in time.</summary>
+    /// <summary>No response arrived in time.</summary>
     TimedOut,
 
-    /// <summary>The node cannot say what was asked in any version.</summary>
+    /// <summary>The node supports no version that can express the request.</summary>
     Unsupported,
 }
 
 /// <summary>
-/// KRaft as one node plays it (KIP-595, KIP-630, KIP-853, KIP-996, KIP-1166), without clock, thread, network or file:
-/// inputs change the state and leave <see cref="QuorumEffect"/>s, which are carried out in order before the next input.
-/// What a node does in each state of an epoch is the state's own class (<see cref="EpochState"/>).
+/// One node's KRaft state machine (KIP-595, KIP-630, KIP-853, KIP-996, KIP-1166), without clock, thread, network or file. Inputs change the state and produce
+/// <see cref="QuorumEffect"/>s, which are executed in order before the next input. Each state has its own class (<see cref="EpochState"/>).
 /// </summary>
 /// <remarks>
 /// <list type="bullet">
-/// <item>Epoch and vote are on the disk before a message that follows from them leaves.</item>
-/// <item>A fetch acknowledges what is before its offset, so a voter only fetches past what it has flushed, and the leader
+/// <item>Epoch and vote are on the disk before any message that depends on them is sent.</item>
+/// <item>A fetch acknowledges all records before its offset, so a voter fetches only after a flush, and the leader
 /// counts its own flushed end.</item>
-/// <item>A leader commits nothing before a record of its own epoch, and nothing below the high watermark is ever cut.</item>
-/// <item>A leader is named to others only by itself and by those who heard from it recently.</item>
+/// <item>A leader commits nothing before a record of its own epoch, and nothing below the high watermark is ever truncated.</item>
+/// <item>A leader is named to others only by itself and by nodes that have heard from it recently.</item>
 /// </list>
 /// </remarks>
 internal sealed partial class QuorumCore
 {
-    // A disk that hangs for minutes says nothing about the next election.
+    // A disk that once hung for minutes must not delay the next election for as long.
     private const int MaxExtraWaitMs = 30_000;
 
     private readonly Random _random;
@@ -42,12 +41,12 @@ internal sealed partial class QuorumCore
     private LeaderAndEpoch? _told;
     private EpochState _state;
 
-    /// <summary>Makes the core of a node upon its log.</summary>
+    /// <summary>Creates the core for a node's log.</summary>
     /// <param name="options">The node.</param>
     /// <param name="log">Its log as it is on the disk.</param>
     /// <param name="voters">The voters of that log.</param>
     /// <param name="random">For election timeouts.</param>
-    /// <param name="rules">The rules; null for those that are right.</param>
+    /// <param name="rules">The safety rules; null for the correct ones. Tests pass mutants.</param>
     public QuorumCore(MetadataQuorumOptions options, LogIndex log, VoterHistory voters, Random random, QuorumRules? rules = null)
     {
         Rules = rules ?? new QuorumRules();
@@ -75,7 +74,7 @@ internal sealed partial class QuorumCore
 
     public VoterHistory VoterHistory { get; }
 
-    /// <summary>The voters as the end of the log has them.</summary>
+    /// <summary>The voters at the end of the log.</summary>
     public VoterSet Voters => Rules.EffectiveVoters(VoterHistory, HighWatermark);
 
     /// <summary>True if this node votes.</summary>
@@ -84,7 +83,7 @@ internal sealed partial class QuorumCore
     /// <summary>True if this node is the only voter.</summary>
     public bool IsOnlyVoter => IsVoter && Voters.Voters.Length == 1;
 
-    /// <summary>Everything below is committed as far as this node knows. Never goes down while the process lives.</summary>
+    /// <summary>All records below it are known to be committed. It never decreases within a process.</summary>
     public long HighWatermark { get; private set; }
 
     public EpochState State => _state;
@@ -95,8 +94,8 @@ internal sealed partial class QuorumCore
     public LeaderAndEpoch Leader => new(_state.ToldLeaderId, _state.Epoch);
 
     /// <summary>
-    /// How much longer than its settings say this node waits in elections: as long as it has recently taken to write its own vote, twice. Another voter's
-    /// disk may be as slow, and may be busy with the epoch before when the request comes.
+    /// The extra wait in elections: twice the time that this node recently took to persist its vote. Another voter's disk may be as slow, and may still be writing the
+    /// previous epoch when the request arrives.
     /// </summary>
     public long ExtraWaitMs { get; private set; }
 
@@ -104,16 +103,16 @@ internal sealed partial class QuorumCore
     public bool IsLeader => _state is LeaderState;
 
     /// <summary>
-    /// Until when this node's log counts as current. The proof is up to two held fetches old, so it lasts for three. A sole voter needs none.
+    /// The time until which this node's log counts as current. The evidence is up to two long-poll fetches old, so it lasts for three. A sole voter needs none.
     /// </summary>
     public long CurrentUntilMs => IsLeader && IsOnlyVoter ? long.MaxValue : _state.CurrentAtMs + (3L * Options.FetchMaxWaitMs) ?? long.MinValue;
 
-    /// <summary>True once the node does not want to take part any more.</summary>
+    /// <summary>True once the node has started to shut down.</summary>
     public bool IsShuttingDown { get; private set; }
 
     /// <summary>
-    /// Whether this node could decide at once if it were elected. One that is busy with what is committed already, as with thousands of
-    /// logs after a crash, lets others go first.
+    /// Whether this node could act at once if it were elected. A node that is still applying committed records, such as opening thousands of logs after a crash, lets
+    /// others go first.
     /// </summary>
     public bool CanDecide { get; set; } = true;
 
@@ -133,10 +132,10 @@ internal sealed partial class QuorumCore
 
     internal long NowMs => Now.ElapsedMs;
 
-    /// <summary>Whether there is anything to be done.</summary>
+    /// <summary>Whether there are pending effects.</summary>
     public bool HasEffects => _effects.Count > 0;
 
-    /// <summary>Takes what is to be done; the caller does it in order before the next input.</summary>
+    /// <summary>Takes the pending effects. The caller executes them in order before the next input.</summary>
     public List<QuorumEffect> TakeEffects()
     {
         List<QuorumEffect> taken = [.. _effects];
@@ -144,7 +143,7 @@ internal sealed partial class QuorumCore
         return taken;
     }
 
-    /// <summary>Begins, in the state that the node remembers of before. An only voter leads when this returns.</summary>
+    /// <summary>Starts in the persisted state. A sole voter leads when this returns.</summary>
     public void Start(QuorumState remembered, Moment now)
     {
         Now = now;
@@ -153,7 +152,7 @@ internal sealed partial class QuorumCore
         Poll();
     }
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Handles the passage of time.</summary>
     public void Tick(Moment now)
     {
         Now = now;
@@ -161,12 +160,12 @@ internal sealed partial class QuorumCore
     }
 
     /// <summary>
-    /// A <see cref="PersistElection"/> was carried out and took so long. The time that the core is given does not include it: a node that writes can neither
-    /// hear nor answer, and must not hold that against others.
+    /// Reports the duration of a <see cref="PersistElection"/>. The core's clock excludes that time, because a node that is writing handles no messages and must not
+    /// blame others for the silence.
     /// </summary>
     public void ElectionPersisted(long tookMs) => ExtraWaitMs = Math.Min(MaxExtraWaitMs, Math.Max(2 * tookMs, ExtraWaitMs / 2));
 
-    /// <summary>The log was on the disk up to an offset; the record before that is of the epoch.</summary>
+    /// <summary>Reports that the log is flushed up to an offset. The epoch is that of the record before the offset.</summary>
     public void Flushed(OffsetAndEpoch end, Moment now)
     {
         Now = now;
@@ -183,8 +182,7 @@ internal sealed partial class QuorumCore
     public bool MayPropose(int epoch) => IsLeader && Epoch == epoch && !IsShuttingDown;
 
     /// <summary>
-    /// Notes a batch that the log has taken already, at its end. In this order, because a device without room refuses it, and then
-    /// nothing may have followed from it.
+    /// Registers a batch that is already appended to the log. The append comes first because a full disk may reject it, and the core must then be unchanged.
     /// </summary>
     /// <exception cref="InvalidOperationException">This node may not propose in the batch's epoch, or it does not continue the log.</exception>
     public void Propose(ReadOnlyMemory<byte> batch, Moment now)
@@ -199,7 +197,7 @@ internal sealed partial class QuorumCore
         Poll();
     }
 
-    /// <summary>Gives the leadership of an epoch up, if this node has it, and lets the best of the others go first.</summary>
+    /// <summary>Resigns the leadership of an epoch, if this node has it. The most up-to-date voter stands first.</summary>
     public void Resign(int epoch, Moment now)
     {
         Now = now;
@@ -210,9 +208,7 @@ internal sealed partial class QuorumCore
         Poll();
     }
 
-    /// <summary>
-    /// Takes part in no election any more. A leader among others resigns, and is done (<see cref="IsShutDown"/>) when they know.
-    /// </summary>
+    /// <summary>Stops taking part in elections. A leader with other voters resigns, and is done (<see cref="IsShutDown"/>) when they have acknowledged that.</summary>
     public void ShutDown(Moment now)
     {
         Now = now;
@@ -227,10 +223,10 @@ internal sealed partial class QuorumCore
     /// <summary>True when no other node needs this one any more.</summary>
     public bool IsShutDown => IsShuttingDown && _state is not ResignedState { IsEverybodyTold: false };
 
-    /// <summary>A snapshot of the committed log was made, and perhaps what it makes needless was removed.</summary>
+    /// <summary>Reports a new snapshot of the committed log, and the log's start after any cleanup.</summary>
     public void SnapshotCreated(OffsetAndEpoch id, OffsetAndEpoch earliest, long logStartOffset) => Log.AddSnapshot(id, earliest, logStartOffset);
 
-    /// <summary>A fetched snapshot has taken the place of the log.</summary>
+    /// <summary>Reports that a fetched snapshot has replaced the log.</summary>
     public void SnapshotInstalled(OffsetAndEpoch id, VoterSet voters, Moment now)
     {
         Now = now;
@@ -241,7 +237,7 @@ internal sealed partial class QuorumCore
         Poll();
     }
 
-    /// <summary>A fetched snapshot is damaged: it is fetched again.</summary>
+    /// <summary>Reports that a fetched snapshot is corrupt, so that it is fetched again.</summary>
     public void SnapshotRejected(Moment now)
     {
         Now = now;
@@ -264,10 +260,10 @@ internal sealed partial class QuorumCore
 
     internal long ElectionDeadlineMs() => NowMs + Options.ElectionTimeoutMs + RandomMs(Options.ElectionTimeoutMs);
 
-    /// <summary>The node of a voter, or null if it is not known where that is.</summary>
+    /// <summary>The node of a voter; null if its address is unknown.</summary>
     internal QuorumNode? NodeOf(int voterId) => Voters.Find(voterId)?.NodeAt(Options.ControllerListener);
 
-    /// <summary>Sends a request if the node can be asked now.</summary>
+    /// <summary>Sends a request unless the node has one in flight or is in backoff.</summary>
     internal void MaybeSend(QuorumNode to, Func<QuorumRequest> request, int extraWaitMs = 0)
     {
         if (Requests.IsReady(to.Id, NowMs))
@@ -277,7 +273,7 @@ internal sealed partial class QuorumCore
         }
     }
 
-    /// <summary>Sends a request beside the others, if none such is under way to the node.</summary>
+    /// <summary>Sends a request in the node's second slot, if that is free.</summary>
     internal bool TrySendAside(QuorumNode to, QuorumRequest request)
     {
         bool isReady = Requests.IsReady(to.Id, NowMs, isAside: true);
@@ -326,7 +322,7 @@ internal sealed partial class QuorumCore
         leader.OnAppended();
     }
 
-    /// <summary>Notes a batch at the end of the log and what it says of the voters.</summary>
+    /// <summary>Registers a batch at the end of the log, with any voter change in it.</summary>
     private void NoteBatch(RecordBatch batch)
     {
         Log.Append(batch.PartitionLeaderEpoch, batch.NextOffset);
@@ -336,7 +332,7 @@ internal sealed partial class QuorumCore
         }
     }
 
-    /// <summary>Lets the state do what is due; what follows from a change of state is due at once.</summary>
+    /// <summary>Polls the state, and polls each new state at once.</summary>
     private void Poll()
     {
         EpochState before;

@@ -2,13 +2,10 @@ using Compat.Replication.Metadata;
 
 namespace Compat.Replication.Quorum.Core;
 
-/// <summary>
-/// A command of the core to its driver. Effects are carried out in order, each before the next: a write that a message depends on comes
-/// before that message.
-/// </summary>
+/// <summary>A command from the core to its driver. Effects are executed one at a time and in order, so a write precedes the messages that depend on it.</summary>
 internal abstract record QuorumEffect;
 
-/// <summary>Write epoch, vote and leader to the disk, and go on when they are there.</summary>
+/// <summary>Write the epoch, vote and leader to disk, and continue when they are durable.</summary>
 internal sealed record PersistElection(QuorumState State) : QuorumEffect;
 
 /// <summary>Append whole batches at the end of the log.</summary>
@@ -16,7 +13,7 @@ internal sealed record PersistElection(QuorumState State) : QuorumEffect;
 /// <param name="Epoch">The epoch of this node.</param>
 internal sealed record AppendToLog(ReadOnlyMemory<byte> Batches, int Epoch) : QuorumEffect;
 
-/// <summary>Bring the log to the disk up to its end, and tell by <see cref="QuorumCore.Flushed"/>; need not happen at once.</summary>
+/// <summary>Flush the log to its end, and report that with <see cref="QuorumCore.Flushed"/>. It may run asynchronously.</summary>
 internal sealed record FlushLog : QuorumEffect;
 
 /// <summary>Truncate the log to an offset.</summary>
@@ -26,30 +23,29 @@ internal sealed record TruncateLog(long Offset) : QuorumEffect;
 internal sealed record Commit(long HighWatermark) : QuorumEffect;
 
 /// <summary>
-/// The first that a leader has said is committed since the start. This node's log may end before it: until the high watermark is there, what it
-/// knows is a past. Once, and before the <see cref="Commit"/> that reaches it.
+/// The first high watermark that a leader has reported since the start. This node's state is stale until its own high watermark reaches it. Emitted once, before the
+/// <see cref="Commit"/> that reaches it.
 /// </summary>
 internal sealed record LearnCommitted(long Offset) : QuorumEffect;
 
-/// <summary>Another epoch or leader.</summary>
+/// <summary>The epoch or leader has changed.</summary>
 /// <param name="Leader">Epoch and leader.</param>
 /// <param name="EpochStartOffset">If this node leads: the offset of the first record of its epoch, which has to be replayed first.</param>
 internal sealed record ChangeLeader(LeaderAndEpoch Leader, long EpochStartOffset) : QuorumEffect;
 
 /// <summary>Send a request.</summary>
-/// <param name="To">To whom.</param>
-/// <param name="CorrelationId">To be given back with the answer.</param>
+/// <param name="To">The destination.</param>
+/// <param name="CorrelationId">The id to return with the response.</param>
 /// <param name="Request">The request.</param>
 internal sealed record SendRequest(QuorumNode To, long CorrelationId, QuorumRequest Request) : QuorumEffect;
 
-/// <summary>Answer a request; what <see cref="FetchLogAnswer.ReadFrom"/> and its like say is read now.</summary>
-/// <param name="Token">Which request.</param>
-/// <param name="Answer">The answer.</param>
+/// <summary>Respond to a request. The driver now reads the data that fields such as <see cref="FetchLogAnswer.ReadFrom"/> refer to.</summary>
+/// <param name="Token">The request's token.</param>
+/// <param name="Answer">The response.</param>
 internal sealed record SendAnswer(long Token, QuorumAnswer Answer) : QuorumEffect;
 
 /// <summary>
-/// Add a piece to the temporary file of a snapshot; position 0 begins it. The last piece makes it whole: it is verified,
-/// made durable and takes the place of the log, and the core is told by <see cref="QuorumCore.SnapshotInstalled"/> or
-/// <see cref="QuorumCore.SnapshotRejected"/>.
+/// Add a chunk to a snapshot's temporary file; position 0 starts the file. After the last chunk the snapshot is verified, flushed and replaces the log. The driver
+/// reports the result with <see cref="QuorumCore.SnapshotInstalled"/> or <see cref="QuorumCore.SnapshotRejected"/>.
 /// </summary>
 internal sealed record StoreSnapshotPiece(OffsetAndEpoch Id, long Position, ReadOnlyMemory<byte> Bytes, bool IsLast) : QuorumEffect;

@@ -5,14 +5,14 @@ using Compat.Wire;
 
 namespace Compat.Replication.Quorum.Core;
 
-/// <summary>A request of the quorum, free of versions of the wire. Its epoch is the sender's, except for a vote.</summary>
+/// <summary>A quorum request, independent of wire versions. Its epoch is the sender's, except for a vote.</summary>
 /// <param name="Epoch">The epoch it is about.</param>
 internal abstract record QuorumRequest(int Epoch);
 
 /// <summary>Asks for a vote (Vote, KIP-595), or whether there would be one (PreVote, KIP-996).</summary>
 /// <param name="Epoch">The epoch to be led; for a PreVote the sender's current one.</param>
 /// <param name="Candidate">The candidate.</param>
-/// <param name="Voter">The voter that is asked, <see cref="ReplicaKey.None"/> if the request does not say.</param>
+/// <param name="Voter">The addressed voter; <see cref="ReplicaKey.None"/> if the request names none.</param>
 /// <param name="LogEnd">The end of the candidate's log.</param>
 /// <param name="IsPreVote">True for a PreVote, which is not binding.</param>
 internal sealed record VoteRequest(int Epoch, ReplicaKey Candidate, ReplicaKey Voter, OffsetAndEpoch LogEnd, bool IsPreVote) : QuorumRequest(Epoch);
@@ -23,7 +23,7 @@ internal sealed record BeginEpochRequest(int Epoch, int LeaderId, ReplicaKey Vot
 /// <summary>Tells a voter that the leader of an epoch steps down (EndQuorumEpoch).</summary>
 /// <param name="Epoch">The epoch.</param>
 /// <param name="LeaderId">Its leader.</param>
-/// <param name="Successors">The voters, the one with the most of the log first.</param>
+/// <param name="Successors">The voters, the most up-to-date one first.</param>
 /// <param name="LeaderEndpoints">The leader's listeners for controllers.</param>
 internal sealed record EndEpochRequest(
     int Epoch, int LeaderId, ImmutableArray<ReplicaKey> Successors, ImmutableArray<BrokerEndpoint> LeaderEndpoints) : QuorumRequest(Epoch);
@@ -33,33 +33,33 @@ internal sealed record EndEpochRequest(
 /// <param name="Replica">The replica that fetches.</param>
 /// <param name="Offset">The end of its log.</param>
 /// <param name="LastFetchedEpoch">The epoch of the last record of its log, 0 if it is empty.</param>
-/// <param name="HighWatermark">What it knows to be committed, -1 for nothing (KIP-1166); <see cref="long.MaxValue"/> if it does not say.</param>
-/// <param name="MaxWaitMs">How long to wait for news.</param>
-/// <param name="MaxBytes">How much to send at most, but one batch at least.</param>
+/// <param name="HighWatermark">Its high watermark, or -1 for none (KIP-1166); <see cref="long.MaxValue"/> if the request has no such field.</param>
+/// <param name="MaxWaitMs">The longest wait for new records or a new high watermark.</param>
+/// <param name="MaxBytes">The size limit of the response, which always allows one batch.</param>
 internal sealed record FetchLogRequest(
     int Epoch, ReplicaKey Replica, long Offset, int LastFetchedEpoch, long HighWatermark, int MaxWaitMs, int MaxBytes) : QuorumRequest(Epoch);
 
 /// <summary>Asks for a piece of a snapshot (FetchSnapshot, KIP-630).</summary>
 internal sealed record FetchSnapshotRequest(int Epoch, ReplicaKey Replica, OffsetAndEpoch SnapshotId, long Position, int MaxBytes) : QuorumRequest(Epoch);
 
-/// <summary>Tells the leader where a voter listens and which levels of kraft.version it has (UpdateRaftVoter, KIP-853).</summary>
+/// <summary>Reports a voter's endpoints and supported levels of kraft.version to the leader (UpdateRaftVoter, KIP-853).</summary>
 internal sealed record UpdateVoterRequest(int Epoch, ReplicaKey Voter, ImmutableArray<BrokerEndpoint> Endpoints, VersionRange KRaftVersions) : QuorumRequest(Epoch);
 
 /// <summary>Asks the leader to make an observer a voter (AddRaftVoter, KIP-853). An administrator does not know the epoch.</summary>
 /// <param name="Voter">The observer.</param>
 /// <param name="Endpoints">Its listeners for controllers.</param>
-/// <param name="AnswersWhenCommitted">False for an answer as soon as the change is in the leader's log.</param>
+/// <param name="AnswersWhenCommitted">False to respond as soon as the change is in the leader's log.</param>
 internal sealed record AddVoterRequest(ReplicaKey Voter, ImmutableArray<BrokerEndpoint> Endpoints, bool AnswersWhenCommitted) : QuorumRequest(-1);
 
 /// <summary>Asks the leader to remove a voter (RemoveRaftVoter, KIP-853).</summary>
 internal sealed record RemoveVoterRequest(ReplicaKey Voter) : QuorumRequest(-1);
 
-/// <summary>Asks a node that is to vote which levels of kraft.version it has (ApiVersions), and so whether it is reached.</summary>
+/// <summary>Asks a future voter for its levels of kraft.version (ApiVersions), which also proves that it is reachable.</summary>
 internal sealed record ProbeVoterRequest(int VoterId) : QuorumRequest(-1);
 
-/// <summary>The answer to a request.</summary>
-/// <param name="Error">What was wrong with the request.</param>
-/// <param name="Leader">The epoch of the answering node, and its leader if it heard from the leader recently.</param>
+/// <summary>The response to a request.</summary>
+/// <param name="Error">The error, or None.</param>
+/// <param name="Leader">The responding node's epoch, and its leader if it has heard from that recently.</param>
 /// <param name="LeaderEndpoint">Where that leader is reached, if known.</param>
 internal abstract record QuorumAnswer(ErrorCode Error, LeaderAndEpoch Leader, QuorumNode? LeaderEndpoint);
 
@@ -72,26 +72,26 @@ internal sealed record BeginEpochAnswer(ErrorCode Error, LeaderAndEpoch Leader, 
 /// <summary>Acknowledges a resignation.</summary>
 internal sealed record EndEpochAnswer(ErrorCode Error, LeaderAndEpoch Leader, QuorumNode? LeaderEndpoint) : QuorumAnswer(Error, Leader, LeaderEndpoint);
 
-/// <summary>Says whether the leader has recorded a voter's update.</summary>
+/// <summary>Reports whether the leader has recorded a voter's update.</summary>
 internal sealed record UpdateVoterAnswer(ErrorCode Error, LeaderAndEpoch Leader, QuorumNode? LeaderEndpoint) : QuorumAnswer(Error, Leader, LeaderEndpoint);
 
 /// <summary>The result of a change of the voters.</summary>
-/// <param name="Error">Why there is none.</param>
-/// <param name="Message">The same in words; null for those of the error.</param>
+/// <param name="Error">The error, or None.</param>
+/// <param name="Message">The error message; null for the default one.</param>
 internal sealed record ChangeVotersAnswer(ErrorCode Error, string? Message = null) : QuorumAnswer(Error, LeaderAndEpoch.None, null);
 
-/// <summary>Says which levels of kraft.version a node has; none if it does not know the feature.</summary>
+/// <summary>The levels of kraft.version that a node supports; only 0 if it does not know the feature.</summary>
 internal sealed record ProbeVoterAnswer(ErrorCode Error, VersionRange KRaftVersions) : QuorumAnswer(Error, LeaderAndEpoch.None, null);
 
-/// <summary>A piece of the log, or where the asker has to cut its own, or which snapshot it has to fetch first.</summary>
-/// <param name="Error">What was wrong.</param>
+/// <summary>A part of the log, the point at which the fetcher must truncate, or the snapshot that it must fetch first.</summary>
+/// <param name="Error">The error, or None.</param>
 /// <param name="Leader">The leader.</param>
 /// <param name="LeaderEndpoint">Where it is reached.</param>
-/// <param name="HighWatermark">What is known to be committed, -1 for nothing.</param>
+/// <param name="HighWatermark">The high watermark; -1 if it is unknown.</param>
 /// <param name="LogStartOffset">Where the log begins.</param>
-/// <param name="Diverging">The end of the asker's last epoch in this log, if the asker's log is another one behind it.</param>
+/// <param name="Diverging">The end of the fetcher's last epoch in this log, if the two logs diverge after it.</param>
 /// <param name="SnapshotId">The snapshot to fetch.</param>
-/// <param name="ReadFrom">Where the records begin that the sender of the answer has to read; null for none.</param>
+/// <param name="ReadFrom">The offset from which the driver must read records for the response; null for none.</param>
 /// <param name="MaxBytes">How many bytes of them.</param>
 /// <param name="Records">Whole batches as they arrived.</param>
 internal sealed record FetchLogAnswer(
@@ -107,13 +107,13 @@ internal sealed record FetchLogAnswer(
     ReadOnlyMemory<byte> Records = default) : QuorumAnswer(Error, Leader, LeaderEndpoint);
 
 /// <summary>A piece of a snapshot.</summary>
-/// <param name="Error">What was wrong.</param>
+/// <param name="Error">The error, or None.</param>
 /// <param name="Leader">The leader.</param>
 /// <param name="LeaderEndpoint">Where it is reached.</param>
 /// <param name="SnapshotId">Which snapshot.</param>
 /// <param name="Size">Its whole size in bytes.</param>
 /// <param name="Position">Where the piece begins.</param>
-/// <param name="MaxBytes">How many bytes the sender of the answer has to read.</param>
+/// <param name="MaxBytes">How many bytes the driver must read for the response.</param>
 /// <param name="Bytes">The piece as it arrived.</param>
 internal sealed record FetchSnapshotAnswer(
     ErrorCode Error,

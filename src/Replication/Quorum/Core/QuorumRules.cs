@@ -3,41 +3,41 @@ using Compat.Replication.Metadata;
 namespace Compat.Replication.Quorum.Core;
 
 /// <summary>
-/// The rules on which nothing acknowledged is lost, each in one place. They are virtual so that a test can break one of them
-/// and has to notice: a rule without such a mutant is not known to be tested.
+/// The safety rules that protect acknowledged records, each in one place. They are virtual so that a test can break one and must detect that. A rule without such a
+/// mutant is not known to be tested.
 /// </summary>
 internal class QuorumRules
 {
-    /// <summary>What a node remembers of elections is on the disk before a message that follows from it leaves.</summary>
+    /// <summary>The election state is on disk before any message that depends on it is sent.</summary>
     public virtual bool MustPersist(QuorumState? persisted, QuorumState next) => persisted != next;
 
-    /// <summary>A node that led an epoch may have forgotten what it wrote in it, so after a restart it does not lead it again.</summary>
+    /// <summary>A former leader may have lost records that it wrote in its epoch, so it does not lead that epoch again after a restart.</summary>
     public virtual bool MayLeadAgainAfterStart => false;
 
-    /// <summary>In an epoch a node votes once, for a log that has all of its own, and not when the epoch has a leader.</summary>
-    /// <param name="votedFor">Whom it voted for in the epoch.</param>
+    /// <summary>A node votes once per epoch, only for an up-to-date candidate, and not if the epoch has a leader.</summary>
+    /// <param name="votedFor">Its vote in the epoch.</param>
     /// <param name="leaderId">The epoch's leader, -1 if unknown.</param>
     /// <param name="candidate">The candidate.</param>
     /// <param name="isUpToDate">Whether the candidate has all of this node's log.</param>
     public virtual bool MayVote(ReplicaKey votedFor, int leaderId, ReplicaKey candidate, bool isUpToDate) =>
         votedFor.IsSome ? votedFor.Covers(candidate) : leaderId < 0 && isUpToDate;
 
-    /// <summary>A node that hears a leader, or has more of the log, refuses a PreVote (KIP-996).</summary>
+    /// <summary>A node rejects a PreVote if it hears from a leader or has the longer log (KIP-996).</summary>
     public virtual bool MayPreVote(bool hearsLeader, bool isUpToDate) => isUpToDate && !hearsLeader;
 
     /// <summary>More than half.</summary>
     public virtual int Majority(int voters) => (voters / 2) + 1;
 
-    /// <summary>A leader is named to others only if it was heard recently, or a dead one would be handed around.</summary>
+    /// <summary>A leader is named to others only after recent contact. Otherwise nodes would keep passing on a dead leader.</summary>
     public virtual bool MayName(bool hearsLeader) => hearsLeader;
 
-    /// <summary>A fetch acknowledges what is before its offset, so that has to be on the voter's disk.</summary>
+    /// <summary>A fetch acknowledges all records before its offset, so the voter must have flushed them.</summary>
     public virtual bool MayFetch(LogIndex log) => log.FlushedOffset == log.EndOffset;
 
-    /// <summary>What the leader itself acknowledges.</summary>
+    /// <summary>The offset up to which the leader itself acknowledges.</summary>
     public virtual long AcknowledgedByLeader(LogIndex log) => log.FlushedOffset;
 
-    /// <summary>A flush says something about a log only if its end is still in that log.</summary>
+    /// <summary>A flush counts only if its last record is still in the log.</summary>
     public virtual bool IsFlushOf(LogIndex log, OffsetAndEpoch end) => end.Offset <= log.EndOffset && log.EpochBefore(end.Offset) == end.Epoch;
 
     /// <summary>
@@ -46,34 +46,34 @@ internal class QuorumRules
     /// </summary>
     public virtual bool MayCommit(long offset, long epochStartOffset) => offset > epochStartOffset;
 
-    /// <summary>What is committed is never cut.</summary>
+    /// <summary>Committed records are never truncated.</summary>
     public virtual bool MayTruncate(long offset, long highWatermark) => offset >= highWatermark;
 
-    /// <summary>Only a snapshot that goes beyond the log, and with it beyond what is committed, may take the log's place.</summary>
+    /// <summary>A snapshot may replace the log only if it is ahead of the log and reaches the high watermark.</summary>
     public virtual bool MayReplaceLog(OffsetAndEpoch snapshot, OffsetAndEpoch logEnd, long highWatermark) =>
         snapshot.CompareTo(logEnd) > 0 && snapshot.Offset >= highWatermark;
 
-    /// <summary>A leader that does not hear from a majority steps down: it could commit nothing, and others may have elected another.</summary>
+    /// <summary>A leader that does not hear from a majority resigns. It could commit nothing, and the others may have elected a successor.</summary>
     public virtual bool HasLostQuorum(long nowMs, long deadlineMs) => nowMs >= deadlineMs;
 
     /// <summary>
-    /// The last voters of the log count at once, committed or not: those before may not be able to commit them any more, and
-    /// majorities of sets that differ by one voter overlap.
+    /// The log's last voter set takes effect at once, committed or not. The previous set may be unable to commit it, and majorities of sets that differ by one voter
+    /// overlap.
     /// </summary>
     public virtual VoterSet EffectiveVoters(VoterHistory history, long highWatermark) => history.Last;
 
-    /// <summary>What is cut off the log never was: the voters before it count again.</summary>
+    /// <summary>Truncating a voter change restores the previous voters.</summary>
     public virtual void CutVoters(VoterHistory history, long offset) => history.TruncateTo(offset);
 
-    /// <summary>A snapshot brings the voters of its end, because the records that made them are not in the log any more.</summary>
+    /// <summary>A snapshot supplies the voters at its end, because their records are no longer in the log.</summary>
     public virtual VoterSet VotersOfSnapshot(VoterSet snapshot, VoterSet current) => snapshot.KRaftVersion > 0 ? snapshot : current;
 
-    /// <summary>A voter is a node with its disk: with another disk it has forgotten what it acknowledged and whom it voted for.</summary>
+    /// <summary>A voter is a node with its directory. With a new disk it has lost its acknowledged records and its vote.</summary>
     public virtual bool IsVoter(Voter voter, ReplicaKey replica) => voter.Key.Covers(replica);
 
     /// <summary>
-    /// A leader changes the voters only once a record of its own epoch is committed. Before that the voters of its log may differ by more
-    /// than one from those that a former leader has appended elsewhere, and majorities of the two need not overlap.
+    /// A leader changes the voters only after a record of its own epoch is committed. Before that, its voters may differ by more than one from those that a previous
+    /// leader appended elsewhere, and majorities of the two need not overlap.
     /// </summary>
     public virtual bool HasCommittedInEpoch(long highWatermark) => highWatermark >= 0;
 

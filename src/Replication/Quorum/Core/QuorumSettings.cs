@@ -10,7 +10,7 @@ namespace Compat.Replication.Quorum.Core;
 /// <summary>The settings of the quorum protocol, and this node's part in it.</summary>
 public record QuorumSettings(SettingReader Read = default) : SettingSet
 {
-    /// <summary>False for a node without the controller role. It follows the log, never votes and need not flush.</summary>
+    /// <summary>False for a node without the controller role. It follows the log, never votes and does not need to flush.</summary>
     public bool CanBeVoter { get; init; } = true;
 
     /// <summary>The listener by which this node connects to controllers: the first of controller.listener.names.</summary>

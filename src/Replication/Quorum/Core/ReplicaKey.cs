@@ -4,7 +4,7 @@ using Compat.Wire;
 
 namespace Compat.Replication.Quorum.Core;
 
-/// <summary>A replica of the metadata log (KIP-853): a node that lost its disk is another replica.</summary>
+/// <summary>A replica of the metadata log (KIP-853). A node that has lost its disk is a different replica.</summary>
 /// <param name="Id">Node id.</param>
 /// <param name="DirectoryId">The id of its metadata log directory; zero if it is not known.</param>
 internal readonly record struct ReplicaKey(int Id, Uuid DirectoryId)
@@ -12,20 +12,20 @@ internal readonly record struct ReplicaKey(int Id, Uuid DirectoryId)
     /// <summary>No replica.</summary>
     public static ReplicaKey None => new(-1, Uuid.Zero);
 
-    /// <summary>True for a replica.</summary>
+    /// <summary>False for <see cref="None"/>.</summary>
     public bool IsSome => Id >= 0;
 
-    /// <summary>True if it is known which directory is meant.</summary>
+    /// <summary>True if both the node id and the directory id are known.</summary>
     public bool IsWhole => IsSome && DirectoryId != Uuid.Zero;
 
-    /// <summary>True if the other replica is this one as far as this key says.</summary>
+    /// <summary>True if this key matches the other replica. An unknown directory id matches any.</summary>
     public bool Covers(ReplicaKey other) => Id == other.Id && (DirectoryId == Uuid.Zero || DirectoryId == other.DirectoryId);
 
     /// <summary>The replica as Kafka's messages name it.</summary>
     public override string ToString() => $"ReplicaKey(id={Id}, directoryId={(DirectoryId == Uuid.Zero ? "<undefined>" : DirectoryId)})";
 }
 
-/// <summary>Where requests of the quorum are sent.</summary>
+/// <summary>The destination of quorum requests.</summary>
 /// <param name="Id">Node id; less than -1 for an address of controller.quorum.bootstrap.servers, whose id is not known.</param>
 /// <param name="Host">Its host.</param>
 /// <param name="Port">Its port.</param>

@@ -1,25 +1,25 @@
 namespace Compat.Replication.Quorum.Core;
 
 /// <summary>
-/// The requests under way: one a node, so that a slow node is not flooded, and a pause after a failure. Requests about voters have a slot of
-/// their own, because no commit waits for them. An answer that belongs to no request came too late.
+/// The requests in flight: one per node, so that a slow node is not flooded, with a backoff after a failure. Requests about voters have a second slot, so that they delay
+/// no commit. A response without a matching request is late and is ignored.
 /// </summary>
 internal sealed class Requests(MetadataQuorumOptions options)
 {
     private readonly Dictionary<(int NodeId, bool IsAside), Target> _targets = [];
     private long _lastCorrelationId;
 
-    /// <summary>True if a node can be asked now.</summary>
+    /// <summary>True if a request may be sent to a node now.</summary>
     public bool IsReady(int nodeId, long nowMs, bool isAside = false) => !_targets.TryGetValue((nodeId, isAside), out Target? target) || nowMs >= target.BusyUntilMs;
 
-    /// <summary>True if an answer is waited for.</summary>
+    /// <summary>True if a request is in flight.</summary>
     public bool IsUnderWay(int nodeId, long nowMs) =>
         _targets.TryGetValue((nodeId, false), out Target? target) && target.CorrelationId is not null && nowMs < target.BusyUntilMs;
 
-    /// <summary>Until when a node cannot be asked, at most.</summary>
+    /// <summary>The latest time at which the next request to a node may be sent.</summary>
     public long BusyUntilMs(int nodeId) => _targets.TryGetValue((nodeId, false), out Target? target) ? target.BusyUntilMs : 0;
 
-    /// <summary>Notes a request and names it.</summary>
+    /// <summary>Registers a request and returns its correlation id.</summary>
     public long Begin(int nodeId, long nowMs, int extraWaitMs, bool isAside = false)
     {
         long correlationId = ++_lastCorrelationId;
@@ -27,17 +27,17 @@ internal sealed class Requests(MetadataQuorumOptions options)
         return correlationId;
     }
 
-    /// <summary>Ends the request that an answer or a failure belongs to; false if there is none.</summary>
+    /// <summary>Ends the request that a response or failure belongs to; false if there is none.</summary>
     public bool TryEnd(int nodeId, long correlationId, out bool isAside)
     {
         isAside = _targets.GetValueOrDefault((nodeId, true))?.CorrelationId == correlationId;
         return _targets.GetValueOrDefault((nodeId, isAside))?.CorrelationId == correlationId && _targets.Remove((nodeId, isAside));
     }
 
-    /// <summary>Lets a node alone for a while.</summary>
+    /// <summary>Delays the next request to a node.</summary>
     public void BackOff(int nodeId, long nowMs, bool isAside) => _targets[(nodeId, isAside)] = new Target(null, nowMs + options.RetryBackoffMs);
 
-    /// <summary>Forgets everything: in another epoch other things are asked.</summary>
+    /// <summary>Forgets all requests, because a new state sends different ones.</summary>
     public void Reset() => _targets.Clear();
 
     private sealed record Target(long? CorrelationId, long BusyUntilMs);

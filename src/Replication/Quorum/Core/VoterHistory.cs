@@ -1,23 +1,20 @@
 namespace Compat.Replication.Quorum.Core;
 
-/// <summary>
-/// The voters as of every offset of the log that changed them (KIP-853). The last ones count, whether or not they are
-/// committed; truncation takes them back.
-/// </summary>
+/// <summary>The voter set at each log offset that changed it (KIP-853). The last set applies whether or not it is committed, and truncation reverts it.</summary>
 internal sealed class VoterHistory
 {
     private readonly List<(long Offset, VoterSet Voters)> _changes = [];
     private VoterSet _before;
     private bool _isBeforeRecorded;
 
-    /// <param name="before">The voters before the log: of the configuration, of formatting, or of a snapshot.</param>
+    /// <param name="before">The voters before the log's start, from the configuration, the bootstrap snapshot or a later snapshot.</param>
     /// <param name="isRecorded">True for those of a snapshot, which every replica has.</param>
     public VoterHistory(VoterSet before, bool isRecorded) => (Configured, _before, _isBeforeRecorded) = (before, before, isRecorded);
 
-    /// <summary>The voters that this node has begun with: with kraft.version 0 those of its configuration, which a snapshot does not change.</summary>
+    /// <summary>This node's initial voters. With kraft.version 0 they are the configured ones, which a snapshot does not change.</summary>
     public VoterSet Configured { get; }
 
-    /// <summary>True if log or snapshots have the voters; a leader of kraft.version 1 otherwise begins with them.</summary>
+    /// <summary>True if the log or a snapshot stores the voters. Otherwise a leader with kraft.version 1 appends them first.</summary>
     public bool IsRecorded => _isBeforeRecorded || _changes.Count > 0;
 
     /// <summary>The voters now.</summary>
@@ -43,11 +40,11 @@ internal sealed class VoterHistory
         return at < 0 ? _before : _changes[at].Voters;
     }
 
-    /// <summary>True if a replica is a voter of a set that may count elsewhere, because what followed it is not known to be committed.</summary>
+    /// <summary>True if a replica is in a voter set that other nodes may still use, because its successor is not known to be committed.</summary>
     public bool MayVoteElsewhere(ReplicaKey replica, long highWatermark) =>
         Before(highWatermark).IsVoter(replica) || _changes.Exists(change => change.Offset >= highWatermark && change.Voters.IsVoter(replica));
 
-    /// <summary>A snapshot took the place of the log.</summary>
+    /// <summary>Restarts the history when a snapshot replaces the log.</summary>
     public void StartAt(VoterSet voters)
     {
         (_before, _isBeforeRecorded) = (voters, true);

@@ -1,6 +1,6 @@
 namespace Compat.Replication.Quorum.Core;
 
-/// <summary>A voter that stands for election in an epoch of its own making, and has given itself its vote.</summary>
+/// <summary>A voter that has raised the epoch, voted for itself and stands for election.</summary>
 internal sealed class CandidateState(QuorumCore core, int epoch) : NomineeState(core, epoch, core.Self, isPreVote: false)
 {
     private const int LeastBackoffMs = 50;
@@ -16,8 +16,8 @@ internal sealed class CandidateState(QuorumCore core, int epoch) : NomineeState(
     protected override void OnWon() => Core.BecomeLeader(Election.Granting);
 
     /// <summary>
-    /// Waits a random time, because two candidates that were equally fast have probably split the votes. On slow disks that is long enough for the winner to
-    /// write that it leads, and for one of several losers to write its next vote before the others begin.
+    /// Backs off for a random time, because two equally fast candidates have probably split the vote. On slow disks the time must let the winner persist its leadership,
+    /// and let one loser persist its next vote before the others start.
     /// </summary>
     protected override void OnLost() => _backoffUntilMs ??=
         NowMs + LeastBackoffMs + Core.ExtraWaitMs + Core.RandomMs((Core.Options.ElectionBackoffMaxMs / 2) + (2 * (int)Core.ExtraWaitMs));

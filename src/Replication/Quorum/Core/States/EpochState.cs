@@ -1,12 +1,12 @@
 namespace Compat.Replication.Quorum.Core;
 
-/// <summary>The state of a node in an epoch: what it does, and how it answers.</summary>
+/// <summary>A node's state in an epoch, which determines its actions and responses.</summary>
 internal abstract class EpochState(QuorumCore core, int epoch, ReplicaKey votedFor)
 {
     /// <summary>The epoch.</summary>
     public int Epoch { get; } = epoch;
 
-    /// <summary>Whom this node has voted for in the epoch.</summary>
+    /// <summary>This node's vote in the epoch.</summary>
     public ReplicaKey VotedFor { get; } = votedFor;
 
     /// <summary>The leader of the epoch, alive or not, -1 while it is not known. A node that knows it votes for no other.</summary>
@@ -15,22 +15,22 @@ internal abstract class EpochState(QuorumCore core, int epoch, ReplicaKey votedF
     /// <summary>Where that leader is reached, if known.</summary>
     public virtual QuorumNode? LeaderNode => null;
 
-    /// <summary>The leader that answers name: only one that was heard of recently, else -1.</summary>
+    /// <summary>The leader to name in responses; -1 without recent contact.</summary>
     public virtual int NamedLeaderId => -1;
 
-    /// <summary>The leader that this node's own parts are told of.</summary>
+    /// <summary>The leader that is reported to this node's own components.</summary>
     public virtual int ToldLeaderId => LeaderId;
 
-    /// <summary>The last time at which this node is known to have had everything committed; null if there is none in this state.</summary>
+    /// <summary>The last time at which this node is known to have had all committed records; null if there is none in this state.</summary>
     public virtual long? CurrentAtMs => null;
 
-    /// <summary>What must outlive a crash.</summary>
+    /// <summary>The state that must survive a crash.</summary>
     public QuorumState Remembered => new(LeaderId, Epoch, VotedFor.Id, VotedFor.DirectoryId);
 
     /// <summary>When <see cref="Poll"/> is due; <see cref="long.MaxValue"/> for never.</summary>
     public abstract long DeadlineMs { get; }
 
-    /// <summary>When the next election is due, if that holds on in another epoch too; null for a fresh timeout.</summary>
+    /// <summary>The election deadline to carry over into another epoch; null for a fresh timeout.</summary>
     public virtual long? ElectionDeadlineToKeepMs => null;
 
     protected QuorumCore Core { get; } = core;
@@ -45,35 +45,35 @@ internal abstract class EpochState(QuorumCore core, int epoch, ReplicaKey votedF
     /// <summary>The same state with the vote given.</summary>
     public virtual EpochState WithVote(ReplicaKey candidate) => throw new InvalidOperationException($"{GetType().Name} gives no vote.");
 
-    /// <summary>Speaks for the first time.</summary>
+    /// <summary>Sends the state's first messages.</summary>
     public virtual void Enter()
     {
     }
 
-    /// <summary>Ends what is open; the next state has already begun.</summary>
+    /// <summary>Ends pending work. The next state is already current.</summary>
     public virtual void Leave()
     {
     }
 
-    /// <summary>Does what is due.</summary>
+    /// <summary>Runs the actions that are due.</summary>
     public abstract void Poll();
 
-    /// <summary>An answer without error, of this epoch. True if it was worth something.</summary>
+    /// <summary>Handles a successful response of this epoch. True if it made progress.</summary>
     public virtual bool OnAnswer(int from, QuorumAnswer answer) => false;
 
-    /// <summary>A node did not answer.</summary>
+    /// <summary>Handles a request that got no response.</summary>
     public virtual void OnFailure(int nodeId, RequestFailure failure)
     {
     }
 
-    /// <summary>A node did not answer what was asked aside.</summary>
+    /// <summary>Handles a request in the second slot that got no response.</summary>
     public virtual void OnFailureAside(int nodeId, RequestFailure failure)
     {
     }
 
     protected bool GrantsPreVote(bool hearsLeader, bool isUpToDate) => Core.Rules.MayPreVote(hearsLeader, isUpToDate);
 
-    /// <summary>How a node without a leader votes. A repeated request gets the same answer.</summary>
+    /// <summary>The vote of a node without a leader. A repeated request gets the same result.</summary>
     protected bool GrantsAsFreeVoter(VoteRequest request, bool isUpToDate) => request.IsPreVote
         ? GrantsPreVote(hearsLeader: false, isUpToDate)
         : Core.Rules.MayVote(VotedFor, LeaderId, request.Candidate, isUpToDate);
@@ -81,7 +81,7 @@ internal abstract class EpochState(QuorumCore core, int epoch, ReplicaKey votedF
     /// <summary>When the next request can be sent to a node; always later than now.</summary>
     protected long ReadyAtMs(int nodeId) => Math.Max(Core.Requests.BusyUntilMs(nodeId), NowMs + 1);
 
-    /// <summary>A deadline, or the time before it at which one of some nodes can be asked again.</summary>
+    /// <summary>The earlier of a deadline and the first time at which one of the nodes can get another request.</summary>
     protected long EarliestOf(long deadlineMs, IEnumerable<int> nodeIds)
     {
         foreach (int nodeId in nodeIds)
@@ -91,13 +91,13 @@ internal abstract class EpochState(QuorumCore core, int epoch, ReplicaKey votedF
         return deadlineMs;
     }
 
-    /// <summary>Asks one of the known addresses for the log, and thereby for the leader.</summary>
+    /// <summary>Fetches from one of the known addresses, to discover the leader.</summary>
     protected void FetchFromAnyNode()
     {
         QuorumNode[] ready = [.. Others.Where(node => Core.Requests.IsReady(node.Id, NowMs))];
         if (ready.Length > 0 && !Others.Any(node => Core.Requests.IsUnderWay(node.Id, NowMs)))
         {
-            // Only a leader holds a fetch back.
+            // Only a leader holds a fetch open.
             Core.MaybeSend(ready[Core.RandomMs(ready.Length)], () => Core.NextFetch(Core.Options.FetchMaxWaitMs), Core.Options.FetchMaxWaitMs);
         }
     }

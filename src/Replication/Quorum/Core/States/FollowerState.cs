@@ -5,8 +5,8 @@ using Compat.Wire;
 namespace Compat.Replication.Quorum.Core;
 
 /// <summary>
-/// The node follows the leader of the epoch: it fetches, truncates records that the leader lacks, and learns what is committed. A voter that
-/// cannot fetch for a while asks whether it would be elected; another node asks others for a newer leader.
+/// The node follows the epoch's leader: it fetches, truncates records that the leader lacks, and learns the high watermark. A voter whose fetches time out starts a
+/// PreVote. An observer asks other nodes for a newer leader.
 /// </summary>
 internal sealed class FollowerState(QuorumCore core, int epoch, QuorumNode leader, ReplicaKey votedFor) : EpochState(core, epoch, votedFor)
 {
@@ -40,10 +40,10 @@ internal sealed class FollowerState(QuorumCore core, int epoch, QuorumNode leade
         }
     }
 
-    /// <summary>Whether the leader itself was heard not long ago; a rumour of it is not enough.</summary>
+    /// <summary>Whether this node has had recent contact with the leader itself. Another node's report does not count.</summary>
     private bool HasHeard => _heardAtMs is { } heardAtMs && NowMs - heardAtMs < Core.Options.FetchTimeoutMs;
 
-    /// <summary>A fetch would acknowledge what is not on the disk.</summary>
+    /// <summary>True while a fetch would acknowledge unflushed records.</summary>
     private bool IsUnflushed => Core.Options.CanBeVoter && !Core.Rules.MayFetch(Core.Log);
 
     /// <summary>A node that hears a leader refuses PreVotes, and a vote is never granted in the epoch of a leader.</summary>
@@ -72,10 +72,10 @@ internal sealed class FollowerState(QuorumCore core, int epoch, QuorumNode leade
         }
     }
 
-    /// <summary>The leader made itself known.</summary>
+    /// <summary>Records contact with the leader.</summary>
     public void OnHeard() => _heardAtMs = NowMs;
 
-    /// <summary>What was fetched is on the disk. The leader had no chance to answer meanwhile, so that its time begins now.</summary>
+    /// <summary>Restarts the fetch timeout after a flush, because no fetch could be sent during it.</summary>
     public void OnFlushed()
     {
         if (_heardAtMs is not null)
@@ -84,7 +84,7 @@ internal sealed class FollowerState(QuorumCore core, int epoch, QuorumNode leade
         }
     }
 
-    /// <summary>The leader steps down: the best of its successors stands for election at once, the others a little later.</summary>
+    /// <summary>Handles the leader's resignation. Its first successor stands for election at once, and the others a little later.</summary>
     public void OnResigned(ImmutableArray<ReplicaKey> successors)
     {
         _heardAtMs = null;
@@ -105,7 +105,7 @@ internal sealed class FollowerState(QuorumCore core, int epoch, QuorumNode leade
         _ => false,
     };
 
-    /// <summary>A broken connection tells sooner than any timeout that the leader's process has ended.</summary>
+    /// <summary>A broken connection shows sooner than any timeout that the leader's process has ended.</summary>
     public override void OnFailure(int nodeId, RequestFailure failure)
     {
         if (nodeId == leader.Id && failure == RequestFailure.Broken)
@@ -127,7 +127,7 @@ internal sealed class FollowerState(QuorumCore core, int epoch, QuorumNode leade
     /// <summary>The snapshot is installed, or has to be fetched again.</summary>
     public void OnSnapshotDone() => _snapshot = null;
 
-    /// <summary>The leader has the snapshot no more: the next fetch tells which one it has.</summary>
+    /// <summary>The leader no longer has the snapshot. The next fetch names its current one.</summary>
     public bool OnSnapshotLost()
     {
         _snapshot = null;
@@ -152,7 +152,7 @@ internal sealed class FollowerState(QuorumCore core, int epoch, QuorumNode leade
             {
                 Core.AdvanceHighWatermark(Math.Min(answer.HighWatermark, Core.Log.EndOffset));
 
-                // This answer may have been under way during a pause. Its request was sent after the previous answer.
+                // This response may have been in flight during a pause. Its request was sent after the previous response, so that time is safe.
                 _currentAtMs = answer.HighWatermark >= 0 && answer.HighWatermark <= Core.Log.EndOffset ? _fetchedAtMs : _currentAtMs;
             }
             _fetchedAtMs = NowMs;
@@ -216,7 +216,7 @@ internal sealed class FollowerState(QuorumCore core, int epoch, QuorumNode leade
         _fetchDeadlineMs = NowMs + Core.Options.FetchTimeoutMs;
     }
 
-    /// <summary>0 for the first, then doubling up to the greatest backoff, which also applies to nodes that are not in the list.</summary>
+    /// <summary>0 for the first successor, then doubling up to the maximum backoff, which also applies to unlisted nodes.</summary>
     private long BackoffMs(int place, int count)
     {
         int maxMs = Core.Options.ElectionBackoffMaxMs;
@@ -225,8 +225,8 @@ internal sealed class FollowerState(QuorumCore core, int epoch, QuorumNode leade
             : Math.Min(maxMs, ((long)maxMs >> Math.Min(count - 1, 30)) << Math.Min(place - 1, 30));
     }
 
-    /// <param name="Id">Which snapshot.</param>
-    /// <param name="Position">How much of it has arrived, bytes.</param>
-    /// <param name="IsComplete">Whether that is all.</param>
+    /// <param name="Id">The snapshot's id.</param>
+    /// <param name="Position">The bytes received so far.</param>
+    /// <param name="IsComplete">Whether all bytes have arrived.</param>
     private sealed record SnapshotFetch(OffsetAndEpoch Id, long Position, bool IsComplete = false);
 }

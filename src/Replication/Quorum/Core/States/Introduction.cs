@@ -3,18 +3,18 @@ using Compat.Wire;
 namespace Compat.Replication.Quorum.Core;
 
 /// <summary>
-/// What a follower has to tell its leader beside its fetches (KIP-853): where it listens and which levels of kraft.version it has, if the
-/// leader cannot know; and that it wants to vote, if it is to join by itself.
+/// A follower's requests to its leader besides fetches (KIP-853). It reports its endpoints and levels of kraft.version if the leader lacks them, and asks to become a
+/// voter if auto-join is enabled.
 /// </summary>
 internal sealed class Introduction(QuorumCore core)
 {
-    /// <summary>A leader listens to one at a time, so the voters begin one after the other.</summary>
+    /// <summary>A leader handles one such request at a time, so the voters start one after another.</summary>
     private const int BetweenVotersMs = 100;
 
     private long _dueMs = core.NowMs + (BetweenVotersMs * (1 + core.Voters.Voters.Count(voter => voter.NodeId < core.Self.Id)));
     private bool _isKnown;
 
-    /// <summary>The request that is due, or null. The next one is due only after a while: while the leader looks into one, it takes no other.</summary>
+    /// <summary>The request that is due, or null. Retries are spaced out, because the leader rejects other requests while it handles one.</summary>
     public QuorumRequest? Next()
     {
         if (core.NowMs < _dueMs || !core.Options.CanBeVoter || core.IsShuttingDown)
@@ -25,13 +25,13 @@ internal sealed class Introduction(QuorumCore core)
         return core.IsVoter ? Update() : Join();
     }
 
-    /// <summary>The leader has answered.</summary>
+    /// <summary>Handles the leader's response.</summary>
     public void OnAnswer(QuorumAnswer answer)
     {
         _isKnown |= answer is UpdateVoterAnswer;
         if (answer is ChangeVotersAnswer { Error: ErrorCode.None })
         {
-            // The voter that this node was with another disk is gone: now it can join itself.
+            // This node's voter entry with its old disk is removed, so it can join now.
             _dueMs = core.NowMs + BetweenVotersMs;
         }
     }

@@ -5,8 +5,7 @@ using Compat.Wire;
 namespace Compat.Replication.Quorum.Core;
 
 /// <summary>
-/// The node leads the epoch: it appends, answers fetches, counts what replicas have on disk, and steps down when it does not
-/// hear from a majority any more (check-quorum).
+/// The node leads the epoch. It appends, serves fetches, tracks the replicas' flushed offsets, and resigns when it loses contact with a majority (check-quorum).
 /// </summary>
 internal sealed class LeaderState : EpochState
 {
@@ -40,7 +39,7 @@ internal sealed class LeaderState : EpochState
     /// <inheritdoc/>
     public override int NamedLeaderId => Core.Self.Id;
 
-    /// <summary>What this epoch has committed, -1 before its first record is: until then not even a former epoch's is known to others.</summary>
+    /// <summary>The high watermark of this epoch; -1 until its first record is committed. Until then the leader reports none to others.</summary>
     public long HighWatermark { get; private set; } = -1;
 
     /// <summary>The offset of the first record of the epoch.</summary>
@@ -53,7 +52,7 @@ internal sealed class LeaderState : EpochState
     public override long DeadlineMs => Math.Min(
         Math.Min(_parked.DeadlineMs, Changes.DeadlineMs), IsAlone ? long.MaxValue : Math.Min(QuorumDeadlineMs, _beginEpochAtMs));
 
-    /// <summary>The last time at which a majority followed this node, so that no other leader could commit anything.</summary>
+    /// <summary>The last time at which a majority followed this node, so that no other leader could have committed anything.</summary>
     public override long? CurrentAtMs
     {
         get
@@ -70,13 +69,13 @@ internal sealed class LeaderState : EpochState
         }
     }
 
-    // Voters write whom they follow before they fetch.
+    // Voters persist their new leader before they fetch.
     private long QuorumDeadlineMs => _checkQuorumDeadlineMs + Core.ExtraWaitMs;
 
-    // Half as long again as followers wait, because their fetches take time.
+    // One and a half times the followers' timeout, because their fetches take time.
     private long CheckQuorumMs => Core.Options.FetchTimeoutMs * 3L / 2;
 
-    // One that has removed itself waits for the others.
+    // A leader that has removed itself is not alone: it waits for the remaining voter.
     private bool IsAlone => _voters.Count == 1 && _voters.ContainsKey(Core.Self.Id);
 
     /// <summary>Without a record of its own epoch the leader could commit nothing, so it begins with one.</summary>
@@ -98,7 +97,7 @@ internal sealed class LeaderState : EpochState
     /// <inheritdoc/>
     public override bool Grants(VoteRequest request, bool isUpToDate) => false;
 
-    /// <summary>The state after this one, if it is left by choice.</summary>
+    /// <summary>The next state after a resignation.</summary>
     public ResignedState Resigned() => new(Core, Epoch,
     [
         .. _voters.Values.Where(voter => voter.Key.Id != Core.Self.Id).OrderByDescending(voter => voter.EndOffset).ThenBy(voter => voter.Key.Id)
@@ -156,7 +155,7 @@ internal sealed class LeaderState : EpochState
         MaybeCommit();
     }
 
-    /// <summary>A replica fetches: answers, or keeps the request until there is news, and then returns null.</summary>
+    /// <summary>Handles a fetch. It returns the response, or parks the request until there is new data and returns null.</summary>
     public FetchLogAnswer? OnFetch(long token, FetchLogRequest request)
     {
         (FetchFit fit, _) = Core.Log.Validate(request.Offset, request.LastFetchedEpoch);
@@ -176,7 +175,7 @@ internal sealed class LeaderState : EpochState
         return null;
     }
 
-    /// <summary>A replica makes itself known. A majority of the voters keeps this node the leader.</summary>
+    /// <summary>Records contact with a replica. Contact with a majority of the voters keeps this node the leader.</summary>
     public void OnHeardFrom(ReplicaKey replica)
     {
         if (!_voters.TryGetValue(replica.Id, out ReplicaProgress? voter) || !IsVoter(replica) || replica.Id == Core.Self.Id)
@@ -197,11 +196,11 @@ internal sealed class LeaderState : EpochState
     public (IReadOnlyList<ReplicaProgress> Voters, IReadOnlyList<ReplicaProgress> Observers) Describe() =>
         ([.. _voters.Values], [.. _observers.Values.Where(observer => NowMs - (observer.LastFetchMs ?? 0) < ObserverSessionMs)]);
 
-    /// <summary>True if an observer had all of the log a moment ago.</summary>
+    /// <summary>True if an observer has recently reached the end of the log.</summary>
     public bool IsCaughtUp(ReplicaKey replica) =>
         Core.Rules.IsCaughtUp(_observers.GetValueOrDefault(replica)?.LastCaughtUpMs, NowMs, CheckQuorumMs);
 
-    /// <summary>Counts the current voters. Those that are new have as long to be heard as all had at the start of the epoch.</summary>
+    /// <summary>Updates the tracked voters. The check-quorum timeout restarts, so new voters have time to fetch.</summary>
     private void CountVoters()
     {
         _countedVoters = Core.Voters;
@@ -257,7 +256,7 @@ internal sealed class LeaderState : EpochState
         return observer;
     }
 
-    /// <summary>Commits what a majority has on disk.</summary>
+    /// <summary>Advances the high watermark to the offset that a majority has flushed.</summary>
     private void MaybeCommit()
     {
         long[] ends = [.. _voters.Values.Select(voter => voter.EndOffset)];

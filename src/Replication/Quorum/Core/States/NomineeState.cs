@@ -45,13 +45,13 @@ internal abstract class NomineeState(QuorumCore core, int epoch, ReplicaKey vote
         return true;
     }
 
-    /// <summary>Goes on: from a PreVote to a vote, from a vote to the leadership.</summary>
+    /// <summary>Advances from a PreVote to a vote, or from a vote to the leadership.</summary>
     protected abstract void OnWon();
 
-    /// <summary>A majority has refused.</summary>
+    /// <summary>Handles a rejection by a majority.</summary>
     protected abstract void OnLost();
 
-    /// <summary>There were no majorities in time.</summary>
+    /// <summary>Handles the end of an election without a win.</summary>
     protected abstract void OnOver();
 
     private void AskMissing()

@@ -1,12 +1,12 @@
 namespace Compat.Replication.Quorum.Core;
 
-/// <summary>A fetch that waits for news.</summary>
-/// <param name="Token">Which request.</param>
+/// <summary>A fetch that waits for new data.</summary>
+/// <param name="Token">The request's token.</param>
 /// <param name="Request">The request.</param>
-/// <param name="DeadlineMs">When it is answered without any.</param>
+/// <param name="DeadlineMs">When it gets an empty response.</param>
 internal sealed record ParkedFetch(long Token, FetchLogRequest Request, long DeadlineMs);
 
-/// <summary>The fetches that wait for news: a few, one a replica.</summary>
+/// <summary>The fetches that wait for new data. There are few, one per replica.</summary>
 internal sealed class ParkedFetches
 {
     private List<ParkedFetch> _fetches = [];

@@ -22,7 +22,7 @@ internal sealed class ProspectiveState(
     /// <inheritdoc/>
     public override EpochState WithVote(ReplicaKey candidate) => new ProspectiveState(Core, Epoch, LeaderId, LeaderNode, candidate);
 
-    /// <summary>A voter that does not know PreVote makes it impossible.</summary>
+    /// <summary>If a voter does not support PreVote, the node skips it and becomes a candidate.</summary>
     public override void OnFailure(int nodeId, RequestFailure failure)
     {
         if (failure == RequestFailure.Unsupported)
@@ -35,7 +35,7 @@ internal sealed class ProspectiveState(
 
     protected override void OnLost() => OnOver();
 
-    /// <summary>Back to following the leader, if one is known, or to no leader.</summary>
+    /// <summary>Returns to following the known leader, or becomes unattached.</summary>
     protected override void OnOver()
     {
         if (LeaderId != Core.Self.Id && LeaderNode is { } leader)

@@ -1,6 +1,6 @@
 namespace Compat.Replication.Quorum.Core;
 
-/// <summary>How far a replica has got, as the leader knows it.</summary>
+/// <summary>A replica's progress, as the leader knows it.</summary>
 internal sealed class ReplicaProgress(ReplicaKey key)
 {
     private long _leaderEndAtLastFetch = -1;
@@ -15,18 +15,16 @@ internal sealed class ReplicaProgress(ReplicaKey key)
     /// <summary>When it last fetched, by <see cref="Moment.ElapsedMs"/>; null if never in this epoch.</summary>
     public long? LastFetchMs { get; private set; }
 
-    /// <summary>
-    /// Until when it has followed this leader at least: until the fetch before its last, because the last may have been under way during a pause.
-    /// </summary>
+    /// <summary>The time until which it has certainly followed this leader. That is its previous fetch, because the last may have been in flight during a pause.</summary>
     public long? FollowedUntilMs { get; private set; }
 
     /// <summary>When it last fetched, Unix milliseconds; -1 if never.</summary>
     public long LastFetchUnixMs => _lastFetchUnixMs;
 
-    /// <summary>When it last had all that the leader had, by <see cref="Moment.ElapsedMs"/>; null if never in this epoch.</summary>
+    /// <summary>When it was last caught up, by <see cref="Moment.ElapsedMs"/>; null if never in this epoch.</summary>
     public long? LastCaughtUpMs { get; private set; }
 
-    /// <summary>When it last had all that the leader had, Unix milliseconds; -1 if never.</summary>
+    /// <summary>When it was last caught up, in Unix milliseconds; -1 if never.</summary>
     public long LastCaughtUpUnixMs { get; private set; } = -1;
 
     /// <summary>Notes a fetch. A replica that fetches from where the leader's log ended at its previous fetch was caught up then.</summary>
@@ -49,6 +47,6 @@ internal sealed class ReplicaProgress(ReplicaKey key)
         _leaderEndAtLastFetch = leaderEndOffset;
     }
 
-    /// <summary>Notes that it is heard of, as by a piece of a snapshot.</summary>
+    /// <summary>Records other contact, such as a snapshot fetch.</summary>
     public void OnHeard(Moment now) => LastFetchMs = now.ElapsedMs;
 }

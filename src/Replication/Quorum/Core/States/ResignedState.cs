@@ -11,7 +11,7 @@ internal sealed class ResignedState(QuorumCore core, int epoch, ImmutableArray<R
     private readonly HashSet<int> _untold = [.. core.Voters.NodeIds.Where(id => id != core.Self.Id)];
     private readonly long _electionDeadlineMs = core.ElectionDeadlineMs();
 
-    /// <summary>True when every other voter knows.</summary>
+    /// <summary>True when every other voter has acknowledged the resignation.</summary>
     public bool IsEverybodyTold => _untold.Count == 0;
 
     /// <inheritdoc/>

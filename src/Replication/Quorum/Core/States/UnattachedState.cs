@@ -1,9 +1,6 @@
 namespace Compat.Replication.Quorum.Core;
 
-/// <summary>
-/// The node knows no leader to follow: it asks around, votes, and as a voter stands for election itself when it has
-/// waited in vain.
-/// </summary>
+/// <summary>The node has no leader to follow. It asks other nodes for one and grants votes. A voter stands for election after its timeout.</summary>
 internal sealed class UnattachedState(
     QuorumCore core, int epoch, int leaderId, ReplicaKey votedFor, long electionDeadlineMs) : EpochState(core, epoch, votedFor)
 {
@@ -16,13 +13,13 @@ internal sealed class UnattachedState(
     /// <inheritdoc/>
     public override long DeadlineMs => Core.StandsForElection ? Math.Min(CandidacyMs, NextAnyNodeReadyMs()) : NextAnyNodeReadyMs();
 
-    /// <summary>When this node stands for election: a candidate of the epoch has to write that it leads before it can say so.</summary>
+    /// <summary>When this node stands for election. The extra wait lets the epoch's winner persist its leadership before it announces that.</summary>
     private long CandidacyMs => electionDeadlineMs + Core.ExtraWaitMs;
 
     /// <inheritdoc/>
     public override bool Grants(VoteRequest request, bool isUpToDate) => GrantsAsFreeVoter(request, isUpToDate);
 
-    /// <summary>Voting puts the own candidacy off: the other one has at least as good a chance.</summary>
+    /// <summary>A vote postpones this node's own candidacy, because the candidate has at least as good a chance.</summary>
     public override EpochState WithVote(ReplicaKey candidate) =>
         new UnattachedState(Core, Epoch, LeaderId, candidate, Core.ElectionDeadlineMs());
 

@@ -3,10 +3,10 @@ using Compat.Wire;
 
 namespace Compat.Replication.Quorum.Core;
 
-/// <content>What follows once a node has said which levels of kraft.version it has.</content>
+/// <content>The steps after a node has reported its levels of kraft.version.</content>
 internal sealed partial class VoterChanges
 {
-    /// <summary>A node has said which levels it has, or could not be asked.</summary>
+    /// <summary>Handles a node's supported levels, or the failure of the probe.</summary>
     public void OnProbed(int from, ProbeVoterAnswer answer)
     {
         switch (_change)
@@ -59,7 +59,7 @@ internal sealed partial class VoterChanges
             : ErrorCode.None;
         if (error == ErrorCode.None && isKeptInLog && !voter.Equals(voters.Find(voter.NodeId)))
         {
-            // Answered at once, because the voter does not fetch meanwhile and may be needed for the majority.
+            // Respond at once, because the voter does not fetch meanwhile and may be needed for the majority.
             _change!.Offset = core.Log.EndOffset;
             Append(voters.With(voter));
             Tell(ErrorCode.None);

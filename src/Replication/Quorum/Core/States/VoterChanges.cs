@@ -6,19 +6,17 @@ using Compat.Wire;
 namespace Compat.Replication.Quorum.Core;
 
 /// <summary>
-/// Changes of the voters, as the leader of an epoch makes them (KIP-853): one at a time, each by a record of the log. A node that is to
-/// vote is asked first which levels of kraft.version it has, which also shows that it is reached where others will look for it.
+/// The leader's changes of the voter set (KIP-853), one at a time and each with a log record. A future voter is first probed for its levels of kraft.version, which also
+/// proves that its endpoint is reachable.
 /// </summary>
 internal sealed partial class VoterChanges(QuorumCore core, LeaderState leader)
 {
     private VoterChange? _change;
 
-    /// <summary>
-    /// The voters as they have introduced themselves in this epoch. With kraft.version 0 nothing else says which directories and levels they have.
-    /// </summary>
+    /// <summary>The voters as they have described themselves in this epoch. With kraft.version 0, this is the only source of their directories and levels.</summary>
     public VoterSet Introduced { get; private set; } = core.Voters.With(core.Options.AsVoter);
 
-    /// <summary>When a change has taken too long.</summary>
+    /// <summary>When the pending change times out.</summary>
     public long DeadlineMs => _change?.DeadlineMs ?? long.MaxValue;
 
     /// <summary>Begins to add a voter, or refuses to.</summary>
@@ -68,7 +66,7 @@ internal sealed partial class VoterChanges(QuorumCore core, LeaderState leader)
         return null;
     }
 
-    /// <summary>Takes over what a voter says of itself, or refuses to. Without voters in the log it is remembered for the epoch.</summary>
+    /// <summary>Applies a voter's update of its own data, or rejects it. If the log does not store the voters, it is kept in memory for the epoch.</summary>
     public UpdateVoterAnswer? Update(long token, UpdateVoterRequest request)
     {
         VersionRange levels = request.KRaftVersions;
@@ -81,10 +79,10 @@ internal sealed partial class VoterChanges(QuorumCore core, LeaderState leader)
         return error == ErrorCode.None ? null : Answer(error);
     }
 
-    /// <summary>Raises kraft.version, from where on the log keeps the voters.</summary>
+    /// <summary>Raises kraft.version. The log stores the voters from then on.</summary>
     /// <param name="level">The new level.</param>
-    /// <param name="isTrial">True to only find out whether it could be.</param>
-    /// <returns>Why it cannot be; null if it can.</returns>
+    /// <param name="isTrial">True to only validate.</param>
+    /// <returns>The reason for a failure, or null.</returns>
     public string? Upgrade(short level, bool isTrial)
     {
         if (level <= core.Voters.KRaftVersion)
@@ -104,7 +102,7 @@ internal sealed partial class VoterChanges(QuorumCore core, LeaderState leader)
         return null;
     }
 
-    /// <summary>More is committed, and with it perhaps the change.</summary>
+    /// <summary>Completes the pending change if it is now committed.</summary>
     public void OnCommitted(long highWatermark)
     {
         if (_change?.Offset < highWatermark)
@@ -113,7 +111,7 @@ internal sealed partial class VoterChanges(QuorumCore core, LeaderState leader)
         }
     }
 
-    /// <summary>Gives up what has taken too long. Its record may still be committed, and the next change waits for that.</summary>
+    /// <summary>Fails a change that has timed out. Its record may still commit, and the next change waits for that.</summary>
     public void Expire()
     {
         if (core.NowMs >= DeadlineMs)
@@ -122,7 +120,7 @@ internal sealed partial class VoterChanges(QuorumCore core, LeaderState leader)
         }
     }
 
-    /// <summary>Answers the change under way, if there is one.</summary>
+    /// <summary>Ends the pending change, if there is one, and responds to it.</summary>
     public void End(ErrorCode error, string? message = null)
     {
         Tell(error, message);
@@ -184,7 +182,7 @@ internal sealed partial class VoterChanges(QuorumCore core, LeaderState leader)
         }
     }
 
-    /// <summary>A change under way.</summary>
+    /// <summary>A pending change.</summary>
     private sealed class VoterChange(long token, QuorumRequest request, long deadlineMs)
     {
         public long Token => token;
@@ -193,7 +191,7 @@ internal sealed partial class VoterChanges(QuorumCore core, LeaderState leader)
 
         public long DeadlineMs => deadlineMs;
 
-        /// <summary>Where its record is; null before there is one.</summary>
+        /// <summary>The offset of its record; null until that is appended.</summary>
         public long? Offset { get; set; }
 
         public bool IsAnswered { get; set; }
