@@ -11,19 +11,14 @@ public static partial class ApiCatalog
     /// <summary>Finds an API by its key; false if the key is unknown or its API was removed.</summary>
     public static bool TryGet(ApiKey key, out ApiInfo api)
     {
-        int low = 0;
-        int high = Rows.Length - 1;
-        while (low <= high)
+        // Keys ascend from 0 with few gaps, so a key's row is at its own index or shortly before it.
+        for (int row = Math.Min((int)key, Rows.Length - 1); row >= 0 && Rows[row].Key >= key; row--)
         {
-            int middle = (low + high) / 2;
-            int order = ((short)Rows[middle].Key).CompareTo((short)key);
-            if (order == 0)
+            if (Rows[row].Key == key)
             {
-                api = Rows[middle];
+                api = Rows[row];
                 return true;
             }
-
-            (low, high) = order < 0 ? (middle + 1, high) : (low, middle - 1);
         }
 
         api = default;
