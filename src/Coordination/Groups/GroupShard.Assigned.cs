@@ -52,7 +52,7 @@ internal sealed partial class GroupShard
 
         ApiError error = Find(request.GroupId) is ConsumerGroup ? ApiError.None
             : request.MemberEpoch == 0 ? CreateConsumerGroup(request.GroupId, turn)
-            : GroupIsGone(request.GroupId, ConsumerGroup.Type, request.MemberEpoch);
+            : MissingGroupError(request.GroupId, ConsumerGroup.Type, request.MemberEpoch);
         return error.IsError ? request.Refuse(error) : ((ConsumerGroup)_groups[request.GroupId]).Heartbeat(call, turn);
     }
 
@@ -61,7 +61,7 @@ internal sealed partial class GroupShard
         ShareGroupHeartbeatRequest request = call.Request;
         ApiError error = request.MemberEpoch == 0 ? OpenShareGroup(request.GroupId, mayCreate: true, turn)
             : Find(request.GroupId) is ShareGroup ? ApiError.None
-            : GroupIsGone(request.GroupId, ShareGroup.Type, request.MemberEpoch);
+            : MissingGroupError(request.GroupId, ShareGroup.Type, request.MemberEpoch);
         return error.IsError ? request.Refuse(error) : ((ShareGroup)_groups[request.GroupId]).Heartbeat(call, turn);
     }
 
@@ -82,7 +82,7 @@ internal sealed partial class GroupShard
     /// A member whose group was deleted while it was away, for example on a laptop that slept, must rejoin. Apache Kafka answers GROUP_ID_NOT_FOUND, which is
     /// fatal to its consumer.
     /// </summary>
-    private ApiError GroupIsGone(string groupId, string type, int memberEpoch) =>
+    private ApiError MissingGroupError(string groupId, string type, int memberEpoch) =>
         NotFound(groupId, type) with { Code = memberEpoch > 0 ? ErrorCode.UnknownMemberId : ErrorCode.GroupIdNotFound };
 
     /// <summary>Creates a consumer group. It replaces a classic group, whose offsets and members stay.</summary>

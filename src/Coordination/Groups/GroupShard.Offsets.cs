@@ -12,7 +12,7 @@ internal sealed partial class GroupShard
     private const short GroupIdNotFoundVersion = 9;
 
     // From this version on, TxnOffsetCommit can return GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH (KIP-1319).
-    private const short ModernErrorsVersionOfTransactions = 6;
+    private const short TxnGroupErrorsVersion = 6;
 
     public static readonly Decision<GroupShard, GroupCall<OffsetCommitRequest>, OffsetCommitResponse> CommitDecision = new(
         "commit-offsets",
@@ -64,7 +64,7 @@ internal sealed partial class GroupShard
     private OffsetCommitResponse CommitInTransaction(GroupCall<OffsetCommitRequest> call, Turn turn)
     {
         OffsetCommitRequest request = call.Request;
-        bool isModern = call.Context.ApiVersion >= ModernErrorsVersionOfTransactions;
+        bool isModern = call.Context.ApiVersion >= TxnGroupErrorsVersion;
         ErrorCode error = _groups.TryGetValue(request.GroupId, out Group? group)
             ? group.ValidateCommit(request, apiVersion: 0, isTransactional: true)
             : request.GenerationIdOrMemberEpoch >= 0 ? NoGroup(isModern)

@@ -22,7 +22,7 @@ internal sealed partial class GroupShard
     /// <summary>Makes sure that a share group exists and can take new delivery state.</summary>
     private ApiError OpenShareGroup(string groupId, bool mayCreate, Turn turn)
     {
-        if (_progress.GetValueOrDefault(groupId) is { IsForgetting: true })
+        if (_progress.GetValueOrDefault(groupId) is { IsDeleting: true })
         {
             // The old state is still being deleted, and new state would be deleted with it.
             return new ApiError(ErrorCode.CoordinatorLoadInProgress);
@@ -64,7 +64,7 @@ internal sealed partial class GroupShard
         ShareProgress progress = ProgressOf(call.GroupId);
         if (call.IsDeletion)
         {
-            progress.Forget([.. call.Partitions.Select(topic => topic.Key)], turn);
+            progress.Delete([.. call.Partitions.Select(topic => topic.Key)], turn);
         }
         else
         {

@@ -20,7 +20,7 @@ internal static class HeartbeatChecks
     public static ApiError Check(ConsumerGroupHeartbeatRequest request, short version, IReadOnlyList<string> assignors)
     {
         bool needsMemberId = version >= ClientMakesIdVersion || request.MemberEpoch is > 0 or LeaveEpoch;
-        string? mistake = CheckIds(needsMemberId ? request.MemberId : null, request.GroupId, request.InstanceId, request.RackId)
+        string? problem = CheckIds(needsMemberId ? request.MemberId : null, request.GroupId, request.InstanceId, request.RackId)
             ?? CheckEpoch(request.MemberEpoch, request.InstanceId, request.RebalanceTimeoutMs)
             ?? request switch
             {
@@ -30,9 +30,9 @@ internal static class HeartbeatChecks
                 { MemberEpoch: < AwayEpoch } => "MemberEpoch is invalid.",
                 _ => null,
             };
-        if (mistake is not null)
+        if (problem is not null)
         {
-            return new ApiError(ErrorCode.InvalidRequest, mistake);
+            return new ApiError(ErrorCode.InvalidRequest, problem);
         }
 
         if (request.ServerAssignor is { } assignor && !assignors.Contains(assignor))
@@ -47,19 +47,19 @@ internal static class HeartbeatChecks
 
     public static ApiError Check(ShareGroupHeartbeatRequest request)
     {
-        string? mistake = request.MemberId.Length is 0 or > MaxShareMemberIdLength ? "MemberId is invalid."
+        string? problem = request.MemberId.Length is 0 or > MaxShareMemberIdLength ? "MemberId is invalid."
             : CheckIds(request.MemberId, request.GroupId, null, request.RackId) ?? request switch
             {
                 { MemberEpoch: < LeaveEpoch } => "MemberEpoch is invalid.",
                 { MemberEpoch: 0, SubscribedTopicNames: null } => "SubscribedTopicNames must be set in first request.",
                 _ => null,
             };
-        return mistake is null ? ApiError.None : new ApiError(ErrorCode.InvalidRequest, mistake);
+        return problem is null ? ApiError.None : new ApiError(ErrorCode.InvalidRequest, problem);
     }
 
     public static ApiError Check(StreamsGroupHeartbeatRequest request)
     {
-        string? mistake = request.Topology?.Subtopologies.Exists(subtopology => subtopology.SourceTopicRegex.Count > 0) == true
+        string? problem = request.Topology?.Subtopologies.Exists(subtopology => subtopology.SourceTopicRegex.Count > 0) == true
             ? "Regular expressions for source topics are not supported yet."
             : CheckIds(request.MemberId, request.GroupId, request.InstanceId, request.RackId)
             ?? CheckEpoch(request.MemberEpoch, request.InstanceId, request.RebalanceTimeoutMs)
@@ -74,7 +74,7 @@ internal static class HeartbeatChecks
                     "If one task-type is non-null, all must be non-null.",
                 _ => request.Topology is not null ? "Topology can only be provided when (re-)joining." : null,
             };
-        return mistake is not null ? new ApiError(ErrorCode.InvalidRequest, mistake)
+        return problem is not null ? new ApiError(ErrorCode.InvalidRequest, problem)
             : request.Topology is { } topology && CheckTopology(topology) is { } wrong ? new ApiError(ErrorCode.StreamsInvalidTopology, wrong)
             : ApiError.None;
     }

@@ -121,7 +121,7 @@ public sealed partial class TransactionMarkers(
                 return true;
             case ErrorCode.InvalidProducerEpoch:
                 // The partition has a later epoch, which the producer gets only after this transaction. So an administrator has ended it.
-                LogNotNeeded(partition, end.ProducerId, end.ProducerEpoch);
+                LogAlreadyEnded(partition, end.ProducerId, end.ProducerEpoch);
                 return true;
             default:
                 if (attempt == 0)
@@ -176,7 +176,7 @@ public sealed partial class TransactionMarkers(
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "The transaction of producer {ProducerId} had ended in {Partition} before the marker of epoch {ProducerEpoch}")]
-    private partial void LogNotNeeded(TopicPartition partition, long producerId, short producerEpoch);
+    private partial void LogAlreadyEnded(TopicPartition partition, long producerId, short producerEpoch);
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "The transaction marker of producer {ProducerId} is written to {Partition} again after {Error}")]
     private partial void LogRefused(TopicPartition partition, long producerId, ErrorCode error);

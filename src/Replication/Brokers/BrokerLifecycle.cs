@@ -32,7 +32,7 @@ public sealed partial class BrokerLifecycle(
     /// How long a broker stays listed after its partitions have other leaders. Clients that still send to it learn the new leader, even after librdkafka's pause of up to
     /// 100 ms. A client whose metadata response no longer lists the old leader forgets the partition, and retries after up to a second.
     /// </summary>
-    private static TimeSpan FarewellPause => TimeSpan.FromMilliseconds(200);
+    private static TimeSpan ShutdownLinger => TimeSpan.FromMilliseconds(200);
 
     private readonly RequestLoop _loop = new(time);
     private readonly TaskCompletionSource _serving = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -140,9 +140,9 @@ public sealed partial class BrokerLifecycle(
         {
             _serving.TrySetResult();
         }
-        bool someoneStops = image.Cluster.Brokers.Values.Any(broker => broker.InControlledShutdown && !broker.Fenced && broker.Id != options.BrokerId);
+        bool isAnotherStopping = image.Cluster.Brokers.Values.Any(broker => broker.InControlledShutdown && !broker.Fenced && broker.Id != options.BrokerId);
         // A broker that stops waits until all others have caught up with the metadata.
-        if (someoneStops || !_isRegistered || !_serving.Task.IsCompleted)
+        if (isAnotherStopping || !_isRegistered || !_serving.Task.IsCompleted)
         {
             _loop.Wake();
         }
@@ -214,20 +214,20 @@ public sealed partial class BrokerLifecycle(
             await _loop.StopAsync().ConfigureAwait(false);
         }
         // A broker that has not caught up sends another heartbeat with the next image.
-        return Succeeded(!wantsShutdown ? options.HeartbeatInterval : HasSuccessors ? FarewellPause : ShutdownPoll);
+        return Succeeded(!wantsShutdown ? options.HeartbeatInterval : HasSuccessors ? ShutdownLinger : ShutdownPoll);
     }
 
-    private TimeSpan Succeeded(TimeSpan rest)
+    private TimeSpan Succeeded(TimeSpan pause)
     {
         _failures = 0;
         _failure = null;
-        return rest;
+        return pause;
     }
 
     private TimeSpan Failed(string what, ErrorCode? error, string? reason)
     {
         var retries = new Backoff(FirstRetry, options.HeartbeatInterval);
-        TimeSpan rest = retries.After(++_failures);
+        TimeSpan pause = retries.After(++_failures);
         string failure = error is { } code ? $"the controller answers {code}" : reason ?? "no answer";
         // A failure may last for hours, so it is logged once.
         if (retries.After(_failures + 1) == retries.Longest && failure != _failure)
@@ -235,7 +235,7 @@ public sealed partial class BrokerLifecycle(
             _failure = failure;
             LogFailed(options.BrokerId, what, failure);
         }
-        return rest;
+        return pause;
     }
 
     private BrokerRegistrationRequest Registration() => new()

@@ -25,7 +25,7 @@ public sealed class VanishedBrokers(MetadataLoader loader, TimeProvider time)
     {
         lock (_lock)
         {
-            if (IsThere(loader.Image, brokerId) && !_vanished.ContainsKey(brokerId))
+            if (IsUnfenced(loader.Image, brokerId) && !_vanished.ContainsKey(brokerId))
             {
                 _vanished[brokerId] = EndAsync(brokerId);
                 _isEmpty = false;
@@ -42,7 +42,7 @@ public sealed class VanishedBrokers(MetadataLoader loader, TimeProvider time)
         }
     }
 
-    private static bool IsThere(MetadataImage image, int brokerId) =>
+    private static bool IsUnfenced(MetadataImage image, int brokerId) =>
         image.Cluster.TryGetBroker(brokerId, out BrokerRegistration? broker) && !broker.Fenced;
 
     private async Task EndAsync(int brokerId)
@@ -50,7 +50,7 @@ public sealed class VanishedBrokers(MetadataLoader loader, TimeProvider time)
         // Yield, so that the task cannot complete before it is stored.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         using var over = new CancellationTokenSource(MaxWait, time);
-        Task known = loader.WaitUntilAsync(image => !IsThere(image, brokerId), over.Token).AsTask();
+        Task known = loader.WaitUntilAsync(image => !IsUnfenced(image, brokerId), over.Token).AsTask();
         await known.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_lock)
         {

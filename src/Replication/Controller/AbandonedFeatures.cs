@@ -8,8 +8,8 @@ namespace Compat.Replication.Controller;
 /// registration turns them off.
 /// </summary>
 /// <param name="Names">The features to turn off.</param>
-/// <param name="MayBeLater">True if the broker must retry, because the brokers with these features are only assumed to be alive.</param>
-internal sealed record AbandonedFeatures(string[] Names, bool MayBeLater)
+/// <param name="IsRetriable">True if the broker must retry, because the brokers with these features are only assumed to be alive.</param>
+internal sealed record AbandonedFeatures(string[] Names, bool IsRetriable)
 {
     /// <summary>The records that turn them off.</summary>
     public IReadOnlyList<MetadataRecord> Records =>
@@ -32,7 +32,7 @@ internal sealed record AbandonedFeatures(string[] Names, bool MayBeLater)
         ];
         return new AbandonedFeatures(
             holders.Length == 0 ? lacking : [],
-            MayBeLater: holders.Length > 0 && holders.All(session => session.IsSupposed));
+            IsRetriable: holders.Length > 0 && holders.All(session => session.IsSupposed));
     }
 
     /// <summary>The notice for administrators.</summary>

@@ -21,12 +21,12 @@ internal static class AlterAcls
     {
         List<MetadataRecord> records = [];
         CreateAclsResponse response = new();
-        HashSet<AclFilter> there = [.. turn.Image.AccessRules.ById.Values.Select(Identity)];
+        HashSet<AclFilter> existing = [.. turn.Image.AccessRules.ById.Values.Select(Identity)];
         foreach (Creation creation in request.Creations)
         {
             ApiError error = Check(turn, creation);
             AccessControlEntryRecord rule = RuleOf(creation, turn);
-            if (!error.IsError && there.Add(Identity(rule)))
+            if (!error.IsError && existing.Add(Identity(rule)))
             {
                 records.Add(new MetadataRecord(rule, 0));
             }

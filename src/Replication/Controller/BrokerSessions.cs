@@ -70,6 +70,6 @@ public sealed record BrokerSessions(SortedMap<int, BrokerSession> ByBroker)
         ByBroker.Aggregate(None, (renewed, entry) => renewed.With(entry.Key, entry.Value with { LastContact = now }));
 
     /// <summary>When the first session expires without further heartbeats; null if there is none.</summary>
-    public TimeSpan? FirstEnd(TimeSpan timeout) =>
+    public TimeSpan? FirstExpiry(TimeSpan timeout) =>
         ByBroker.IsEmpty ? null : ByBroker.Values.Min(session => session.LastContact) + timeout;
 }

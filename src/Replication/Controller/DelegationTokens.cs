@@ -18,7 +18,7 @@ public readonly record struct Requester(string Type, string Name)
 public static class DelegationTokens
 {
     private const short NeededLevel = 14;
-    private const int MostRemovals = 1000;
+    private const int MaxRemovals = 1000;
     private const string UserType = "User";
 
     internal static Decision<CreateDelegationTokenResponse> Create(ControllerTurn turn, CreateDelegationTokenRequest request, Requester requester, long now)
@@ -27,7 +27,7 @@ public static class DelegationTokens
         ErrorCode error = Check(turn);
         error = error != ErrorCode.None ? error
             : request.Renewers.Any(renewer => renewer.PrincipalType != UserType) ? ErrorCode.InvalidPrincipalType
-            : turn.Image.Retained.Of<DelegationTokenRecord>().Count() >= DelegationTokenRules.MostTokens ? ErrorCode.PolicyViolation
+            : turn.Image.Retained.Of<DelegationTokenRecord>().Count() >= DelegationTokenRules.MaxTokens ? ErrorCode.PolicyViolation
             : ErrorCode.None;
         if (error != ErrorCode.None)
         {
@@ -95,8 +95,8 @@ public static class DelegationTokens
     /// <summary>Removes expired tokens. The result is true if there may be more.</summary>
     internal static Decision<bool> DecideExpired(ControllerTurn turn, long now)
     {
-        MetadataRecord[] records = [.. turn.Image.Retained.Of<DelegationTokenRecord>().Where(token => HasExpired(token, now)).Limit(MostRemovals).Select(Remove)];
-        return new Decision<bool>(records, records.Length == MostRemovals);
+        MetadataRecord[] records = [.. turn.Image.Retained.Of<DelegationTokenRecord>().Where(token => HasExpired(token, now)).Limit(MaxRemovals).Select(Remove)];
+        return new Decision<bool>(records, records.Length == MaxRemovals);
     }
 
     /// <summary>The response that refuses a token.</summary>

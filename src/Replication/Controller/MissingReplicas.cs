@@ -9,14 +9,14 @@ namespace Compat.Replication.Controller;
 internal static class MissingReplicas
 {
     // Every partition has one replica, so this target adds none.
-    private const short AsItIs = 1;
+    private const short KeepReplicas = 1;
 
     /// <summary>The target of a partition whose replicas an operator has chosen.</summary>
-    public static short TargetOfChoice(string topic) => topic == TopicName.ConsumerOffsets ? AsItIs : (short)0;
+    public static short TargetOfChoice(string topic) => topic == TopicName.ConsumerOffsets ? KeepReplicas : (short)0;
 
     /// <summary>Whether any partition may need replicas. It is cheap, because it runs whenever a broker is fenced or unfenced.</summary>
     public static bool MayBeIn(ControllerTurn turn) => turn.Image.Topics.ById.Values.Any(topic => topic.Partitions.Any(partition =>
-        TargetOf(turn, topic, partition) is var target && (partition.Replicas.Length < target || (target > AsItIs && partition.IsReassigning))));
+        TargetOf(turn, topic, partition) is var target && (partition.Replicas.Length < target || (target > KeepReplicas && partition.IsReassigning))));
 
     /// <summary>Starts the reassignments for which brokers are available.</summary>
     public static List<MetadataRecord> Add(ControllerTurn turn)

@@ -171,17 +171,17 @@ internal sealed class PartitionChange
 
     private (int Leader, bool IsUnclean) Winner()
     {
-        if (Election == Election.Preferred && HasEverything(Replicas[0]))
+        if (Election == Election.Preferred && IsCleanCandidate(Replicas[0]))
         {
             return (Replicas[0], false);
         }
-        if (HasEverything(_before.Leader))
+        if (IsCleanCandidate(_before.Leader))
         {
             return (_before.Leader, false);
         }
         foreach (int replica in Replicas)
         {
-            if (HasEverything(replica))
+            if (IsCleanCandidate(replica))
             {
                 return (replica, false);
             }
@@ -200,7 +200,7 @@ internal sealed class PartitionChange
         return (PartitionRegistration.NoLeader, false);
     }
 
-    private bool HasEverything(int replica) =>
+    private bool IsCleanCandidate(int replica) =>
         (Isr.Contains(replica) || (Isr.IsEmpty && _eligible.Contains(replica))) && MayLead(replica);
 
     private bool MayLead(int replica) =>

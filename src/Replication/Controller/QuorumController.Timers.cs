@@ -6,7 +6,7 @@ namespace Compat.Replication.Controller;
 public sealed partial class QuorumController
 {
     /// <summary>A check that is this late means that the whole process was paused. Brokers are not fenced for the heartbeats that it missed in that time.</summary>
-    private static readonly TimeSpan StandstillAbove = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PauseThreshold = TimeSpan.FromSeconds(1);
 
     /// <summary>The pause before a failed append is retried. The quorum may have a new leader that this controller does not know yet, or its log may have failed.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
@@ -34,19 +34,19 @@ public sealed partial class QuorumController
     private void SetTimers()
     {
         _sessionCheckDue = null;
-        AwaitFirstEnd();
-        Await(_balanceTimer, _options.LeaderBalanceInterval);
-        Await(_uncleanTimer, _options.UncleanElectionInterval);
-        Await(_tokenTimer, _options.Tokens?.CheckInterval);
+        ScheduleSessionCheck();
+        Schedule(_balanceTimer, _options.LeaderBalanceInterval);
+        Schedule(_uncleanTimer, _options.UncleanElectionInterval);
+        Schedule(_tokenTimer, _options.Tokens?.CheckInterval);
     }
 
-    private void Await(ITimer timer, TimeSpan? interval) =>
+    private void Schedule(ITimer timer, TimeSpan? interval) =>
         timer.Change(_epoch >= 0 && interval is { } due ? due : Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
     /// <summary>Sessions are only extended, so a check that is already scheduled is early enough for all.</summary>
-    private void AwaitFirstEnd(TimeSpan atLeast = default)
+    private void ScheduleSessionCheck(TimeSpan atLeast = default)
     {
-        if (_sessionCheckDue is null && _sessions.FirstEnd(_options.SessionTimeout) is { } end)
+        if (_sessionCheckDue is null && _sessions.FirstExpiry(_options.SessionTimeout) is { } end)
         {
             // A session is still valid at its exact end time.
             TimeSpan wait = end - Now + TimeSpan.FromMilliseconds(1);
@@ -59,7 +59,7 @@ public sealed partial class QuorumController
     private void CheckSessions()
     {
         TimeSpan late = Now - (_sessionCheckDue ?? Now);
-        if (late > StandstillAbove)
+        if (late > PauseThreshold)
         {
             _sessions = _sessions.Renew(Now);
         }
@@ -72,14 +72,14 @@ public sealed partial class QuorumController
             isAppended = proposal.Status == ProposalStatus.Appended;
         }
         while (mayBeMore && isAppended);
-        AwaitFirstEnd(mayBeMore ? RetryPause : TimeSpan.Zero);
+        ScheduleSessionCheck(mayBeMore ? RetryPause : TimeSpan.Zero);
     }
 
-    private void BalanceLeaders() => Await(_balanceTimer, Next(Decide(LeaderElections.DecidePreferred), _options.LeaderBalanceInterval));
+    private void BalanceLeaders() => Schedule(_balanceTimer, Next(Decide(LeaderElections.DecidePreferred), _options.LeaderBalanceInterval));
 
-    private void ElectUncleanLeaders() => Await(_uncleanTimer, Next(Decide(LeaderElections.DecideUnclean), _options.UncleanElectionInterval));
+    private void ElectUncleanLeaders() => Schedule(_uncleanTimer, Next(Decide(LeaderElections.DecideUnclean), _options.UncleanElectionInterval));
 
-    private void RemoveExpiredTokens() => Await(_tokenTimer, Next(Decide(turn => DelegationTokens.DecideExpired(turn, WallClockMs)), _options.Tokens?.CheckInterval));
+    private void RemoveExpiredTokens() => Schedule(_tokenTimer, Next(Decide(turn => DelegationTokens.DecideExpired(turn, WallClockMs)), _options.Tokens?.CheckInterval));
 
     private static TimeSpan? Next((Proposal Proposal, bool MayBeMore) decision, TimeSpan? interval) =>
         !decision.MayBeMore ? interval

@@ -168,7 +168,7 @@ public sealed partial class QuorumController : IDisposable
         if (proposal.Status == ProposalStatus.Appended && decision.Sessions is { } sessions)
         {
             _sessions = sessions(proposal.LastOffset);
-            AwaitFirstEnd();
+            ScheduleSessionCheck();
         }
         if (proposal.Status == ProposalStatus.Appended && decision.Notice is { } notice)
         {

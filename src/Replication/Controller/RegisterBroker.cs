@@ -24,7 +24,7 @@ internal sealed class RegisterBroker(ControllerTurn turn, BrokerRegistrationRequ
         if (error != ErrorCode.None)
         {
             // A broker exits after UNSUPPORTED_VERSION, but retries after this error.
-            error = error == ErrorCode.UnsupportedVersion && abandoned.MayBeLater ? ErrorCode.FeatureUpdateFailed : error;
+            error = error == ErrorCode.UnsupportedVersion && abandoned.IsRetriable ? ErrorCode.FeatureUpdateFailed : error;
             return Decision<BrokerRegistrationResponse>.Unchanged(new BrokerRegistrationResponse { ErrorCode = error });
         }
         Decision<BrokerRegistrationResponse> registered = decision.Register(version);

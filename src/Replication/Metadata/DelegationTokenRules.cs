@@ -14,7 +14,7 @@ namespace Compat.Replication.Metadata;
 public sealed class DelegationTokenRules(SettingReader read)
 {
     /// <summary>The most tokens of a cluster. A renewal names only a signature, which is compared with those of all tokens.</summary>
-    public const int MostTokens = 10_000;
+    public const int MaxTokens = 10_000;
 
     private readonly byte[] _key = Encoding.UTF8.GetBytes(read.Password("delegation.token.secret.key",
         "Secret for signing delegation tokens. It must be the same on all nodes.") ?? "");

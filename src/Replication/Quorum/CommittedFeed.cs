@@ -9,7 +9,7 @@ namespace Compat.Replication.Quorum;
 /// </summary>
 internal sealed class CommittedFeed
 {
-    private const long Resting = long.MinValue;
+    private const long Idle = long.MinValue;
 
     private readonly Lock _gate = new();
     private readonly Lock _delivery = new();
@@ -22,7 +22,7 @@ internal sealed class CommittedFeed
     private long _highWatermark;
     private long _expected = long.MaxValue;
     private long _nextOffset = -1;
-    private long _tellingSince = Resting;
+    private long _busySince = Idle;
     private bool _hasOnlySnapshot;
     private Exception? _fatal;
     private bool _isOver;
@@ -38,13 +38,13 @@ internal sealed class CommittedFeed
     public required Action<Exception> Failed { get; init; }
 
     /// <summary>Whether the listener is still handling its last call.</summary>
-    public bool IsBusy => Volatile.Read(ref _tellingSince) != Resting;
+    public bool IsBusy => Volatile.Read(ref _busySince) != Idle;
 
     /// <summary>How long the listener has been handling its current call; zero if it is idle.</summary>
-    public TimeSpan BusyFor => Volatile.Read(ref _tellingSince) is var since and not Resting ? _time.GetElapsedTime(since) : TimeSpan.Zero;
+    public TimeSpan BusyFor => Volatile.Read(ref _busySince) is var since and not Idle ? _time.GetElapsedTime(since) : TimeSpan.Zero;
 
     /// <summary>Whether this node leads and the listener has not been notified yet.</summary>
-    public bool HasUntoldLeadership
+    public bool HasUndeliveredLeadership
     {
         get
         {
@@ -133,7 +133,7 @@ internal sealed class CommittedFeed
             {
                 do
                 {
-                    Volatile.Write(ref _tellingSince, _time.GetTimestamp());
+                    Volatile.Write(ref _busySince, _time.GetTimestamp());
                 }
                 while (Volatile.Read(ref _fatal) is null && DeliverNext(listener));
             }
@@ -145,7 +145,7 @@ internal sealed class CommittedFeed
             }
             finally
             {
-                Volatile.Write(ref _tellingSince, Resting);
+                Volatile.Write(ref _busySince, Idle);
             }
             if (Volatile.Read(ref _fatal) is { } fatal)
             {

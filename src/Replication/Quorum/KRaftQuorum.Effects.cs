@@ -8,7 +8,7 @@ namespace Compat.Replication.Quorum;
 /// <summary>Carries out the core's effects, in order, under the lock.</summary>
 public sealed partial class KRaftQuorum
 {
-    private readonly Dictionary<long, TaskCompletionSource<QuorumAnswer>> _asked = [];
+    private readonly Dictionary<long, TaskCompletionSource<QuorumAnswer>> _pendingRequests = [];
     private readonly Queue<QuorumEffect> _effects = [];
     private long _lastToken;
     private bool _wantsFlush;
@@ -20,7 +20,7 @@ public sealed partial class KRaftQuorum
         Step(core =>
         {
             long token = ++_lastToken;
-            _asked[token] = answer;
+            _pendingRequests[token] = answer;
             core.Receive(token, request, Now);
         });
         lock (_gate)
@@ -47,7 +47,7 @@ public sealed partial class KRaftQuorum
             {
                 _core.CanDecide = _feed.BusyFor.TotalMilliseconds < _options.FetchTimeoutMs;
                 input(_core);
-                CarryOut();
+                Execute();
             });
         }
     }
@@ -64,9 +64,9 @@ public sealed partial class KRaftQuorum
         }
     }
 
-    private void CarryOut()
+    private void Execute()
     {
-        if (CarryOutEffects() is { } cause)
+        if (ExecuteEffects() is { } cause)
         {
             Suspend(cause);
             return;
@@ -93,7 +93,7 @@ public sealed partial class KRaftQuorum
     }
 
     /// <summary>Executes the core's effects in order. An effect that fails for lack of disk space stays at the head of the queue.</summary>
-    private StorageFullException? CarryOutEffects()
+    private StorageFullException? ExecuteEffects()
     {
         do
         {
@@ -101,7 +101,7 @@ public sealed partial class KRaftQuorum
             {
                 try
                 {
-                    CarryOut(effect);
+                    Execute(effect);
                 }
                 catch (StorageFullException cause)
                 {
@@ -115,7 +115,7 @@ public sealed partial class KRaftQuorum
         return null;
     }
 
-    private void CarryOut(QuorumEffect effect)
+    private void Execute(QuorumEffect effect)
     {
         switch (effect)
         {
@@ -138,17 +138,17 @@ public sealed partial class KRaftQuorum
                 _feed.Expect(learned.Offset);
                 break;
             case ChangeLeader change:
-                TellLeader(change.Leader, change.EpochStartOffset);
+                AnnounceLeader(change.Leader, change.EpochStartOffset);
                 break;
             case SendRequest send:
                 _sender.Send(send);
                 break;
             case SendAnswer answer:
-                if (_asked.TryGetValue(answer.Token, out TaskCompletionSource<QuorumAnswer>? asked))
+                if (_pendingRequests.TryGetValue(answer.Token, out TaskCompletionSource<QuorumAnswer>? asked))
                 {
                     // The request stays registered until its data is read, so that a failure still cancels it.
                     QuorumAnswer filled = Fill(answer.Answer);
-                    _asked.Remove(answer.Token);
+                    _pendingRequests.Remove(answer.Token);
                     asked.TrySetResult(filled);
                 }
                 break;
@@ -247,7 +247,7 @@ public sealed partial class KRaftQuorum
         }
         Step(core =>
         {
-            if (core.IsLeader && !core.CanDecide && !core.IsOnlyVoter && _feed.HasUntoldLeadership)
+            if (core.IsLeader && !core.CanDecide && !core.IsOnlyVoter && _feed.HasUndeliveredLeadership)
             {
                 // A leader that decides nothing is worse than a silent one, which the others replace after the same timeout.
                 LogBusy(_context.Logger, core.Epoch);
@@ -294,11 +294,11 @@ public sealed partial class KRaftQuorum
     {
         lock (_gate)
         {
-            foreach (TaskCompletionSource<QuorumAnswer> asked in _asked.Values)
+            foreach (TaskCompletionSource<QuorumAnswer> asked in _pendingRequests.Values)
             {
                 asked.TrySetCanceled();
             }
-            _asked.Clear();
+            _pendingRequests.Clear();
         }
     }
 }

@@ -78,7 +78,7 @@ public sealed partial class KRaftQuorum
             KeepEffects();
             LogSuspended(_context.Logger, _log.DirectoryPath, cause.Message);
             // This node no longer learns of leader changes, so its broker and controller must not rely on the last known leader.
-            TellLeader(new LeaderAndEpoch(-1, _leader.Epoch), -1);
+            AnnounceLeader(new LeaderAndEpoch(-1, _leader.Epoch), -1);
             CancelPendingRequests();
             _waiters.EndPending(ProposalOutcome.OutcomeUnknown);
         }
@@ -103,7 +103,7 @@ public sealed partial class KRaftQuorum
 
     private void TryResume()
     {
-        if (CarryOutEffects() is { } cause)
+        if (ExecuteEffects() is { } cause)
         {
             Suspend(cause);
             return;
@@ -114,13 +114,13 @@ public sealed partial class KRaftQuorum
         if (_core.Leader != _leader)
         {
             // The controller restarts on the whole log, part of which may not be committed yet.
-            TellLeader(_core.Leader, _core.IsLeader ? _core.Log.EndOffset - 1 : -1);
+            AnnounceLeader(_core.Leader, _core.IsLeader ? _core.Log.EndOffset - 1 : -1);
         }
         // The core missed any flush that completed during the suspension.
         _wantsFlush = true;
     }
 
-    private void TellLeader(LeaderAndEpoch leader, long epochStartOffset)
+    private void AnnounceLeader(LeaderAndEpoch leader, long epochStartOffset)
     {
         _leader = leader;
 

@@ -154,7 +154,7 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
                 LogDoesNotVote(_context.Logger, string.Join(", ", _options.BootstrapServers.Select(server => $"{server.Host}:{server.Port}")));
             }
             _core.Start(_stateFile.Read(), Now);
-            CarryOut();
+            Execute();
             if (_isSuspended)
             {
                 throw new StorageFullException($"There is no room in {_log.DirectoryPath} to take part in the metadata quorum.");

@@ -93,7 +93,7 @@ internal sealed class QuorumFormatting(
         }
         else if (voters.KRaftVersion == 0 && options.HasUnknownVoters)
         {
-            ThrowIfSettingsKnewVoters(named);
+            ThrowIfVotersWereStatic(named);
         }
         else if (voters.KRaftVersion == 0 || !options.IsAmongOthers)
         {
@@ -107,17 +107,17 @@ internal sealed class QuorumFormatting(
     /// </summary>
     private void ThrowIfOthersCouldElect(VoterSet recorded)
     {
-        int[] strangers = [.. options.Voters.Select(voter => voter.NodeId).Where(id => recorded.Find(id) is null).Order()];
-        if (recorded.KRaftVersion > 0 && strangers.Length > options.Voters.Length / 2)
+        int[] unrecorded = [.. options.Voters.Select(voter => voter.NodeId).Where(id => recorded.Find(id) is null).Order()];
+        if (recorded.KRaftVersion > 0 && unrecorded.Length > options.Voters.Length / 2)
         {
             throw new MetadataException(
                 $"The metadata log in {log.DirectoryPath} belongs to a quorum with the voters {string.Join(", ", recorded.NodeIds.Order())}, and "
-                + $"controller.quorum.voters also names {string.Join(", ", strangers)}, which could elect a leader of their own. Set controller.quorum.bootstrap.servers in its place on "
+                + $"controller.quorum.voters also names {string.Join(", ", unrecorded)}, which could elect a leader of their own. Set controller.quorum.bootstrap.servers in its place on "
                 + "every node, and add controllers to the running quorum with kafka-metadata-quorum add-controller.");
         }
     }
 
-    private void ThrowIfSettingsKnewVoters(IReadOnlyList<int> voters)
+    private void ThrowIfVotersWereStatic(IReadOnlyList<int> voters)
     {
         if (voters.Contains(options.NodeId))
         {

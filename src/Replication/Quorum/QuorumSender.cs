@@ -19,7 +19,7 @@ internal sealed partial class QuorumSender(
     private readonly Dictionary<(QuorumNode Node, bool IsFetch), IPeerConnection> _connections = [];
     private readonly QuorumWire _wire = new(options.ClusterId);
     private readonly CancellationTokenSource _stopping = new();
-    private readonly ConcurrentDictionary<QuorumNode, bool> _strangers = new();
+    private readonly ConcurrentDictionary<QuorumNode, bool> _foreignNodes = new();
 
     /// <summary>Sends a request without waiting. The response is reported on another thread.</summary>
     public void Send(SendRequest send) => ThreadPool.UnsafeQueueUserWorkItem(
@@ -52,7 +52,7 @@ internal sealed partial class QuorumSender(
         using (frame)
         {
             if (frame is PeerAnswer<FetchResponse> { Response.ErrorCode: ErrorCode.InconsistentClusterId }
-                or PeerAnswer<VoteResponse> { Response.ErrorCode: ErrorCode.InconsistentClusterId } && _strangers.TryAdd(send.To, true))
+                or PeerAnswer<VoteResponse> { Response.ErrorCode: ErrorCode.InconsistentClusterId } && _foreignNodes.TryAdd(send.To, true))
             {
                 LogOfAnotherCluster(send.To.Host, send.To.Port, options.ClusterId);
             }

@@ -225,13 +225,13 @@ internal sealed partial class QuorumWire(string? clusterId)
     /// <summary>Names the intended node, so that another one rejects the request. An endpoint such as localhost may lead to the wrong machine.</summary>
     private ApiVersionsRequest Write(ProbeVoterRequest probe, short version)
     {
-        bool saysWho = version >= FirstApiVersionsWithNode && clusterId is not null;
+        bool namesNode = version >= FirstApiVersionsWithNode && clusterId is not null;
         return new ApiVersionsRequest
         {
             ClientSoftwareName = "compat",
             ClientSoftwareVersion = "1",
-            ClusterId = saysWho ? clusterId : null,
-            NodeId = saysWho ? probe.VoterId : -1,
+            ClusterId = namesNode ? clusterId : null,
+            NodeId = namesNode ? probe.VoterId : -1,
         };
     }
 

@@ -13,7 +13,7 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     private const long BusyMs = 10_000;
 
     // An assignment handles about this many partitions and members per millisecond, and may use a tenth of the shard's time.
-    private const int AssignedInMs = 1000;
+    private const int PartitionsPerMs = 1000;
     private const int ShareOfTime = 10;
 
     private long _busyUntilMs;
@@ -66,7 +66,7 @@ internal abstract partial class AssignedGroup<TKey, TMember>
         }
 
         turn.Append(TargetEpochRecord(turn.NowMs));
-        _mayAssignAtMs = turn.UptimeMs + Math.Max(intervalMs, (partitions + MemberCount) * ShareOfTime / AssignedInMs);
+        _mayAssignAtMs = turn.UptimeMs + Math.Max(intervalMs, (partitions + MemberCount) * ShareOfTime / PartitionsPerMs);
         return true;
     }
 
@@ -75,16 +75,16 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     /// <param name="hasChanged">Whether its metadata requires a new assignment.</param>
     /// <param name="report">The partitions that it owns.</param>
     /// <param name="turn">The turn.</param>
-    protected void Beat(TMember member, bool hasChanged, in OwnedReport<TKey> report, Turn turn)
+    protected void ProcessHeartbeat(TMember member, bool hasChanged, in OwnedReport<TKey> report, Turn turn)
     {
         PartitionSet<TKey> had = report.IsFinal ? PartitionSet<TKey>.Empty : member.Holding.Assigned;
-        member.Untaken = report.Owned is { } owned ? member.Untaken.Except(owned) : member.Untaken;
+        member.Unconfirmed = report.Owned is { } owned ? member.Unconfirmed.Except(owned) : member.Unconfirmed;
         Advance(member, hasChanged, report, turn);
         if (!ReferenceEquals(member.Holding.Assigned, had) && member.Holding.Assigned.Except(had) is { IsEmpty: false } gained)
         {
             // A client that never confirms its partitions must not block others for long.
-            member.Untaken = member.Untaken.Union(gained);
-            member.TakesUntilMs = turn.UptimeMs + (member.RebalanceTimeoutMs / 2);
+            member.Unconfirmed = member.Unconfirmed.Union(gained);
+            member.ConfirmationDeadlineMs = turn.UptimeMs + (member.RebalanceTimeoutMs / 2);
         }
 
         Touch(member, turn);
@@ -124,15 +124,15 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     {
         Holding<TKey> before = member.Holding;
         Holding<TKey> has = before;
-        PartitionSet<TKey> unconfirmed = (report.Owned is { } owned ? before.Assigned.Except(owned) : before.Assigned.Intersect(member.Untaken)).Except(target);
+        PartitionSet<TKey> unconfirmed = (report.Owned is { } owned ? before.Assigned.Except(owned) : before.Assigned.Intersect(member.Unconfirmed)).Except(target);
         if (!unconfirmed.IsEmpty && unconfirmed.Except(Usable(member, unconfirmed)) is { IsEmpty: false } obsolete)
         {
             // The member will never confirm these partitions, and it has nothing to revoke.
             has = before with { Assigned = before.Assigned.Except(obsolete) };
-            member.Untaken = member.Untaken.Except(obsolete);
+            member.Unconfirmed = member.Unconfirmed.Except(obsolete);
         }
 
-        PartitionSet<TKey> untaken = turn.UptimeMs < member.TakesUntilMs ? member.Untaken : PartitionSet<TKey>.Empty;
+        PartitionSet<TKey> untaken = turn.UptimeMs < member.ConfirmationDeadlineMs ? member.Unconfirmed : PartitionSet<TKey>.Empty;
         Holding<TKey> after = Next(member, has, target, untaken, report);
         if (!after.Equals(before))
         {

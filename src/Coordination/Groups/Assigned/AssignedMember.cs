@@ -28,10 +28,10 @@ internal abstract class AssignedMember<TKey>(IWireMessage logged)
     public Holding<TKey> Holding { get; set; } = Holding<TKey>.None;
 
     /// <summary>Assigned partitions that the member has not confirmed. Not logged: after a load, all count as confirmed.</summary>
-    public PartitionSet<TKey> Untaken { get; set; } = PartitionSet<TKey>.Empty;
+    public PartitionSet<TKey> Unconfirmed { get; set; } = PartitionSet<TKey>.Empty;
 
     /// <summary>The deadline for that confirmation, milliseconds of the monotonic clock.</summary>
-    public long TakesUntilMs { get; set; }
+    public long ConfirmationDeadlineMs { get; set; }
 
     /// <summary>Fires when the member's session timeout expires.</summary>
     public ShardTimer Session { get; set; } = null!;

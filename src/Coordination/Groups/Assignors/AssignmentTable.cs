@@ -11,9 +11,9 @@ namespace Compat.Coordination.Groups.Assignors;
 internal sealed class AssignmentTable
 {
     /// <summary>The owner of an unassigned partition.</summary>
-    public const int Nobody = -1;
+    public const int NoOwner = -1;
 
-    private readonly Dictionary<Uuid, int> _topicPlaces = [];
+    private readonly Dictionary<Uuid, int> _topicIndexes = [];
 
     public AssignmentTable(IReadOnlyCollection<MemberSpec> group, ITopicDescriptions topics)
     {
@@ -24,15 +24,15 @@ internal sealed class AssignmentTable
         int first = 0;
         for (int index = 0; index < Topics.Length; index++)
         {
-            _topicPlaces.Add(Topics[index].Id, index);
+            _topicIndexes.Add(Topics[index].Id, index);
             Topics[index].FirstPartition = first;
             Topics[index].Subscribers = subscriptions.SubscribersOf(Topics[index].Id);
             first += Topics[index].PartitionCount;
         }
 
         Owners = new int[first];
-        Array.Fill(Owners, Nobody);
-        TakeOver(subscriptions);
+        Array.Fill(Owners, NoOwner);
+        KeepCurrentOwners(subscriptions);
     }
 
     /// <summary>The members: static ones by instance id, then the others by member id.</summary>
@@ -53,7 +53,7 @@ internal sealed class AssignmentTable
         int[] loads = new int[Members.Length];
         foreach (int owner in Owners)
         {
-            if (owner != Nobody)
+            if (owner != NoOwner)
             {
                 loads[owner]++;
             }
@@ -112,20 +112,20 @@ internal sealed class AssignmentTable
         return ordered;
     }
 
-    private void TakeOver(Subscriptions subscriptions)
+    private void KeepCurrentOwners(Subscriptions subscriptions)
     {
         for (int member = 0; member < Members.Length; member++)
         {
             foreach (PartitionSet<Uuid>.Entry entry in Members[member].Assigned)
             {
-                if (!_topicPlaces.TryGetValue(entry.Key, out int place) || !subscriptions.Contains(member, entry.Key))
+                if (!_topicIndexes.TryGetValue(entry.Key, out int place) || !subscriptions.Contains(member, entry.Key))
                 {
                     continue;
                 }
 
                 foreach (int partition in entry.Partitions)
                 {
-                    if (partition < Topics[place].PartitionCount && Owners[Topics[place].FirstPartition + partition] == Nobody)
+                    if (partition < Topics[place].PartitionCount && Owners[Topics[place].FirstPartition + partition] == NoOwner)
                     {
                         Owners[Topics[place].FirstPartition + partition] = member;
                     }

@@ -24,7 +24,7 @@ internal sealed class EqualShares(AssignmentTable table, RackMap? racks, int[] l
         List<int> free = [];
         for (int partition = 0; partition < table.Owners.Length; partition++)
         {
-            if (table.Owners[partition] == AssignmentTable.Nobody)
+            if (table.Owners[partition] == AssignmentTable.NoOwner)
             {
                 free.Add(partition);
             }
@@ -42,7 +42,7 @@ internal sealed class EqualShares(AssignmentTable table, RackMap? racks, int[] l
         for (int partition = 0; partition < table.Owners.Length; partition++)
         {
             int owner = table.Owners[partition];
-            if (owner != AssignmentTable.Nobody && _missing[owner] < 0)
+            if (owner != AssignmentTable.NoOwner && _missing[owner] < 0)
             {
                 (held[owner] ??= []).Add(partition);
             }
@@ -79,7 +79,7 @@ internal sealed class EqualShares(AssignmentTable table, RackMap? racks, int[] l
             int due = (int)((long)seen * count / partitions.Count) - taken;
             foreach (int partition in ofTopic.AsSpan(ofTopic.Length - due))
             {
-                table.Owners[partition] = AssignmentTable.Nobody;
+                table.Owners[partition] = AssignmentTable.NoOwner;
             }
 
             taken += due;

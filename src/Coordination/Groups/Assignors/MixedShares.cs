@@ -18,7 +18,7 @@ internal sealed class MixedShares(AssignmentTable table, int[] loads)
         // Topics with few subscribers come first, because the other topics can then even out the load.
         foreach (int topic in Enumerable.Range(0, table.Topics.Length).OrderBy(topic => table.Topics[topic].Subscribers.Length))
         {
-            GiveFreeOnes(topic);
+            AssignUnowned(topic);
         }
 
         var heaviest = new PriorityQueue<int, (int Lightness, int Member)>();
@@ -35,7 +35,7 @@ internal sealed class MixedShares(AssignmentTable table, int[] loads)
             }
 
             int taker = Relieve(member);
-            if (taker != AssignmentTable.Nobody)
+            if (taker != AssignmentTable.NoOwner)
             {
                 heaviest.Enqueue(member, (-loads[member], member));
                 heaviest.Enqueue(taker, (-loads[taker], taker));
@@ -43,7 +43,7 @@ internal sealed class MixedShares(AssignmentTable table, int[] loads)
         }
     }
 
-    private void GiveFreeOnes(int topic)
+    private void AssignUnowned(int topic)
     {
         var lightest = new PriorityQueue<int, (int Load, int Member)>(
             table.Topics[topic].Subscribers.Select(member => (member, (loads[member], member))));
@@ -51,7 +51,7 @@ internal sealed class MixedShares(AssignmentTable table, int[] loads)
         for (int partition = first; partition < first + table.Topics[topic].PartitionCount; partition++)
         {
             int member = table.Owners[partition];
-            if (member == AssignmentTable.Nobody)
+            if (member == AssignmentTable.NoOwner)
             {
                 member = lightest.Dequeue();
                 table.Owners[partition] = member;
@@ -105,7 +105,7 @@ internal sealed class MixedShares(AssignmentTable table, int[] loads)
             _isSettled[member] = true;
         }
 
-        return AssignmentTable.Nobody;
+        return AssignmentTable.NoOwner;
     }
 
     private void PassOn(int from, int to, Dictionary<int, Step> steps)

@@ -14,14 +14,14 @@ namespace Compat.Coordination.Groups.Assignors;
 /// <param name="mayChangeLoads">Whether a member may pass a partition to one that has fewer. False if they also read other topics, where that could break the balance.</param>
 internal sealed class RackPlacement(AssignmentTable table, RackMap racks, int[] loads, AssignmentTable.Topic[] topics, bool mayChangeLoads)
 {
-    private const int Nothing = -1;
+    private const int None = -1;
 
     private readonly int[][] _membersOfRack =
         [.. Enumerable.Range(0, racks.Count).Select(rack => topics[0].Subscribers.Where(member => racks.RackOf(member) == rack).ToArray())];
 
     // Candidates by rack: local partitions that also have a replica in another rack, and remote partitions. Stale entries are dropped lazily.
-    private readonly Stack<int>?[,] _atHomeElsewhere = new Stack<int>?[racks.Count, racks.Count];
-    private readonly Stack<int>[] _strangers = [.. Enumerable.Range(0, racks.Count).Select(_ => new Stack<int>())];
+    private readonly Stack<int>?[,] _localElsewhere = new Stack<int>?[racks.Count, racks.Count];
+    private readonly Stack<int>[] _remote = [.. Enumerable.Range(0, racks.Count).Select(_ => new Stack<int>())];
 
     // The highest member load for which no path through the rack was found.
     private readonly int[] _closedUpTo = new int[racks.Count];
@@ -38,12 +38,12 @@ internal sealed class RackPlacement(AssignmentTable table, RackMap racks, int[] 
         do
         {
             hasImproved = false;
-            Array.Fill(_closedUpTo, Nothing);
+            Array.Fill(_closedUpTo, None);
             foreach (int partition in Partitions())
             {
                 if (racks.RacksOf(partition) != 0 && !racks.IsIn(partition, racks.RackOf(table.Owners[partition])))
                 {
-                    hasImproved |= TryBringHome(partition);
+                    hasImproved |= TryMakeLocal(partition);
                 }
             }
         }
@@ -52,11 +52,11 @@ internal sealed class RackPlacement(AssignmentTable table, RackMap racks, int[] 
 
     private IEnumerable<int> Partitions() => topics.SelectMany(topic => Enumerable.Range(topic.FirstPartition, topic.PartitionCount));
 
-    private bool TryBringHome(int partition)
+    private bool TryMakeLocal(int partition)
     {
         int load = mayChangeLoads ? loads[table.Owners[partition]] : 0;
         int[] entering = new int[racks.Count];
-        Array.Fill(entering, Nothing);
+        Array.Fill(entering, None);
         var open = new Queue<int>();
         Enter(racks.RacksOf(partition));
         while (open.TryDequeue(out int rack))
@@ -64,20 +64,20 @@ internal sealed class RackPlacement(AssignmentTable table, RackMap racks, int[] 
             int lightest = _membersOfRack[rack].MinBy(member => loads[member]);
             if (loads[lightest] < load)
             {
-                Exchange(partition, entering, lightest, Nothing);
+                Exchange(partition, entering, lightest, None);
                 return true;
             }
 
-            if (Top(_strangers[rack], rack) is var stranger && stranger != Nothing)
+            if (Top(_remote[rack], rack) is var remote && remote != None)
             {
                 // If the path led back to the partition's own rack, the partition itself vacates the slot.
-                Exchange(partition, entering, table.Owners[stranger], stranger == partition ? Nothing : stranger);
+                Exchange(partition, entering, table.Owners[remote], remote == partition ? None : remote);
                 return true;
             }
 
             for (int next = 0; next < racks.Count; next++)
             {
-                if (IsOpen(next) && _atHomeElsewhere[rack, next] is { } candidates && Top(candidates, rack) is var passing && passing != Nothing)
+                if (IsOpen(next) && _localElsewhere[rack, next] is { } candidates && Top(candidates, rack) is var passing && passing != None)
                 {
                     entering[next] = passing;
                     open.Enqueue(next);
@@ -87,12 +87,12 @@ internal sealed class RackPlacement(AssignmentTable table, RackMap racks, int[] 
 
         for (int rack = 0; rack < entering.Length; rack++)
         {
-            _closedUpTo[rack] = entering[rack] == Nothing ? _closedUpTo[rack] : Math.Max(_closedUpTo[rack], load);
+            _closedUpTo[rack] = entering[rack] == None ? _closedUpTo[rack] : Math.Max(_closedUpTo[rack], load);
         }
 
         return false;
 
-        bool IsOpen(int rack) => entering[rack] == Nothing && _closedUpTo[rack] < load && _membersOfRack[rack].Length > 0;
+        bool IsOpen(int rack) => entering[rack] == None && _closedUpTo[rack] < load && _membersOfRack[rack].Length > 0;
 
         void Enter(ulong replicas)
         {
@@ -125,7 +125,7 @@ internal sealed class RackPlacement(AssignmentTable table, RackMap racks, int[] 
             taker = giver;
         }
 
-        if (displaced != Nothing)
+        if (displaced != None)
         {
             Move(displaced, first);
         }
@@ -149,13 +149,13 @@ internal sealed class RackPlacement(AssignmentTable table, RackMap racks, int[] 
 
         if (!racks.IsIn(partition, rack))
         {
-            _strangers[rack].Push(partition);
+            _remote[rack].Push(partition);
             return;
         }
 
         for (ulong others = racks.RacksOf(partition) & ~(1UL << rack); others != 0; others &= others - 1)
         {
-            (_atHomeElsewhere[rack, BitOperations.TrailingZeroCount(others)] ??= new Stack<int>()).Push(partition);
+            (_localElsewhere[rack, BitOperations.TrailingZeroCount(others)] ??= new Stack<int>()).Push(partition);
         }
     }
 
@@ -171,6 +171,6 @@ internal sealed class RackPlacement(AssignmentTable table, RackMap racks, int[] 
             candidates.Pop();
         }
 
-        return Nothing;
+        return None;
     }
 }

@@ -18,7 +18,7 @@ internal sealed partial class ClassicGroup
     public void Join(GroupCall<JoinGroupRequest> call, Reply<JoinGroupResponse> reply, Turn turn)
     {
         JoinGroupRequest request = call.Request;
-        if (!HasRoomFor(request))
+        if (!HasCapacityFor(request))
         {
             // An existing member is removed, and the rebalance continues without it.
             Remove(request.MemberId, turn);
@@ -39,7 +39,7 @@ internal sealed partial class ClassicGroup
         }
     }
 
-    private bool HasRoomFor(JoinGroupRequest request)
+    private bool HasCapacityFor(JoinGroupRequest request)
     {
         // A returning static member takes its own place.
         string memberId = request.MemberId.Length > 0 ? request.MemberId : _members.FindStatic(request.GroupInstanceId)?.MemberId ?? "";

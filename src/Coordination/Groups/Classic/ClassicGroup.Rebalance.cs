@@ -43,7 +43,7 @@ internal sealed partial class ClassicGroup
         };
     }
 
-    private void JoinTimeIsUp(Turn turn)
+    private void OnJoinTimeout(Turn turn)
     {
         if (State != ClassicGroupState.PreparingRebalance)
         {

@@ -58,7 +58,7 @@ internal sealed partial class ClassicGroup
     private void ExpireSession(string memberId, Turn turn)
     {
         ClassicMember? member = _members.Find(memberId);
-        if (State == ClassicGroupState.Dead || (member?.IsHeldUp ?? !_members.IsPending(memberId)))
+        if (State == ClassicGroupState.Dead || (member?.HasWaitingRequest ?? !_members.IsPending(memberId)))
         {
             return;
         }

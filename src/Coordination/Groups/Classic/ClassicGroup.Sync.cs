@@ -43,7 +43,7 @@ internal sealed partial class ClassicGroup
     }
 
     /// <summary>Removes the members that did not send SyncGroup in time.</summary>
-    private void SyncTimeIsUp(Turn turn)
+    private void OnSyncTimeout(Turn turn)
     {
         if (State is not (ClassicGroupState.CompletingRebalance or ClassicGroupState.Stable) || _pendingSync.Count == 0)
         {

@@ -41,8 +41,8 @@ internal sealed partial class ClassicGroup : Group, IClassicMembership
         _environment = environment;
         _stateTimestampMs = stateTimestampMs;
         _members = new ClassicMembers(ExpireSession);
-        _joinTimer = new CallbackTimer(JoinTimeIsUp);
-        _syncTimer = new CallbackTimer(SyncTimeIsUp);
+        _joinTimer = new CallbackTimer(OnJoinTimeout);
+        _syncTimer = new CallbackTimer(OnSyncTimeout);
     }
 
     public ClassicGroupState State { get; private set; }

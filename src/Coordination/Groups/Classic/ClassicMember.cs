@@ -41,7 +41,7 @@ internal sealed class ClassicMember(string memberId, string? groupInstanceId, st
     public bool IsNew { get; set; }
 
     /// <summary>True while a request of the member is waiting, which keeps its session alive.</summary>
-    public bool IsHeldUp => !IsNew && (AwaitingJoin is not null || AwaitingSync is not null);
+    public bool HasWaitingRequest => !IsNew && (AwaitingJoin is not null || AwaitingSync is not null);
 
     /// <summary>Restarts the session timeout.</summary>
     public void Touch(Turn turn) => turn.Set(session, SessionTimeoutMs);

@@ -61,7 +61,7 @@ internal sealed partial class ConsumerGroup(
 
         PartitionSet<Uuid> had = member.Holding.Assigned;
         _patterns.NoteSight(member, call.Context.Sight);
-        Beat(member, metadata is not null && (subscription != member.Subscription || assignor != PreferredAssignor), report, turn);
+        ProcessHeartbeat(member, metadata is not null && (subscription != member.Subscription || assignor != PreferredAssignor), report, turn);
         return Answer(request, member, had, turn);
     }
 

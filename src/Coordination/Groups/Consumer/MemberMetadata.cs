@@ -13,7 +13,7 @@ internal static class MemberMetadata
     public static ConsumerGroupMemberMetadataValue? After(ConsumerGroupMemberMetadataValue? known, in GroupCall<ConsumerGroupHeartbeatRequest> call)
     {
         ConsumerGroupHeartbeatRequest request = call.Request;
-        if (known is not null && SaysNothing(request))
+        if (known is not null && HasNoMetadata(request))
         {
             return null;
         }
@@ -34,6 +34,6 @@ internal static class MemberMetadata
         });
     }
 
-    private static bool SaysNothing(ConsumerGroupHeartbeatRequest request) =>
+    private static bool HasNoMetadata(ConsumerGroupHeartbeatRequest request) =>
         request is { SubscribedTopicNames: null, SubscribedTopicRegex: null, ServerAssignor: null, RackId: null, RebalanceTimeoutMs: < 0 };
 }

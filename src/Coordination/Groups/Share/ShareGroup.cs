@@ -188,7 +188,7 @@ internal sealed class ShareGroup(string groupId, Func<ShareGroupConfig> config, 
     }
 
     /// <inheritdoc/>
-    protected override void DeleteOwnRecords(Turn turn) => progress.Forget(turn);
+    protected override void DeleteOwnRecords(Turn turn) => progress.Delete(turn);
 
     /// <inheritdoc/>
     protected override IWireMessage EpochValue(int epoch) => new ShareGroupMetadataValue { Epoch = epoch, MetadataHash = HashOfTopics() };

@@ -20,16 +20,16 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
     private const int FirstAssignedEpoch = 2;
 
     private PartitionSet<Uuid> _starting = PartitionSet<Uuid>.Empty;
-    private ImmutableHashSet<Uuid> _forgotten = [];
+    private ImmutableHashSet<Uuid> _deleting = [];
 
     /// <summary>The partitions whose state is initialized.</summary>
     public PartitionSet<Uuid> Started { get; private set; } = PartitionSet<Uuid>.Empty;
 
     /// <summary>Whether old state is still being deleted. No new group starts until that ends.</summary>
-    public bool IsForgetting => !_forgotten.IsEmpty;
+    public bool IsDeleting => !_deleting.IsEmpty;
 
     /// <summary>Whether nothing is logged.</summary>
-    public bool IsEmpty => _starting.IsEmpty && Started.IsEmpty && _forgotten.IsEmpty;
+    public bool IsEmpty => _starting.IsEmpty && Started.IsEmpty && _deleting.IsEmpty;
 
     private TopicsImage Topics => environment.Metadata.Image.Topics;
 
@@ -38,7 +38,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
     {
         _starting = SetOf(value?.InitializingTopics);
         Started = SetOf(value?.InitializedTopics);
-        _forgotten = [.. (value?.DeletingTopics ?? []).Select(topic => topic.TopicId)];
+        _deleting = [.. (value?.DeletingTopics ?? []).Select(topic => topic.TopicId)];
     }
 
     /// <summary>Resumes the previous coordinator's work, and checks that the share coordinators have not lost state.</summary>
@@ -54,9 +54,9 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
             turn.AfterCommit(new StartWork(this, epoch, _starting, _starting.Where((topicId, partition) => IsAdded(Started[topicId], partition, epoch))));
         }
 
-        if (!_forgotten.IsEmpty)
+        if (!_deleting.IsEmpty)
         {
-            turn.AfterCommit(new ForgetWork(this, _forgotten, PartitionsOf(_forgotten)));
+            turn.AfterCommit(new DeleteWork(this, _deleting, PartitionsOf(_deleting)));
         }
     }
 
@@ -72,28 +72,28 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
     {
         PartitionSet<Uuid> known = Started.Union(_starting);
         PartitionSet<Uuid> added = partitions.Except(known);
-        if (!added.IsEmpty && TryLog(_starting.Union(added), Started, _forgotten, turn))
+        if (!added.IsEmpty && TryLog(_starting.Union(added), Started, _deleting, turn))
         {
-            PartitionSet<Uuid> young = added.Where((topicId, partition) => isNewTopic(topicId) || IsAdded(known[topicId], partition, epoch));
-            turn.AfterCommit(new StartWork(this, epoch, added, young));
+            PartitionSet<Uuid> fromStart = added.Where((topicId, partition) => isNewTopic(topicId) || IsAdded(known[topicId], partition, epoch));
+            turn.AfterCommit(new StartWork(this, epoch, added, fromStart));
         }
     }
 
     /// <summary>Records that the state of these partitions is initialized.</summary>
-    public void NoteStarted(PartitionSet<Uuid> partitions, Turn turn) => TryLog(_starting.Except(partitions), Started.Union(partitions), _forgotten, turn);
+    public void NoteStarted(PartitionSet<Uuid> partitions, Turn turn) => TryLog(_starting.Except(partitions), Started.Union(partitions), _deleting, turn);
 
     /// <summary>Deletes the state of some topics.</summary>
-    public void Forget(IReadOnlyCollection<Uuid> topicIds, Turn turn)
+    public void Delete(IReadOnlyCollection<Uuid> topicIds, Turn turn)
     {
-        PartitionSet<Uuid> forgotten = Started.Union(_starting).Where((topicId, _) => topicIds.Contains(topicId));
-        if (!forgotten.IsEmpty && TryLog(_starting.Except(forgotten), Started.Except(forgotten), _forgotten.Union(topicIds), turn))
+        PartitionSet<Uuid> deleted = Started.Union(_starting).Where((topicId, _) => topicIds.Contains(topicId));
+        if (!deleted.IsEmpty && TryLog(_starting.Except(deleted), Started.Except(deleted), _deleting.Union(topicIds), turn))
         {
-            turn.AfterCommit(new ForgetWork(this, topicIds, forgotten));
+            turn.AfterCommit(new DeleteWork(this, topicIds, deleted));
         }
     }
 
     /// <summary>Deletes all state, because the group is deleted.</summary>
-    public void Forget(Turn turn) => Forget([.. Started.Union(_starting).Select(topic => topic.Key)], turn);
+    public void Delete(Turn turn) => Delete([.. Started.Union(_starting).Select(topic => topic.Key)], turn);
 
     /// <summary>Whether a partition was added to a topic that members have read. An administrator may have chosen some partitions for a group without members.</summary>
     private static bool IsAdded(ImmutableArray<int> known, int partition, int epoch) => epoch > FirstAssignedEpoch && !known.IsEmpty && partition > known[^1];
@@ -107,16 +107,16 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
     private (Uuid TopicId, IEnumerable<int> Partitions) AllOf(Uuid topicId) =>
         (topicId, Enumerable.Range(0, Topics.TryGet(topicId, out TopicImage? topic) ? topic.Partitions.Length : 0));
 
-    private bool TryLog(PartitionSet<Uuid> starting, PartitionSet<Uuid> started, ImmutableHashSet<Uuid> forgotten, Turn turn)
+    private bool TryLog(PartitionSet<Uuid> starting, PartitionSet<Uuid> started, ImmutableHashSet<Uuid> deleted, Turn turn)
     {
         // The share coordinator removes the state of deleted topics itself.
         starting = starting.Where((topicId, _) => Exists(topicId));
         started = started.Where((topicId, _) => Exists(topicId));
-        ShareGroupStatePartitionMetadataValue? value = starting.IsEmpty && started.IsEmpty && forgotten.IsEmpty ? null : new()
+        ShareGroupStatePartitionMetadataValue? value = starting.IsEmpty && started.IsEmpty && deleted.IsEmpty ? null : new()
         {
             InitializingTopics = starting.ToList(ToWire),
             InitializedTopics = started.ToList(ToWire),
-            DeletingTopics = [.. forgotten.Select(id => new ShareGroupStatePartitionMetadataValue.TopicInfo { TopicId = id, TopicName = NameOf(id) })],
+            DeletingTopics = [.. deleted.Select(id => new ShareGroupStatePartitionMetadataValue.TopicInfo { TopicId = id, TopicName = NameOf(id) })],
         };
         return turn.TryAppend(new GroupRecord(GroupRecordKind.ShareGroupStatePartitionMetadata, groupId, null, value));
     }
@@ -134,8 +134,8 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
     /// <param name="progress">The group's progress.</param>
     /// <param name="epoch">The group's epoch.</param>
     /// <param name="partitions">The partitions.</param>
-    /// <param name="young">Those that are read from their start. In the others, share.auto.offset.reset applies.</param>
-    private sealed class StartWork(ShareProgress progress, int epoch, PartitionSet<Uuid> partitions, PartitionSet<Uuid> young) : PostCommitWork
+    /// <param name="fromStart">Those that are read from their start. In the others, share.auto.offset.reset applies.</param>
+    private sealed class StartWork(ShareProgress progress, int epoch, PartitionSet<Uuid> partitions, PartitionSet<Uuid> fromStart) : PostCommitWork
     {
         public override string Name => "begin the progress of a share group";
 
@@ -165,7 +165,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
 
         private async Task<ShareStateAnswer> StartAsync(SharePartitionId id)
         {
-            if (!young.Contains(id.TopicId, id.Partition))
+            if (!fromStart.Contains(id.TopicId, id.Partition))
             {
                 return await progress.States.StartAsync(new ShareStateStart(id, epoch, ShareState.NoStartOffset)).ConfigureAwait(false);
             }
@@ -206,7 +206,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
     }
 
     /// <summary>Deletes the state of partitions at their share coordinators.</summary>
-    private sealed class ForgetWork(ShareProgress progress, IReadOnlyCollection<Uuid> topicIds, PartitionSet<Uuid> partitions) : PostCommitWork
+    private sealed class DeleteWork(ShareProgress progress, IReadOnlyCollection<Uuid> topicIds, PartitionSet<Uuid> partitions) : PostCommitWork
     {
         public override string Name => "forget the progress of a share group";
 
@@ -220,7 +220,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
         }
 
         public override void Finish(Turn turn) =>
-            progress.TryLog(progress._starting, progress.Started, progress._forgotten.Except(topicIds), turn);
+            progress.TryLog(progress._starting, progress.Started, progress._deleting.Except(topicIds), turn);
     }
 
     private IShareStates States => environment.ShareStates;

@@ -8,7 +8,7 @@ namespace Compat.Coordination.Groups.Streams;
 /// </summary>
 internal sealed class StickyTaskAssignor
 {
-    private const int Nobody = -1;
+    private const int NoOwner = -1;
 
     private readonly TaskMember[] _members;
     private readonly Task[] _tasks;
@@ -30,7 +30,7 @@ internal sealed class StickyTaskAssignor
         var assignor = new StickyTaskAssignor(members, subtopologies, wishes);
         if (assignor._members.Length > 0)
         {
-            assignor.TakeOver();
+            assignor.KeepCurrentOwners();
             assignor.BalanceActiveTasks();
             assignor.KeepUntilWarm();
             new StandbyPlacement(assignor._members, assignor._tasks, wishes).Place();
@@ -39,7 +39,7 @@ internal sealed class StickyTaskAssignor
         return assignor.ToAssignment();
     }
 
-    private void TakeOver()
+    private void KeepCurrentOwners()
     {
         var tasks = _tasks.ToDictionary(task => (task.Subtopology.Id, task.Partition));
         for (int member = 0; member < _members.Length; member++)
@@ -52,7 +52,7 @@ internal sealed class StickyTaskAssignor
                 }
 
                 task.Holders.Add(member);
-                if (key.Role == TaskRole.Active && task.Active == Nobody)
+                if (key.Role == TaskRole.Active && task.Active == NoOwner)
                 {
                     task.Active = task.Before = member;
                     _loads[member]++;
@@ -82,7 +82,7 @@ internal sealed class StickyTaskAssignor
 
         GiveToHolders(missing);
         var takers = new Queue<int>(Enumerable.Range(0, missing.Length).Where(member => missing[member] > 0));
-        foreach (Task task in _tasks.Where(task => task.Active == Nobody))
+        foreach (Task task in _tasks.Where(task => task.Active == NoOwner))
         {
             int member = takers.Dequeue();
             task.Active = member;
@@ -96,14 +96,14 @@ internal sealed class StickyTaskAssignor
     // First releases tasks whose state another member has. The rest are evenly spaced, so that a new member gets a part of every subtopology.
     private void Release(int member, int count, int[] missing)
     {
-        int[] room = [.. missing];
+        int[] capacity = [.. missing];
         foreach (Task task in _tasks.Where(task => task.Active == member && task.Subtopology.IsStateful))
         {
-            int taker = count == 0 ? Nobody : HolderWith(task, room);
-            if (taker != Nobody)
+            int taker = count == 0 ? NoOwner : HolderWith(task, capacity);
+            if (taker != NoOwner)
             {
-                task.Active = Nobody;
-                room[taker]--;
+                task.Active = NoOwner;
+                capacity[taker]--;
                 count--;
             }
         }
@@ -111,16 +111,16 @@ internal sealed class StickyTaskAssignor
         Task[] rest = [.. _tasks.Where(task => task.Active == member)];
         for (int index = 0; index < count; index++)
         {
-            rest[(int)((long)index * rest.Length / count)].Active = Nobody;
+            rest[(int)((long)index * rest.Length / count)].Active = NoOwner;
         }
     }
 
     private void GiveToHolders(int[] missing)
     {
-        foreach (Task task in _tasks.Where(task => task.Active == Nobody))
+        foreach (Task task in _tasks.Where(task => task.Active == NoOwner))
         {
             int holder = HolderWith(task, missing);
-            if (holder != Nobody)
+            if (holder != NoOwner)
             {
                 task.Active = holder;
                 missing[holder]--;
@@ -129,15 +129,15 @@ internal sealed class StickyTaskAssignor
     }
 
     /// <summary>The member with spare capacity and the lowest lag among those that have the task's state, or whose process has it on disk.</summary>
-    private int HolderWith(Task task, int[] room)
+    private int HolderWith(Task task, int[] capacity)
     {
-        int best = Nobody;
+        int best = NoOwner;
         foreach (int holder in task.Holders)
         {
-            for (int member = 0; member < room.Length; member++)
+            for (int member = 0; member < capacity.Length; member++)
             {
-                bool hasState = room[member] > 0 && (member == holder || _members[member].ProcessId == _members[holder].ProcessId);
-                if (hasState && (best == Nobody || LagOf(task, member) < LagOf(task, best)))
+                bool hasState = capacity[member] > 0 && (member == holder || _members[member].ProcessId == _members[holder].ProcessId);
+                if (hasState && (best == NoOwner || LagOf(task, member) < LagOf(task, best)))
                 {
                     best = member;
                 }
@@ -159,7 +159,7 @@ internal sealed class StickyTaskAssignor
         }
 
         int warming = 0;
-        foreach (Task task in _tasks.Where(task => task.Subtopology.IsStateful && task.Before != Nobody && task.Before != task.Active))
+        foreach (Task task in _tasks.Where(task => task.Subtopology.IsStateful && task.Before != NoOwner && task.Before != task.Active))
         {
             int next = task.Active;
             if (_members[next].ProcessId == _members[task.Before].ProcessId || LagOf(task, next) <= _wishes.AcceptableLag)
@@ -184,12 +184,12 @@ internal sealed class StickyTaskAssignor
         List<(TaskKey, int)>[] assigned = [.. _members.Select(_ => new List<(TaskKey, int)>())];
         foreach (Task task in _tasks)
         {
-            if (task.Active != Nobody)
+            if (task.Active != NoOwner)
             {
                 assigned[task.Active].Add((new TaskKey(TaskRole.Active, task.Subtopology.Id), task.Partition));
             }
 
-            if (task.WarmUp != Nobody)
+            if (task.WarmUp != NoOwner)
             {
                 assigned[task.WarmUp].Add((new TaskKey(TaskRole.WarmUp, task.Subtopology.Id), task.Partition));
             }
@@ -222,13 +222,13 @@ internal sealed class StickyTaskAssignor
         public List<int> Holders { get; } = [];
 
         /// <summary>The current owner of the active task.</summary>
-        public int Before { get; set; } = Nobody;
+        public int Before { get; set; } = NoOwner;
 
         /// <summary>The target owner of the active task.</summary>
-        public int Active { get; set; } = Nobody;
+        public int Active { get; set; } = NoOwner;
 
         /// <summary>The target owner of the warm-up task.</summary>
-        public int WarmUp { get; set; } = Nobody;
+        public int WarmUp { get; set; } = NoOwner;
 
         /// <summary>The target owners of the standby tasks.</summary>
         public List<int> Standbys { get; } = [];

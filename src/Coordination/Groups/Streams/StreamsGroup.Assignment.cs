@@ -53,10 +53,10 @@ internal sealed partial class StreamsGroup
         {
             return TopologyConfigurator.Configure(topology, topics);
         }
-        catch (InvalidTopologyException mistake)
+        catch (InvalidTopologyException invalid)
         {
             // This broker rejects such a topology when it creates a group, but another broker may have accepted it.
-            return new ConfiguredTopology([], [], new TopologyProblem(StreamsStatus.IncorrectlyPartitionedTopics, mistake.Message));
+            return new ConfiguredTopology([], [], new TopologyProblem(StreamsStatus.IncorrectlyPartitionedTopics, invalid.Message));
         }
     }
 

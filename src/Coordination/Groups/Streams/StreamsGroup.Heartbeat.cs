@@ -48,9 +48,9 @@ internal sealed partial class StreamsGroup
         }
 
         bool hasChanged = before is null || (metadata is not null && !(member.InstanceId is not null && StreamsMemberMetadata.IsAssignedAlike(before, metadata)));
-        hasChanged |= TakeOffsets(member, request, call.Context.ApiVersion) && CanMoveWarmTasks();
+        hasChanged |= UpdateTaskOffsets(member, request, call.Context.ApiVersion) && CanMoveWarmTasks();
         Holding<TaskKey> had = member.Holding;
-        Beat(member, hasChanged, report, turn);
+        ProcessHeartbeat(member, hasChanged, report, turn);
         _shutdownBy ??= request.ShutdownApplication ? member.MemberId : null;
         bool hasMoved = before?.UserEndpoint?.Host != member.Metadata.UserEndpoint?.Host || before?.UserEndpoint?.Port != member.Metadata.UserEndpoint?.Port;
         if (hasMoved || (member.Metadata.UserEndpoint is not null && !had.Assigned.Equals(member.Holding.Assigned)))
@@ -69,9 +69,9 @@ internal sealed partial class StreamsGroup
             TopologyConfigurator.Configure(Topology.From(sent), topics);
             return ApiError.None;
         }
-        catch (InvalidTopologyException mistake)
+        catch (InvalidTopologyException invalid)
         {
-            return new ApiError(ErrorCode.StreamsInvalidTopology, mistake.Message);
+            return new ApiError(ErrorCode.StreamsInvalidTopology, invalid.Message);
         }
     }
 
@@ -118,7 +118,7 @@ internal sealed partial class StreamsGroup
         }
     }
 
-    private static bool TakeOffsets(StreamsMember member, StreamsGroupHeartbeatRequest request, short apiVersion)
+    private static bool UpdateTaskOffsets(StreamsMember member, StreamsGroupHeartbeatRequest request, short apiVersion)
     {
         bool wasExpectedToReport = member.ReportsOffsets;
         member.ReportsOffsets = apiVersion >= TaskOffsetsVersion;

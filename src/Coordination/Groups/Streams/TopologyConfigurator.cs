@@ -12,7 +12,7 @@ namespace Compat.Coordination.Groups.Streams;
 /// </summary>
 internal sealed class TopologyConfigurator(Topology topology, TopicsImage topics)
 {
-    private const int MostNamed = 3;
+    private const int MaxNamedTopics = 3;
 
     // The partition counts of internal topics that are decided so far.
     private readonly Dictionary<string, int> _decided = [];
@@ -189,7 +189,7 @@ internal sealed class TopologyConfigurator(Topology topology, TopicsImage topics
     };
 
     private static string Some(string[] topics) =>
-        string.Join(", ", topics.Limit(MostNamed)) + (topics.Length > MostNamed ? $" and {topics.Length - MostNamed} additional topics" : "");
+        string.Join(", ", topics.Limit(MaxNamedTopics)) + (topics.Length > MaxNamedTopics ? $" and {topics.Length - MaxNamedTopics} additional topics" : "");
 
     private static IEnumerable<TopicInfo> InternalTopicsOf(Subtopology subtopology) => subtopology.RepartitionSourceTopics.Concat(subtopology.StateChangelogTopics);
 

@@ -53,7 +53,7 @@ public sealed record DeliveryLimits(SettingReader Read = default) : SettingSet
     /// How many records of a batch are delivered together after so many deliveries. From half of the limit on there are fewer each time, and the last
     /// time each is alone: one record that kills its consumer does not take others with it.
     /// </summary>
-    public long TogetherAfter(int deliveries, long batchLength)
+    public long BatchLimitAfter(int deliveries, long batchLength)
     {
         int wholeUntil = Math.Max(2, (DeliveryCount + 1) / 2);
         return deliveries < wholeUntil ? long.MaxValue

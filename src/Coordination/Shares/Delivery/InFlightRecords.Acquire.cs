@@ -19,7 +19,7 @@ public sealed partial class InFlightRecords
         }
 
         SkipMissing(readFrom, batches, nowMs);
-        long left = AcquireAgain(request, batches, limits, nowMs, acquired);
+        long left = AcquireReleased(request, batches, limits, nowMs, acquired);
         AcquireNew(request, batches, limits, nowMs, Math.Min(left, limits.Records - (EndOffset - StartOffset)), acquired);
         Advance();
         return acquired;
@@ -54,7 +54,7 @@ public sealed partial class InFlightRecords
     }
 
     /// <summary>Acquires released records, and returns how many more the member may have.</summary>
-    private long AcquireAgain(in Acquisition request, IReadOnlyList<ReadBatch> batches, DeliveryLimits limits, long nowMs, List<DeliveredBatch> acquired)
+    private long AcquireReleased(in Acquisition request, IReadOnlyList<ReadBatch> batches, DeliveryLimits limits, long nowMs, List<DeliveredBatch> acquired)
     {
         long left = request.MaxRecords;
         long read = batches[^1].LastOffset;
@@ -66,7 +66,7 @@ public sealed partial class InFlightRecords
             }
 
             RecordSpan span = _spans[index];
-            long together = limits.TogetherAfter(span.DeliveryCount, span.BatchLength);
+            long together = limits.BatchLimitAfter(span.DeliveryCount, span.BatchLength);
             bool isApart = together < long.MaxValue;
             if (isApart && acquired.Count > 0)
             {

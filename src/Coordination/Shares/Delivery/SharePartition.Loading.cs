@@ -61,12 +61,12 @@ public sealed partial class SharePartition
     {
         ShareStateAnswer state = await _environment.States.ReadAsync(new ShareStateRead(Id, LeaderEpoch)).ConfigureAwait(false);
         IsFenced |= IsFencing(state.ErrorCode);
-        return state.ErrorCode == ErrorCode.None && await ForgetLostAsync(state).ConfigureAwait(false) is { } left && await TryBeginAsync(left).ConfigureAwait(false);
+        return state.ErrorCode == ErrorCode.None && await DropLostRecordsAsync(state).ConfigureAwait(false) is { } left && await TryBeginAsync(left).ConfigureAwait(false);
     }
 
     /// <summary>Removes the state of records that the log has lost through a disk or power failure. New records reuse their offsets and would count as finished.</summary>
     /// <returns>The remaining state; null if it could not be logged.</returns>
-    private async ValueTask<ShareStateAnswer?> ForgetLostAsync(ShareStateAnswer state)
+    private async ValueTask<ShareStateAnswer?> DropLostRecordsAsync(ShareStateAnswer state)
     {
         (long leaderStart, long end) = _findLog();
         long reached = state.Batches.Select(batch => batch.LastOffset + 1).Append(state.StartOffset).Max();

@@ -176,7 +176,7 @@ public sealed partial class SharePartition : IDisposable
         }
 
         ShareStateAnswer answer = await _environment.States.WriteAsync(write).ConfigureAwait(false);
-        bool isNews;
+        bool mustWake;
         lock (_gate)
         {
             // If the write failed, the member keeps the records.
@@ -189,14 +189,14 @@ public sealed partial class SharePartition : IDisposable
                 _journal!.Note(change.Batches, acknowledgements, limits);
             }
 
-            IsFenced |= IsOver(answer.ErrorCode);
+            IsFenced |= IsPermanentFailure(answer.ErrorCode);
             WakeWhenDue();
 
             // Finished records matter to waiting members only if the in-flight limit was reached.
-            isNews = IsFenced || wasFull || change.Batches.Any(batch => batch.State == DeliveryState.Available);
+            mustWake = IsFenced || wasFull || change.Batches.Any(batch => batch.State == DeliveryState.Available);
         }
 
-        if (isNews)
+        if (mustWake)
         {
             _changed();
         }
@@ -206,7 +206,7 @@ public sealed partial class SharePartition : IDisposable
             WriteDeadLetters(change.Batches, acknowledgements);
         }
 
-        return IsOver(answer.ErrorCode) ? ErrorCode.NotLeaderOrFollower : answer.ErrorCode;
+        return IsPermanentFailure(answer.ErrorCode) ? ErrorCode.NotLeaderOrFollower : answer.ErrorCode;
     }
 
     /// <summary>Releases a member's records, for example when its connection closes.</summary>
@@ -255,7 +255,7 @@ public sealed partial class SharePartition : IDisposable
     private static bool IsFencing(ErrorCode error) => error is ErrorCode.FencedLeaderEpoch or ErrorCode.FencedStateEpoch;
 
     /// <summary>Whether a write failed permanently. INVALID_REQUEST means that the state does not exist, because the group was deleted.</summary>
-    private static bool IsOver(ErrorCode error) => IsFencing(error) || error == ErrorCode.InvalidRequest;
+    private static bool IsPermanentFailure(ErrorCode error) => IsFencing(error) || error == ErrorCode.InvalidRequest;
 
     private async Task ReleaseAsync(Func<InFlightRecords, DeliveryLimits, StateChange> release)
     {
@@ -282,7 +282,7 @@ public sealed partial class SharePartition : IDisposable
         lock (_gate)
         {
             _unlogged -= answer.ErrorCode == ErrorCode.None || change.Batches.Count == 0 ? 1 : 0;
-            IsFenced |= IsOver(answer.ErrorCode);
+            IsFenced |= IsPermanentFailure(answer.ErrorCode);
             if (answer.ErrorCode != ErrorCode.None)
             {
                 // The failed write may have been the last one with the group's progress.
@@ -305,7 +305,7 @@ public sealed partial class SharePartition : IDisposable
         {
             if (!_stopped.IsCancellationRequested)
             {
-                LogRepeated(_environment.Logger, Id, exception);
+                LogRetrying(_environment.Logger, Id, exception);
             }
 
             return false;
@@ -313,7 +313,7 @@ public sealed partial class SharePartition : IDisposable
     }
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Work on the share partition {Partition} failed and is tried again")]
-    private static partial void LogRepeated(ILogger logger, SharePartitionId partition, Exception exception);
+    private static partial void LogRetrying(ILogger logger, SharePartitionId partition, Exception exception);
 
     private Task PauseAsync(TimeSpan pause) => Task.Delay(pause, _environment.Time, _stopped.Token).ContinueWith(static _ => { }, TaskScheduler.Default);
 

@@ -18,7 +18,7 @@ internal sealed partial class QuorumCore
         _state = next;
         Requests.Reset();
         before.Leave();
-        TellLeader(next);
+        AnnounceLeader(next);
         next.Enter();
     }
 
@@ -100,12 +100,12 @@ internal sealed partial class QuorumCore
         Emit(new PersistElection(remembered));
     }
 
-    private void TellLeader(EpochState state)
+    private void AnnounceLeader(EpochState state)
     {
-        var leader = new LeaderAndEpoch(state.ToldLeaderId, state.Epoch);
-        if (leader != _told)
+        var leader = new LeaderAndEpoch(state.LocalLeaderId, state.Epoch);
+        if (leader != _announced)
         {
-            _told = leader;
+            _announced = leader;
             Emit(new ChangeLeader(leader, state is LeaderState ? Log.EndOffset : -1));
         }
     }

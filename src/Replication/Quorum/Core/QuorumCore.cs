@@ -38,7 +38,7 @@ internal sealed partial class QuorumCore
     private bool _hasLearnedCommitted;
     private readonly List<QuorumEffect> _effects = [];
     private QuorumState? _persisted;
-    private LeaderAndEpoch? _told;
+    private LeaderAndEpoch? _announced;
     private EpochState _state;
 
     /// <summary>Creates the core for a node's log.</summary>
@@ -91,7 +91,7 @@ internal sealed partial class QuorumCore
     public int Epoch => _state.Epoch;
 
     /// <summary>Epoch and leader as the node itself sees them.</summary>
-    public LeaderAndEpoch Leader => new(_state.ToldLeaderId, _state.Epoch);
+    public LeaderAndEpoch Leader => new(_state.LocalLeaderId, _state.Epoch);
 
     /// <summary>
     /// The extra wait in elections: twice the time that this node recently took to persist its vote. Another voter's disk may be as slow, and may still be writing the
@@ -221,7 +221,7 @@ internal sealed partial class QuorumCore
     }
 
     /// <summary>True when no other node needs this one any more.</summary>
-    public bool IsShutDown => IsShuttingDown && _state is not ResignedState { IsEverybodyTold: false };
+    public bool IsShutDown => IsShuttingDown && _state is not ResignedState { IsAcknowledgedByAll: false };
 
     /// <summary>Reports a new snapshot of the committed log, and the log's start after any cleanup.</summary>
     public void SnapshotCreated(OffsetAndEpoch id, OffsetAndEpoch earliest, long logStartOffset) => Log.AddSnapshot(id, earliest, logStartOffset);

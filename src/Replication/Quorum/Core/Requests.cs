@@ -13,7 +13,7 @@ internal sealed class Requests(MetadataQuorumOptions options)
     public bool IsReady(int nodeId, long nowMs, bool isAside = false) => !_targets.TryGetValue((nodeId, isAside), out Target? target) || nowMs >= target.BusyUntilMs;
 
     /// <summary>True if a request is in flight.</summary>
-    public bool IsUnderWay(int nodeId, long nowMs) =>
+    public bool IsInFlight(int nodeId, long nowMs) =>
         _targets.TryGetValue((nodeId, false), out Target? target) && target.CorrelationId is not null && nowMs < target.BusyUntilMs;
 
     /// <summary>The latest time at which the next request to a node may be sent.</summary>

@@ -19,7 +19,7 @@ internal abstract class EpochState(QuorumCore core, int epoch, ReplicaKey votedF
     public virtual int NamedLeaderId => -1;
 
     /// <summary>The leader that is reported to this node's own components.</summary>
-    public virtual int ToldLeaderId => LeaderId;
+    public virtual int LocalLeaderId => LeaderId;
 
     /// <summary>The last time at which this node is known to have had all committed records; null if there is none in this state.</summary>
     public virtual long? CurrentAtMs => null;
@@ -95,7 +95,7 @@ internal abstract class EpochState(QuorumCore core, int epoch, ReplicaKey votedF
     protected void FetchFromAnyNode()
     {
         QuorumNode[] ready = [.. Others.Where(node => Core.Requests.IsReady(node.Id, NowMs))];
-        if (ready.Length > 0 && !Others.Any(node => Core.Requests.IsUnderWay(node.Id, NowMs)))
+        if (ready.Length > 0 && !Others.Any(node => Core.Requests.IsInFlight(node.Id, NowMs)))
         {
             // Only a leader holds a fetch open.
             Core.MaybeSend(ready[Core.RandomMs(ready.Length)], () => Core.NextFetch(Core.Options.FetchMaxWaitMs), Core.Options.FetchMaxWaitMs);
@@ -109,7 +109,7 @@ internal abstract class EpochState(QuorumCore core, int epoch, ReplicaKey votedF
         foreach (QuorumNode node in Others)
         {
             long busyUntilMs = ReadyAtMs(node.Id);
-            if (Core.Requests.IsUnderWay(node.Id, NowMs))
+            if (Core.Requests.IsInFlight(node.Id, NowMs))
             {
                 return busyUntilMs;
             }

@@ -35,8 +35,8 @@ internal sealed class FollowerState(QuorumCore core, int epoch, QuorumNode leade
         get
         {
             long fetchMs = IsUnflushed ? long.MaxValue : ReadyAtMs(leader.Id);
-            long asksAroundMs = Core.Requests.IsUnderWay(leader.Id, NowMs) ? long.MaxValue : NextAnyNodeReadyMs();
-            return Math.Min(Core.StandsForElection && !IsUnflushed ? _fetchDeadlineMs : long.MaxValue, Math.Min(fetchMs, asksAroundMs));
+            long discoveryMs = Core.Requests.IsInFlight(leader.Id, NowMs) ? long.MaxValue : NextAnyNodeReadyMs();
+            return Math.Min(Core.StandsForElection && !IsUnflushed ? _fetchDeadlineMs : long.MaxValue, Math.Min(fetchMs, discoveryMs));
         }
     }
 
@@ -65,7 +65,7 @@ internal sealed class FollowerState(QuorumCore core, int epoch, QuorumNode leade
         {
             FetchFromLeader();
         }
-        else if (!Core.Requests.IsUnderWay(leader.Id, NowMs))
+        else if (!Core.Requests.IsInFlight(leader.Id, NowMs))
         {
             // The leader does not answer: another node may know a newer one.
             FetchFromAnyNode();

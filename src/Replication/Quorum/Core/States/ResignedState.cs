@@ -8,26 +8,26 @@ namespace Compat.Replication.Quorum.Core;
 /// </summary>
 internal sealed class ResignedState(QuorumCore core, int epoch, ImmutableArray<ReplicaKey> successors) : EpochState(core, epoch, ReplicaKey.None)
 {
-    private readonly HashSet<int> _untold = [.. core.Voters.NodeIds.Where(id => id != core.Self.Id)];
+    private readonly HashSet<int> _unacknowledged = [.. core.Voters.NodeIds.Where(id => id != core.Self.Id)];
     private readonly long _electionDeadlineMs = core.ElectionDeadlineMs();
 
     /// <summary>True when every other voter has acknowledged the resignation.</summary>
-    public bool IsEverybodyTold => _untold.Count == 0;
+    public bool IsAcknowledgedByAll => _unacknowledged.Count == 0;
 
     /// <inheritdoc/>
     public override int LeaderId => Core.Self.Id;
 
     /// <inheritdoc/>
-    public override int ToldLeaderId => -1;
+    public override int LocalLeaderId => -1;
 
     /// <inheritdoc/>
     public override long? ElectionDeadlineToKeepMs => _electionDeadlineMs;
 
     /// <inheritdoc/>
-    public override long DeadlineMs => EarliestOf(Core.IsShuttingDown ? long.MaxValue : _electionDeadlineMs, _untold);
+    public override long DeadlineMs => EarliestOf(Core.IsShuttingDown ? long.MaxValue : _electionDeadlineMs, _unacknowledged);
 
     /// <inheritdoc/>
-    public override bool OnAnswer(int from, QuorumAnswer answer) => answer is EndEpochAnswer && _untold.Remove(from);
+    public override bool OnAnswer(int from, QuorumAnswer answer) => answer is EndEpochAnswer && _unacknowledged.Remove(from);
 
     /// <inheritdoc/>
     public override void Poll()
@@ -49,7 +49,7 @@ internal sealed class ResignedState(QuorumCore core, int epoch, ImmutableArray<R
 
     private void TellOthers()
     {
-        foreach (int voter in _untold)
+        foreach (int voter in _unacknowledged)
         {
             if (Core.NodeOf(voter) is { } node)
             {

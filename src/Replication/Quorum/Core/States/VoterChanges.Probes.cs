@@ -43,7 +43,7 @@ internal sealed partial class VoterChanges
             Append(core.Voters.Add(new Voter(add.Voter.Id, add.Voter.DirectoryId, add.Endpoints) { KRaftVersions = levels }));
             if (!add.AnswersWhenCommitted)
             {
-                Tell(ErrorCode.None);
+                Respond(ErrorCode.None);
             }
         }
     }
@@ -62,7 +62,7 @@ internal sealed partial class VoterChanges
             // Respond at once, because the voter does not fetch meanwhile and may be needed for the majority.
             _change!.Offset = core.Log.EndOffset;
             Append(voters.With(voter));
-            Tell(ErrorCode.None);
+            Respond(ErrorCode.None);
             return;
         }
         Introduced = error == ErrorCode.None ? Introduced.With(voter) : Introduced;

@@ -123,7 +123,7 @@ internal sealed partial class VoterChanges(QuorumCore core, LeaderState leader)
     /// <summary>Ends the pending change, if there is one, and responds to it.</summary>
     public void End(ErrorCode error, string? message = null)
     {
-        Tell(error, message);
+        Respond(error, message);
         _change = null;
     }
 
@@ -173,7 +173,7 @@ internal sealed partial class VoterChanges(QuorumCore core, LeaderState leader)
 
     private UpdateVoterAnswer Answer(ErrorCode error) => new(error, core.NamedLeader, core.NamedLeaderEndpoint);
 
-    private void Tell(ErrorCode error, string? message = null)
+    private void Respond(ErrorCode error, string? message = null)
     {
         if (_change is { IsAnswered: false } change)
         {
