@@ -53,7 +53,7 @@ internal sealed partial class GroupShard(GroupCoordinatorConfig config, GroupEnv
                 Apply(assigned);
                 break;
             default:
-                throw new ArgumentException($"A {record.GetType().Name} is no record of a group coordinator.", nameof(record));
+                throw new ArgumentException($"A {record.GetType().Name} is not a group coordinator record.", nameof(record));
         }
     }
 

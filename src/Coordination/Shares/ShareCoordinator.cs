@@ -46,7 +46,7 @@ public sealed class ShareCoordinator(ShareCoordinatorConfig config, MetadataLoad
         Check(call.Id) is { } refusal ? new ValueTask<ShareStateAnswer>(refusal)
             : call.LeaderEpoch < 0 ? Invalid("The leader epoch is negative.")
             : call.StateEpoch < 0 ? Invalid("The state epoch is negative.")
-            : call.Batches.Any(batch => batch.FirstOffset < 0 || batch.LastOffset < batch.FirstOffset) ? Invalid("The records do not lie in order.")
+            : call.Batches.Any(batch => batch.FirstOffset < 0 || batch.LastOffset < batch.FirstOffset) ? Invalid("A state batch has a negative or reversed offset range.")
             : Runtime.RunAsync(PartitionFor(call.Id.CoordinatorKey), ShareStateShard.WriteDecision, call);
 
     /// <summary>Deletes the state of a share partition. Missing state is not an error.</summary>

@@ -34,7 +34,7 @@ internal sealed class MarkersToWrite(
         if (!await metadata.WaitUntilAsync(leadership.IsKnownTo, stopped).ConfigureAwait(false))
         {
             // The next coordinator writes the markers.
-            throw new OperationCanceledException("The metadata is no longer followed.");
+            throw new OperationCanceledException("The metadata loader has stopped.");
         }
 
         var end = new TransactionEnd(

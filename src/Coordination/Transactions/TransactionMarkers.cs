@@ -175,9 +175,9 @@ public sealed partial class TransactionMarkers(
         return [.. marker.Partitions.Select(partition => errors[partition].DefaultIfEmpty(ErrorCode.UnknownServerError).FirstOrDefault(error => error != ErrorCode.None))];
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "The transaction of producer {ProducerId} had ended in {Partition} before the marker of epoch {ProducerEpoch}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "The transaction of producer {ProducerId} has already ended in {Partition}; skipping the marker of epoch {ProducerEpoch}")]
     private partial void LogAlreadyEnded(TopicPartition partition, long producerId, short producerEpoch);
 
-    [LoggerMessage(Level = LogLevel.Debug, Message = "The transaction marker of producer {ProducerId} is written to {Partition} again after {Error}")]
+    [LoggerMessage(Level = LogLevel.Debug, Message = "Retrying the transaction marker of producer {ProducerId} for {Partition} after {Error}")]
     private partial void LogRefused(TopicPartition partition, long producerId, ErrorCode error);
 }

@@ -97,7 +97,7 @@ public sealed partial class BrokerLifecycle(
             catch (TimeoutException e)
             {
                 throw new BrokerRegistrationException(
-                    $"no controller let this broker in within {options.RegistrationTimeout.TotalSeconds:0} s "
+                    $"no controller registered and unfenced this broker within {options.RegistrationTimeout.TotalSeconds:0} s "
                         + "(initial.broker.registration.timeout.ms)",
                     e);
             }
@@ -228,7 +228,7 @@ public sealed partial class BrokerLifecycle(
     {
         var retries = new Backoff(FirstRetry, options.HeartbeatInterval);
         TimeSpan pause = retries.After(++_failures);
-        string failure = error is { } code ? $"the controller answers {code}" : reason ?? "no answer";
+        string failure = error is { } code ? $"the controller returned {code}" : reason ?? "no response";
         // A failure may last for hours, so it is logged once.
         if (retries.After(_failures + 1) == retries.Longest && failure != _failure)
         {

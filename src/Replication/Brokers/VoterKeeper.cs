@@ -122,6 +122,6 @@ public sealed partial class VoterKeeper(KRaftQuorum quorum, MetadataLoader loade
     [LoggerMessage(Level = LogLevel.Information, Message = "Broker {NodeId} is now a voter of the metadata quorum")]
     private partial void LogAdded(int nodeId);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Broker {NodeId} has a new data directory, so its former vote in the metadata quorum is removed")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "Broker {NodeId} has a new data directory, so its old voter entry is removed from the metadata quorum")]
     private partial void LogRemoved(int nodeId);
 }

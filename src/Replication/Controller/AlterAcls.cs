@@ -106,7 +106,7 @@ internal static class AlterAcls
     {
         return ProblemWith(creation) is { } problem ? new ApiError(ErrorCode.InvalidRequest, problem)
             : creation.Host.Contains('/', StringComparison.Ordinal) && turn.MetadataVersion.Level < AddressRangesLevel
-                ? new ApiError(ErrorCode.UnsupportedVersion, turn.MetadataVersion.DescribeTooOld("A range of addresses in an access rule", AddressRangesLevel))
+                ? new ApiError(ErrorCode.UnsupportedVersion, turn.MetadataVersion.DescribeTooOld("A CIDR host pattern in an ACL", AddressRangesLevel))
             : ApiError.None;
     }
 }

@@ -45,9 +45,9 @@ internal static class AlterClientQuotas
         {
             string? problem = part.EntityType is not ("user" or "client-id" or Address) ? $"Unhandled client quota entity type: {part.EntityType}"
                 : part.EntityName is "" ? $"Empty {part.EntityType} not supported"
-                : part.EntityType == Address && entry.Entity.Count > 1 ? "An entity of an address has neither user nor client id"
+                : part.EntityType == Address && entry.Entity.Count > 1 ? "An ip entity cannot be combined with user or client-id"
                 : part.EntityType == Address && part.EntityName is not null && !IPAddress.TryParse(part.EntityName, out _) ? $"{part.EntityName} is not a valid IP"
-                : entry.Entity.Count(other => other.EntityType == part.EntityType) > 1 ? $"The entity type {part.EntityType} is there twice"
+                : entry.Entity.Count(other => other.EntityType == part.EntityType) > 1 ? $"The entity type {part.EntityType} is specified twice"
                 : null;
             if (problem is not null)
             {

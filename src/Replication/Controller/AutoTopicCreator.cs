@@ -73,7 +73,7 @@ public sealed partial class AutoTopicCreator(
         var reasons = new Dictionary<string, string>();
         await CreateAsync(new CreateTopicsRequest { Topics = [.. topics] }, results, reasons, cancellation).ConfigureAwait(false);
         return results.Where(result => result.Value != ErrorCode.None).ToDictionary(
-            result => result.Key, result => reasons.GetValueOrDefault(result.Key, "It takes longer than expected."));
+            result => result.Key, result => reasons.GetValueOrDefault(result.Key, "The creation is taking longer than expected."));
     }
 
     private async Task CreateAsync(

@@ -150,7 +150,7 @@ public sealed partial class QuorumController : IDisposable
             ProposalStatus.TooLarge => new ValueTask<TResponse>(failure(new ApiError(
                 ErrorCode.PolicyViolation, "Unable to perform excessively large batch operation."))),
             ProposalStatus.NoRoom => new ValueTask<TResponse>(failure(new ApiError(
-                ErrorCode.KafkaStorageError, "The metadata log has no room on its device for the change."))),
+                ErrorCode.KafkaStorageError, "The disk of the metadata log is full. Free some space and retry."))),
             _ => new ValueTask<TResponse>(failure(new ApiError(ErrorCode.NotController))),
         };
     }

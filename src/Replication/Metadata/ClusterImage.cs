@@ -51,5 +51,5 @@ public sealed record ClusterImage(
     private ClusterImage With(BrokerRegistration broker) => this with { Brokers = Brokers.SetItem(broker.Id, broker) };
 
     private BrokerRegistration ToChange(int id, long epoch) => BrokerInEpoch(id, epoch) ?? throw new MetadataException(
-        $"A change of broker {id} with epoch {epoch}, but the one registered has epoch {Brokers.GetValueOrDefault(id)?.Epoch ?? -1}.");
+        $"A record changes broker {id} in epoch {epoch}, but its registration has epoch {Brokers.GetValueOrDefault(id)?.Epoch ?? -1}.");
 }

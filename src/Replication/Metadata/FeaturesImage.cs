@@ -29,7 +29,7 @@ public sealed record FeaturesImage(MetadataVersion? MetadataVersion, SortedMap<s
         ];
         if (missing.Length == 0)
         {
-            return "some feature of this cluster is at a level that this broker does not have";
+            return "this broker does not support the level of one of the cluster's features";
         }
         string levels = string.Join("; ", missing.Select(feature => $"{feature.Key} is at level {feature.Value} in this cluster, and this broker has {RangeOf(feature.Key)}"));
         string[] optional = [.. missing.Select(feature => feature.Key).Where(name => name != Metadata.MetadataVersion.FeatureName)];

@@ -126,16 +126,16 @@ public sealed class MetadataLoader(Action<LeaderAndEpoch> onLeaderChange, Action
         switch (record.Message)
         {
             case BeginTransactionRecord:
-                ThrowIf(IsInTransaction, "A transaction of the metadata log begins within another one.");
+                ThrowIf(IsInTransaction, "A metadata transaction begins inside another one.");
                 _transaction = [];
                 break;
             case EndTransactionRecord:
-                ThrowIf(!IsInTransaction, "A transaction of the metadata log ends that did not begin.");
+                ThrowIf(!IsInTransaction, "A metadata transaction ends without having begun.");
                 _transaction!.ForEach(_delta.Replay);
                 _transaction = null;
                 break;
             case AbortTransactionRecord:
-                ThrowIf(!IsInTransaction, "A transaction of the metadata log aborts that did not begin.");
+                ThrowIf(!IsInTransaction, "A metadata transaction aborts without having begun.");
                 _transaction = null;
                 break;
             case not null when _transaction is not null:

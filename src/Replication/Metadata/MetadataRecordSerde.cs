@@ -32,7 +32,7 @@ public static class MetadataRecordSerde
         uint frameVersion = reader.ReadUnsignedVarint();
         if (frameVersion != FrameVersion)
         {
-            throw new WireFormatException($"A metadata record has frame version {frameVersion}; {FrameVersion} is the known one.");
+            throw new WireFormatException($"A metadata record has frame version {frameVersion}; only {FrameVersion} is supported.");
         }
         uint type = reader.ReadUnsignedVarint();
         uint version = reader.ReadUnsignedVarint();

@@ -40,7 +40,7 @@ public sealed class TopicDelta(string name, Uuid id, TopicImage? before)
     {
         if (Partition(record.PartitionId) is not { } current)
         {
-            throw new MetadataException($"A change of partition {Name}-{record.PartitionId}, which does not exist.");
+            throw new MetadataException($"A record changes partition {Name}-{record.PartitionId}, which does not exist.");
         }
         _changed[record.PartitionId] = current.Apply(record);
     }
@@ -66,7 +66,7 @@ public sealed class TopicDelta(string name, Uuid id, TopicImage? before)
         int missing = Array.IndexOf(partitions, null);
         if (missing >= 0)
         {
-            throw new MetadataException($"Partition {Name}-{missing} is missing between others.");
+            throw new MetadataException($"Partition {Name}-{missing} is missing, although a higher partition exists.");
         }
         return new TopicImage(Name, Id, ImmutableCollectionsMarshal.AsImmutableArray(partitions));
     }

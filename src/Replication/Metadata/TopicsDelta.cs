@@ -117,7 +117,7 @@ public sealed class TopicsDelta(TopicsImage before)
         }
         if (_deleted.ContainsKey(topicId) || !before.TryGet(topicId, out TopicImage? topic))
         {
-            throw new MetadataException($"A record of topic {topicId}, which does not exist.");
+            throw new MetadataException($"A record refers to topic {topicId}, which does not exist.");
         }
         return _changed[topicId] = new TopicDelta(topic.Name, topicId, topic);
     }

@@ -46,7 +46,7 @@ public sealed partial class KRaftQuorum
         {
             if (_log.IsFlushRefused)
             {
-                throw new StorageFullException("What was appended before cannot be made durable yet.");
+                throw new StorageFullException("Earlier records cannot be flushed because the disk is full.");
             }
             _log.Append(batch, epoch, isLeader: true);
             return null;

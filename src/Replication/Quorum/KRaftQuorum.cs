@@ -157,7 +157,7 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
             Execute();
             if (_isSuspended)
             {
-                throw new StorageFullException($"There is no room in {_log.DirectoryPath} to take part in the metadata quorum.");
+                throw new StorageFullException($"There is not enough disk space in {_log.DirectoryPath} to take part in the metadata quorum.");
             }
         }
         // The listener's first records, such as those of a new cluster's controller, share the flush with the start of the epoch.
@@ -225,7 +225,7 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
     /// <inheritdoc/>
     public string? UpgradeKRaftVersion(int epoch, short level, bool isTrial)
     {
-        string? problem = "This controller is not the active one any more.";
+        string? problem = "This controller is no longer the active one.";
         Step(core => problem = core.UpgradeKRaftVersion(epoch, level, isTrial, Now));
         return problem;
     }

@@ -112,7 +112,7 @@ internal sealed class QuorumFormatting(
         {
             throw new MetadataException(
                 $"The metadata log in {log.DirectoryPath} belongs to a quorum with the voters {string.Join(", ", recorded.NodeIds.Order())}, and "
-                + $"controller.quorum.voters also names {string.Join(", ", unrecorded)}, which could elect a leader of their own. Set controller.quorum.bootstrap.servers in its place on "
+                + $"controller.quorum.voters also names {string.Join(", ", unrecorded)}, which could elect a leader of their own. Set controller.quorum.bootstrap.servers instead on "
                 + "every node, and add controllers to the running quorum with kafka-metadata-quorum add-controller.");
         }
     }
@@ -122,7 +122,7 @@ internal sealed class QuorumFormatting(
         if (voters.Contains(options.NodeId))
         {
             throw new MetadataException(
-                $"The metadata log in {log.DirectoryPath} belongs to a quorum whose voters, {string.Join(", ", voters)}, are known by controller.quorum.voters alone: set it as before.");
+                $"The metadata log in {log.DirectoryPath} belongs to a quorum whose voters, {string.Join(", ", voters)}, are defined only by controller.quorum.voters: set it as before.");
         }
     }
 

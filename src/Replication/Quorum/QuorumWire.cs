@@ -47,7 +47,7 @@ internal sealed partial class QuorumWire(string? clusterId)
             response => new ChangeVotersAnswer(response.ErrorCode, response.ErrorMessage)),
         ProbeVoterRequest probe => Read(
             await connection.SendAsync(PeerRequest.From(ApiKey.ApiVersions, 0, timeout, version => Write(probe, version))).ConfigureAwait(false), ReadVersions),
-        _ => throw new ArgumentException($"{request.GetType().Name} is no request of the quorum.", nameof(request)),
+        _ => throw new ArgumentException($"{request.GetType().Name} is not a quorum request.", nameof(request)),
     };
 
     private static Asked Read<TResponse>(PeerAnswer<TResponse> answer, Func<TResponse, QuorumAnswer?> read)

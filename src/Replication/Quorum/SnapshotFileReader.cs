@@ -26,7 +26,7 @@ internal sealed class SnapshotFileReader(IStorage storage, string path)
         {
             if (isComplete)
             {
-                throw new MetadataException($"The snapshot {path} goes on after its footer.");
+                throw new MetadataException($"The snapshot {path} has data after its footer.");
             }
             if (batch.IsControl)
             {
@@ -54,7 +54,7 @@ internal sealed class SnapshotFileReader(IStorage storage, string path)
             if (file.Read(overhead, position) < overhead.Length || !RecordBatch.TryReadSize(overhead, out int size)
                 || size > length - position || size > MetadataBatchCodec.MaxBatchBytes + RecordBatch.HeaderSize)
             {
-                throw new MetadataException($"The snapshot {path} is cut off or damaged at position {position}.");
+                throw new MetadataException($"The snapshot {path} is truncated or damaged at position {position}.");
             }
             byte[] bytes = new byte[size];
             file.Read(bytes, position);

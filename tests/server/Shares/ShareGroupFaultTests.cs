@@ -159,7 +159,7 @@ public class ShareGroupFaultTests
         await successor.JoinAsync();
         List<(long Offset, string Value, int Delivery)> read = await successor.ReadSomeAsync();
         Assert.Equal([(2L, "later", 1)], read);
-        Assert.DoesNotContain(again.Loggers.Lines, line => line.Text.Contains("is lost. It begins again", StringComparison.Ordinal));
+        Assert.DoesNotContain(again.Loggers.Lines, line => line.Text.Contains("is lost. The group restarts", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -194,7 +194,7 @@ public class ShareGroupFaultTests
             return read.Count > 0;
         });
         Assert.Equal([(0L, "1", 1)], read);
-        Assert.Contains(again.Loggers.Lines, line => line.Text.Contains("is lost. It begins again", StringComparison.Ordinal));
+        Assert.Contains(again.Loggers.Lines, line => line.Text.Contains("is lost. The group restarts", StringComparison.Ordinal));
     }
 
     [Fact]

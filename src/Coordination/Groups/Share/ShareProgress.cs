@@ -137,7 +137,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
     /// <param name="fromStart">Those that are read from their start. In the others, share.auto.offset.reset applies.</param>
     private sealed class StartWork(ShareProgress progress, int epoch, PartitionSet<Uuid> partitions, PartitionSet<Uuid> fromStart) : PostCommitWork
     {
-        public override string Name => "begin the progress of a share group";
+        public override string Name => "initialize share group state";
 
         public override async Task RunAsync(CancellationToken stopped)
         {
@@ -149,7 +149,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
             if (ids.Zip(answers).FirstOrDefault(each => each.Second.ErrorCode is not (ErrorCode.None or ErrorCode.FencedStateEpoch) && progress.Exists(each.First.TopicId))
                 is { Second: { } failed })
             {
-                throw new IOException($"A share coordinator answered {failed.ErrorCode}.");
+                throw new IOException($"A share coordinator returned {failed.ErrorCode}.");
             }
         }
 
@@ -184,7 +184,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
     /// </summary>
     private sealed class RestoreWork(ShareProgress progress, int epoch, PartitionSet<Uuid> partitions) : PostCommitWork
     {
-        public override string Name => "look for the progress of a share group";
+        public override string Name => "verify share group state";
 
         public override async Task RunAsync(CancellationToken stopped)
         {
@@ -199,7 +199,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
 
                 if (state.ErrorCode is not (ErrorCode.None or ErrorCode.FencedStateEpoch) && progress.Exists(id.TopicId))
                 {
-                    throw new IOException($"A share coordinator answered {state.ErrorCode}.");
+                    throw new IOException($"A share coordinator returned {state.ErrorCode}.");
                 }
             }
         }
@@ -208,14 +208,14 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
     /// <summary>Deletes the state of partitions at their share coordinators.</summary>
     private sealed class DeleteWork(ShareProgress progress, IReadOnlyCollection<Uuid> topicIds, PartitionSet<Uuid> partitions) : PostCommitWork
     {
-        public override string Name => "forget the progress of a share group";
+        public override string Name => "delete share group state";
 
         public override async Task RunAsync(CancellationToken stopped)
         {
             ShareStateAnswer[] answers = await Task.WhenAll(progress.IdsOf(partitions).Select(progress.States.DeleteAsync)).WaitAsync(stopped).ConfigureAwait(false);
             if (answers.FirstOrDefault(answer => answer.ErrorCode is not (ErrorCode.None or ErrorCode.UnknownTopicOrPartition)) is { } failed)
             {
-                throw new IOException($"A share coordinator answered {failed.ErrorCode}.");
+                throw new IOException($"A share coordinator returned {failed.ErrorCode}.");
             }
         }
 
@@ -227,6 +227,6 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
 
     private ILogger Logger => environment.Logger;
 
-    [LoggerMessage(LogLevel.Warning, "Share group {Group}: how far it was in {Partition} is lost. It begins again where share.auto.offset.reset says.")]
+    [LoggerMessage(LogLevel.Warning, "Share group {Group}: the delivery state of {Partition} is lost. The group restarts at share.auto.offset.reset.")]
     private static partial void LogProgressLost(ILogger logger, string group, SharePartitionId partition);
 }

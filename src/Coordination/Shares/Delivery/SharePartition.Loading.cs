@@ -91,7 +91,7 @@ public sealed partial class SharePartition
         return begun.ErrorCode == ErrorCode.None ? left : null;
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Share partition {Partition} was read up to offset {Reached}, and its log ends at {End}: records are lost. The group goes on with those from offset {LeaderStart} on.")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Share partition {Partition} was read up to offset {Reached}, but its log ends at {End}, so records are lost. The group continues from offset {LeaderStart}.")]
     private static partial void LogLost(ILogger logger, SharePartitionId partition, long reached, long end, long leaderStart);
 
     private async ValueTask<bool> TryBeginAsync(ShareStateAnswer state)

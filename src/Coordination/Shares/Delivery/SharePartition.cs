@@ -312,7 +312,7 @@ public sealed partial class SharePartition : IDisposable
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "Work on the share partition {Partition} failed and is tried again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Background work on share partition {Partition} failed and will be retried")]
     private static partial void LogRetrying(ILogger logger, SharePartitionId partition, Exception exception);
 
     private Task PauseAsync(TimeSpan pause) => Task.Delay(pause, _environment.Time, _stopped.Token).ContinueWith(static _ => { }, TaskScheduler.Default);

@@ -87,7 +87,7 @@ internal sealed partial class QuorumCore
         if (!Rules.MayTruncate(offset, HighWatermark))
         {
             throw new MetadataException(
-                $"The leader of epoch {Epoch} has another log from offset {offset} on, but it is committed up to {HighWatermark}: a voter has lost its log.");
+                $"The leader of epoch {Epoch} has a different log from offset {offset} on, but records up to {HighWatermark} are committed. A voter has lost its log.");
         }
         if (offset >= Log.EndOffset)
         {

@@ -22,7 +22,7 @@ internal sealed partial class QuorumCore
             UpdateVoterRequest update => UpdateVoter(token, update),
             AddVoterRequest add => RefuseChange() ?? ((LeaderState)_state).Changes.Add(token, add),
             RemoveVoterRequest remove => RefuseChange() ?? ((LeaderState)_state).Changes.Remove(token, remove),
-            _ => throw new ArgumentException($"{request.GetType().Name} is no request of the quorum.", nameof(request)),
+            _ => throw new ArgumentException($"{request.GetType().Name} is not a quorum request.", nameof(request)),
         };
         if (answer is not null)
         {

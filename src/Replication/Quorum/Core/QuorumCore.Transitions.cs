@@ -12,7 +12,7 @@ internal sealed partial class QuorumCore
         EpochState before = _state;
         if (next.Epoch < before.Epoch)
         {
-            throw new InvalidOperationException($"From epoch {before.Epoch} there is no way back to {next.Epoch}.");
+            throw new InvalidOperationException($"The epoch cannot decrease from {before.Epoch} to {next.Epoch}.");
         }
         Persist(next.Remembered);
         _state = next;

@@ -249,7 +249,7 @@ internal sealed partial class QuorumCore
     public string? UpgradeKRaftVersion(int epoch, short level, bool isTrial, Moment now)
     {
         Now = now;
-        string? problem = MayPropose(epoch) ? ((LeaderState)_state).Changes.Upgrade(level, isTrial) : "This controller is not the active one any more.";
+        string? problem = MayPropose(epoch) ? ((LeaderState)_state).Changes.Upgrade(level, isTrial) : "This controller is no longer the active one.";
         Poll();
         return problem;
     }
