@@ -32,7 +32,7 @@ internal sealed partial class StreamsGroup
     protected override ListGroupsResponse.MemberReport ReportClient(StreamsMember member) => new() { ClientId = member.Metadata.ClientId, Host = member.Metadata.ClientHost };
 
     /// <inheritdoc/>
-    protected override IEnumerable<string> SubscribedTopics() => IsEmpty ? [] : _topology?.Subtopologies.SelectMany(InputsOf) ?? [];
+    protected override IEnumerable<string> SubscribedTopics() => IsEmpty ? [] : _topology?.Subtopologies.SelectMany(Topology.InputsOf) ?? [];
 
     /// <summary>A member reads the inputs of its active tasks.</summary>
     protected override List<ListGroupsResponse.ReportedPartitions> Report(PartitionSet<TaskKey> partitions)
@@ -42,15 +42,12 @@ internal sealed partial class StreamsGroup
         {
             if (partitions[new TaskKey(TaskRole.Active, subtopology.SubtopologyId)] is { IsEmpty: false } tasks)
             {
-                read.AddRange(InputsOf(subtopology).Select(topic => new ListGroupsResponse.ReportedPartitions { Topic = topic, Indexes = [.. tasks] }));
+                read.AddRange(Topology.InputsOf(subtopology).Select(topic => new ListGroupsResponse.ReportedPartitions { Topic = topic, Indexes = [.. tasks] }));
             }
         }
 
         return read;
     }
-
-    private static IEnumerable<string> InputsOf(StreamsGroupTopologyValue.Subtopology subtopology) =>
-        subtopology.SourceTopics.Concat(subtopology.RepartitionSourceTopics.Select(topic => topic.Name));
 
     private StreamsGroupDescribeResponse.Topology Describe(Topology topology)
     {

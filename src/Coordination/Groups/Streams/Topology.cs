@@ -22,11 +22,12 @@ internal sealed class Topology(StreamsGroupTopologyValue value)
 
     /// <summary>All topics that members read, in order.</summary>
     public IEnumerable<string> Topics => Subtopologies
-        .SelectMany(subtopology => subtopology.SourceTopics
-            .Concat(subtopology.RepartitionSourceTopics.Select(topic => topic.Name))
-            .Concat(subtopology.StateChangelogTopics.Select(topic => topic.Name)))
+        .SelectMany(subtopology => InputsOf(subtopology).Concat(subtopology.StateChangelogTopics.Select(topic => topic.Name)))
         .Distinct()
         .Order(StringComparer.Ordinal);
+
+    /// <summary>The source and repartition topics that a subtopology reads.</summary>
+    public static IEnumerable<string> InputsOf(Subtopology subtopology) => subtopology.SourceTopics.Concat(subtopology.RepartitionSourceTopics.Select(topic => topic.Name));
 
     /// <summary>The ids of the subtopologies that read a topic.</summary>
     public IEnumerable<string> ReadersOf(string topic) => Subtopologies

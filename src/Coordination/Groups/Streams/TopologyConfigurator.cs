@@ -146,7 +146,7 @@ internal sealed class TopologyConfigurator(Topology topology, TopicsImage topics
 
     private int TasksOf(Subtopology subtopology)
     {
-        int tasks = SourcesOf(subtopology).Select(PartitionsOf).DefaultIfEmpty(0).Max();
+        int tasks = Topology.InputsOf(subtopology).Select(PartitionsOf).DefaultIfEmpty(0).Max();
         return tasks > 0 ? tasks : throw new InvalidTopologyException($"No source topics found for subtopology {subtopology.SubtopologyId}");
     }
 
@@ -154,7 +154,7 @@ internal sealed class TopologyConfigurator(Topology topology, TopicsImage topics
         subtopology.SubtopologyId,
         TasksOf(subtopology),
         subtopology.StateChangelogTopics.Count > 0,
-        [.. SourcesOf(subtopology)],
+        [.. Topology.InputsOf(subtopology)],
         InternalTopicsOf(subtopology).DistinctBy(topic => topic.Name).ToDictionary(topic => topic.Name, topic => _decided[topic.Name]));
 
     private ConfiguredTopology Compare(ConfiguredSubtopology[] configured)
@@ -192,9 +192,6 @@ internal sealed class TopologyConfigurator(Topology topology, TopicsImage topics
         string.Join(", ", topics.Limit(MaxNamedTopics)) + (topics.Length > MaxNamedTopics ? $" and {topics.Length - MaxNamedTopics} additional topics" : "");
 
     private static IEnumerable<TopicInfo> InternalTopicsOf(Subtopology subtopology) => subtopology.RepartitionSourceTopics.Concat(subtopology.StateChangelogTopics);
-
-    private static IEnumerable<string> SourcesOf(Subtopology subtopology) =>
-        subtopology.SourceTopics.Concat(subtopology.RepartitionSourceTopics.Select(topic => topic.Name));
 
     private int PartitionsOf(string topic) => _decided.TryGetValue(topic, out int decided) ? decided : ExistingPartitions(topic);
 

@@ -4,7 +4,6 @@ namespace Compat.Replication.Quorum.Core;
 internal sealed class ReplicaProgress(ReplicaKey key)
 {
     private long _leaderEndAtLastFetch = -1;
-    private long _lastFetchUnixMs = -1;
     private long? _lastLogFetchMs;
 
     public ReplicaKey Key { get; } = key;
@@ -19,7 +18,7 @@ internal sealed class ReplicaProgress(ReplicaKey key)
     public long? FollowedUntilMs { get; private set; }
 
     /// <summary>When it last fetched, Unix milliseconds; -1 if never.</summary>
-    public long LastFetchUnixMs => _lastFetchUnixMs;
+    public long LastFetchUnixMs { get; private set; } = -1;
 
     /// <summary>When it was last caught up, by <see cref="Moment.ElapsedMs"/>; null if never in this epoch.</summary>
     public long? LastCaughtUpMs { get; private set; }
@@ -37,12 +36,12 @@ internal sealed class ReplicaProgress(ReplicaKey key)
         }
         else if (_leaderEndAtLastFetch >= 0 && offset >= _leaderEndAtLastFetch)
         {
-            LastCaughtUpUnixMs = Math.Max(_lastFetchUnixMs, LastCaughtUpUnixMs);
+            LastCaughtUpUnixMs = Math.Max(LastFetchUnixMs, LastCaughtUpUnixMs);
             LastCaughtUpMs = LastFetchMs;
         }
         EndOffset = offset;
         (FollowedUntilMs, _lastLogFetchMs) = (_lastLogFetchMs, now.ElapsedMs);
-        _lastFetchUnixMs = Math.Max(now.UnixMs, _lastFetchUnixMs);
+        LastFetchUnixMs = Math.Max(now.UnixMs, LastFetchUnixMs);
         LastFetchMs = now.ElapsedMs;
         _leaderEndAtLastFetch = leaderEndOffset;
     }
