@@ -122,9 +122,8 @@ public sealed partial class InFlightRecords
             return;
         }
 
-        int index = IndexOf(offset);
-        _spans.RemoveRange(0, index);
-        if (index < _spans.Count && _spans.Count > 0 && _spans[0].FirstOffset < offset)
+        _spans.RemoveRange(0, IndexOf(offset));
+        if (_spans.Count > 0 && _spans[0].FirstOffset < offset)
         {
             _spans[0].FirstOffset = offset;
         }
