@@ -2,18 +2,18 @@ using Compat.Log.Segments;
 
 namespace Compat.Brokers.Fetching;
 
-/// <summary>The order in which an answer names the aborted transactions among its records.</summary>
+/// <summary>The order in which a response lists the aborted transactions among its records.</summary>
 /// <remarks>
-/// Most clients take any order. kafkajs takes the first transaction off the list at a record, if it has begun by then, and then no other before the next
-/// record. By their ends, as Kafka has them, one that has not begun keeps those behind it on the list, and consumers are given their aborted records.
-/// By their beginnings, one may be taken only after its end, and consumers miss the producer's next committed records. So each record takes, of those that
-/// have begun, the one that ends first.
+/// Most clients accept any order. At each record, kafkajs removes at most one transaction from the head of the list, and only if
+/// it has begun. Sorted by last offset, as in Kafka, a transaction that has not begun blocks the later entries, and consumers
+/// receive their aborted records. Sorted by first offset, a transaction may be removed only after its end, and consumers miss the
+/// producer's next committed records. So the entry for each record is the begun transaction that ends first.
 /// </remarks>
 internal static class AbortedTransactionOrder
 {
     /// <summary>Puts aborted transactions in order.</summary>
     /// <param name="aborted">The transactions.</param>
-    /// <param name="fetchOffset">The offset of the answer's first record.</param>
+    /// <param name="fetchOffset">The offset of the response's first record.</param>
     public static IReadOnlyList<AbortedTransaction> Of(IReadOnlyList<AbortedTransaction> aborted, long fetchOffset)
     {
         if (aborted.Count < 2)

@@ -3,12 +3,10 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Fetching;
 
-/// <summary>
-/// The part of a Fetch that is about sessions: which partitions it reads, and which of the results its answer holds.
-/// </summary>
+/// <summary>The session handling of a Fetch: which partitions it reads, and which results its response contains.</summary>
 internal sealed class FetchContext
 {
-    // What exists bounds a session, and clients can make up any number of names.
+    // Existing partitions bound a session's size, but clients can invent any number of names.
     private const int MostUnknown = 1_000;
 
     private readonly FetchSessionCache _cache;
@@ -31,17 +29,17 @@ internal sealed class FetchContext
         ErrorCode = error;
     }
 
-    /// <summary>Why there is nothing to read; None if there is.</summary>
+    /// <summary>The session error that prevents the read, or None.</summary>
     public ErrorCode ErrorCode { get; }
 
-    /// <summary>What is to be read, in order.</summary>
+    /// <summary>The partitions to read, in order.</summary>
     public IReadOnlyList<FetchTarget> Targets { get; }
 
     /// <summary>Finds or prepares the session that a request asks for, and what it reads.</summary>
     /// <param name="cache">The sessions.</param>
     /// <param name="request">The request.</param>
     /// <param name="usesTopicIds">Whether it names topics by their ids.</param>
-    /// <param name="grant">What the client was allowed by; a session goes on with the same alone.</param>
+    /// <param name="grant">The client's authorization. A session continues only with the same grant.</param>
     public static FetchContext Create(FetchSessionCache cache, FetchRequest request, bool usesTopicIds, object? grant = null)
     {
         if (request.SessionEpoch is not (FetchEpoch.Initial or FetchEpoch.Final))
@@ -49,15 +47,14 @@ internal sealed class FetchContext
             return Continue(cache, request, usesTopicIds, grant);
         }
 
-        // A full request ends the session that it names.
+        // A full request closes the session that it names.
         cache.Remove(request.SessionId);
         bool wantsSession = request.SessionEpoch == FetchEpoch.Initial;
         return new FetchContext(cache, ListTargets(request, usesTopicIds), usesTopicIds, wantsSession, session: null, ErrorCode.None, grant);
     }
 
     /// <summary>
-    /// Makes the answer from what was read, in the order of <see cref="Targets"/>. Within a session it holds what the
-    /// client does not know yet.
+    /// Builds the response from the results, which are in the order of <see cref="Targets"/>. Within a session it contains only changed partitions.
     /// </summary>
     public FetchResponse Answer(IReadOnlyList<(FetchKey Key, FetchResponse.PartitionData Data)> results)
     {
@@ -162,7 +159,7 @@ internal sealed class FetchContext
         {
             if (session.Epoch != _sessionEpoch)
             {
-                // The client went on without waiting for this answer.
+                // The client sent its next request without waiting for this response.
                 response.ErrorCode = ErrorCode.InvalidFetchSessionEpoch;
                 return;
             }
@@ -170,7 +167,7 @@ internal sealed class FetchContext
             response.SessionId = session.Id;
             if (NamesTooManyUnknown(results))
             {
-                // The client names those again that it still wants.
+                // The client's next request is a full one, with the partitions that it still wants.
                 _cache.Remove(session.Id);
                 response.SessionId = FetchEpoch.NoSession;
             }

@@ -6,8 +6,8 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Fetching;
 
 /// <summary>
-/// What one pass over the partitions of a Fetch found. The records stay in their files until the answer is encoded; a
-/// read that is not answered with is disposed.
+/// The result of one pass over the partitions of a Fetch. The records stay in their files until the response is sent. A read that
+/// does not become a response must be disposed.
 /// </summary>
 internal sealed class FetchRead : IDisposable
 {
@@ -19,22 +19,22 @@ internal sealed class FetchRead : IDisposable
     /// <summary>How many bytes of records were found.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Whether something was found that the client should know without waiting: an error or a divergence.</summary>
+    /// <summary>Whether the response is due at once, for example because of an error or a diverging epoch.</summary>
     public bool IsUrgent { get; set; }
 
     /// <summary>Whether any partition was read, rather than found not to exist.</summary>
     public bool HasRead { get; set; }
 
-    /// <summary>Leaders that the client is told of because it asked where they are not; null for none, as nearly always.</summary>
+    /// <summary>The current leaders of partitions that the client fetched from the wrong broker; usually null.</summary>
     public HashSet<int>? NewLeaders { get; private set; }
 
-    /// <summary>Takes note of a leader that the answer names.</summary>
+    /// <summary>Records a leader that the response names.</summary>
     public void NameLeader(int brokerId) => (NewLeaders ??= []).Add(brokerId);
 
     /// <summary>Adds the result of a partition.</summary>
     public void Add(FetchKey key, FetchResponse.PartitionData data) => Results.Add((key, data));
 
-    /// <summary>Keeps the files of a read open until it is answered with, and counts its bytes.</summary>
+    /// <summary>Keeps the files of a read open until the response is sent, and counts its bytes.</summary>
     public void Keep(Partition partition, in LogReadResult read)
     {
         if (read.Records.Size > 0)
@@ -44,8 +44,8 @@ internal sealed class FetchRead : IDisposable
         }
     }
 
-    /// <summary>Counts for each partition what the client is about to be sent.</summary>
-    /// <param name="throttle">What replicas may be sent, for the fetch of one; null for clients.</param>
+    /// <summary>Adds the response's bytes to each partition's counters.</summary>
+    /// <param name="throttle">The replication throttle for a follower's fetch; null for clients.</param>
     public void CountBytesOut(ReplicationThrottle? throttle)
     {
         foreach ((Partition partition, LogReadResult read) in _open)

@@ -15,15 +15,15 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
     private const short FirstWithTopicIds = 13;
     private const short FirstWithLeader = 16;
 
-    /// <summary>Before this version clients take a storage error for one that they cannot retry.</summary>
+    /// <summary>Before this version, clients do not retry a storage error.</summary>
     private const short FirstWithStorageError = 6;
 
     /// <summary>
-    /// Reads until the size of the answer is reached. The first batch of the first partition that has any is returned
-    /// whole however large it is, so that a client always gets on.
+    /// Reads up to the response's size limit. The first batch of the first partition with data is returned whole, whatever its
+    /// size, so that the client always makes progress.
     /// </summary>
     /// <param name="plan">What to read.</param>
-    /// <param name="isArrival">True the first time: then the offsets of a follower say how far it is.</param>
+    /// <param name="isArrival">True for the request's first read. Only that read updates a follower's progress.</param>
     public FetchRead Read(FetchPlan plan, bool isArrival)
     {
         var read = new FetchRead();
@@ -49,8 +49,8 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
     }
 
     /// <summary>
-    /// Whether a partition has something for a target by now. Reads nothing: a waiting Fetch looks here each time one of
-    /// its partitions grows.
+    /// Whether a partition now has something to return for a target. It reads no records, because a waiting Fetch calls it each
+    /// time one of its partitions grows.
     /// </summary>
     public static bool HasNews(FetchPlan plan, FetchTarget target, Partition partition)
     {
@@ -65,8 +65,8 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
         ErrorCode found = Find(plan, target, out Partition? partition);
         if (partition is null)
         {
-            // A topic that is gone does not cut the wait for the others short; one that has moved does. To a follower it is one that this broker has
-            // yet to hear of: the first record of a new topic waits until the follower asks again.
+            // A deleted topic does not end the wait for the other partitions, but a moved partition does. A follower gets the
+            // error at once: this broker does not know the topic yet, and its first record waits for the follower's next fetch.
             bool isUrgent = found == ErrorCode.NotLeaderOrFollower || plan.Replica is not null;
             read.IsUrgent |= isUrgent;
             read.HasRead |= isUrgent;
@@ -99,14 +99,14 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
         return ReadLog(plan, target, left, read, partition, isArrival);
     }
 
-    // Only the leader knows where the log ends. A consumer that believed a replica that lags behind would begin elsewhere.
+    // Only the leader knows the log end. A consumer would reset its offset if a lagging replica returned OFFSET_OUT_OF_RANGE.
     private static ErrorCode Known(ErrorCode code, FetchPlan plan, Partition partition) =>
         code == ErrorCode.OffsetOutOfRange && plan.Replica is null && !partition.IsSureToLead ? ErrorCode.NotLeaderOrFollower : code;
 
     private FetchResponse.PartitionData ReadLog(
         FetchPlan plan, FetchTarget target, int left, FetchRead read, Partition partition, bool isArrival)
     {
-        // A replica that is held back hears of everything but the records.
+        // A throttled follower gets the offsets but no records.
         bool isHeld = plan.Replica is { } follower && throttle?.HoldsFollower(partition, follower.BrokerId) == true;
 
         // A shorter response must not make a follower wait for its minimum.
@@ -133,7 +133,7 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
         FetchResponse.PartitionData data = Describe(target, result);
         if (plan.Replica is not null)
         {
-            // By this very fetch it may be higher than when the log was read.
+            // This fetch may have advanced the high watermark since the log was read.
             data.HighWatermark = partition.HighWatermark;
         }
 
@@ -194,7 +194,7 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
             HighWatermark = -1,
             AbortedTransactions = null,
 
-            // No records are zero bytes and never null: clients read the length without looking.
+            // Empty, never null: clients use the length without checking it.
             Records = RecordsPayload.Empty,
         };
         if (plan.ApiVersion >= FirstWithLeader && code is ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch &&

@@ -4,8 +4,8 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Fetching;
 
 /// <summary>
-/// What a client and this broker both remember between Fetches (KIP-227), so that a request names only the partitions
-/// that changed and an answer holds only those that have something to tell. Guard every use by locking the session.
+/// The state that a client and this broker keep between Fetches (KIP-227), so that requests and responses contain only changed
+/// partitions. Callers must lock the session.
 /// </summary>
 internal sealed class FetchSession
 {
@@ -21,19 +21,19 @@ internal sealed class FetchSession
         Epoch = FetchEpoch.Next(FetchEpoch.Initial);
     }
 
-    /// <summary>The number the client names the session by; never 0.</summary>
+    /// <summary>The session id; never 0.</summary>
     public int Id { get; }
 
-    /// <summary>Whether the partitions are named by topic id; a session does not change its way (KIP-516).</summary>
+    /// <summary>Whether the partitions are named by topic id (KIP-516). This is fixed for the session.</summary>
     public bool UsesTopicIds { get; }
 
-    /// <summary>What its client was allowed by.</summary>
+    /// <summary>The authorization with which the client created the session.</summary>
     public object? Grant { get; }
 
     /// <summary>The epoch that the next request must have.</summary>
     public int Epoch { get; set; }
 
-    /// <summary>When the session was made, by the time provider's timestamps.</summary>
+    /// <summary>When the session was created, as a timestamp of the time provider.</summary>
     public long CreatedAt { get; }
 
     /// <summary>When the session was last used. Guarded by the cache.</summary>
@@ -43,12 +43,11 @@ internal sealed class FetchSession
     public int Count => _partitions.Count;
 
     /// <summary>
-    /// The partitions in the order they are read. One that returned records goes to the end, so that the size limit of
-    /// an answer does not starve those behind it.
+    /// The partitions in read order. A partition that returned records moves to the end, so that the response's size limit does not starve the others.
     /// </summary>
     public IEnumerable<FetchTarget> Targets => _order.Select(partition => partition.Target);
 
-    /// <summary>Adds a partition, or changes what is to be read from one that is there.</summary>
+    /// <summary>Adds a partition, or updates the target of an existing one.</summary>
     public FetchSessionPartition Set(FetchTarget target)
     {
         if (_partitions.TryGetValue(target.Key, out LinkedListNode<FetchSessionPartition>? node))
@@ -62,7 +61,7 @@ internal sealed class FetchSession
         return partition;
     }
 
-    /// <summary>Takes a partition out, if it is in.</summary>
+    /// <summary>Removes a partition, if present.</summary>
     public void Forget(FetchKey key)
     {
         if (_partitions.Remove(key, out LinkedListNode<FetchSessionPartition>? node))
@@ -71,10 +70,7 @@ internal sealed class FetchSession
         }
     }
 
-    /// <summary>
-    /// Remembers what the client is told about a partition; false when there is nothing that it does not know. A
-    /// partition that was forgotten meanwhile is not told.
-    /// </summary>
+    /// <summary>Records a partition's result, and returns whether the response must include it. A partition that was removed meanwhile is left out.</summary>
     public bool MustTell(FetchKey key, FetchResponse.PartitionData data)
     {
         if (!_partitions.TryGetValue(key, out LinkedListNode<FetchSessionPartition>? node))
@@ -101,8 +97,8 @@ internal sealed class FetchSessionPartition
     public FetchSessionPartition(FetchTarget target) => Target = target;
 
     /// <summary>
-    /// What is to be read. A client that names the partition again is told about it anew: a follower that was given a new leader epoch meanwhile, or had to
-    /// pause, has dropped the answer before.
+    /// The position to read from. Setting it puts the partition into the next response, because a follower that changed its
+    /// leader epoch or paused has dropped the previous response.
     /// </summary>
     public FetchTarget Target
     {
@@ -114,7 +110,7 @@ internal sealed class FetchSessionPartition
         }
     }
 
-    /// <summary>Remembers what the client is told; false when it knows that already.</summary>
+    /// <summary>Records the result that the client gets; false if nothing has changed.</summary>
     public bool Remember(FetchResponse.PartitionData data)
     {
         bool isNews = data.Records.Size > 0
@@ -125,22 +121,22 @@ internal sealed class FetchSessionPartition
             || data.DivergingEpoch.EndOffset >= 0;
         _logStartOffset = data.LogStartOffset;
 
-        // After an error the partition is told anew once it works again.
+        // After an error, the first successful result is sent in any case.
         _highWatermark = data.ErrorCode == ErrorCode.None ? data.HighWatermark : -1;
         return isNews;
     }
 }
 
-/// <summary>The epochs of fetch sessions: they count the requests of a session and say what to do with it.</summary>
+/// <summary>Fetch session epochs. They number a session's requests, and special values create or close a session.</summary>
 internal static class FetchEpoch
 {
-    /// <summary>The epoch of a full request that would like a session.</summary>
+    /// <summary>The epoch of a full request that asks for a new session.</summary>
     public const int Initial = 0;
 
-    /// <summary>The epoch of a full request without a session, which also ends the one it names.</summary>
+    /// <summary>The epoch of a full request without a session. It also closes the session that the request names.</summary>
     public const int Final = -1;
 
-    /// <summary>The session id of a request or an answer without a session.</summary>
+    /// <summary>The session id of a request or response without a session.</summary>
     public const int NoSession = 0;
 
     /// <summary>The epoch after <paramref name="epoch"/>; it wraps to 1.</summary>

@@ -1,13 +1,13 @@
 namespace Compat.Brokers.Fetching;
 
 /// <summary>
-/// The fetch sessions of a broker, at most max.incremental.fetch.session.cache.slots of them (KIP-227). When all are
-/// taken a new one replaces the one that was unused longest, if that is longer than <see cref="EvictAfter"/>, or else
-/// the smallest old one, if it is not larger than the new one; otherwise the client goes on without a session.
+/// A broker's fetch sessions, at most max.incremental.fetch.session.cache.slots (KIP-227). In a full cache, a new session evicts
+/// the least recently used one if that has been idle for <see cref="EvictAfter"/>. Otherwise it evicts the smallest session of
+/// that age that is not larger than the new one. If there is none, the client continues without a session.
 /// </summary>
 internal sealed class FetchSessionCache(int slots, TimeProvider time, Random random)
 {
-    /// <summary>How long a session is safe from being replaced by a larger one.</summary>
+    /// <summary>How long a session is protected from eviction.</summary>
     internal static readonly TimeSpan EvictAfter = TimeSpan.FromMinutes(2);
 
     private readonly Dictionary<int, FetchSession> _sessions = [];
@@ -37,10 +37,10 @@ internal sealed class FetchSessionCache(int slots, TimeProvider time, Random ran
         }
     }
 
-    /// <summary>How many sessions were replaced by others since the start.</summary>
+    /// <summary>How many sessions were evicted since the start.</summary>
     public long EvictionCount { get; private set; }
 
-    /// <summary>Makes a session that will have <paramref name="size"/> partitions; null when there is no room for it.</summary>
+    /// <summary>Creates a session for <paramref name="size"/> partitions; null if the cache is full.</summary>
     public FetchSession? TryCreate(int size, bool usesTopicIds, object? grant = null)
     {
         lock (_lock)
@@ -63,7 +63,7 @@ internal sealed class FetchSessionCache(int slots, TimeProvider time, Random ran
         }
     }
 
-    /// <summary>Finds a session and notes that it is in use.</summary>
+    /// <summary>Finds a session and marks it as used.</summary>
     public FetchSession? Find(int id)
     {
         lock (_lock)

@@ -8,12 +8,12 @@ namespace Compat.Brokers.Fetching;
 /// <param name="Partition">The partition's index.</param>
 internal readonly record struct FetchKey(string Topic, Uuid TopicId, int Partition);
 
-/// <summary>What is to be read from one partition. The names are those of the request's fields.</summary>
+/// <summary>The read position and limits for one partition. The names are those of the request's fields.</summary>
 /// <param name="Key">The partition.</param>
 /// <param name="FetchOffset">The offset to read from.</param>
-/// <param name="MaxBytes">The most bytes to return of it.</param>
-/// <param name="CurrentLeaderEpoch">The leader epoch the client believes in, or -1.</param>
+/// <param name="MaxBytes">The size limit for this partition.</param>
+/// <param name="CurrentLeaderEpoch">The leader epoch that the client knows, or -1.</param>
 /// <param name="LastFetchedEpoch">The epoch of the last record the client has, or -1.</param>
-/// <param name="LogStartOffset">Where the log of a follower starts; -1 from clients.</param>
+/// <param name="LogStartOffset">A follower's log start offset; -1 from clients.</param>
 internal readonly record struct FetchTarget(
     FetchKey Key, long FetchOffset, int MaxBytes, int CurrentLeaderEpoch, int LastFetchedEpoch, long LogStartOffset = -1);

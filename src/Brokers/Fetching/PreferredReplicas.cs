@@ -4,14 +4,14 @@ using Compat.Replication.Partitions;
 namespace Compat.Brokers.Fetching;
 
 /// <summary>
-/// Sends clients to a replica in their own rack (KIP-392), as Kafka's RackAwareReplicaSelector does: to the leader if it is
-/// there, else to the follower in sync that has most, and of those to the one that had everything last.
+/// Directs clients to a replica in their own rack (KIP-392), like Kafka's RackAwareReplicaSelector. It prefers the leader, then
+/// the in-sync follower with the highest log end offset, then the one that caught up most recently.
 /// </summary>
 internal sealed class PreferredReplicas(Func<ClusterImage> cluster)
 {
-    /// <summary>The broker that the client had better ask; null if that is this one.</summary>
-    /// <param name="partition">The partition; only its leader knows better than the client.</param>
-    /// <param name="fetchOffset">Where the client reads.</param>
+    /// <summary>The broker that the client should fetch from; null for this broker.</summary>
+    /// <param name="partition">The partition. Only its leader redirects clients.</param>
+    /// <param name="fetchOffset">The client's fetch offset.</param>
     /// <param name="rack">The client's rack; empty if it has none.</param>
     public int? Choose(Partition partition, long fetchOffset, string rack)
     {

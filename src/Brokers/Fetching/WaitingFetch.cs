@@ -38,7 +38,7 @@ internal sealed class WaitingFetch(FetchReader reader, FetchPlan plan, DeadlineQ
         return null;
     }
 
-    /// <summary>Whether any partition has something to tell, and whether one is no longer here.</summary>
+    /// <summary>Whether any partition has something to return, and whether one has left this broker.</summary>
     private (bool HasNews, bool IsGone) Survey()
     {
         bool hasNews = false;

@@ -5,11 +5,11 @@ using Compat.Replication.Partitions;
 namespace Compat.Brokers.Fetching;
 
 /// <summary>
-/// A read that found too little and waits: until its partitions have enough, until its time is over, until it is told to
-/// end, or until its connection is gone. Whatever happens first queues one look, which is carried out after the burst of requests that gave
-/// the news, or by the pool (<see cref="BurstWork"/>): a producer is not kept waiting by those who read what it wrote.
+/// A read that found too little. It waits until its partitions have enough data, its timeout expires, <see cref="End"/> is called
+/// or its connection closes. Each event queues a check, which runs after the current burst of requests or on the thread pool
+/// (<see cref="BurstWork"/>). A producer therefore never waits for its consumers.
 /// </summary>
-/// <typeparam name="TRead">What is read.</typeparam>
+/// <typeparam name="TRead">The result of the read.</typeparam>
 internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork deferred) : Deadline, IPartitionWaiter, IThreadPoolWorkItem
     where TRead : class
 {
@@ -17,11 +17,11 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
     private readonly List<Partition> _partitions = [];
     private CancellationTokenRegistration _closing;
 
-    // 0 idle, 1 a look is queued or under way, 2 another one is due after it.
+    // 0: idle. 1: a check is running. 2: a check is queued, or due after the running one.
     private int _looks;
     private volatile bool _isOver;
 
-    // Whether partitions may have news that nobody brings: records whose time comes.
+    // Whether records can become visible without a notification, because their delivery delay ends.
     private volatile bool _hasDelays;
     private Alarm? _alarm;
 
@@ -43,7 +43,7 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
             _closing = connectionClosed.UnsafeRegister(static state => ((WaitingRead<TRead>)state!).End(), this);
             deadlines.Schedule(this, maxWait);
 
-            // What arrived between the read before and the registration has called nobody.
+            // Records that arrived between the first read and the registration notified no waiter.
             QueueLook();
             return await _completion.Task;
         }
@@ -66,7 +66,7 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
     /// <inheritdoc/>
     public void OnChanged(Partition partition) => QueueLook();
 
-    /// <summary>Looks whether the wait is over, one look at a time.</summary>
+    /// <summary>Checks whether the wait is over. Only one check runs at a time.</summary>
     public void Execute()
     {
         do
@@ -82,17 +82,17 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
 
     public override void Pass() => End();
 
-    /// <summary>Ends the wait with what there is.</summary>
+    /// <summary>Ends the wait with the data that is available.</summary>
     public void End()
     {
         _isOver = true;
         QueueLook();
     }
 
-    /// <summary>The partitions whose changes are news.</summary>
+    /// <summary>The partitions to watch.</summary>
     protected abstract IEnumerable<Partition> FindPartitions();
 
-    /// <summary>Reads if it is worth it, or if the wait is over; null to wait on.</summary>
+    /// <summary>Reads if there is enough data or the wait is over; null to keep waiting.</summary>
     protected abstract TRead? Read(bool isOver);
 
     private void LookWhenMoreIsDue()
@@ -118,7 +118,7 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
         }
         catch (OutOfMemoryException e)
         {
-            // Nobody would ever look, and the client would wait for ever.
+            // No check would ever run, and the client would wait forever.
             _completion.TrySetException(e);
         }
     }
@@ -146,7 +146,7 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
         }
     }
 
-    /// <summary>Rings when the next hidden record is due.</summary>
+    /// <summary>Triggers a check when the next delayed record is due.</summary>
     private sealed class Alarm(WaitingRead<TRead> read) : Deadline
     {
         public override void Pass() => read.QueueLook();

@@ -14,11 +14,10 @@ using Compat.Wire.Records;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// Produce: appends one record batch to each partition. acks 0: no answer, and an error closes the connection;
-/// 1: answered once written, and flushed where flush.messages promises that; -1: once committed. Advertised from 0,
-/// because librdkafka before 2.11.1 does not compress otherwise (KAFKA-18659). v7 allows zstd, v8 adds the errors of
-/// single records (KIP-467), v10 the new leader (KIP-951), v11 knows TRANSACTION_ABORTABLE, v12 adds a partition to the
-/// transaction by writing to it (KIP-890), v13 names topics by id (KIP-516).
+/// Produce: appends one record batch to each partition. acks 0: no response, and an error closes the connection; 1: responds once the batch
+/// is written, and flushed if flush.messages requires it; -1: once it is committed. Advertised from v0, because librdkafka before 2.11.1
+/// does not compress otherwise (KAFKA-18659). v7 allows zstd, v8 adds the errors of single records (KIP-467), v10 the new leader (KIP-951),
+/// v11 knows TRANSACTION_ABORTABLE, v12 adds a partition to the transaction by writing to it (KIP-890), v13 names topics by id (KIP-516).
 /// </summary>
 internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate transactions, TimestampWarnings timestamps)
     : ApiHandler<ProduceRequest, ProduceResponse>(ProduceRequest.UpToV13)
@@ -31,8 +30,8 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
     private readonly TransactionalProduce _transactions = new(partitions, transactions);
 
     /// <summary>
-    /// Producers have several requests in flight. Records are appended in the order of arrival before anything waits, and an answer
-    /// tells of its own records only, so that just the waits for other replicas and for flushes overlap.
+    /// Producers have several requests in flight. Records are appended in arrival order before any wait, and a response covers
+    /// only its own records. So only the waits for replication and flushes overlap.
     /// </summary>
     internal override bool MayRunBeside(RequestKind earlier) => earlier is ProduceHandler;
 
@@ -42,7 +41,7 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
         return request.TransactionalId is null && before.IsCompleted ? Append(request, context, null) : EnterAsync(request, context, before);
     }
 
-    /// <summary>Appends once the coordinator knows of the partitions, and after the records that were sent before.</summary>
+    /// <summary>Appends after the connection's earlier requests have appended and the transaction coordinator has confirmed the partitions.</summary>
     private async ValueTask<ProduceResponse?> EnterAsync(ProduceRequest request, RequestContext context, Task before)
     {
         var appended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -136,7 +135,7 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
             return Failed(data.Index, refusal, null);
         }
 
-        // The frame is ours, so offsets and epoch are written into it in place.
+        // The request owns its frame, so offsets and epoch are written into it in place.
         AppendResult result = partition.AppendAsLeader(MemoryMarshal.AsMemory(batch), request.Acks, AppendOrigin.Client);
         ProduceResponse.PartitionProduceResponse response = Describe(data.Index, result);
         if (result.ErrorCode == ErrorCode.NotLeaderOrFollower)
@@ -170,7 +169,7 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
             {
                 if (partition.ErrorCode != ErrorCode.None)
                 {
-                    // The only way to tell a client that waits for no answer: it will ask for metadata when it is back.
+                    // Closing is the only way to signal an error with acks=0. The client refreshes its metadata when it reconnects.
                     context.Work = response;
                     context.CloseConnection($"it produced with acks=0 to {NameOf(topic)}-{partition.Index}, which failed with {partition.ErrorCode}");
                     return default;

@@ -13,11 +13,10 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Handlers;
 
 /// <summary>
-/// Fetch: reads record batches. Waits up to MaxWaitMs until there are MinBytes. v5 has log start offsets, v7
-/// sessions (KIP-227), v9 leader epochs (KIP-320), v11 the rack and the preferred replica (KIP-392), v12 divergence
-/// (KIP-595), v13 topic ids (KIP-516), v15 the replica's state (KIP-903), v16 the new leader (KIP-951), v17 and v18
-/// fields between brokers. A broker fetches as a follower in its own name: it reads up to the end of the log, and each offset it
-/// asks for says that it has what is before; only a replica of the partition is answered.
+/// Fetch: reads record batches. Waits up to MaxWaitMs until there are MinBytes. v5 has log start offsets, v7 sessions (KIP-227), v9 leader
+/// epochs (KIP-320), v11 the rack and the preferred replica (KIP-392), v12 divergence (KIP-595), v13 topic ids (KIP-516), v15 the replica's
+/// state (KIP-903), v16 the new leader (KIP-951), v17 and v18 fields between brokers. A follower sends its broker id and must be a replica
+/// of the partition. It reads up to the log end offset, and its fetch offset confirms that it has all earlier records.
 /// </summary>
 internal sealed class FetchHandler(
     PartitionLookup partitions,
@@ -66,8 +65,8 @@ internal sealed class FetchHandler(
         var waiting = new WaitingFetch(_reader, plan, deadlines, deferredWork);
         if (plan.Replica is not null)
         {
-            // A follower that says anything more has news, for example another partition to follow, and would otherwise have to
-            // wait for this answer to ask for it.
+            // A follower sends another request only if something has changed, such as a new partition to follow. That request
+            // must not wait for this fetch's timeout.
             context.OnNext = waiting.End;
         }
 
@@ -109,7 +108,7 @@ internal sealed class FetchHandler(
         return response;
     }
 
-    /// <summary>Who fetches as a follower; null for clients, and for debugging tools, which read as clients do.</summary>
+    /// <summary>The follower that sent the request; null for clients and for debugging tools, which read like clients.</summary>
     private static FetchingReplica? ReplicaOf(FetchRequest request, short version, long connectionId)
     {
         FetchingReplica replica = version >= FirstWithReplicaState
@@ -120,8 +119,8 @@ internal sealed class FetchHandler(
 }
 
 /// <summary>
-/// Fetch of <c>__cluster_metadata</c> on a controllers' listener, v12-18: followers of the metadata log, voters or not. Its
-/// older versions lack the epochs that the quorum goes by; v18 tells the asker's high watermark (KIP-1166).
+/// Fetch of <c>__cluster_metadata</c> on a controller listener, v12-18, for voters and observers. Older versions lack the epochs
+/// that the quorum needs. v18 includes the fetcher's high watermark (KIP-1166).
 /// </summary>
 internal sealed class ControllerFetchHandler(KRaftQuorum quorum) : ApiHandler<FetchRequest, FetchResponse>(FetchRequest.UpToV18.From(FirstWithEpochs))
 {

@@ -1,22 +1,22 @@
 namespace Compat.Brokers.Platform;
 
 /// <summary>
-/// Work that a burst of requests causes and does not need: a produced record completes the fetches that wait for it. The
-/// work starts when the burst has been answered, so that producers do not wait for consumers. The thread of a small burst
-/// does the first piece itself, because waking another would take longer, and the pool does the rest at the same time. The
-/// pool does all the work of a large burst, whose consumers have as much to send as it had to receive.
+/// Work that a burst of requests triggers but does not depend on, such as completing the fetches that wait for a produced record.
+/// It starts after the burst's responses are sent, so that producers do not wait for consumers. After a small burst, the same
+/// thread runs the first item, because waking another thread takes longer; the pool runs the rest in parallel. After a large
+/// burst the pool runs all items, because the consumers' responses are as large as the burst.
 /// </summary>
 internal sealed class BurstWork
 {
-    /// <summary>A burst of up to so many bytes is small.</summary>
+    /// <summary>The maximum size of a small burst.</summary>
     internal const long SmallBytes = 64 * 1024;
 
     private readonly ThreadLocal<Burst> _bursts = new(() => new Burst());
 
-    /// <summary>Keeps what is added by this thread, until <see cref="End"/>.</summary>
+    /// <summary>Defers the items that this thread adds, until <see cref="End"/>.</summary>
     public void Begin() => _bursts.Value!.IsInBurst = true;
 
-    /// <summary>Has <paramref name="item"/> done after the burst of this thread; at once, by the pool, if it is in none.</summary>
+    /// <summary>Runs <paramref name="item"/> after this thread's burst. Outside a burst it is queued to the pool at once.</summary>
     public void Add(IThreadPoolWorkItem item)
     {
         Burst burst = _bursts.Value!;
@@ -30,7 +30,7 @@ internal sealed class BurstWork
         }
     }
 
-    /// <summary>Ends the burst, which had so many bytes, and starts its work.</summary>
+    /// <summary>Ends a burst of the given size and starts its deferred work.</summary>
     public void End(long bytes)
     {
         Burst burst = _bursts.Value!;
@@ -61,7 +61,7 @@ internal sealed class BurstWork
         }
         catch (OutOfMemoryException)
         {
-            // It takes no memory to do it here, and others wait for it.
+            // Running the item here needs no allocation, and clients wait for it.
             item.Execute();
         }
     }

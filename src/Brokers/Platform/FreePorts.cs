@@ -4,8 +4,8 @@ using System.Net.Sockets;
 namespace Compat.Brokers.Platform;
 
 /// <summary>
-/// Ports that nobody listens on, for listeners that others have to know of before they are bound. They are below those that systems give to
-/// outgoing connections: such a connection could take the port before the listener does, or while its broker is away.
+/// Free ports for listeners whose address must be known before they are bound. They are below the ephemeral range, because an
+/// outgoing connection could take an ephemeral port before the listener does, or while its broker is down.
 /// </summary>
 internal static class FreePorts
 {
@@ -14,8 +14,8 @@ internal static class FreePorts
 
     private const int Attempts = 1000;
 
-    /// <summary>Some different ports.</summary>
-    /// <exception cref="SocketException">This machine lets nobody listen.</exception>
+    /// <summary>Finds distinct free ports.</summary>
+    /// <exception cref="SocketException">No port can be bound on this machine.</exception>
     public static int[] Take(int count, Random random)
     {
         var ports = new HashSet<int>();
@@ -30,7 +30,7 @@ internal static class FreePorts
             }
             catch (SocketException) when (attempt < Attempts)
             {
-                // Taken, or kept by the system for something else.
+                // The port is in use or reserved by the system.
             }
         }
 
@@ -41,7 +41,7 @@ internal static class FreePorts
     {
         using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         socket.Bind(new IPEndPoint(address, port));
-        // Linux lets a socket be bound beside another one that is only bound.
+        // Linux allows two sockets to bind the same port until one of them listens.
         socket.Listen();
     }
 }

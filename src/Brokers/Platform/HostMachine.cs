@@ -7,22 +7,19 @@ using Compat.Platform;
 
 namespace Compat.Brokers.Platform;
 
-/// <summary>
-/// The machine as a broker process sees it: the one place where the real clock, randomness, environment and file system
-/// are named.
-/// </summary>
+/// <summary>The machine as a broker process sees it. This is the only place that names the real clock, randomness, environment and file system.</summary>
 public static class HostMachine
 {
 #pragma warning disable RS0030 // This is what the banned names are replaced by.
     /// <summary>The real clock.</summary>
     public static TimeProvider Time => TimeProvider.System;
 
-    /// <summary>The files of this machine, of which the process may open as many as it may now.</summary>
+    /// <summary>This machine's file system, with the process's current limit of open files.</summary>
     public static IStorage CreateStorage() => OperatingSystem.IsWindows()
         ? new WindowsStorage(new FileSystemStorage(), Time)
         : new FileSystemStorage { HandleLimit = OpenFiles.FirstOfRuntime };
 
-    /// <summary>A source of randomness of one's own, seeded by the machine.</summary>
+    /// <summary>A new random number generator, seeded by the machine.</summary>
     public static Random CreateRandom() => new();
 
     private const int MostConfigBytes = 1024 * 1024;
@@ -53,16 +50,16 @@ public static class HostMachine
         _ => null,
     };
 
-    /// <summary>What defaults depend on.</summary>
+    /// <summary>The facts about this machine that defaults depend on.</summary>
     public static HostProfile DetectProfile(IReadOnlyDictionary<string, string> environment) => HostProfile.Detect(
         environment,
         File.Exists,
         Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify));
 
-    /// <summary>What the names of temporary directories begin with.</summary>
+    /// <summary>The name prefix of temporary directories.</summary>
     public const string TemporaryPrefix = "compat-";
 
-    /// <summary>A name for a temporary directory that nobody else has.</summary>
+    /// <summary>A unique path for a temporary directory.</summary>
     public static string NewTemporaryDirectory() => Path.Combine(Path.GetTempPath(), $"{TemporaryPrefix}{Environment.ProcessId}-{Path.GetRandomFileName()}");
 
     /// <summary>Whether only its owner may read a file. Windows has a temporary directory for each user, so there every file passes.</summary>
@@ -73,19 +70,16 @@ public static class HostMachine
     public static TimeSpan ProcessAge => TimeProvider.System.GetUtcNow() - Process.GetCurrentProcess().StartTime;
 #pragma warning restore RS0030
 
-    /// <summary>The memory that objects of this process may take: three quarters of a container's limit, if it has one.</summary>
+    /// <summary>The memory available to the managed heap: three quarters of the container's limit, if there is one.</summary>
     public static long MemoryBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
-    /// <summary>
-    /// The name by which others find this machine, with its domain where that is known; null if no address is known for it, or it is
-    /// localhost, which is everybody's.
-    /// </summary>
+    /// <summary>This machine's host name, fully qualified if the domain is known. Null if the name does not resolve or is localhost.</summary>
     public static string? FindName()
     {
         string name = Dns.GetHostName();
         try
         {
-            // /etc/hosts may list the name behind localhost, which is then its canonical one.
+            // /etc/hosts may list the name as an alias of localhost, which is then the canonical name.
             string canonical = Dns.GetHostEntry(name).HostName;
             return !IsLocalhost(canonical) ? canonical : !IsLocalhost(name) ? name : null;
         }
@@ -97,7 +91,7 @@ public static class HostMachine
         static bool IsLocalhost(string name) => name.Split('.')[0].Equals("localhost", StringComparison.OrdinalIgnoreCase);
     }
 
-    /// <summary>The names and addresses by which this machine may be reached: by itself, by others, and by containers on it.</summary>
+    /// <summary>The names and addresses of this machine, for local clients, remote clients and containers on it.</summary>
     public static IReadOnlyCollection<string> FindAllNames()
     {
         string name = Dns.GetHostName();
@@ -110,7 +104,7 @@ public static class HostMachine
         }
         catch (SocketException)
         {
-            // Nobody but this machine knows it.
+            // The host name does not resolve.
         }
 
         return names;

@@ -1,8 +1,8 @@
 namespace Compat.Brokers.Platform;
 
-/// <summary>What the defaults depend on: where the process runs.</summary>
-/// <param name="IsContainer">Whether it runs in a container, where loopback would be reachable by nobody.</param>
-/// <param name="DataDirectory">Where records go when nobody says.</param>
+/// <summary>The facts about the process's environment that defaults depend on.</summary>
+/// <param name="IsContainer">Whether it runs in a container, where clients cannot reach a loopback address.</param>
+/// <param name="DataDirectory">The default data directory.</param>
 public sealed record HostProfile(bool IsContainer, string DataDirectory)
 {
     private const string DockerMark = "/.dockerenv";
@@ -10,10 +10,10 @@ public sealed record HostProfile(bool IsContainer, string DataDirectory)
     /// <summary>Resolves the hosts that the settings name.</summary>
     public IHostNames Names { get; init; } = new MachineHostNames();
 
-    /// <summary>Looks at the environment.</summary>
+    /// <summary>Detects the profile from the environment.</summary>
     /// <param name="variables">The environment variables.</param>
     /// <param name="fileExists">Whether a file exists.</param>
-    /// <param name="localData">The user's directory for data of applications; empty when there is none.</param>
+    /// <param name="localData">The user's application data directory; empty if there is none.</param>
     public static HostProfile Detect(IReadOnlyDictionary<string, string> variables, Func<string, bool> fileExists, string localData)
     {
         bool isContainer = variables.ContainsKey("KUBERNETES_SERVICE_HOST")

@@ -4,9 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Brokers.Platform;
 
 /// <summary>
-/// The levels of a broker's loggers, changed by IncrementalAlterConfigs on BROKER_LOGGER (KIP-412) and forgotten when the
-/// broker stops. A logger without a level of its own has that of its nearest ancestor, else the most verbose one that is set for its counterparts in
-/// <see cref="KafkaLoggers"/>, else that of <c>root</c>.
+/// The levels of a broker's loggers. IncrementalAlterConfigs on BROKER_LOGGER changes them until the broker stops (KIP-412). A logger without its own
+/// level inherits from its nearest ancestor, else from its most verbose counterpart in <see cref="KafkaLoggers"/>, else from <c>root</c>.
 /// </summary>
 public sealed class LoggerLevels
 {
@@ -19,10 +18,10 @@ public sealed class LoggerLevels
     private readonly ConcurrentDictionary<string, LogLevel> _levels = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, byte> _categories = new(StringComparer.Ordinal);
 
-    // Every message asks, so the answers are kept; a change of any level puts an empty dictionary in place.
+    // Caches the effective levels, because every message checks one. Any level change replaces the cache with an empty one.
     private volatile ConcurrentDictionary<string, LogLevel> _inForce = new(StringComparer.Ordinal);
 
-    /// <summary>Levels of which only the root's is set.</summary>
+    /// <summary>Starts with only the root's level set.</summary>
     public LoggerLevels(LogLevel root)
     {
         _levels[Root] = root;
@@ -31,7 +30,7 @@ public sealed class LoggerLevels
     /// <summary>The names of levels that Kafka's clients may set.</summary>
     public static IReadOnlyList<string> Names { get; } = ["DEBUG", "ERROR", "FATAL", "INFO", "TRACE", "WARN"];
 
-    /// <summary>True when a message of that level passes; a category that asks is known from then on.</summary>
+    /// <summary>Whether a message of that level is logged. The first call registers the category.</summary>
     public bool IsEnabled(string category, LogLevel level)
     {
         ConcurrentDictionary<string, LogLevel> inForce = _inForce;
@@ -45,13 +44,13 @@ public sealed class LoggerLevels
         return level >= least;
     }
 
-    /// <summary>Makes a category known before it has anything to say.</summary>
+    /// <summary>Registers a category before its first message.</summary>
     public void Register(string category) => _categories.TryAdd(category, 0);
 
     /// <summary>True when there is a logger of that name.</summary>
     public bool Exists(string name) => name == Root || _categories.ContainsKey(name) || _levels.ContainsKey(name) || KafkaLoggers.Names.Contains(name);
 
-    /// <summary>The level in force for every logger, ordered by name.</summary>
+    /// <summary>The effective level of every logger, ordered by name.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> All() =>
     [
         .. _categories.Keys.Concat(_levels.Keys).Concat(KafkaLoggers.Names).Distinct().Order(StringComparer.Ordinal)
@@ -71,7 +70,7 @@ public sealed class LoggerLevels
         return true;
     }
 
-    /// <summary>Lets a logger have its ancestor's level again.</summary>
+    /// <summary>Removes a logger's own level, so that it inherits one again.</summary>
     public void Unset(string name)
     {
         if (name != Root)

@@ -3,20 +3,20 @@ using System.Runtime.InteropServices;
 namespace Compat.Brokers.Platform;
 
 /// <summary>
-/// How many files and connections the process may have open at once. Docker, systemd and most shells allow 1,024, and many more to a process that
-/// asks for them. CoreCLR asks by itself, a native binary has to.
+/// The process's limit of open files and sockets. Docker, systemd and most shells set a soft limit of 1,024 and a much higher
+/// hard limit. CoreCLR raises the soft limit by itself; a native binary must do so explicitly.
 /// </summary>
 public static unsafe partial class OpenFiles
 {
-    /// <summary>macOS' OPEN_MAX: what it grants where it says that there is no limit.</summary>
+    /// <summary>OPEN_MAX of macOS: the real maximum when the hard limit is reported as unlimited.</summary>
     private const uint MostOnMac = 10_240;
 
     private const int ForRuntime = 16;
 
-    /// <summary>The limit in force now; <see cref="int.MaxValue"/> where there is none.</summary>
+    /// <summary>The current limit; <see cref="int.MaxValue"/> if there is none.</summary>
     public static int Limit => TryRead(out ResourceLimit limit) ? (int)Math.Min(limit.Soft, int.MaxValue) : int.MaxValue;
 
-    /// <summary>The handles from this one on are the runtime's: without one it can load no code, and ends the process.</summary>
+    /// <summary>The first handle reserved for the runtime. Without a free handle, the runtime cannot load code and ends the process.</summary>
     public static int FirstOfRuntime => OperatingSystem.IsLinux() && Limit is > 4 * ForRuntime and < int.MaxValue and var limit ? limit - ForRuntime : int.MaxValue;
 
     // RLIMIT_NOFILE.
@@ -53,7 +53,7 @@ public static unsafe partial class OpenFiles
     [LibraryImport("libc", EntryPoint = "setrlimit")]
     private static partial int Write(int resource, ResourceLimit* limit);
 
-    // struct rlimit, whose fields are as wide as a pointer on all systems that .NET runs on but a 32-bit musl.
+    // struct rlimit. Its fields are pointer-sized on every system that .NET supports, except 32-bit musl.
     private struct ResourceLimit
     {
         public nuint Soft;

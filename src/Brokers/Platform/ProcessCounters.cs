@@ -2,19 +2,19 @@ using System.Globalization;
 
 namespace Compat.Brokers.Platform;
 
-/// <summary>What Linux counts of this process anyway, so that nothing has to be counted here. Null on other systems.</summary>
+/// <summary>Linux's own counters for this process, which cost the broker nothing to maintain. Null on other systems.</summary>
 internal static class ProcessCounters
 {
     private const string Tasks = "/proc/self/task";
 
 #pragma warning disable RS0030 // The counters are files of the operating system.
-    /// <summary>Bytes that this process has had the devices read and write.</summary>
+    /// <summary>The bytes that this process has read from and written to storage devices.</summary>
     public static (long Read, long Written)? DiskBytes() => TryRead("/proc/self/io") is { } text
         && Field(text, "read_bytes: ") is { } read && Field(text, "write_bytes: ") is { } written
         ? (read, written)
         : null;
 
-    /// <summary>The number of threads whose names begin so, and the processor time of all of them.</summary>
+    /// <summary>The number of threads with this name prefix, and their total CPU time.</summary>
     public static (int Count, TimeSpan ProcessorTime)? ThreadsNamed(string prefix)
     {
         if (!Directory.Exists(Tasks))

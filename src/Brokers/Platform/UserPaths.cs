@@ -1,6 +1,6 @@
 namespace Compat.Brokers.Platform;
 
-/// <summary>What is needed to read a path as a shell would, where no shell has expanded it.</summary>
+/// <summary>Expands a path as a shell would, for paths that did not pass through one.</summary>
 /// <param name="Home">The user's home directory; empty if there is none.</param>
 /// <param name="Exists">Whether a file or directory exists.</param>
 public sealed record UserPaths(string Home, Func<string, bool> Exists)

@@ -8,8 +8,8 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Producing;
 
 /// <summary>
-/// The answer of a Produce in the making, and the appends that have to be committed before it leaves, or with acks=1 only
-/// flushed, where <c>flush.messages</c> promises that.
+/// A Produce response under construction, and the appends that it waits for. With acks=all they must be committed. With acks=1
+/// they must be flushed, if <c>flush.messages</c> requires that.
 /// </summary>
 internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitions, RequestContext context)
 {
@@ -18,10 +18,10 @@ internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitio
 
     private List<Unacknowledged>? _waiting;
 
-    /// <summary>The answer.</summary>
+    /// <summary>The response.</summary>
     public ProduceResponse Response { get; } = new();
 
-    /// <summary>What a partition is answered that this broker does not lead: with who does, as far as the client understands that (KIP-951).</summary>
+    /// <summary>The result for a partition that this broker does not lead. It names the current leader if the version supports that (KIP-951).</summary>
     public ProduceResponse.PartitionProduceResponse NotLeader(string topic, Uuid topicId, int index)
     {
         var response = new ProduceResponse.PartitionProduceResponse { Index = index, BaseOffset = -1 };
@@ -30,7 +30,7 @@ internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitio
         return response;
     }
 
-    /// <summary>Has the answer wait until an append may be acknowledged.</summary>
+    /// <summary>Delays the response until an append may be acknowledged.</summary>
     public void Add(Partition partition, in AppendResult result, ProduceResponse.PartitionProduceResponse response)
     {
         if (Reached(partition, result.LeaderEpoch) <= result.LastOffset)
@@ -55,7 +55,7 @@ internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitio
         return null;
     }
 
-    /// <summary>Completes with the answer once all appends may be acknowledged, or have failed to be within the time.</summary>
+    /// <summary>Returns the response once every append can be acknowledged, has failed or has timed out.</summary>
     public ValueTask<ProduceResponse?> WaitAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
         _waiting is null ? ValueTask.FromResult<ProduceResponse?>(Response) : WaitAsync(_waiting, timeout, cancellationToken);
 
@@ -66,7 +66,7 @@ internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitio
     {
         context.Work = this;
 
-        // All wait at once: the time is that of the request and not of each partition.
+        // The waits run concurrently, because the timeout applies to the request and not to each partition.
         Task<ErrorCode>[] waits = [.. waiting.Select(each => WaitAsync(each, timeout, cancellationToken).AsTask())];
         for (int i = 0; i < waits.Length; i++)
         {
@@ -84,7 +84,7 @@ internal sealed class ProduceAppend(short requiredAcks, PartitionLookup partitio
         return Response;
     }
 
-    // In the epoch of the append: after another leader's, other records may be committed at the same offsets.
+    // Uses the append's leader epoch: after a leader change, other records may be committed at the same offsets.
     private long Reached(Partition partition, int leaderEpoch) => requiredAcks == AllInSync ? partition.HighWatermarkIn(leaderEpoch) : partition.Log.AcknowledgeableOffset;
 
     private static void Fail(ProduceResponse.PartitionProduceResponse response, ErrorCode code)

@@ -3,10 +3,10 @@ using Compat.Wire.Records;
 
 namespace Compat.Brokers.Producing;
 
-/// <summary>What a Produce request is checked for before its records reach a log.</summary>
+/// <summary>Validates a Produce request before its records reach a log.</summary>
 internal static class ProduceChecks
 {
-    /// <summary>Finds the one batch among the records of a partition, and says what is wrong with it.</summary>
+    /// <summary>Finds and validates the single batch in a partition's records.</summary>
     public static ErrorCode Check(
         ReadOnlyMemory<byte> records, short apiVersion, string? transactionalId, out ReadOnlyMemory<byte> batch, out string? message)
     {

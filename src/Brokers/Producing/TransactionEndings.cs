@@ -8,7 +8,7 @@ namespace Compat.Brokers.Producing;
 
 /// <summary>Appends the markers that end transactions to partitions that this broker leads.</summary>
 /// <param name="partitions">The partitions.</param>
-/// <param name="coordinators">Those of internal topics belong to a coordinator, which appends the marker between its own records.</param>
+/// <param name="coordinators">The owners of internal topics. A coordinator appends the marker in order with its own records.</param>
 /// <param name="timeout">How long a marker may take to be committed.</param>
 internal sealed class TransactionEndings(PartitionLookup partitions, Func<CoordinatorList> coordinators, TimeSpan timeout)
 {

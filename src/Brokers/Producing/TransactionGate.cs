@@ -6,8 +6,8 @@ using Compat.Wire;
 namespace Compat.Brokers.Producing;
 
 /// <summary>
-/// Lets the first write of a transaction into a partition only once the coordinator has the partition in the transaction. Clients of version 2 of the
-/// protocol leave it to this to add it; the others have done so, and are checked (KIP-890).
+/// Admits a transaction's first write to a partition only after the coordinator has confirmed that the partition is in the transaction (KIP-890).
+/// With transaction protocol version 2, the gate adds the partition. Older clients add it themselves, and the gate verifies that.
 /// </summary>
 /// <param name="participation">Asks the coordinator.</param>
 /// <param name="time">For the pauses between two attempts.</param>
@@ -19,7 +19,7 @@ internal sealed class TransactionGate(
 {
     private const short EpochBumpVersion = 2;
 
-    /// <summary>What coordinators were asked.</summary>
+    /// <summary>Statistics of the requests to coordinators.</summary>
     public VerificationCounts Counts { get; } = new();
 
     /// <summary>Opens partitions to a producer's transaction.</summary>
@@ -27,7 +27,7 @@ internal sealed class TransactionGate(
     /// <param name="producerId">The producer.</param>
     /// <param name="epoch">Its epoch.</param>
     /// <param name="partitions">The partitions, which this broker leads.</param>
-    /// <param name="client">What the client can do.</param>
+    /// <param name="client">The client's capabilities.</param>
     /// <returns>The errors of the partitions that the producer may not write to.</returns>
     public async ValueTask<IReadOnlyDictionary<TopicPartition, ErrorCode>> EnterAsync(
         string transactionalId, long producerId, short epoch, IReadOnlyCollection<Partition> partitions, TransactionClient client)
@@ -73,7 +73,7 @@ internal sealed class TransactionGate(
         return errors;
     }
 
-    /// <summary>Adds partitions. While the last transaction is ending a client would pause for longer than that takes.</summary>
+    /// <summary>Adds partitions. It retries while the previous transaction completes, because the client's own backoff would take longer.</summary>
     private async Task<PartitionsAnswer> AddAsync(PartitionsInTransaction request)
     {
         long start = time.GetTimestamp();
@@ -89,7 +89,7 @@ internal sealed class TransactionGate(
         }
     }
 
-    /// <summary>What a client that writes knows the coordinator's errors by.</summary>
+    /// <summary>Translates the coordinator's error to one that a producer understands.</summary>
     private static ErrorCode ToWriter(ErrorCode error, TransactionClient client) => error switch
     {
         ErrorCode.ProducerFenced => ErrorCode.InvalidProducerEpoch,
@@ -98,7 +98,7 @@ internal sealed class TransactionGate(
     };
 }
 
-/// <summary>What a client that writes in transactions can do, by the version of its request.</summary>
+/// <summary>The capabilities of a transactional producer, derived from its request version.</summary>
 internal enum TransactionClient
 {
     /// <summary>It adds partitions to the transaction itself.</summary>
@@ -107,6 +107,6 @@ internal enum TransactionClient
     /// <summary>It also knows TRANSACTION_ABORTABLE.</summary>
     KnowsAbortable,
 
-    /// <summary>It has them added by writing to them.</summary>
+    /// <summary>Its writes add partitions to the transaction implicitly.</summary>
     AddsByWriting,
 }

@@ -7,7 +7,7 @@ using Compat.Wire.Records;
 
 namespace Compat.Brokers.Producing;
 
-/// <summary>What a Produce of a transactional producer needs before its records are appended.</summary>
+/// <summary>Prepares the partitions of a transactional Produce before its records are appended.</summary>
 internal sealed class TransactionalProduce(PartitionLookup partitions, TransactionGate gate)
 {
     private const short FirstWithTopicIds = 13;
@@ -40,7 +40,7 @@ internal sealed class TransactionalProduce(PartitionLookup partitions, Transacti
         return errors.Count == 0 ? errors : Refuse(writes, errors, client);
     }
 
-    /// <summary>The batches of transactions for partitions that this broker leads.</summary>
+    /// <summary>The transactional batches for partitions that this broker leads.</summary>
     private List<(Partition Partition, ReadOnlyMemory<byte> Batch)> Transactional(ProduceRequest request, short version)
     {
         var writes = new List<(Partition Partition, ReadOnlyMemory<byte> Batch)>();
@@ -79,7 +79,7 @@ internal sealed class TransactionalProduce(PartitionLookup partitions, Transacti
         return refused;
     }
 
-    /// <summary>Errors that pass become one after which all clients send the batch again to the same leader.</summary>
+    /// <summary>Maps transient errors to one that makes every client resend the batch to the same leader.</summary>
     private static ErrorCode ToProducer(ErrorCode error, TransactionClient client) => error switch
     {
         ErrorCode.NetworkException or ErrorCode.CoordinatorLoadInProgress or ErrorCode.CoordinatorNotAvailable or ErrorCode.NotCoordinator

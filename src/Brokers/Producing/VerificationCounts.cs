@@ -1,19 +1,19 @@
 namespace Compat.Brokers.Producing;
 
-/// <summary>What this broker has asked transaction coordinators about partitions, since it started. Any thread may read.</summary>
+/// <summary>Counts this broker's partition verification requests to transaction coordinators. Any thread may read.</summary>
 internal sealed class VerificationCounts
 {
     private long _questions;
     private long _failures;
     private long _elapsedTicks;
 
-    /// <summary>The questions that were answered.</summary>
+    /// <summary>The number of completed requests.</summary>
     public long Questions => Interlocked.Read(ref _questions);
 
-    /// <summary>The partitions that a producer may not write to, or of which that could not be found out.</summary>
+    /// <summary>The number of partitions that were rejected or could not be verified.</summary>
     public long Failures => Interlocked.Read(ref _failures);
 
-    /// <summary>How long the questions took in all.</summary>
+    /// <summary>The total duration of the requests.</summary>
     public TimeSpan Elapsed => new(Interlocked.Read(ref _elapsedTicks));
 
     public void Add(TimeSpan elapsed, int failures)

@@ -18,47 +18,45 @@ public abstract class ApiHandler : RequestKind
     /// <summary>The API.</summary>
     public ApiKey Key { get; }
 
-    /// <summary>The oldest version that is carried out.</summary>
+    /// <summary>The oldest version that is served.</summary>
     public short MinVersion { get; }
 
-    /// <summary>The newest version that is carried out.</summary>
+    /// <summary>The newest version that is served.</summary>
     public short MaxVersion { get; }
 
-    /// <summary>The oldest version that ApiVersions tells clients; for Produce it is older than what is carried out (KAFKA-18659).</summary>
+    /// <summary>The oldest version that ApiVersions advertises. For Produce it is older than the oldest served version (KAFKA-18659).</summary>
     public short AdvertisedMinVersion => Math.Min(MinVersion, ApiCatalog.Get(Key).AdvertisedMin);
 
-    /// <summary>What ApiVersions tells clients; null if they are not told of the API.</summary>
+    /// <summary>The range that ApiVersions advertises; null if the API is not advertised.</summary>
     internal virtual (short Min, short Max)? Advertised => (AdvertisedMinVersion, MaxVersion);
 
-    /// <summary>Whether a version is carried out.</summary>
+    /// <summary>Whether a version is served.</summary>
     public bool Serves(short version) => version >= MinVersion && version <= MaxVersion;
 
-    /// <summary>The answer to a version that is not carried out, in version 0; null if such a request ends its connection.</summary>
+    /// <summary>The version 0 response to an unsupported version; null if such a request closes its connection.</summary>
     internal virtual object? AnswerUnknownVersion() => null;
 
-    /// <summary>The same API on a broker that is not the active controller, which then carries it out.</summary>
+    /// <summary>A handler for the same API that forwards requests to the active controller.</summary>
     internal abstract ApiHandler ForwardedBy(Forwarder forwarder);
 
-    /// <summary>
-    /// Decodes the request and starts carrying it out; completes or fails <paramref name="context"/> now or later.
-    /// </summary>
-    /// <exception cref="WireFormatException">The bytes are no such request. Nothing has been started.</exception>
+    /// <summary>Decodes the request and starts handling it. Completes or fails <paramref name="context"/>, now or later.</summary>
+    /// <exception cref="WireFormatException">The request is malformed. Nothing has been started.</exception>
     internal abstract void Start(ReadOnlyMemory<byte> body, RequestContext context);
 
-    /// <summary>Starts carrying out a request that <see cref="Decode"/> has made; completes or fails <paramref name="context"/> now or later.</summary>
+    /// <summary>Starts handling a request from <see cref="Decode"/>. Completes or fails <paramref name="context"/>, now or later.</summary>
     internal abstract void StartDecoded(object request, RequestContext context);
 
-    /// <summary>Decodes the request alone.</summary>
-    /// <exception cref="WireFormatException">The bytes are no such request.</exception>
+    /// <summary>Decodes the request without handling it.</summary>
+    /// <exception cref="WireFormatException">The request is malformed.</exception>
     internal abstract object Decode(ReadOnlyMemory<byte> body, short version);
 
-    /// <summary>Writes the answer of a completed request with its header; returns the number of bytes, 0 if there is none.</summary>
+    /// <summary>Writes a completed request's response with its header. Returns the number of bytes, or 0 if there is no response.</summary>
     internal abstract long Write(RequestContext context, IBufferWriter<byte> output);
 }
 
 /// <summary>A handler with a typed request and response.</summary>
 /// <typeparam name="TRequest">The request, whose byte and record fields are slices of the received frame.</typeparam>
-/// <typeparam name="TResponse">The answer.</typeparam>
+/// <typeparam name="TResponse">The response.</typeparam>
 public abstract class ApiHandler<TRequest, TResponse> : ApiHandler
     where TRequest : class, IWireMessage<TRequest>, IRequest
     where TResponse : class, IWireMessage<TResponse>, IResponse
@@ -78,10 +76,9 @@ public abstract class ApiHandler<TRequest, TResponse> : ApiHandler
     }
 
     /// <summary>
-    /// Carries out <paramref name="request"/>. Null means no answer. Where several may be under way
-    /// (<see cref="RequestKind.MayRunBeside"/>), what runs before the first wait happens in the order of their arrival.
-    /// Errors of the protocol are fields of the answer; an exception closes the connection. Slices of the request are
-    /// valid until the answer is encoded: what lives longer is copied.
+    /// Handles <paramref name="request"/>. Null means no response. If requests may overlap (<see cref="RequestKind.MayRunBeside"/>), the
+    /// code before the first wait runs in arrival order. Protocol errors are fields of the response; an exception closes the connection.
+    /// Slices of the request are valid until the response is encoded, so copy any data that must live longer.
     /// </summary>
     public abstract ValueTask<TResponse?> HandleAsync(TRequest request, RequestContext context);
 

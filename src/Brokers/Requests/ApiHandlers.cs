@@ -1,9 +1,6 @@
 namespace Compat.Brokers.Requests;
 
-/// <summary>
-/// Every API that this broker carries out. What is not in the list does not exist: ApiVersions is made from it and
-/// requests are refused by it.
-/// </summary>
+/// <summary>Every API that this broker serves. ApiVersions is built from this list, and requests for other APIs are rejected.</summary>
 internal sealed class ApiHandlers
 {
     private readonly ApiHandler?[] _byKey;
@@ -24,6 +21,6 @@ internal sealed class ApiHandlers
     /// <summary>The handlers in the order of their keys.</summary>
     public IReadOnlyList<ApiHandler> All { get; }
 
-    /// <summary>The handler of an API; null if this broker does not carry it out.</summary>
+    /// <summary>The handler of an API; null if this broker does not serve it.</summary>
     public ApiHandler? Find(short key) => (uint)key < (uint)_byKey.Length ? _byKey[key] : null;
 }

@@ -8,10 +8,10 @@ internal static class ClientText
 {
     private const int MaxIdLength = 100;
 
-    /// <summary>The client's id and, if it has told it, its software: <c>Client app (librdkafka 2.16.0)</c>.</summary>
+    /// <summary>The client's id and, if known, its software: <c>Client app (librdkafka 2.16.0)</c>.</summary>
     public static string Describe(string? clientId, ConnectionInfo connection)
     {
-        // An id is whatever the client sent: it may neither fill the log nor begin a line of its own.
+        // The client chooses its id, which must not flood the log or forge a line.
         string id = string.Concat((clientId ?? "").Limit(MaxIdLength).Where(character => !char.IsControl(character)));
         string name = id.Length == 0 ? "A client without an id" : $"Client {id}";
         return connection.SoftwareName == ConnectionInfo.UnknownSoftware ? name : $"{name} ({connection.SoftwareName} {connection.SoftwareVersion})";

@@ -6,12 +6,12 @@ using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Requests;
 
-/// <summary>Who asks, as brokers tell the controller: Kafka's own form, a version in front of the principal.</summary>
+/// <summary>The principal in a forwarded request, in Kafka's format: a version followed by the principal.</summary>
 internal static class ForwardedPrincipal
 {
     private const short PrincipalVersion = 0;
 
-    /// <summary>Reads a principal, and whether it has come by a delegation token; null if the bytes are none.</summary>
+    /// <summary>Reads a principal and whether it authenticated with a delegation token; null if the bytes are malformed.</summary>
     public static (Principal Principal, bool IsByToken)? TryRead(ReadOnlyMemory<byte>? bytes)
     {
         if (bytes is not { Length: > sizeof(short) } principal)

@@ -2,14 +2,14 @@ using Compat.Brokers.Transport;
 
 namespace Compat.Brokers.Requests;
 
-/// <summary>What a request that came in an envelope has in place of a connection.</summary>
+/// <summary>Takes the place of the connection for a request that arrived in an envelope.</summary>
 internal sealed class ForwardedRequest(CancellationToken closed) : IRequestOwner
 {
     private readonly TaskCompletionSource _completed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public CancellationToken Closed => closed;
 
-    /// <summary>Completes when the request has its answer; fails when its handler failed.</summary>
+    /// <summary>Completes when the request has its response; fails if its handler failed.</summary>
     public Task Completed => _completed.Task;
 
     public void Complete(PendingRequest request) => _completed.TrySetResult();
@@ -18,7 +18,7 @@ internal sealed class ForwardedRequest(CancellationToken closed) : IRequestOwner
 
     public void Mute(TimeSpan time)
     {
-        // The connection is another broker's, and has the requests of others.
+        // The connection belongs to another broker and also carries other clients' requests.
     }
 
     public void Close(string reason) => _completed.TrySetException(new InvalidOperationException(reason));

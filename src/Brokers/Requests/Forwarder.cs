@@ -11,29 +11,29 @@ namespace Compat.Brokers.Requests;
 /// connection broke. It responds to a change once this broker's metadata has it, so that the client's next request sees the change.
 /// </summary>
 /// <param name="local">This node's controller.</param>
-/// <param name="controller">The way to the active one.</param>
-/// <param name="loader">What this broker knows.</param>
-/// <param name="timeout">The most that a request may take: request.timeout.ms of an ordinary client.</param>
+/// <param name="controller">The channel to the active controller.</param>
+/// <param name="loader">This broker's metadata.</param>
+/// <param name="timeout">The time limit of a request: a typical client's request.timeout.ms.</param>
 /// <param name="time">For pauses and the timeout.</param>
 internal sealed class Forwarder(QuorumController local, IControllerChannel controller, MetadataLoader loader, TimeSpan timeout, TimeProvider time)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
-    // An answer says not where the change is in the metadata log, but the controller says how far that is committed.
+    // A response does not include the change's metadata offset, so the broker asks the controller for its high watermark.
     private static readonly DescribeQuorumRequest HowFar = new()
     {
         Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new() { PartitionIndex = 0 }] }],
     };
 
-    // Enough to make some thousand partitions. A broker that is cut off from the metadata log answers all the same.
+    // Long enough to create a few thousand partitions. A broker that is cut off from the metadata log responds after this time.
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>The part of a range of versions of an API that the active controller serves, as far as that is known.</summary>
+    /// <summary>The part of an API's version range that the active controller is known to serve.</summary>
     public Func<ApiKey, short, short, (short Min, short Max)?> ServedByController { get; init; } = static (_, min, max) => (min, max);
 
     /// <summary>
-    /// Has the active controller carry the request out: this node's by <paramref name="handler"/>, which also says NOT_CONTROLLER if none was
-    /// found in time. One that loses its office before it has decided is like none, and the next is asked.
+    /// Runs the request on the active controller. If that is this node, <paramref name="handler"/> runs it. The handler also returns
+    /// NOT_CONTROLLER if no controller is found in time. If a controller loses leadership before it decides, the next one is asked.
     /// </summary>
     public async ValueTask<TResponse?> CarryOutAsync<TRequest, TResponse>(
         TRequest request, RequestContext context, ApiHandler<TRequest, TResponse> handler)
@@ -67,7 +67,7 @@ internal sealed class Forwarder(QuorumController local, IControllerChannel contr
 
                     TResponse decoded = Decode<TResponse>(data, TRequest.Key, context.ApiVersion);
 
-                    // The controller knows how long the client has to wait, and this broker has its connection.
+                    // The controller computes the throttle time, but this broker has the client's connection.
                     context.Throttle(QuotaNames.TopicChanges, TimeSpan.FromMilliseconds(decoded.ThrottleTimeMs));
                     return decoded;
                 }
@@ -85,7 +85,7 @@ internal sealed class Forwarder(QuorumController local, IControllerChannel contr
         return await handler.HandleAsync(request, context);
     }
 
-    /// <summary>Waits until this broker has followed all that is committed by now.</summary>
+    /// <summary>Waits until this broker has applied all metadata that is committed now.</summary>
     private async Task CatchUpAsync(RequestContext context)
     {
         const short version = 0;
@@ -109,7 +109,7 @@ internal sealed class Forwarder(QuorumController local, IControllerChannel contr
     private static TResponse Decode<TResponse>(ReadOnlyMemory<byte> data, ApiKey key, short version)
         where TResponse : class, IWireMessage<TResponse>
     {
-        // The frame of the answer goes back to its pool before the client's answer is encoded.
+        // Copied, because the controller's frame returns to its pool before the client's response is encoded.
         var reader = new WireReader(data.ToArray());
         ResponseHeader.Read(ref reader, key, version);
         return TResponse.Read(ref reader, version);

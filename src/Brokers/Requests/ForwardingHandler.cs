@@ -3,15 +3,15 @@ using Compat.Wire;
 namespace Compat.Brokers.Requests;
 
 /// <summary>
-/// Carries out an API of the active controller on every broker: by the controller's own handler if that is this node's, else
-/// by the active controller. If there is none the handler answers NOT_CONTROLLER, and the client tries again.
+/// Serves a controller API on any broker. It calls the local handler if this node is the active controller, and forwards the
+/// request otherwise. Without an active controller the response is NOT_CONTROLLER, and the client retries.
 /// </summary>
 internal sealed class ForwardingHandler<TRequest, TResponse>(ApiHandler<TRequest, TResponse> local, Forwarder forwarder)
     : ApiHandler<TRequest, TResponse>(local.MinVersion, local.MaxVersion)
     where TRequest : class, IWireMessage<TRequest>, IRequest
     where TResponse : class, IWireMessage<TResponse>, IResponse
 {
-    /// <summary>What the active controller does not know is not for clients either: nobody could answer them.</summary>
+    /// <summary>Advertises only the versions that the active controller serves.</summary>
     internal override (short Min, short Max)? Advertised => forwarder.ServedByController(Key, AdvertisedMinVersion, MaxVersion);
 
     /// <inheritdoc/>

@@ -3,14 +3,14 @@ using Compat.Wire;
 
 namespace Compat.Brokers.Requests;
 
-/// <summary>A handler that stands in front of another.</summary>
+/// <summary>A handler that wraps another.</summary>
 internal interface IFrontHandler
 {
-    /// <summary>The handler behind it, by which others decide whether they may run beside it.</summary>
+    /// <summary>The wrapped handler, which determines whether other requests may run concurrently.</summary>
     ApiHandler Inner { get; }
 }
 
-/// <summary>A handler that stands in front of another, and is like it to everybody else. What it lets through, it passes on in the same call, so that the order of requests stays.</summary>
+/// <summary>Wraps a handler and has its properties. It must pass a request on within the same call, to preserve the order of requests.</summary>
 internal abstract class FrontHandler<TRequest, TResponse>(ApiHandler<TRequest, TResponse> inner)
     : ApiHandler<TRequest, TResponse>(inner.MinVersion, inner.MaxVersion), IFrontHandler
     where TRequest : class, IWireMessage<TRequest>, IRequest

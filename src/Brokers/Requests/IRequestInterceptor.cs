@@ -3,28 +3,28 @@ using Compat.Wire;
 
 namespace Compat.Brokers.Requests;
 
-/// <summary>May stand between requests and their handlers. Only a broker that is told to fail has one.</summary>
+/// <summary>Can take over requests before their handlers. Only a broker with fault injection has one.</summary>
 internal interface IRequestInterceptor
 {
-    /// <summary>What takes the place of the handler; null if the handler stays.</summary>
+    /// <summary>The replacement for the handler; null to handle the request normally.</summary>
     /// <param name="connection">The connection that the request came over.</param>
     /// <param name="header">Its header.</param>
-    /// <param name="handler">What would carry it out.</param>
-    /// <param name="body">What follows the header, valid until the request is answered.</param>
+    /// <param name="handler">The request's normal handler.</param>
+    /// <param name="body">The bytes after the header, valid until the request is answered.</param>
     InterceptedRequest? Intercept(ConnectionInfo connection, in RequestHeader header, ApiHandler handler, ReadOnlyMemory<byte> body);
 }
 
-/// <summary>A request that is not simply carried out.</summary>
+/// <summary>A request that an interceptor has taken over.</summary>
 internal abstract class InterceptedRequest : RequestKind
 {
-    /// <summary>Takes the request over, to complete it sooner or later.</summary>
+    /// <summary>Takes the request over, and completes it now or later.</summary>
     /// <param name="context">The request.</param>
-    /// <param name="carryOut">Has the handler carry it out.</param>
+    /// <param name="carryOut">Runs the normal handler.</param>
     public abstract void Start(RequestContext context, Action carryOut);
 
-    /// <summary>What would have carried it out.</summary>
+    /// <summary>The request's normal handler.</summary>
     public abstract ApiHandler Handler { get; }
 
-    /// <summary>The version to answer in, if it is not that of the request.</summary>
+    /// <summary>The response's version, if it differs from the request's.</summary>
     public virtual short? Version => null;
 }

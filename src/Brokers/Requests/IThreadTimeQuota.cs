@@ -1,11 +1,11 @@
 namespace Compat.Brokers.Requests;
 
-/// <summary>Holds clients to a share of the time that threads spend on their requests.</summary>
+/// <summary>Limits the thread time that a client's requests may use.</summary>
 internal interface IThreadTimeQuota
 {
-    /// <summary>Whether any client is held to it. Without one nothing is counted.</summary>
+    /// <summary>Whether any client has this quota. Otherwise nothing is measured.</summary>
     bool IsSet { get; }
 
-    /// <summary>Counts a request that is complete, and has its client wait if that was too much.</summary>
+    /// <summary>Counts a completed request, and throttles its client if the quota is exceeded.</summary>
     void Count(RequestContext request);
 }

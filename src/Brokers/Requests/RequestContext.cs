@@ -3,9 +3,7 @@ using Compat.Wire;
 
 namespace Compat.Brokers.Requests;
 
-/// <summary>
-/// One request beside its body: who asks, in which version, and how to end the connection.
-/// </summary>
+/// <summary>A request without its body: the connection, the header and the state of its handling.</summary>
 public sealed class RequestContext : PendingRequest
 {
     private readonly IRequestOwner? _owner;
@@ -26,38 +24,35 @@ public sealed class RequestContext : PendingRequest
     /// <summary>The connection that the request came over.</summary>
     public ConnectionInfo Connection { get; }
 
-    /// <summary>Which API was asked.</summary>
+    /// <summary>The requested API.</summary>
     public ApiKey ApiKey { get; }
 
-    /// <summary>The version of the request, which is the version of its answer too.</summary>
+    /// <summary>The version of the request and of its response.</summary>
     public short ApiVersion { get; }
 
-    /// <summary>The number by which the client finds its request again.</summary>
+    /// <summary>The id by which the client matches the response to its request.</summary>
     public int CorrelationId { get; }
 
-    /// <summary>The name that the client gave itself; null if it gave none.</summary>
+    /// <summary>The client id from the header, or null.</summary>
     public string? ClientId { get; }
 
-    /// <summary>Is cancelled when the connection ends: nobody waits for the answer any more.</summary>
+    /// <summary>Cancelled when the connection closes and the response is no longer needed.</summary>
     public CancellationToken ConnectionClosed => _owner?.Closed ?? CancellationToken.None;
 
-    /// <summary>
-    /// Ends the connection without an answer to this request, as Kafka does for a failed produce with acks=0. The
-    /// reason goes to the log.
-    /// </summary>
+    /// <summary>Closes the connection without a response to this request, as Kafka does for a failed produce with acks=0. The reason is logged.</summary>
     public void CloseConnection(string reason)
     {
         ClosesConnection = Connection.IsClosedByRequest = true;
         _owner?.Close(reason);
     }
 
-    /// <summary>Whether it has ended its connection.</summary>
+    /// <summary>Whether the request has closed its connection.</summary>
     internal bool ClosesConnection { get; private set; }
 
     /// <summary>The decoded request, once its handler has started.</summary>
     internal object? Request { get; set; }
 
-    /// <summary>The handler's state while the request waits. It explains the wait to those who ask.</summary>
+    /// <summary>The handler's state while the request waits. The console uses it to explain the wait.</summary>
     internal object? Work { get; set; }
 
     /// <summary>The failed response of a request that gets none. Its handler leaves it in <see cref="Work"/>.</summary>
@@ -72,7 +67,7 @@ public sealed class RequestContext : PendingRequest
     /// <summary>The operation of the first denial.</summary>
     internal AclOperation DeniedOperation { get; set; }
 
-    /// <summary>Has the client wait: the answer says for how long, and its connection is left alone for that time. Of several waits the longest counts.</summary>
+    /// <summary>Throttles the client: the response reports the delay, and the connection is muted for that time. The longest of several delays applies.</summary>
     internal void Throttle(string quota, TimeSpan time)
     {
         if (time > TimeSpan.Zero)
@@ -82,34 +77,34 @@ public sealed class RequestContext : PendingRequest
         }
     }
 
-    /// <summary>The answer once complete; null for none.</summary>
+    /// <summary>The response of a completed request; null if it has none.</summary>
     internal object? Response { get; private set; }
 
-    /// <summary>When the request was received, by the time provider's timestamps.</summary>
+    /// <summary>When the request was received, as a timestamp of the time provider.</summary>
     internal long ReceivedAt { get; set; }
 
-    /// <summary>Counts the time that threads spend on it; null if no client is held to any.</summary>
+    /// <summary>Measures the request's thread time; null if no client has such a quota.</summary>
     internal IThreadTimeQuota? TimeQuota { get; init; }
 
-    /// <summary>Whether the client may have what it asks for of a topic that this request does not name; null if it may have all.</summary>
+    /// <summary>Whether the client is authorized for a topic that this request does not name; null if it is for all topics.</summary>
     internal Func<string, bool>? SeesTopic { get; set; }
 
-    /// <summary>Whether the client may have a topic created that this request does not name; null if it may create all.</summary>
+    /// <summary>Whether the client may create a topic that this request does not name; null if it may create all.</summary>
     internal Func<string, bool>? MayCreateTopic { get; set; }
 
-    /// <summary>How many rights the client has been denied for this request.</summary>
+    /// <summary>The number of authorization denials for this request.</summary>
     internal int Denials { get; set; }
 
     /// <summary>
-    /// Who may read what the request names, and by which rules; null if it was not checked. A session of fetches is of use to nobody with another grant,
-    /// because it goes on without naming its partitions again.
+    /// The principal and the rules that authorized the read; null if it was not checked. A fetch session requires the same grant
+    /// throughout, because its later requests do not name their partitions.
     /// </summary>
     internal object? Grant { get; set; }
 
-    /// <summary>Whether another node sent it, who is held to no quota. Set by the handler, where only the request can tell.</summary>
+    /// <summary>Whether another node sent the request, which exempts it from quotas. The handler sets it if only the request body shows this.</summary>
     internal bool IsOfBroker { get; set; }
 
-    /// <summary>When the thread that started it went on to something else; 0 before that.</summary>
+    /// <summary>When the dispatching thread returned from the handler; 0 before that.</summary>
     internal long LeftAt
     {
         get => Volatile.Read(ref _leftAt);
@@ -128,7 +123,7 @@ public sealed class RequestContext : PendingRequest
         _owner?.Complete(this);
     }
 
-    /// <summary>Who is told once it is answered; null for nobody.</summary>
+    /// <summary>Notified when the request is answered. Optional.</summary>
     internal IRequestObserver? Observer { get; init; }
 
     /// <inheritdoc/>
@@ -143,7 +138,7 @@ public sealed class RequestContext : PendingRequest
     /// <summary>As the log names it: <c>Fetch v17</c>.</summary>
     public override string ToString() => $"{ApiKey} v{ApiVersion}";
 
-    /// <summary>An object of its own, so that the requests that are not throttled stay small.</summary>
+    /// <summary>A separate object, so that unthrottled requests stay small.</summary>
     private sealed class Throttled(string quota, TimeSpan time)
     {
         public string Quota => quota;

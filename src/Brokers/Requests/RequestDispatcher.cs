@@ -7,8 +7,8 @@ using Compat.Wire;
 namespace Compat.Brokers.Requests;
 
 /// <summary>
-/// Reads the header of a request, finds what carries it out in that version, and starts it. A frame that is no request
-/// that is known here ends its connection: there is no way to answer what cannot be read.
+/// Reads a request's header, finds the handler for its version and starts it. An unknown or malformed request closes its
+/// connection, because no response can be built for it.
 /// </summary>
 internal sealed class RequestDispatcher(
     ApiHandlers handlers,
@@ -18,7 +18,7 @@ internal sealed class RequestDispatcher(
     IRequestInterceptor? interceptor = null,
     IThreadTimeQuota? timeQuota = null) : IRequestDispatcher
 {
-    /// <summary>Whether those who come by its listeners are nodes, who are held to no quota.</summary>
+    /// <summary>Whether its listeners serve other nodes, which are exempt from quotas.</summary>
     public bool IsForNodes { get; init; }
 
     /// <summary>Whether the broker has withdrawn from its cluster. A request then ends its connection, so that the client asks another broker.</summary>
@@ -110,10 +110,10 @@ internal sealed class RequestDispatcher(
         return context;
     }
 
-    /// <summary>The versions that are served, by which one sees whether the client is too old or too new.</summary>
+    /// <summary>Names the served versions, which shows whether the client is too old or too new.</summary>
     private static string ServedVersions(ApiHandler? handler) => handler is null ? "" : $"; v{handler.MinVersion} to v{handler.MaxVersion} are";
 
-    // Apart, because what it captures would cost every request an allocation.
+    // A separate method, because its closure would cost every request an allocation.
     private static void StartIntercepted(
         InterceptedRequest intercepted, Connection connection, RequestContext context, ApiHandler handler, ReadOnlyMemory<byte> body) =>
         intercepted.Start(context, () => Start(connection, context, handler, body));
@@ -131,7 +131,7 @@ internal sealed class RequestDispatcher(
         }
         catch (Exception e)
         {
-            // Such as no memory to decode it: as if its handler had failed.
+            // For example, out of memory while decoding. This counts as a failure of the handler.
             context.Fail(e);
         }
     }

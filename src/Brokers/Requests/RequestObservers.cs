@@ -1,9 +1,9 @@
 namespace Compat.Brokers.Requests;
 
-/// <summary>Two observers in the place of one.</summary>
+/// <summary>Combines two observers.</summary>
 internal sealed class RequestObservers(IRequestObserver first, IRequestObserver second) : IRequestObserver
 {
-    /// <summary>What tells both; null if there is neither.</summary>
+    /// <summary>An observer that notifies both; null if both are null.</summary>
     public static IRequestObserver? Join(IRequestObserver? first, IRequestObserver? second) =>
         first is null ? second : second is null ? first : new RequestObservers(first, second);
 

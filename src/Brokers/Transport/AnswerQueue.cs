@@ -4,24 +4,23 @@ using Compat.Wire;
 namespace Compat.Brokers.Transport;
 
 /// <summary>
-/// Answers that are to be sent, in order: bytes in memory, and records in their files. Records are read in slices, as large as the channel takes
-/// them, into a buffer that is given back before anything waits. So a client costs no memory for the records it was
-/// promised, however slow it is: they are in the page cache, and what was not sent is read again.
+/// The responses to send, in order: bytes in memory and records in files. Records are read in slices sized to what the channel accepts, into a buffer
+/// that is returned before any wait. A slow client's records therefore use no memory: they stay in the page cache, and unsent bytes are read again.
 /// </summary>
 internal sealed class AnswerQueue
 {
-    /// <summary>The largest slice: the usual answer of a megabyte leaves in one.</summary>
+    /// <summary>The largest slice. A typical response of one megabyte fits into it.</summary>
     internal const int MostSliceBytes = 2 * 1024 * 1024;
 
     /// <summary>The smallest slice for a channel that takes little at a time.</summary>
     internal const int LeastSliceBytes = 64 * 1024;
 
-    /// <summary>The bytes that a client keeps in memory while its channel takes no more; once these are sent there is room for a slice.</summary>
+    /// <summary>The bytes kept in memory while the channel is full. Once they are sent, the channel can accept another slice.</summary>
     internal const int WaitingBytes = 512;
 
     private readonly List<ReadOnlyMemory<byte>> _pieces = [];
 
-    // Each stands in the place of an empty piece.
+    // Each entry replaces the empty piece at its index.
     private readonly List<(int Place, IRecordsSource Source)> _records = [];
     private int _piece;
     private int _source;
@@ -49,7 +48,7 @@ internal sealed class AnswerQueue
         }
     }
 
-    /// <summary>Sends everything or, when the channel takes no more meanwhile, as much as it took. False when the channel has failed.</summary>
+    /// <summary>Sends everything, or as much as the channel accepts before it is full. False if the channel has failed.</summary>
     public async ValueTask<bool> SendAsync(IByteChannel channel)
     {
         if (_records.Count == 0)
@@ -77,7 +76,7 @@ internal sealed class AnswerQueue
         return true;
     }
 
-    /// <summary>Forgets everything.</summary>
+    /// <summary>Empties the queue.</summary>
     public void Clear()
     {
         _pieces.Clear();
@@ -109,7 +108,7 @@ internal sealed class AnswerQueue
         return await channel.SendAsync([waiting]);
     }
 
-    // Reads what comes next without moving on.
+    // Copies the next bytes without advancing the position.
     private void Read(Span<byte> destination)
     {
         (int source, int offset) = (_source, _offset);

@@ -3,23 +3,23 @@ using Compat.Platform;
 namespace Compat.Brokers.Transport;
 
 /// <summary>
-/// The queue of requests under way and their answers. Whoever finds the oldest request complete drains: it encodes
-/// every answer that is ready and sends them in one flush. There is one drainer at a time, and none during a burst of
-/// requests that are in the buffer together, so that their answers leave together.
+/// The queue of in-flight requests and their responses. The thread that finds the oldest request complete drains the queue: it
+/// encodes all ready responses and sends them in one flush. Only one thread drains at a time. None drains during a burst of
+/// buffered requests, so that their responses are sent together.
 /// </summary>
 internal sealed partial class Connection
 {
-    /// <summary>The most requests of one connection that are under way; beyond it nothing is received.</summary>
+    /// <summary>The maximum number of in-flight requests per connection. At the limit, the connection stops receiving.</summary>
     internal const int MaxRequestsUnderWay = 128;
 
-    /// <summary>The most bytes of requests under way; one request may exceed it alone.</summary>
+    /// <summary>The maximum size of the in-flight requests. A single request may exceed it.</summary>
     /// <remarks>
     /// Followers fetch what these requests have appended, and more of it than this has left the processor's cache by then. With 64 MiB,
     /// replication took a sixth more CPU time.
     /// </remarks>
     internal const long MaxBytesUnderWay = 8 * 1024 * 1024;
 
-    /// <summary>Encoded answers beyond this are sent before more are encoded.</summary>
+    /// <summary>Encoded responses are sent once they exceed this size, before more are encoded.</summary>
     internal const long FlushBytes = 1024 * 1024;
 
     private readonly ResponseWriter _writer = new(channel);
@@ -35,20 +35,20 @@ internal sealed partial class Connection
     private long _bytesUnderWay;
     private TaskCompletionSource? _room;
 
-    // How many quotas have the client wait.
+    // The number of active throttle delays.
     private int _mutes;
 
     private bool HasRoomUnderLock =>
         !IsAny(ConnectionState.Closing | ConnectionState.Aborted) && _mutes == 0
         && (_underWay == 0 || (_underWay < MaxRequestsUnderWay && _bytesUnderWay < MaxBytesUnderWay && MayNextBegin));
 
-    // Whatever is under way may run beside the newest, so the newest speaks for all. An answer that its client does not read is under way as well.
+    // All in-flight requests may run concurrently with the newest, so checking the newest is enough. A request is in flight until its response is sent.
     private bool MayNextBegin => _next is null || (_newest is not null && _next.MayRunBeside(_newest));
 
-    // A client that has to wait may leave, and only a receive tells. So the length of its next request is received, and the request itself is not.
+    // Only a receive detects that a throttled client has disconnected. So the next request's length is received, but not its body.
     private bool MayAwaitNext => _mutes > 0 && !Is(ConnectionState.Closing) && _reader.IsBetweenFrames;
 
-    /// <summary>Gives a request its place in the order of answers. Called in the order of arrival.</summary>
+    /// <summary>Adds a request to the response queue. Called in arrival order.</summary>
     public void Enqueue(PendingRequest request)
     {
         lock (_lock)
@@ -99,14 +99,14 @@ internal sealed partial class Connection
             }
             else if (!isDropped)
             {
-                // The end of the connection is about to let go of it; one of the two must, and only one.
+                // DropAnswers is about to release the request, which must be released exactly once.
                 return;
             }
         }
 
         if (isDropped)
         {
-            // Nobody waits for the answer; only the buffer has to go home.
+            // The connection is closed, so only the buffer needs to be returned.
             request.Release();
             return;
         }
@@ -130,7 +130,7 @@ internal sealed partial class Connection
     {
         if (exception is OutOfMemoryException)
         {
-            // The handler may be at work, with no memory for anybody to wait for it.
+            // The handler may still use the buffer, if the allocation that failed was the one to await it.
             request.Frame.Buffer.Abandon();
         }
 
@@ -144,15 +144,13 @@ internal sealed partial class Connection
         }
         finally
         {
-            // No answer is better than a wrong one: a producer that is told of an unknown error may give its records up.
+            // No response is better than a wrong one: a producer may drop its records after an unknown error.
             Abort();
             Complete(request);
         }
     }
 
-    /// <summary>
-    /// Whether the next request may begin, or be received if it is not there. What is in its way is told that somebody waits.
-    /// </summary>
+    /// <summary>Whether the next request may start, or may be received if it is not buffered yet. The request that blocks it is notified.</summary>
     private bool HasRoomFor(RequestKind? next)
     {
         Action? onNext;
@@ -195,7 +193,7 @@ internal sealed partial class Connection
         return DrainAsync();
     }
 
-    /// <summary>Waits until more requests may be under way. False when there was no need to wait.</summary>
+    /// <summary>Waits until the connection may have more requests in flight. False if there was no need to wait.</summary>
     private async ValueTask<bool> WaitForRoomAsync()
     {
         AbortIfStopped();
@@ -211,7 +209,7 @@ internal sealed partial class Connection
             room = _room.Task;
         }
 
-        // A client over its quota may wait for an hour, and what its last request took is for others meanwhile.
+        // A throttled client may wait for an hour, so other connections get its buffer memory meanwhile.
         _reader.ReleaseEmptyBuffer();
         await room;
         return true;
@@ -240,7 +238,7 @@ internal sealed partial class Connection
         }
         catch (Exception e)
         {
-            // An answer that cannot be encoded or read from disk: the receiving side ends the connection.
+            // A response could not be encoded or read from disk. After the abort, the receive loop ends the connection.
             try
             {
                 TransportLog.ConnectionFailed(logger, Info.RemoteEndPoint, e);
@@ -265,7 +263,7 @@ internal sealed partial class Connection
             }
             catch
             {
-                // The connection ends: half an answer is none.
+                // The connection closes, so the partial response is dropped.
                 _writer.Drop();
                 throw;
             }
@@ -282,7 +280,7 @@ internal sealed partial class Connection
                 Abort();
             }
 
-            // A slow client is not an idle one.
+            // Each send counts as activity, so that a slow client is not closed as idle.
             Volatile.Write(ref _lastActiveAt, _time.GetTimestamp());
         }
     }
@@ -330,7 +328,7 @@ internal sealed partial class Connection
         }
     }
 
-    /// <summary>Ends the drain if nothing more is ready, and makes room for the requests that were answered.</summary>
+    /// <summary>Ends the drain if no response is ready, and frees the capacity of the answered requests.</summary>
     private bool IsDrained(int answered, long bytes)
     {
         TaskCompletionSource? room;
@@ -350,8 +348,8 @@ internal sealed partial class Connection
     }
 
     /// <summary>
-    /// Ends the connection if others wait for memory that it has held since then: for a request that is still arriving, or for some whose
-    /// answers its client does not read.
+    /// Closes the connection if it has held request memory since the given time, while others wait for memory. The cause is a
+    /// request that is still arriving, or responses that the client does not read.
     /// </summary>
     public void EndIfStalled(long since)
     {
@@ -368,7 +366,7 @@ internal sealed partial class Connection
         }
     }
 
-    // Those that are answered have given theirs back.
+    // Answered requests have already released their memory.
     private bool KeepsLargeRequest()
     {
         PendingRequest? request = _head;
@@ -380,7 +378,7 @@ internal sealed partial class Connection
         return request is not null;
     }
 
-    /// <summary>Ends the connection when it takes no more requests and owes no answer.</summary>
+    /// <summary>Aborts a closing connection once no response is outstanding.</summary>
     private void AbortIfStopped()
     {
         bool isOver;
@@ -406,7 +404,7 @@ internal sealed partial class Connection
         return request is not null;
     }
 
-    /// <summary>Lets go of answers that were not sent; requests still under way let go of theirs when they complete.</summary>
+    /// <summary>Releases the completed requests whose responses were not sent. The others release themselves when they complete.</summary>
     private void DropAnswers()
     {
         lock (_lock)

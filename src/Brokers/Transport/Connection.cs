@@ -4,9 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Brokers.Transport;
 
 /// <summary>
-/// One client's connection. A request begins when those before it are answered, unless its kind may run beside them
-/// (<see cref="RequestKind.MayRunBeside"/>), and requests are answered in the order in which they arrived. This part receives;
-/// Connection.Answers.cs answers.
+/// One client's connection. A request starts when the earlier ones are answered, unless its kind may run concurrently with them
+/// (<see cref="RequestKind.MayRunBeside"/>). Responses are sent in request order. This file receives requests, and Connection.Answers.cs sends responses.
 /// </summary>
 internal sealed partial class Connection(
     IByteChannel channel, ConnectionInfo info, int maxFrameBytes, IRequestDispatcher dispatcher, TimeProvider time, ILogger logger, RequestMemory? memory = null) : IRequestOwner
@@ -21,13 +20,13 @@ internal sealed partial class Connection(
     private ConnectionState _state;
     private long _lastActiveAt = time.GetTimestamp();
 
-    /// <summary>Who is at the other end.</summary>
+    /// <summary>The client and its listener.</summary>
     public ConnectionInfo Info => info;
 
-    /// <summary>Which reasons to close a connection are worth a warning; without it all are.</summary>
+    /// <summary>Limits the warnings about closed connections. Without it, each one is a warning.</summary>
     public WarningLimiter? Warnings { get; init; }
 
-    /// <summary>Who lets the client in; null for whoever comes.</summary>
+    /// <summary>Authenticates the client; null if the listener accepts all clients.</summary>
     public IListenerSecurity? Protection { get; init; }
 
     /// <summary>Counts the connection until its client has authenticated. Optional.</summary>
@@ -39,13 +38,13 @@ internal sealed partial class Connection(
     /// <summary>The first four bytes of a client that speaks HTTP. If it is set, <see cref="RunAsync"/> has left the channel open.</summary>
     public int? HttpStart { get; private set; }
 
-    /// <summary>The largest request that is taken, in bytes.</summary>
+    /// <summary>The maximum request size in bytes.</summary>
     public int MaxFrameBytes => maxFrameBytes;
 
-    /// <summary>The name that the client gave itself last; null if none.</summary>
+    /// <summary>The client id of the latest request, or null.</summary>
     public string? ClientId => info.ClientId;
 
-    /// <summary>When bytes last arrived or left, by the time provider's timestamps.</summary>
+    /// <summary>When bytes were last received or sent, as a timestamp of the time provider.</summary>
     public long LastActiveAt => Volatile.Read(ref _lastActiveAt);
 
     /// <inheritdoc/>
@@ -73,12 +72,12 @@ internal sealed partial class Connection(
         }
         catch (Exception e)
         {
-            // A request that cannot be carried out must not take the broker with it; the client may connect again.
+            // A failing request must not stop the broker. The client can reconnect.
             TransportLog.ConnectionFailed(logger, Info.RemoteEndPoint, e);
         }
         finally
         {
-            // Also when there is no memory for a line in the log.
+            // This also runs if logging fails for lack of memory.
             if (HttpStart is null)
             {
                 End();
@@ -93,10 +92,7 @@ internal sealed partial class Connection(
         return HttpStart is not null;
     }
 
-    /// <summary>
-    /// Ends the connection for a reason that is worth a line in the log. Requests before the one that caused it are
-    /// still answered, as if they had come alone.
-    /// </summary>
+    /// <summary>Closes the connection and logs the reason. Requests before the one that caused it still get their responses.</summary>
     public void Close(string reason)
     {
         lock (_lock)
@@ -111,7 +107,7 @@ internal sealed partial class Connection(
         Stop(ConnectionState.Closing);
     }
 
-    /// <summary>Ends the connection without a word.</summary>
+    /// <summary>Closes the connection at once, without logging.</summary>
     public void Abort()
     {
         TaskCompletionSource? room;
@@ -127,8 +123,8 @@ internal sealed partial class Connection(
     }
 
     /// <summary>
-    /// Takes no more requests, and ends the connection when those it has are answered, but for such as wait for others. These get no
-    /// answer, as in Kafka: an error would send clients to look for somebody else, and some give up for good when they find nobody.
+    /// Stops accepting requests, and closes the connection once the pending ones are answered. Requests that wait for other clients get no
+    /// response, as in Kafka: an error would make clients look for another broker, and some give up permanently if they find none.
     /// </summary>
     public void Stop()
     {
@@ -136,7 +132,7 @@ internal sealed partial class Connection(
         Stop(ConnectionState.Stopping);
     }
 
-    /// <summary>Whether the connection has neither said nor been told anything since then, and owes no answer.</summary>
+    /// <summary>Whether the connection has had no traffic since the given time and has no pending request.</summary>
     public bool IsIdleSince(long timestamp)
     {
         lock (_lock)
@@ -154,7 +150,7 @@ internal sealed partial class Connection(
         LinkedListNode<Connection>? place = Logins?.Enter(this);
         try
         {
-            // Like a client that says nothing, one that does not get on with it is idle.
+            // A client that stalls its handshake counts as idle.
             if (await _channel.AuthenticateAsync() is not { } principal)
             {
                 if (_channel.Refusal is { } reason)
@@ -204,7 +200,7 @@ internal sealed partial class Connection(
                 Close(ForeignProtocol.Describe(refused, Info.Protocol) ?? $"a request of {refused} bytes was announced, 1 to {MaxFrameBytes} are allowed by socket.request.max.bytes");
             }
 
-            // Requests that are in the buffer already come before what is received next.
+            // Buffered requests are dispatched before more bytes are received.
             bool mayReceive = !await WaitForRoomAsync() && (_next is null || Is(ConnectionState.Aborted));
             if (mayReceive)
             {
@@ -220,8 +216,8 @@ internal sealed partial class Connection(
     }
 
     /// <summary>
-    /// Admits every request that is in the buffer, as far as the connection may have them under way, and answers what
-    /// is complete then. What these requests owe to other connections comes last.
+    /// Dispatches the buffered requests up to the in-flight limits, and sends the responses that are ready. Work that the
+    /// requests trigger for other connections runs last.
     /// </summary>
     private ValueTask CarryOutReceivedAsync()
     {
@@ -236,7 +232,7 @@ internal sealed partial class Connection(
                 dispatcher.Dispatch(this, frame);
             }
 
-            // An answer may have to wait for its client, and what its request took is for others then.
+            // Sending may wait for a slow client, so other connections get the buffer memory first.
             _reader.ReleaseEmptyBuffer();
             return AnswerBurstAsync();
         }
@@ -246,7 +242,7 @@ internal sealed partial class Connection(
         }
     }
 
-    /// <summary>Whether the next request is there and may begin. One that may not stays in the buffer until there is room for it.</summary>
+    /// <summary>Whether the next request is buffered and may start. Otherwise it stays in the buffer.</summary>
     private bool MayBeginNext()
     {
         RequestKind? next = _reader.TryPeek(MaxFrameBytes, out ReadOnlySpan<byte> frame) ? dispatcher.FindKind(frame) ?? UnknownKind.Instance : null;

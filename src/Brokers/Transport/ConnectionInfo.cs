@@ -4,16 +4,16 @@ using Compat.Replication.Controller;
 
 namespace Compat.Brokers.Transport;
 
-/// <summary>What a handler may know of the connection that a request came over.</summary>
+/// <summary>The properties of a connection that handlers can see.</summary>
 public sealed class ConnectionInfo(long id, string listenerName, IPEndPoint localEndPoint, IPEndPoint remoteEndPoint)
 {
-    /// <summary>The software name and version of a client that has not told them.</summary>
+    /// <summary>The software name and version of a client that has not reported them.</summary>
     public const string UnknownSoftware = "unknown";
 
     /// <summary>What the request recorder has counted; null before the first request. A field, because it is set atomically.</summary>
     internal object? Activity;
 
-    /// <summary>A number that no other connection of this broker had or will have.</summary>
+    /// <summary>An id that is unique among all connections of this broker.</summary>
     public long Id => id;
 
     /// <summary>The name of the listener, such as PLAINTEXT.</summary>
@@ -22,7 +22,7 @@ public sealed class ConnectionInfo(long id, string listenerName, IPEndPoint loca
     /// <summary>How that listener protects its connections.</summary>
     public SecurityProtocol Protocol { get; init; }
 
-    /// <summary>Who is at the other end, once the connection is open.</summary>
+    /// <summary>The client's principal, once it is authenticated.</summary>
     public Principal Principal { get; internal set; } = Principal.Anonymous;
 
     /// <summary>Whether it is a connection in memory over which the web console acts for a user. Its id is negative.</summary>
@@ -31,10 +31,10 @@ public sealed class ConnectionInfo(long id, string listenerName, IPEndPoint loca
     /// <summary>The console's connection that another broker reaches through this one.</summary>
     internal IByteChannel? ConsoleTunnel { get; set; }
 
-    /// <summary>Whether the TLS handshake and the login are over, if the listener has them.</summary>
+    /// <summary>Whether the TLS handshake and the login are complete, if the listener has them.</summary>
     internal bool IsLetIn { get; set; }
 
-    /// <summary>The name that the client gave itself last; null if none. Only the receiving side sets it.</summary>
+    /// <summary>The client id of the latest request, or null. Only the receive loop sets it.</summary>
     internal string? ClientId { get; set; }
 
     /// <summary>Why the broker has closed the connection, as logged; null if it has not, or for an ordinary reason.</summary>
@@ -46,16 +46,16 @@ public sealed class ConnectionInfo(long id, string listenerName, IPEndPoint loca
     /// <summary>Whether this node ends the connection because it is stopping.</summary>
     internal bool IsStopped { get; set; }
 
-    /// <summary>Whether the client has come by a delegation token, and not by what only its user has.</summary>
+    /// <summary>Whether the client authenticated with a delegation token instead of its user's credentials.</summary>
     internal bool IsByToken { get; set; }
 
-    /// <summary>Whether the client may ask for delegation tokens: it has to be authenticated, and not by one of them.</summary>
+    /// <summary>Whether the client may request delegation tokens. It must be authenticated, and not with a token.</summary>
     internal bool MayHaveTokens => !IsByToken && Principal != Principal.Anonymous;
 
     /// <summary>The client, as the controller knows it.</summary>
     internal Requester Requester => new(Principal.Type, Principal.Name);
 
-    /// <summary>How long the client's login holds; null if for as long as the connection.</summary>
+    /// <summary>The expiry of the client's login; null if it lasts as long as the connection.</summary>
     internal IClientSession? Session { get; set; }
 
     /// <summary>The address and port that the client dialled.</summary>
@@ -67,7 +67,7 @@ public sealed class ConnectionInfo(long id, string listenerName, IPEndPoint loca
     /// <summary>The name of the client library from its ApiVersions request, v3 and later (KIP-511).</summary>
     public string SoftwareName { get; internal set; } = UnknownSoftware;
 
-    /// <summary>Completes when the records of the last Produce are appended or refused; the next one's come after them.</summary>
+    /// <summary>Completes when the latest Produce has appended or rejected its records. The next Produce appends after that.</summary>
     internal Task LastProduce { get; set; } = Task.CompletedTask;
 
     /// <summary>The version of the client library from its ApiVersions request, v3 and later (KIP-511).</summary>

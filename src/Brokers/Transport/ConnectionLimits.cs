@@ -8,7 +8,7 @@ namespace Compat.Brokers.Transport;
 /// <summary>The limits on connections and on the memory of their requests.</summary>
 internal sealed record ConnectionLimits(SettingReader Read = default) : SettingSet
 {
-    /// <summary>What the log names as the reason for <see cref="MaxOpenFiles"/>.</summary>
+    /// <summary>The name of <see cref="MaxOpenFiles"/> in log lines.</summary>
     public const string OpenFilesLimit = "the limit of open files";
 
     private const string OverridesSetting = "max.connections.per.ip.overrides";
@@ -42,14 +42,12 @@ internal sealed record ConnectionLimits(SettingReader Read = default) : SettingS
     public IReadOnlyDictionary<string, int> MaxConnectionRateByListener { get; init; } = new Dictionary<string, int>();
 
     /// <summary>
-    /// How many connections leave the logs and the runtime enough of the files that the process may have open. Beyond it an idle
-    /// connection makes room for a new one.
+    /// The number of connections that leaves enough file handles for the logs and the runtime. At this limit, a new connection replaces an idle one.
     /// </summary>
     public int MaxOpenFiles { get; init; } = int.MaxValue;
 
     /// <summary>
-    /// The listener by which other brokers come, to which max.connections does not apply: clients would lock them out. Null if clients use
-    /// the same one.
+    /// The inter-broker listener. It is exempt from max.connections, so that clients cannot lock other brokers out. Null if clients use the same listener.
     /// </summary>
     public string? ProtectedListener { get; init; }
 

@@ -3,8 +3,8 @@ using Compat.Platform;
 namespace Compat.Brokers.Transport;
 
 /// <summary>
-/// This part lets browsers reach the console while Kafka clients have used up a connection limit, which is when people want to look. Such a connection is
-/// held aside until its first bytes show what it is. The console has a limit of its own.
+/// Keeps the console reachable while Kafka clients exhaust a connection limit, which is when operators need it. A connection over
+/// the limit is held aside until its first bytes show its protocol. The console has its own limit.
 /// </summary>
 internal sealed partial class ConnectionServer
 {
@@ -13,7 +13,7 @@ internal sealed partial class ConnectionServer
 
     private bool MayHoldAside(IByteChannel channel) => ServeHttp is not null && !channel.IsOfThisProcess && Volatile.Read(ref _held) < MostHeld;
 
-    /// <summary>Waits for a place on a full listener, without keeping the connections behind it from being accepted.</summary>
+    /// <summary>Waits for a slot on a full listener, without blocking the accept loop.</summary>
     private async Task WaitAsideAsync(Listener listener, IByteChannel channel)
     {
         Interlocked.Increment(ref _held);
@@ -31,7 +31,7 @@ internal sealed partial class ConnectionServer
         }
     }
 
-    /// <summary>Closes a connection that a limit refuses, unless it begins with HTTP in a moment.</summary>
+    /// <summary>Closes a connection that exceeds a limit, unless it sends an HTTP request within a second.</summary>
     private async Task RefuseUnlessHttpAsync(Listener listener, IByteChannel channel, string reason)
     {
         if (MayHoldAside(channel) && !Connections.IsBanned(channel.RemoteEndPoint.Address))

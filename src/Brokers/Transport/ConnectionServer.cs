@@ -4,9 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Transport;
 
-/// <summary>
-/// Accepts connections on every listener and serves them until it is stopped. One timer watches over all of them.
-/// </summary>
+/// <summary>Accepts and serves connections on every listener until it is stopped. One timer checks all connections for timeouts.</summary>
 internal sealed partial class ConnectionServer : IAsyncDisposable
 {
     /// <summary>How many connections beyond a limit or quota are held aside. Further ones are closed at once, or wait to be accepted.</summary>
@@ -16,15 +14,15 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
     private static readonly TimeSpan ShortestSweep = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
-    /// How long nothing is accepted after a failure. Who is short of file handles is so until a connection ends; asking without
-    /// a pause would take a processor from those who are connected.
+    /// The pause after a failed accept. A shortage of file handles lasts until a connection closes, and retrying without a pause
+    /// would take a CPU from the connected clients.
     /// </summary>
     internal static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>How long a connection has to be idle before it makes room for a new one when files are short: longer than members of groups are.</summary>
+    /// <summary>The idle time after which a connection may be closed to free a file handle. It is longer than a group member's heartbeat interval.</summary>
     internal static readonly TimeSpan IdleEnough = TimeSpan.FromSeconds(10);
 
-    // How often those who wait for room look for a connection that has become idle.
+    // How often a waiting connection looks for an idle one to replace.
     private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SayAgain = TimeSpan.FromMinutes(1);
 
@@ -59,13 +57,13 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
     /// <summary>The open connections.</summary>
     public ConnectionTable Connections { get; }
 
-    /// <summary>How fast clients may connect; null for as fast as they like. Set before the start.</summary>
+    /// <summary>The limit on the connection rate; null for none. Set before the start.</summary>
     public IConnectionQuota? Quota { get; set; }
 
-    /// <summary>Is told of each connection that has ended or was refused. Set before the start.</summary>
+    /// <summary>Called for each connection that has closed or was refused. Set before the start.</summary>
     public Action<ConnectionInfo>? OnClosed { get; set; }
 
-    /// <summary>Starts to accept connections from <paramref name="socket"/>, one of those of a listener, which it then owns.</summary>
+    /// <summary>Starts accepting connections on <paramref name="socket"/>, one of a listener's sockets, and takes ownership of it.</summary>
     public void Start(
         string listenerName, IChannelListener socket, SecurityProtocol protocol = SecurityProtocol.Plaintext, IListenerSecurity? security = null)
     {
@@ -74,8 +72,8 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Stops in order: accepts nothing more, lets requests under way be answered for at most <paramref name="patience"/>,
-    /// then closes what is left.
+    /// Stops accepting connections, waits at most <paramref name="patience"/> for the responses to in-flight requests, and then
+    /// closes the remaining connections.
     /// </summary>
     public async Task StopAsync(TimeSpan patience)
     {
@@ -116,7 +114,7 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
         {
             if (accepted.Channel is not IByteChannel channel)
             {
-                // One line for a shortage, however long it lasts.
+                // Consecutive failures are logged once.
                 if (!hasFailed)
                 {
                     TransportLog.AcceptFailed(_logger, listener.Name, accepted.Failure!);
@@ -149,8 +147,8 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Waits until the listener may have one connection more, and counts it in. Meanwhile clients wait in the queue of the operating system.
-    /// False when the server stops, or when a connection that is held aside turns out to be HTTP.
+    /// Waits for a free slot on the listener and takes it. Meanwhile, new clients wait in the operating system's backlog. False
+    /// if the server stops, or if a connection that is held aside turns out to be HTTP.
     /// </summary>
     private async ValueTask<bool> EnterAsync(string listenerName, PeekedChannel? aside = null)
     {
@@ -180,7 +178,7 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
         return true;
     }
 
-    /// <summary>One line a minute, however many clients come and go.</summary>
+    /// <summary>Logs at most one line a minute.</summary>
     private void SayFull(string listenerName, string setting, int limit)
     {
         long last = Interlocked.Read(ref _saidFullAt);
@@ -242,14 +240,14 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
             OnClosed?.Invoke(info);
         }
 
-        // The console has a limit of its own, so a browser takes no place from a Kafka client.
+        // The console has its own limit, so a browser takes no slot from a Kafka client.
         if (connection.HttpStart is int firstBytes)
         {
             await ServeHttp!(channel, info, firstBytes);
         }
     }
 
-    /// <summary>Closes a connection that nobody serves. It takes no place from others meanwhile, and there are few of its kind.</summary>
+    /// <summary>Closes a throttled connection after a delay. It holds no slot meanwhile, and at most <see cref="MostHeld"/> connections wait.</summary>
     private async Task CloseLaterAsync(IByteChannel channel, Listener listener, TimeSpan wait)
     {
         TransportLog.AddressThrottled(_logger, _warnings.LevelOf(channel.RemoteEndPoint.Address, "connects too often"), channel.RemoteEndPoint, listener.Name);
@@ -289,7 +287,7 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
         {
             if (connection.IsIdleSince(since))
             {
-                // The usual end of a pooled connection: nothing to tell.
+                // This is the normal end of a pooled connection, so it is not logged.
                 connection.Abort();
             }
         }

@@ -1,8 +1,8 @@
 namespace Compat.Brokers.Transport;
 
 /// <summary>
-/// The state of a <see cref="Connection"/>. The steps of its end are never undone, and a step includes those that it implies. <see cref="InBurst"/> and
-/// <see cref="Draining"/> come and go, also together.
+/// The state of a <see cref="Connection"/>. The closing steps are never undone, and each includes the steps that it implies.
+/// <see cref="InBurst"/> and <see cref="Draining"/> are set and cleared independently.
 /// </summary>
 [Flags]
 internal enum ConnectionState

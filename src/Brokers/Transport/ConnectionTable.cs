@@ -5,8 +5,8 @@ using Compat.Platform;
 namespace Compat.Brokers.Transport;
 
 /// <summary>
-/// All open connections of a broker: the place where they are counted against the limits and swept when idle. Like Kafka's brokers,
-/// one that has as many as it may have lets new clients wait until another has left, and refuses only those of an address that has too many.
+/// A broker's open connections and their limits. As in Kafka, new clients of a full broker wait until a connection closes. Only
+/// connections over the per-address limit are refused.
 /// </summary>
 internal sealed class ConnectionTable(ConnectionLimits limits)
 {
@@ -20,7 +20,7 @@ internal sealed class ConnectionTable(ConnectionLimits limits)
     private long _lastId;
     private int _count;
 
-    /// <summary>The limits. With fewer connections allowed the least recently used are closed.</summary>
+    /// <summary>The limits. Lowering max.connections closes the least recently used connections.</summary>
     public ConnectionLimits Limits
     {
         get => Volatile.Read(ref _limits);
@@ -45,15 +45,15 @@ internal sealed class ConnectionTable(ConnectionLimits limits)
     /// <summary>How many connections were refused because of a limit since the start.</summary>
     public long RefusedCount { get; private set; }
 
-    /// <summary>The open connections, as far as an enumeration beside their coming and going can tell.</summary>
+    /// <summary>The open connections. The enumeration may miss concurrent changes.</summary>
     public IEnumerable<Connection> Connections => _connections.Select(pair => pair.Value);
 
-    /// <summary>A number for the next connection.</summary>
+    /// <summary>Allocates a connection id.</summary>
     public long NextId() => Interlocked.Increment(ref _lastId);
 
     /// <summary>
-    /// Counts a connection of a listener in if there is a place for it; one counted in must <see cref="Leave"/>. Else it tells the setting
-    /// and the limit that are in the way, and completes <paramref name="whenChanged"/> when it is worth to try again.
+    /// Takes a slot on a listener and returns null; the caller must then <see cref="Leave"/>. If the listener is full, it returns
+    /// the limit and its setting, and <paramref name="whenChanged"/> completes when a retry may succeed.
     /// </summary>
     public (string Setting, int Limit)? TryEnter(string listenerName, out Task whenChanged)
     {
@@ -86,7 +86,7 @@ internal sealed class ConnectionTable(ConnectionLimits limits)
     /// <summary>Whether an address may have no connection at all.</summary>
     public bool IsBanned(IPAddress address) => Limits.MaxConnectionsPerIpOverrides.GetValueOrDefault(address, Limits.MaxConnectionsPerIp) == 0;
 
-    /// <summary>Counts the address of a connection that was counted in, or tells the setting and the limit that it passes.</summary>
+    /// <summary>Counts the address of a connection that has a slot. Returns the limit that it exceeds and its setting, or null.</summary>
     public (string Setting, int Limit)? CountAddress(IPAddress address)
     {
         lock (_lock)
@@ -98,13 +98,13 @@ internal sealed class ConnectionTable(ConnectionLimits limits)
         }
     }
 
-    /// <summary>Makes a connection that was counted in findable.</summary>
+    /// <summary>Registers a connection that has a slot.</summary>
     public void Add(Connection connection) => _connections[connection.Info.Id] = connection;
 
-    /// <summary>Counts a connection out that was findable.</summary>
+    /// <summary>Unregisters a connection.</summary>
     public void Remove(Connection connection) => _connections.TryRemove(connection.Info.Id, out _);
 
-    /// <summary>Counts a connection out, with its address if that was counted.</summary>
+    /// <summary>Frees a connection's slot, and its address's count if that was counted.</summary>
     public void Leave(string listenerName, IPAddress? address)
     {
         lock (_lock)
@@ -124,7 +124,7 @@ internal sealed class ConnectionTable(ConnectionLimits limits)
         }
     }
 
-    /// <summary>Closes the connection that has been idle for the longest, if that is since a time; true if there was one.</summary>
+    /// <summary>Closes the longest-idle connection among those idle since the given time; true if there was one.</summary>
     public bool CloseIdlest(long since)
     {
         Connection? idlest = _connections.Values.Where(connection => connection.IsIdleSince(since)).MinBy(connection => connection.LastActiveAt);
@@ -132,7 +132,7 @@ internal sealed class ConnectionTable(ConnectionLimits limits)
         return idlest is not null;
     }
 
-    /// <summary>Completes when the last connection has left; no more may come.</summary>
+    /// <summary>Completes when the last connection has closed. Call it after accepting has stopped.</summary>
     public Task EmptyAsync()
     {
         lock (_lock)
@@ -171,8 +171,8 @@ internal sealed class ConnectionTable(ConnectionLimits limits)
     }
 
     /// <summary>
-    /// The brokers' listener may bring the total over max.connections, and the limit may be lowered. Then clients that were not
-    /// heard of for the longest make room.
+    /// Closes the least recently used client connections while the total exceeds max.connections. That happens through the
+    /// inter-broker listener, or when the limit is lowered.
     /// </summary>
     private void CloseExcess()
     {
@@ -182,7 +182,7 @@ internal sealed class ConnectionTable(ConnectionLimits limits)
             return;
         }
 
-        // Those that are closed and have not left yet are among them.
+        // The selection includes connections that are closed but still counted.
         foreach (Connection connection in _connections.Values
             .Where(connection => connection.Info.ListenerName != current.ProtectedListener).OrderBy(connection => connection.LastActiveAt).Limit(Count - current.MaxConnections))
         {

@@ -3,7 +3,7 @@ using Compat.Platform;
 
 namespace Compat.Brokers.Transport;
 
-/// <summary>Other protocols that clients speak to a Kafka port, told by their first four bytes.</summary>
+/// <summary>Recognizes other protocols on a Kafka port by their first four bytes.</summary>
 internal static class ForeignProtocol
 {
     /// <summary>Four capital letters, read as a length, are more than this.</summary>
@@ -14,7 +14,7 @@ internal static class ForeignProtocol
 
     private static readonly string[] HttpMethods = ["GET ", "POST", "PUT ", "HEAD", "DELE", "OPTI", "PATC", "CONN", "PRI "];
 
-    /// <summary>What a client said when the first four bytes are not the length of a request; null if that is not known.</summary>
+    /// <summary>Describes the protocol of four bytes that are not a request length; null if it is unknown.</summary>
     public static string? Describe(int firstBytes, SecurityProtocol expected)
     {
         if (firstBytes >> 16 == TlsHandshake)

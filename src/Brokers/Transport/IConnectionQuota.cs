@@ -2,12 +2,12 @@ using System.Net;
 
 namespace Compat.Brokers.Transport;
 
-/// <summary>Says how fast clients may connect.</summary>
+/// <summary>Limits the rate of new connections.</summary>
 internal interface IConnectionQuota
 {
-    /// <summary>Counts a new connection; returns how long its listener waits before it goes on.</summary>
+    /// <summary>Counts a new connection, and returns how long its listener must pause.</summary>
     TimeSpan CountOfListener(string listenerName);
 
-    /// <summary>Counts a new connection of an address; returns after what time it is closed, or zero if it may stay.</summary>
+    /// <summary>Counts a new connection from an address. Returns the delay after which it is closed, or zero if it is allowed.</summary>
     TimeSpan CountOfAddress(string listenerName, IPAddress address);
 }

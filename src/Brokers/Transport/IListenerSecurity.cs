@@ -2,21 +2,21 @@ using Compat.Platform;
 
 namespace Compat.Brokers.Transport;
 
-/// <summary>What a listener that is not PLAINTEXT does before the first request of a connection.</summary>
+/// <summary>The steps that a TLS or SASL listener takes before a connection's first request.</summary>
 internal interface IListenerSecurity
 {
-    /// <summary>Puts encryption around an accepted channel that is open; the channel itself where there is none.</summary>
+    /// <summary>Wraps an open channel in TLS; returns the channel itself if the listener has no TLS.</summary>
     IByteChannel Protect(IByteChannel channel);
 
     /// <summary>
-    /// Has the client log in, once its channel has said who is there, and notes who it is. False if the connection has to end; the reason was told to it.
+    /// Runs the client's login after the channel's handshake, and records the principal. False if the connection must close; it already has the reason.
     /// </summary>
     ValueTask<bool> LogInAsync(Connection connection, IByteChannel channel, FrameReader reader);
 }
 
-/// <summary>A login that does not hold for ever.</summary>
+/// <summary>A login that expires.</summary>
 internal interface IClientSession
 {
-    /// <summary>Why a request of this kind is not answered now, or null if it is.</summary>
+    /// <summary>The reason to reject a request of this API now, or null.</summary>
     string? Refuse(Compat.Wire.ApiKey key);
 }

@@ -4,13 +4,13 @@ using Compat.Platform;
 
 namespace Compat.Brokers.Transport;
 
-/// <summary>Where a broker listens and whom it reaches: the machine's sockets, or a network that a test simulates.</summary>
+/// <summary>The network on which a broker listens and connects: the machine's sockets, or a test's simulation.</summary>
 internal interface INetwork : IDisposable
 {
     /// <summary>Connects to other nodes.</summary>
     IChannelDialer Dialer { get; }
 
-    /// <summary>Takes an address. Connections are refused until <see cref="IChannelListener.Listen"/>.</summary>
+    /// <summary>Binds an address. Connections are refused until <see cref="IChannelListener.Listen"/>.</summary>
     /// <exception cref="SocketException">The address is taken or not this node's.</exception>
     IChannelListener Bind(IPEndPoint endPoint);
 }

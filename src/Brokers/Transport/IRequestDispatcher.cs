@@ -2,21 +2,21 @@ using Compat.Platform;
 
 namespace Compat.Brokers.Transport;
 
-/// <summary>Turns a frame into a request that is under way.</summary>
+/// <summary>Turns a frame into an in-flight request.</summary>
 internal interface IRequestDispatcher
 {
     /// <summary>
-    /// Admits the frame on <paramref name="connection"/>, or closes the connection if it is no request. Takes over the
-    /// frame's reference to its buffer.
+    /// Starts the frame's request on <paramref name="connection"/>, or closes the connection if the frame is invalid. Takes over
+    /// the frame's reference to its buffer.
     /// </summary>
     void Dispatch(Connection connection, Frame frame);
 
-    /// <summary>What would carry the frame out; null if nothing does.</summary>
+    /// <summary>The handler for the frame; null if there is none.</summary>
     RequestKind? FindKind(ReadOnlySpan<byte> frame);
 
-    /// <summary>What follows on this thread came together: what it owes to others is left for the end.</summary>
+    /// <summary>Starts a burst on this thread. Work that its requests trigger for other connections is deferred to its end.</summary>
     void BeginBurst();
 
-    /// <summary>The burst of so many bytes has been carried out and answered, as far as it could be at once.</summary>
+    /// <summary>Ends a burst of the given size, after the responses that were ready have been sent.</summary>
     void EndBurst(long bytes);
 }

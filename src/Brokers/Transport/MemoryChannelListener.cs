@@ -4,7 +4,7 @@ using Compat.Platform;
 
 namespace Compat.Brokers.Transport;
 
-/// <summary>A listener that is connected to by a call.</summary>
+/// <summary>An in-memory listener. Clients connect with a method call.</summary>
 internal sealed class MemoryChannelListener(IPEndPoint endPoint) : IChannelListener
 {
     private const int FirstClientPort = 49152;
@@ -29,7 +29,7 @@ internal sealed class MemoryChannelListener(IPEndPoint endPoint) : IChannelListe
         return _waiting.Writer.TryWrite(server) ? client : null;
     }
 
-    /// <summary>Nothing: whoever connects waits to be accepted.</summary>
+    /// <summary>Does nothing, because clients wait in the queue until they are accepted.</summary>
     public void Listen()
     {
     }

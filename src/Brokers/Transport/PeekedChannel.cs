@@ -4,7 +4,7 @@ using Compat.Platform;
 
 namespace Compat.Brokers.Transport;
 
-/// <summary>An open channel whose TLS handshake and first four bytes are taken in advance, to tell a browser from a Kafka client. Its reader gets them again.</summary>
+/// <summary>Performs the TLS handshake and reads the first four bytes in advance, to tell a browser from a Kafka client. The reader still receives those bytes.</summary>
 internal sealed class PeekedChannel : IByteChannel
 {
     private readonly byte[] _first = new byte[sizeof(int)];

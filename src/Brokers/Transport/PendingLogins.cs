@@ -1,12 +1,12 @@
 namespace Compat.Brokers.Transport;
 
 /// <summary>
-/// The connections whose clients have not logged in yet. Whoever knows no password can still connect, so these are bounded in number and time: a
-/// client takes milliseconds to log in, and those that take longest make room.
+/// The connections whose clients have not logged in yet. Connecting needs no password, so their number and duration are limited.
+/// A login normally takes milliseconds, and at the limit the slowest one is closed.
 /// </summary>
 internal sealed class PendingLogins(TimeProvider time)
 {
-    /// <summary>The most logins at a time.</summary>
+    /// <summary>The maximum number of concurrent logins.</summary>
     internal const int Most = 1000;
 
     /// <summary>How long a login may take.</summary>
@@ -15,7 +15,7 @@ internal sealed class PendingLogins(TimeProvider time)
     private readonly LinkedList<Connection> _oldestFirst = [];
     private readonly Lock _lock = new();
 
-    /// <summary>Counts a connection in, which must <see cref="Leave"/>.</summary>
+    /// <summary>Adds a connection, which must later <see cref="Leave"/>.</summary>
     public LinkedListNode<Connection> Enter(Connection connection)
     {
         Connection? oldest = null;
@@ -25,7 +25,7 @@ internal sealed class PendingLogins(TimeProvider time)
             place = _oldestFirst.AddLast(connection);
             if (_oldestFirst.Count > Most)
             {
-                // Its own end takes it out of the list.
+                // It leaves the list when it has closed.
                 oldest = _oldestFirst.First!.Value;
             }
         }
@@ -34,7 +34,7 @@ internal sealed class PendingLogins(TimeProvider time)
         return place;
     }
 
-    /// <summary>Counts a connection out that is logged in, or over.</summary>
+    /// <summary>Removes a connection that has logged in or closed.</summary>
     public void Leave(LinkedListNode<Connection> place)
     {
         lock (_lock)

@@ -2,9 +2,7 @@ using Compat.Platform;
 
 namespace Compat.Brokers.Transport;
 
-/// <summary>
-/// A request from its arrival to its answer: its place in the connection's queue of answers. What it asks for, only what carries it out knows.
-/// </summary>
+/// <summary>A request's entry in its connection's response queue, from arrival to response. Only the handler knows the request's content.</summary>
 public abstract class PendingRequest
 {
     private bool _isFrameReleased;
@@ -13,28 +11,28 @@ public abstract class PendingRequest
     {
     }
 
-    /// <summary>What encodes the answer, and says beside which requests this one may run.</summary>
+    /// <summary>Encodes the response, and determines which requests may run concurrently with this one.</summary>
     internal RequestKind? Kind { get; init; }
 
-    /// <summary>The request as received; held until the answer is encoded, because the answer may quote it, or until <see cref="ReleaseFrame"/>.</summary>
+    /// <summary>The received bytes. The response may refer to them, so they are held until it is encoded, or until <see cref="ReleaseFrame"/>.</summary>
     internal Frame Frame { get; set; }
 
     /// <summary>Whether the frame's bytes are still this request's. Its length stays known afterwards.</summary>
     internal bool HoldsFrame => !Volatile.Read(ref _isFrameReleased);
 
-    /// <summary>What the answer needs until it is encoded, for example open files; given up then, or when it is dropped.</summary>
+    /// <summary>Resources that the response needs, such as open files. They are disposed when it is sent or dropped.</summary>
     internal IDisposable? Resources { get; set; }
 
-    /// <summary>Called when the next request of the connection waits for this one, more than once perhaps; it must be quick. Set by the handler.</summary>
+    /// <summary>Called, possibly more than once, when the connection's next request waits for this one. It must be fast. Set by the handler.</summary>
     internal Action? OnNext { get; set; }
 
-    /// <summary>Whether the request was carried out, with or without an answer. Guarded by the connection's lock.</summary>
+    /// <summary>Whether the handler has finished, with or without a response. Guarded by the connection's lock.</summary>
     internal bool IsComplete { get; set; }
 
     /// <summary>The request of the same connection that is answered after this one.</summary>
     internal PendingRequest? Next { get; set; }
 
-    /// <summary>Gives up the frame and the resources, once the answer is encoded or will not be.</summary>
+    /// <summary>Releases the frame and the resources, once the response is encoded or dropped.</summary>
     internal virtual void Release()
     {
         ReleaseFrame();
@@ -52,7 +50,7 @@ public abstract class PendingRequest
     }
 }
 
-/// <summary>What a connection has to know of the requests of one kind.</summary>
+/// <summary>The properties of a request type that a connection needs.</summary>
 public abstract class RequestKind
 {
     private protected RequestKind()
@@ -60,18 +58,18 @@ public abstract class RequestKind
     }
 
     /// <summary>
-    /// Whether a request may wait long for what others do, having changed nothing that the client could miss: it is not waited for when
-    /// the connection is stopped, and gets no answer then.
+    /// Whether a request may wait a long time for other clients, and is safe to leave unanswered. A stopping connection does not
+    /// wait for such a request, and sends no response to it.
     /// </summary>
     internal virtual bool WaitsForOthers => false;
 
     /// <summary>
-    /// Whether a request may begin while one of <paramref name="earlier"/> before it on its connection is under way. Only where no client
-    /// can tell: as in Kafka a request sees all that the ones before it did. The override says why.
+    /// Whether a request may start while an <paramref name="earlier"/> request of its connection is in flight. As in Kafka, a request must
+    /// see all effects of the earlier ones, so allow this only if no client can notice. Each override gives its reason.
     /// </summary>
     internal virtual bool MayRunBeside(RequestKind earlier) => false;
 
-    /// <summary>Writes the answer of a completed request, with its length and header, or nothing if there is none.</summary>
+    /// <summary>Writes a completed request's response with its length and header, or nothing if it has none.</summary>
     internal abstract void Encode(PendingRequest request, ResponseWriter output);
 }
 
@@ -87,6 +85,6 @@ internal interface IRequestOwner
 
     void Close(string reason);
 
-    /// <summary>Takes no request for a while. What is under way is answered.</summary>
+    /// <summary>Accepts no requests for the given time. In-flight requests still get their responses.</summary>
     void Mute(TimeSpan duration);
 }

@@ -5,13 +5,13 @@ using Compat.Wire;
 namespace Compat.Brokers.Transport;
 
 /// <summary>
-/// The outgoing side of a connection: answers are encoded straight into pooled segments and leave together. Records stay in their files until it
-/// is their turn (<see cref="AnswerQueue"/>). Between sends it holds no memory. Segments never move, so a length that was
-/// written earlier can still be patched until the answers are sent.
+/// The outgoing side of a connection. Responses are encoded directly into pooled segments and sent together. Records stay in
+/// their files until they are sent (<see cref="AnswerQueue"/>). The writer holds no memory between sends. Segments never move, so
+/// a length written earlier can be patched until the send.
 /// </summary>
 internal sealed class ResponseWriter(IByteChannel channel) : IBufferWriter<byte>, IRecordsOutput
 {
-    /// <summary>The smallest segment: an ordinary burst of small answers fits in one.</summary>
+    /// <summary>The minimum segment size. A typical burst of small responses fits into one segment.</summary>
     internal const int SegmentBytes = 8 * 1024;
 
     private readonly AnswerQueue _answers = new();
@@ -57,12 +57,12 @@ internal sealed class ResponseWriter(IByteChannel channel) : IBufferWriter<byte>
         _answers.Add(records);
     }
 
-    /// <summary>Keeps what the answers written so far need, such as open files, until they are sent or dropped.</summary>
+    /// <summary>Keeps a resource, such as open files, until the responses written so far are sent or dropped.</summary>
     public void KeepUntilSent(IDisposable resource) => _resources.Add(resource);
 
     /// <summary>
-    /// Sends what was written, or a part of it if the client is slow: <see cref="UnsentBytes"/> tells what is left. False when the stream
-    /// has failed; what was written is dropped then.
+    /// Sends the written bytes. For a slow client it sends only a part, and <see cref="UnsentBytes"/> has the rest. Returns false
+    /// and drops the bytes if the channel has failed.
     /// </summary>
     public async ValueTask<bool> SendAsync()
     {
@@ -83,7 +83,7 @@ internal sealed class ResponseWriter(IByteChannel channel) : IBufferWriter<byte>
         return isSent;
     }
 
-    /// <summary>Gives up everything that was written and not sent.</summary>
+    /// <summary>Discards all unsent bytes.</summary>
     public void Drop()
     {
         foreach (byte[] array in _rented)

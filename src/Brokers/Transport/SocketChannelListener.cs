@@ -12,14 +12,14 @@ namespace Compat.Brokers.Transport;
 internal sealed class SocketChannelListener : IChannelListener
 {
     /// <summary>
-    /// A burst of clients that overflows the operating system's queue waits a second or three for its second attempt,
-    /// so the queue is never shorter than this. Measured: 5,000 connections in 0.24 s, instead of 60 a second with 50.
+    /// The minimum backlog. Clients that overflow the operating system's queue retry only after one to three seconds. Measured:
+    /// 5,000 connections in 0.24 s, against 60 per second with a backlog of 50.
     /// </summary>
     internal const int LeastBacklog = 512;
 
     /// <summary>
-    /// Connections leave the highest file handles to logs and the runtime; the operating system gives the lowest that is free. A runtime that cannot open an
-    /// assembly ends the process, and a log without its file takes the directory offline.
+    /// The highest file handles are reserved for logs and the runtime; the operating system allocates the lowest free one. The
+    /// runtime ends the process if it cannot open an assembly, and a log that cannot open its file takes the directory offline.
     /// </summary>
     private const int ReservedHandles = 32;
 
@@ -96,7 +96,7 @@ internal sealed class SocketChannelListener : IChannelListener
         {
             try
             {
-                // Nothing more here: the queue of the operating system is short, and who does not fit waits a second.
+                // Keep this loop short: a client that overflows the operating system's queue waits a second.
                 Socket socket = await _socket.AcceptAsync();
                 if ((long)socket.Handle + ReservedHandles >= HandleLimit)
                 {
@@ -132,9 +132,8 @@ internal sealed class SocketChannelListener : IChannelListener
     }
 
     /// <summary>
-    /// Throws when a process listens on the port for all addresses, as Docker Desktop does for a container. Windows and macOS let another one have
-    /// the loopback addresses of that port, and clients would no longer reach the container without anybody being told. Nothing listens here,
-    /// so that no firewall asks.
+    /// Throws if a process listens on the port's wildcard address, as Docker Desktop does for a container. Windows and macOS let another process bind the
+    /// port's loopback addresses, which would silently take the container's clients. This check does not listen, so that no firewall prompt appears.
     /// </summary>
     /// <exception cref="SocketException">The port is taken.</exception>
     internal static void ThrowIfTakenOnAllAddresses(IPEndPoint endPoint)
@@ -144,8 +143,8 @@ internal sealed class SocketChannelListener : IChannelListener
     }
 
     /// <summary>
-    /// Sets SO_REUSEADDR, which the runtime sets when it binds, so that connections of a former process do not keep the port. On Linux it also
-    /// lets another process bind the port as long as nobody listens there. So it is off between binding and listening.
+    /// Sets SO_REUSEADDR. The runtime enables it for the bind, so that a previous process's connections do not block the port. On
+    /// Linux it also lets another process bind the port until one of them listens, so it is off between bind and listen.
     /// </summary>
     private static void ShareAddress(Socket socket, bool isShared)
     {

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Transport;
 
-/// <summary>What the transport says. A client's mistake is one line; an ordinary end of a connection is none.</summary>
+/// <summary>The transport's log lines. A client error logs one line, and a normal disconnect logs nothing.</summary>
 internal static partial class TransportLog
 {
     [LoggerMessage(EventId = 1, Message = "Closed the connection from {Client} on {Listener}: {Reason}.")]

@@ -14,7 +14,7 @@ internal sealed class WarningLimiter(TimeProvider time)
     /// <summary>The warnings of one client in a minute.</summary>
     internal const int WarningsPerClient = 20;
 
-    /// <summary>The warnings of all clients in a minute, which also bounds what is remembered.</summary>
+    /// <summary>The warnings of all clients in a minute. This also bounds the limiter's memory.</summary>
     internal const int WarningsOfAll = 200;
 
     // Only a mistake's hash is kept, because a client chooses its length.
