@@ -3,10 +3,10 @@ using Compat.Wire.Records;
 
 namespace Compat.Coordination.Runtime;
 
-/// <summary>Makes batches of decided records, one if they fit, and appends them.</summary>
+/// <summary>Packs decided records into as few batches as possible, and appends them.</summary>
 internal sealed class BatchAppender(CompressionType compression)
 {
-    /// <summary>What a batch of one record is larger than the record's key and value, at most.</summary>
+    /// <summary>The maximum overhead of a batch with one record, beyond its key and value.</summary>
     public const int MaxOverheadBytes = RecordBatch.HeaderSize + MaxRecordOverheadBytes;
 
     // Length, attributes, timestamp and offset delta, key and value length, number of headers.
@@ -16,7 +16,7 @@ internal sealed class BatchAppender(CompressionType compression)
 
     /// <summary>Appends the records of <paramref name="records"/>.</summary>
     /// <param name="log">The log.</param>
-    /// <param name="records">The records, at least one; none larger than a batch may be.</param>
+    /// <param name="records">At least one record. Each must fit into a batch.</param>
     /// <param name="timestampMs">The records' timestamp, milliseconds since 1970.</param>
     /// <param name="producer">The producer in whose transaction the records are written; null outside of one.</param>
     /// <param name="firstOffset">The offset the log gave the first record.</param>

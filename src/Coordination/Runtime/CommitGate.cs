@@ -2,18 +2,16 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Runtime;
 
-/// <summary>
-/// The answers that are decided and wait for the high watermark to pass what their turns saw, in the order of their offsets.
-/// </summary>
+/// <summary>Holds decided responses, in offset order, until the high watermark reaches the log end offset of their turn.</summary>
 internal sealed class CommitGate
 {
-    /// <summary>Answers that wait in one shard; one more is refused.</summary>
+    /// <summary>The maximum number of waiting responses per shard.</summary>
     public const int MaxWaiting = 1 << 18;
 
     private readonly Lock _lock = new();
     private readonly Queue<Waiting> _waiting = new();
 
-    /// <summary>When the oldest answer has waited too long; <see cref="long.MaxValue"/> when none waits.</summary>
+    /// <summary>When the oldest response times out; <see cref="long.MaxValue"/> if none waits.</summary>
     public long NextDueMs
     {
         get
@@ -25,11 +23,11 @@ internal sealed class CommitGate
         }
     }
 
-    /// <summary>Holds an answer back.</summary>
-    /// <param name="reply">The answer.</param>
-    /// <param name="offset">Given out when the high watermark is at or above it.</param>
-    /// <param name="dueMs">When it has waited too long, milliseconds of the monotonic clock.</param>
-    /// <returns>False when too many wait already.</returns>
+    /// <summary>Holds a response.</summary>
+    /// <param name="reply">The response.</param>
+    /// <param name="offset">The high watermark at which it is released.</param>
+    /// <param name="dueMs">When it times out, in milliseconds of the monotonic clock.</param>
+    /// <returns>False if too many responses are waiting.</returns>
     public bool TryHold(Reply reply, long offset, long dueMs)
     {
         lock (_lock)
@@ -44,7 +42,7 @@ internal sealed class CommitGate
         }
     }
 
-    /// <summary>Gives out what is committed.</summary>
+    /// <summary>Releases the responses whose records are committed.</summary>
     public void Advance(long highWatermark)
     {
         lock (_lock)
@@ -57,7 +55,7 @@ internal sealed class CommitGate
         }
     }
 
-    /// <summary>Answers those that have waited too long; their records stay in the log and may yet be committed.</summary>
+    /// <summary>Fails the responses that have timed out. Their records stay in the log and may still be committed.</summary>
     public void Expire(long nowMs)
     {
         lock (_lock)
@@ -70,7 +68,7 @@ internal sealed class CommitGate
         }
     }
 
-    /// <summary>Answers all with an error.</summary>
+    /// <summary>Fails all waiting responses.</summary>
     public void FailAll(ErrorCode error)
     {
         lock (_lock)

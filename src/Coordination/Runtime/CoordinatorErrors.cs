@@ -2,7 +2,7 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Runtime;
 
-/// <summary>What a client is told when the coordinator's own log fails: codes that make it look for its coordinator again.</summary>
+/// <summary>Maps failures of the coordinator's log to error codes that make a client look up its coordinator again.</summary>
 internal static class CoordinatorErrors
 {
     /// <summary>Translates the error of an append.</summary>

@@ -3,12 +3,12 @@ using Compat.Wire;
 namespace Compat.Coordination.Runtime;
 
 /// <summary>
-/// One record of an internal topic, typed: what a shard decides and what it applies. On disk the key is the record's kind
-/// as an int16 and the key message, the value the message's version as an int16 and the message.
+/// A typed record of an internal topic, which a shard decides and applies. On disk, the key is an int16 record kind followed by
+/// the key message. The value is an int16 version followed by the value message.
 /// </summary>
 internal abstract class CoordinatorRecord
 {
-    /// <summary>True when the value is null, which deletes what the key names.</summary>
+    /// <summary>True if the value is null, which deletes the key.</summary>
     public abstract bool IsTombstone { get; }
 
     /// <summary>Reads a value with its version in front; null for a tombstone.</summary>

@@ -5,7 +5,7 @@ using Compat.Wire;
 namespace Compat.Coordination.Runtime;
 
 /// <summary>The shards of one coordinator: those of the internal topic's partitions that this broker leads.</summary>
-/// <param name="environment">What the shards live on.</param>
+/// <param name="environment">The dependencies that the shards share.</param>
 internal sealed class CoordinatorRuntime(ShardHostEnvironment environment) : IDisposable
 {
     private readonly ConcurrentDictionary<int, ShardHost> _hosts = new();
@@ -24,7 +24,7 @@ internal sealed class CoordinatorRuntime(ShardHostEnvironment environment) : IDi
         host.StartServing(log);
         if (_isDisposed)
         {
-            // A broker that stops follows the metadata for a moment longer. Its logs are about to be closed, and reading them would be repeated for ever.
+            // A stopping broker still applies metadata for a moment. Its logs are about to close, so a load would be retried forever.
             Stop(host);
         }
     }
@@ -38,12 +38,12 @@ internal sealed class CoordinatorRuntime(ShardHostEnvironment environment) : IDi
         }
     }
 
-    /// <summary>Why a partition does not answer now; <see cref="ErrorCode.None"/> when it does.</summary>
+    /// <summary>Why a partition cannot serve requests now; <see cref="ErrorCode.None"/> if it can.</summary>
     public ErrorCode Unavailable(int partition) =>
         _hosts.TryGetValue(partition, out ShardHost? host) ? host.Unavailable : ErrorCode.NotCoordinator;
 
     /// <summary>
-    /// Runs a decision that may be answered from the state alone, unless another broker may have taken the partition over, whose state is another.
+    /// Runs a decision that may respond without writing. It fails if another broker may have become the leader, because this state could be stale.
     /// </summary>
     public ValueTask<TReply> RunIfSureAsync<TShard, TRequest, TReply>(int partition, Decision<TShard, TRequest, TReply> decision, TRequest request)
         where TReply : class =>
@@ -68,7 +68,7 @@ internal sealed class CoordinatorRuntime(ShardHostEnvironment environment) : IDi
             ? host.RunAsync(decision, request)
             : Task.FromResult(decision.Fail(request, ErrorCode.NotCoordinator));
 
-    /// <summary>Has the shard of a partition decide, with records that are part of a producer's transaction.</summary>
+    /// <summary>Runs a decision in a partition's shard, and writes its records in a producer's transaction.</summary>
     public Task<TReply> RunInTransactionAsync<TShard, TRequest, TReply>(
         int partition, Decision<TShard, TRequest, TReply> decision, TRequest request, TransactionalProducer producer)
         where TReply : class =>
@@ -76,20 +76,20 @@ internal sealed class CoordinatorRuntime(ShardHostEnvironment environment) : IDi
             ? host.RunInTransactionAsync(decision, request, producer)
             : Task.FromResult(decision.Fail(request, ErrorCode.NotCoordinator));
 
-    /// <summary>Ends a transaction in a partition; answered once that is committed.</summary>
+    /// <summary>Ends a transaction in a partition. Completes when the marker is committed.</summary>
     public async Task<ErrorCode> EndTransactionAsync(int partition, TransactionEnd end)
     {
         ErrorCode error = _hosts.TryGetValue(partition, out ShardHost? host)
             ? (ErrorCode)await host.EndTransactionAsync(end).ConfigureAwait(false)
             : ErrorCode.NotCoordinator;
 
-        // A transaction coordinator asks the partition's leader again and knows no other coordinators.
+        // The transaction coordinator addresses partition leaders, so it needs a leadership error to retry.
         return error is ErrorCode.CoordinatorNotAvailable or ErrorCode.CoordinatorLoadInProgress or ErrorCode.NotCoordinator
             ? ErrorCode.NotLeaderOrFollower
             : error;
     }
 
-    /// <summary>Runs a decision in every shard that is led here.</summary>
+    /// <summary>Runs a decision in every shard that this broker leads.</summary>
     public async ValueTask<List<TReply>> RunOnAllAsync<TShard, TRequest, TReply>(Decision<TShard, TRequest, TReply> decision, TRequest request)
         where TReply : class
     {

@@ -3,9 +3,9 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Runtime;
 
-/// <summary>A coordinator's internal topic, and the rule which key belongs to which of its partitions.</summary>
+/// <summary>A coordinator's internal topic, and the mapping of keys to its partitions.</summary>
 /// <param name="name">The topic's name.</param>
-/// <param name="partitionsWhenNew">The partitions it is created with.</param>
+/// <param name="partitionsWhenNew">The partition count at creation.</param>
 /// <param name="metadata">The cluster's metadata.</param>
 internal sealed class CoordinatorTopic(string name, int partitionsWhenNew, MetadataLoader metadata)
 {
@@ -28,7 +28,7 @@ internal sealed class CoordinatorTopic(string name, int partitionsWhenNew, Metad
     /// <summary>The partition that a key belongs to.</summary>
     public int PartitionFor(string key)
     {
-        // The number is remembered: a key must not move when partitions are added while the broker runs.
+        // The count is cached, so that no key moves if partitions are added while the broker runs.
         int count = _partitions;
         if (count == 0)
         {
@@ -39,8 +39,8 @@ internal sealed class CoordinatorTopic(string name, int partitionsWhenNew, Metad
     }
 
     /// <summary>
-    /// The absolute value of java.lang.String.hashCode, modulo the number of partitions. Kafka has the same rule for groups, transactions and
-    /// share groups, and written data depends on it: it never changes.
+    /// The absolute value of java.lang.String.hashCode, modulo the number of partitions. Kafka uses the same rule for groups,
+    /// transactions and share groups. Stored data depends on it, so it must never change.
     /// </summary>
     public static int PartitionFor(string key, int partitions)
     {
@@ -53,7 +53,7 @@ internal sealed class CoordinatorTopic(string name, int partitionsWhenNew, Metad
         return (hash == int.MinValue ? 0 : Math.Abs(hash)) % partitions;
     }
 
-    /// <summary>Goes by the next topic of the same name, which may have another number of partitions, once this one is deleted.</summary>
+    /// <summary>Resets the cached partition count if this topic was deleted, because a recreated topic may have another count.</summary>
     public void OnTopicsDeleted(IEnumerable<TopicImage> topics)
     {
         if (topics.Any(topic => topic.Name == name))

@@ -2,13 +2,13 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Runtime;
 
-/// <summary>A kind of turn that is answered by the decision itself.</summary>
+/// <summary>A kind of turn whose response is the decision's result.</summary>
 /// <typeparam name="TShard">The shard.</typeparam>
 /// <typeparam name="TRequest">The request.</typeparam>
 /// <typeparam name="TReply">The response.</typeparam>
-/// <param name="name">What log messages call it.</param>
+/// <param name="name">Its name in log messages.</param>
 /// <param name="decide">The decision.</param>
-/// <param name="fail">The response that tells an error.</param>
+/// <param name="fail">Builds the error response.</param>
 internal class Decision<TShard, TRequest, TReply>(
     string name, Func<TShard, TRequest, Turn, TReply> decide, Func<TRequest, ErrorCode, TReply> fail)
     where TReply : class
@@ -27,13 +27,13 @@ internal sealed class Query<TShard, TRequest, TReply>(
     : Decision<TShard, TRequest, TReply>(name, decide, fail)
     where TReply : class;
 
-/// <summary>A kind of turn whose answer may be left to a later turn.</summary>
+/// <summary>A kind of turn whose response may be deferred to a later turn.</summary>
 /// <typeparam name="TShard">The shard.</typeparam>
 /// <typeparam name="TRequest">The request.</typeparam>
 /// <typeparam name="TReply">The response.</typeparam>
-/// <param name="name">What log messages call it.</param>
+/// <param name="name">Its name in log messages.</param>
 /// <param name="decide">The decision; it answers the reply or keeps it.</param>
-/// <param name="fail">The response that tells an error.</param>
+/// <param name="fail">Builds the error response.</param>
 internal sealed class WaitingDecision<TShard, TRequest, TReply>(
     string name, Action<TShard, TRequest, Reply<TReply>, Turn> decide, Func<TRequest, ErrorCode, TReply> fail)
     where TReply : class

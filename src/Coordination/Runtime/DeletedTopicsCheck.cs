@@ -3,7 +3,7 @@ using Compat.Replication.Metadata;
 namespace Compat.Coordination.Runtime;
 
 /// <summary>
-/// Removes the state of topics that were deleted while no coordinator could: the partition had no leader, was being loaded, or its log refused records.
+/// Removes the state of topics that were deleted while no coordinator could act: the partition had no leader, was loading, or its log refused records.
 /// </summary>
 /// <param name="leadership">The leadership in which the shard was loaded.</param>
 /// <param name="metadata">The cluster's metadata.</param>

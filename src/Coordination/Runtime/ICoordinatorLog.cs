@@ -10,10 +10,10 @@ internal interface ICoordinatorLog
     /// <summary>The election that made this broker the partition's leader.</summary>
     Leadership Leadership { get; }
 
-    /// <summary>The first offset there is.</summary>
+    /// <summary>The log start offset.</summary>
     long StartOffset { get; }
 
-    /// <summary>Where the log ended when this broker became the leader.</summary>
+    /// <summary>The log end offset when this broker became the leader.</summary>
     long EpochStartOffset { get; }
 
     /// <summary>The offset of the next record.</summary>
@@ -31,9 +31,9 @@ internal interface ICoordinatorLog
     /// <summary>The largest batch the log takes, in bytes.</summary>
     int MaxBatchBytes { get; }
 
-    /// <summary>Appends one batch; the bytes are patched in place and the caller's again on return.</summary>
-    /// <returns>The error and the base offset the batch was given; the offset means nothing with an error.</returns>
-    /// <exception cref="IOException">The disk failed; what was written is not known.</exception>
+    /// <summary>Appends one batch. The bytes are patched in place, and the caller may reuse them afterwards.</summary>
+    /// <returns>The error and the batch's base offset. The offset is undefined after an error.</returns>
+    /// <exception cref="IOException">The disk failed, and it is unknown what was written.</exception>
     (ErrorCode Error, long BaseOffset) Append(Memory<byte> batch);
 
     /// <summary>Whether records of a producer's transaction may be appended now.</summary>
@@ -42,12 +42,10 @@ internal interface ICoordinatorLog
     /// <summary>Appends the marker that ends a transaction.</summary>
     ErrorCode EndTransaction(in TransactionEnd end);
 
-    /// <summary>All batches up to the end there is when the walk begins. A batch is valid until the next one is asked for.</summary>
+    /// <summary>All batches up to the log end at the start of the enumeration. A batch is valid until the next one is read.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     IEnumerable<RecordBatch> ReadBatches();
 
-    /// <summary>
-    /// Has <paramref name="changed"/> called, on any thread, whenever the high watermark may have moved or the replicas in sync may be others; null ends it.
-    /// </summary>
+    /// <summary>Calls <paramref name="changed"/>, on any thread, whenever the high watermark or the ISR may have changed. Null unsubscribes.</summary>
     void OnChanged(Action? changed);
 }

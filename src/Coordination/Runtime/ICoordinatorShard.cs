@@ -3,18 +3,17 @@ using Compat.Wire;
 namespace Compat.Coordination.Runtime;
 
 /// <summary>
-/// The state machine of one partition of an internal topic. It knows no clock, no log and no thread: time and ids come in
-/// with the turn, and what it decides leaves with it. What the log says is changed by <see cref="Apply"/> alone; a decision
-/// may also change state that is never logged (members that are joining, timers), and all of it goes
-/// with the shard when it is dropped.
+/// The state machine of one partition of an internal topic. It uses no clock, log or thread: the turn supplies the time and ids,
+/// and collects the results. Only <see cref="Apply"/> changes logged state. A decision may also change state that is never
+/// logged, such as joining members and timers, which is lost when the shard is dropped.
 /// </summary>
 internal interface ICoordinatorShard
 {
-    /// <summary>Reads a logged record; null when its kind is not this shard's business.</summary>
+    /// <summary>Reads a logged record; null if its kind does not belong to this shard.</summary>
     /// <exception cref="WireFormatException">The record is of a known kind and cannot be read.</exception>
     CoordinatorRecord? Read(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte>? value);
 
-    /// <summary>Takes over what a record says: synchronous, total and deterministic. Loading is nothing but this.</summary>
+    /// <summary>Applies a record. It is synchronous, total and deterministic. Loading consists only of these calls.</summary>
     void Apply(CoordinatorRecord record, RecordPosition position);
 
     /// <summary>Ends a transaction whose records were applied before. Only offsets are written in transactions.</summary>
@@ -22,9 +21,9 @@ internal interface ICoordinatorShard
     {
     }
 
-    /// <summary>Resumes what the state calls for once it is loaded: timers, and work outside the shard that may not have been done.</summary>
+    /// <summary>After a load, restarts the timers and the post-commit work that may be unfinished.</summary>
     void ResumeAfterLoad(Turn turn);
 
-    /// <summary>Answers that earlier turns left waiting; they fail when the shard is dropped.</summary>
+    /// <summary>The replies that earlier turns have deferred. They fail when the shard is dropped.</summary>
     IEnumerable<Reply> Waiting() => [];
 }

@@ -1,6 +1,6 @@
 namespace Compat.Coordination.Runtime;
 
-/// <summary>How long a coordinator took to load partitions, since it was made. Any thread may read.</summary>
+/// <summary>How long a coordinator's partition loads have taken. Any thread may read.</summary>
 public sealed class LoadTimes
 {
     private readonly Lock _lock = new();
@@ -8,7 +8,7 @@ public sealed class LoadTimes
     private long _totalMs;
     private long _maxMs;
 
-    /// <summary>The average, ms; not a number before the first.</summary>
+    /// <summary>The average in milliseconds; NaN before the first load.</summary>
     public double AverageMs
     {
         get
@@ -20,7 +20,7 @@ public sealed class LoadTimes
         }
     }
 
-    /// <summary>The longest, ms; not a number before the first.</summary>
+    /// <summary>The maximum in milliseconds; NaN before the first load.</summary>
     public double MaxMs
     {
         get

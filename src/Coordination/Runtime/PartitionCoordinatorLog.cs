@@ -5,7 +5,7 @@ using Compat.Wire.Records;
 
 namespace Compat.Coordination.Runtime;
 
-/// <summary>A partition as its coordinator's log, in one leader epoch: what was decided in it is not written in another.</summary>
+/// <summary>A partition as a coordinator's log, for one leader epoch. Records decided in that epoch cannot be appended in another.</summary>
 internal sealed class PartitionCoordinatorLog(Partition partition) : ICoordinatorLog, IPartitionWaiter
 {
     // A coordinator waits for all replicas in sync, like a producer with acks=all.

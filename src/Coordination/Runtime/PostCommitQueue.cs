@@ -1,11 +1,11 @@
 namespace Compat.Coordination.Runtime;
 
 /// <summary>
-/// The post-commit work of one loaded shard. A shard leaves one piece for each thing in its state that needs it, so what bounds the state bounds the queue.
+/// The post-commit work of one loaded shard. Each item belongs to an entry of the shard's state, so the limits on that state also bound the queue.
 /// </summary>
 /// <param name="finish">Called with work that has succeeded.</param>
-/// <param name="fail">Called with work that has failed for the first time; it is repeated.</param>
-/// <param name="time">Paces the repetitions.</param>
+/// <param name="fail">Called at the first failure of an item, which is then retried.</param>
+/// <param name="time">The clock for the retry delays.</param>
 internal sealed class PostCommitQueue(Action<PostCommitWork> finish, Action<PostCommitWork, Exception> fail, TimeProvider time) : IDisposable
 {
     private readonly Lock _lock = new();
@@ -24,7 +24,7 @@ internal sealed class PostCommitQueue(Action<PostCommitWork> finish, Action<Post
         }
     }
 
-    /// <summary>Starts what is committed.</summary>
+    /// <summary>Starts the work whose records are committed.</summary>
     public void Advance(long highWatermark)
     {
         lock (_lock)
@@ -37,7 +37,7 @@ internal sealed class PostCommitQueue(Action<PostCommitWork> finish, Action<Post
         }
     }
 
-    /// <summary>Stops all work: the shard is no longer this one's.</summary>
+    /// <summary>Stops all work, because the shard was dropped.</summary>
     public void Dispose()
     {
         lock (_lock)

@@ -5,13 +5,13 @@ namespace Compat.Coordination.Runtime;
 /// <summary>A turn that waits for the shard to be free, or whose answer waits for a later turn.</summary>
 internal interface IQueuedTurn
 {
-    /// <summary>What log messages call it.</summary>
+    /// <summary>Its name in log messages.</summary>
     string Name { get; }
 
     /// <summary>The producer in whose transaction the records are written; null outside of one.</summary>
     TransactionalProducer? Producer => null;
 
-    /// <summary>Decides; the answer, if there is one yet, goes through the turn.</summary>
+    /// <summary>Runs the decision, which passes any response to the turn.</summary>
     void Decide(ICoordinatorShard shard, Turn turn);
 
     /// <summary>Responds with an error because there is no shard. Only requests have a response.</summary>
@@ -50,14 +50,14 @@ internal sealed class QueuedWaitingDecision<TShard, TRequest, TReply>(WaitingDec
 /// <summary>The turn of the timers that are due.</summary>
 internal sealed class TimerTurn : IQueuedTurn
 {
-    /// <summary>Timers rung in one turn; the rest ring in the next, so that requests get their turns in between.</summary>
+    /// <summary>The maximum number of timers per turn. The rest fire in the next turn, so that requests can run in between.</summary>
     public const int MaxTimers = 1000;
 
     public string Name => "timers";
 
     /// <summary>
-    /// When it was asked for, ms of the monotonic clock. What is due since then comes after the requests that have queued up meanwhile: among
-    /// them may be the heartbeats of members that would otherwise expire.
+    /// When the turn was queued, in milliseconds of the monotonic clock. Timers that are due later fire after the requests that
+    /// were queued meanwhile, because those may include heartbeats of members that would otherwise expire.
     /// </summary>
     public long AskedForMs { get; set; } = long.MaxValue;
 
@@ -71,14 +71,14 @@ internal sealed class TimerTurn : IQueuedTurn
     }
 }
 
-/// <summary>The turn that takes over the result of post-commit work.</summary>
+/// <summary>The turn that applies the result of post-commit work.</summary>
 internal sealed class FinishedWork(PostCommitWork work, ICoordinatorShard owner) : IQueuedTurn
 {
     public string Name => work.Name;
 
     public void Decide(ICoordinatorShard shard, Turn turn)
     {
-        // A shard that was loaded again has left the same work again.
+        // A reloaded shard has scheduled the same work again, so this result is ignored.
         if (ReferenceEquals(shard, owner))
         {
             work.Finish(turn);

@@ -2,7 +2,7 @@ using Compat.Wire.Records;
 
 namespace Compat.Coordination.Runtime;
 
-/// <summary>Where an applied record stands in its log.</summary>
+/// <summary>The position of an applied record in its log.</summary>
 /// <param name="Offset">The record's offset.</param>
 /// <param name="ProducerId">The transaction's producer id, or <see cref="RecordBatch.NoProducerId"/> outside of one.</param>
 /// <param name="ProducerEpoch">The producer's epoch, or <see cref="RecordBatch.NoProducerEpoch"/>.</param>

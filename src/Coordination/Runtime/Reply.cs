@@ -2,20 +2,17 @@ using Compat.Wire;
 
 namespace Compat.Coordination.Runtime;
 
-/// <summary>An answer: decided in a turn, released when everything that the turn saw is committed.</summary>
+/// <summary>A response that is decided in a turn, and released when all records that the turn saw are committed.</summary>
 internal abstract class Reply
 {
-    /// <summary>Sends the decided answer.</summary>
+    /// <summary>Sends the decided response.</summary>
     public abstract void Release();
 
-    /// <summary>Sends <paramref name="error"/> instead of the answer.</summary>
+    /// <summary>Sends <paramref name="error"/> instead of the response.</summary>
     public abstract void Fail(ErrorCode error);
 }
 
-/// <summary>
-/// An answer that may come in a later turn than its request. The awaiting code continues in the thread pool, never
-/// inside the turn that answers.
-/// </summary>
+/// <summary>A response that may be decided in a later turn than its request. The awaiting code continues on the thread pool, never inside the turn.</summary>
 /// <typeparam name="T">The response.</typeparam>
 internal abstract class Reply<T> : Reply
     where T : class
@@ -23,10 +20,10 @@ internal abstract class Reply<T> : Reply
     private readonly TaskCompletionSource<T> _source = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private T? _response;
 
-    /// <summary>The answer.</summary>
+    /// <summary>Completes with the response.</summary>
     public Task<T> Task => _source.Task;
 
-    /// <summary>The decided answer, whether or not it has been released.</summary>
+    /// <summary>The decided response, whether or not it has been released.</summary>
     public T? Response => _response;
 
     public void Decide(T response) => _response ??= response;
@@ -35,6 +32,6 @@ internal abstract class Reply<T> : Reply
 
     public override void Fail(ErrorCode error) => _source.TrySetResult(Failed(error));
 
-    /// <summary>The response that says <paramref name="error"/>.</summary>
+    /// <summary>The error response for <paramref name="error"/>.</summary>
     public abstract T Failed(ErrorCode error);
 }

@@ -1,24 +1,24 @@
 namespace Compat.Coordination.Runtime;
 
 /// <summary>
-/// Puts what several callers have for the same broker into one request. The first goes at once; what comes while its answer is awaited goes
-/// together in the next, so that a broker is asked as often as it can answer, however many callers there are.
+/// Batches several callers' items for the same broker into one request. The first item is sent at once. Items that arrive while a
+/// request is in flight are sent together in the next one, so each broker has at most one request in flight.
 /// </summary>
-/// <typeparam name="TItem">What a caller has.</typeparam>
-/// <typeparam name="TResult">What it gets.</typeparam>
-/// <param name="partitionsOf">How many partitions an item names: a request has items with no more than <see cref="MaxPartitions"/>, or a single one.</param>
-/// <param name="send">Sends items to a broker; gives a result for each, in their order. What it throws, the callers of these items get.</param>
-/// <param name="keyOf">What a request may name only once, because the response is matched by it. A repetition waits for the next request.</param>
+/// <typeparam name="TItem">A caller's item.</typeparam>
+/// <typeparam name="TResult">The result for an item.</typeparam>
+/// <param name="partitionsOf">The number of partitions in an item. A request has at most <see cref="MaxPartitions"/>, unless it has a single item.</param>
+/// <param name="send">Sends items to a broker and returns their results in order. An exception fails all of these items.</param>
+/// <param name="keyOf">The key by which the response is matched, unique within a request. A duplicate waits for the next request.</param>
 internal sealed class RequestBatcher<TItem, TResult>(
     Func<TItem, int> partitionsOf, Func<int, IReadOnlyList<TItem>, Task<IReadOnlyList<TResult>>> send, Func<TItem, object>? keyOf = null)
 {
-    /// <summary>With the longest names of topics this is an eighth of the largest request that brokers take.</summary>
+    /// <summary>With the longest topic names, this is an eighth of the default maximum request size.</summary>
     public const int MaxPartitions = 50_000;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<int, List<Pending>> _waiting = [];
 
-    /// <summary>Has an item sent to a broker.</summary>
+    /// <summary>Sends an item to a broker.</summary>
     public Task<TResult> SendAsync(int brokerId, TItem item)
     {
         var result = new Pending(item);
@@ -49,7 +49,7 @@ internal sealed class RequestBatcher<TItem, TResult>(
             }
             catch (Exception failure)
             {
-                // Later callers must not wait behind it forever.
+                // The loop must continue, or later callers would wait forever.
                 batch.ForEach(each => each.TrySetException(failure));
             }
             lock (_gate)

@@ -30,7 +30,7 @@ internal sealed partial class ShardHost
         StartLoading();
     }));
 
-    /// <summary>Lets the shard go: this broker no longer leads the partition, or is closing.</summary>
+    /// <summary>Unloads the shard: this broker no longer leads the partition, or is stopping.</summary>
     public void StopServing() => Post(new HostTurn(Leave));
 
     private void Leave()
@@ -48,7 +48,7 @@ internal sealed partial class ShardHost
         _isDropped = false;
     }
 
-    /// <summary>Drops a shard that may know more than its log does, and loads it again.</summary>
+    /// <summary>Drops a shard whose state may be ahead of its log, and reloads it.</summary>
     private void DropShard(ErrorCode error)
     {
         _isDropped = true;
@@ -70,11 +70,11 @@ internal sealed partial class ShardHost
         _reloadTimer = _environment.TimeProvider.CreateTimer(
             _ => Post(new HostTurn(Reload)), null, RuntimeOptions.Retries.After(_failures - 1), Timeout.InfiniteTimeSpan);
 
-        // They may have come since the log refused.
+        // Replicas may have rejoined the ISR since the log refused the records.
         ReloadIfEnoughInSync(_log!);
     }
 
-    /// <summary>Reloads without waiting any longer if the log refused records for want of replicas, and takes them again. Any thread may call it.</summary>
+    /// <summary>Reloads at once if the log refused records for lack of in-sync replicas and now has enough. Any thread may call it.</summary>
     private void ReloadIfEnoughInSync(ICoordinatorLog log)
     {
         if (_awaitsReplicas && log.HasEnoughInSync)
@@ -108,7 +108,7 @@ internal sealed partial class ShardHost
             reply.Fail(error);
         }
 
-        // Clients that wait for other members have no part in the failure: they find the coordinator and join again.
+        // The failure is unrelated to clients that wait for other members. They look up the coordinator and rejoin.
         foreach (Reply reply in shard.Waiting())
         {
             reply.Fail(ErrorCode.NotCoordinator);
@@ -149,7 +149,7 @@ internal sealed partial class ShardHost
         }
         catch (Exception failure)
         {
-            // Not only a bug: the topic's max.message.bytes may have become too small for a record.
+            // This is not always a bug: the topic's max.message.bytes may have become too small for a record.
             RuntimeLog.DecisionFailed(Logger, failure, _environment.Options.Name, _partition, "resume");
             DropShard(ErrorCode.NotCoordinator);
             return;

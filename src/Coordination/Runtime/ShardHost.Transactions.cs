@@ -6,8 +6,8 @@ namespace Compat.Coordination.Runtime;
 internal sealed partial class ShardHost
 {
     /// <summary>
-    /// Ends a transaction in the partition: the marker goes into the log between two turns, as the log is the shard's to write
-    /// to, and the shard takes over what it means. Answered with an error code once that is committed.
+    /// Ends a transaction in the partition. Only the shard may write to its log, so the marker is appended between two turns and
+    /// then applied. Completes with an error code once the marker is committed.
     /// </summary>
     public Task<object> EndTransactionAsync(TransactionEnd end)
     {
@@ -36,7 +36,7 @@ internal sealed partial class ShardHost
         GiveOut([reply]);
     }
 
-    /// <summary>An answer that is nothing but an error code.</summary>
+    /// <summary>A reply that consists only of an error code.</summary>
     private sealed class ErrorReply : Reply<object>
     {
         public override object Failed(ErrorCode error) => error;

@@ -4,7 +4,7 @@ namespace Compat.Coordination.Runtime;
 
 internal sealed partial class ShardHost
 {
-    /// <summary>Runs a decision and releases its answer when everything that it saw is committed.</summary>
+    /// <summary>Runs a decision and releases its response when all records that it saw are committed.</summary>
     public ValueTask<TReply> RunAsync<TShard, TRequest, TReply>(Decision<TShard, TRequest, TReply> decision, TRequest request)
         where TReply : class
     {
@@ -33,8 +33,8 @@ internal sealed partial class ShardHost
         where TReply : class => Post(new QueuedWaitingDecision<TShard, TRequest, TReply>(decision, request)).Task;
 
     /// <summary>
-    /// Has a decision made whose records are part of a producer's transaction. They count once its end is logged, and are refused if the producer is
-    /// fenced or this partition is not part of the transaction.
+    /// Runs a decision whose records belong to a producer's transaction. They take effect when its commit marker is logged. They
+    /// are rejected if the producer is fenced or the transaction does not include this partition.
     /// </summary>
     public Task<TReply> RunInTransactionAsync<TShard, TRequest, TReply>(
         Decision<TShard, TRequest, TReply> decision, TRequest request, TransactionalProducer producer)
@@ -133,7 +133,7 @@ internal sealed partial class ShardHost
             return;
         }
 
-        // Before anything is decided: an append that is refused drops the shard.
+        // Checked before the decision, because a rejected append drops the shard.
         if (queued.Producer is { } producer && _log!.CheckTransaction(producer) is not ErrorCode.None and var refusal)
         {
             queued.Fail(refusal);
@@ -185,7 +185,7 @@ internal sealed partial class ShardHost
         }
     }
 
-    /// <summary>Appends the records of the turns and releases their answers, at once or when the records are committed.</summary>
+    /// <summary>Appends the records of the turns and releases their responses, at once or when the records are committed.</summary>
     private ErrorCode FinishTurns(Turn turn)
     {
         ErrorCode error = turn.Records.Count > 0 ? Append(turn) : ErrorCode.None;
@@ -267,7 +267,7 @@ internal sealed partial class ShardHost
             return;
         }
 
-        // The watermark may have passed between the look at it and the wait for it.
+        // The high watermark may have advanced since the caller checked it.
         _gate.Advance(_log!.HighWatermark);
     }
 }

@@ -4,12 +4,12 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Coordination.Runtime;
 
 /// <summary>
-/// Hosts the shard of one partition while this broker leads it. One turn runs at a time, on the thread that asked for it when
-/// the shard is free; otherwise it waits in a queue, which a thread of the pool then works off, several turns an append.
+/// Hosts the shard of one partition while this broker leads it. One turn runs at a time. If the shard is free, the turn runs on
+/// the calling thread. Otherwise it is queued, and a pool thread runs the queue with several turns per append.
 /// </summary>
 internal sealed partial class ShardHost : IThreadPoolWorkItem, IDisposable
 {
-    /// <summary>Requests that wait for one shard; one more is answered COORDINATOR_NOT_AVAILABLE.</summary>
+    /// <summary>The maximum number of queued requests per shard. Further ones get COORDINATOR_NOT_AVAILABLE.</summary>
     public const int MaxQueuedTurns = 1 << 16;
 
     private const int MaxTurnsAnAppend = 64;
@@ -22,13 +22,13 @@ internal sealed partial class ShardHost : IThreadPoolWorkItem, IDisposable
     private long _doubtedSinceMs = long.MaxValue;
     private readonly ITimer _timer;
 
-    // The queue and whether a thread owns the shard; nothing else is shared between threads.
+    // Guards the queue and the ownership of the shard.
     private readonly Lock _lock = new();
     private readonly Queue<IQueuedTurn> _queue = new();
     private bool _isBusy;
     private bool _isTimerQueued;
 
-    // Below: only for the thread that set _isBusy.
+    // Only the thread that set _isBusy changes the fields below.
     private readonly List<IQueuedTurn> _taken = [];
     private ICoordinatorLog? _log;
     private ICoordinatorShard? _shard;
@@ -49,8 +49,8 @@ internal sealed partial class ShardHost : IThreadPoolWorkItem, IDisposable
     public ErrorCode Unavailable => _unavailable;
 
     /// <summary>
-    /// Why nothing can be answered from the state alone now: another broker may already lead. None if this broker is sure to lead. A short doubt, as after
-    /// a pause, is COORDINATOR_NOT_AVAILABLE; one that lasts is NOT_COORDINATOR, so that clients look elsewhere.
+    /// The error for a request that only reads state while another broker may already lead; None if this broker certainly leads. A short
+    /// doubt, as after a pause, gives COORDINATOR_NOT_AVAILABLE. A lasting one gives NOT_COORDINATOR, so that clients look elsewhere.
     /// </summary>
     public ErrorCode Doubt()
     {
@@ -96,7 +96,7 @@ internal sealed partial class ShardHost : IThreadPoolWorkItem, IDisposable
             }
         }
 
-        // Another thread runs the turns that came meanwhile: this one has its answer and returns to its connection.
+        // Another thread runs the turns that were queued meanwhile, so that this one can return to its connection.
         ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
     }
 
@@ -163,7 +163,7 @@ internal sealed partial class ShardHost : IThreadPoolWorkItem, IDisposable
             return;
         }
 
-        // Set only when something is due earlier than the timer rings: a heartbeat moves a deadline and leaves it alone.
+        // The timer is only ever moved earlier, so a heartbeat that extends a deadline does not touch it.
         _armedForMs = due;
         _timer.Change(TimeSpan.FromMilliseconds(Math.Max(0, due - _environment.UptimeMs)), Timeout.InfiniteTimeSpan);
     }

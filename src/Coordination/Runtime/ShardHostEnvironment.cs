@@ -11,7 +11,7 @@ internal sealed class ShardHostEnvironment(
     private readonly Lock _randomLock = new();
     private readonly long _start = timeProvider.GetTimestamp();
 
-    // That of the logs says when the clock has jumped.
+    // No logger, because the logs' own retention clock already reports clock jumps.
     private readonly RetentionClock _retentionClock = new(timeProvider, NullLogger.Instance);
 
     public RuntimeOptions Options => options;
@@ -26,7 +26,7 @@ internal sealed class ShardHostEnvironment(
     /// <summary>The wall clock, milliseconds since 1970.</summary>
     public long NowMs => timeProvider.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>The monotonic clock, milliseconds since the coordinator was made.</summary>
+    /// <summary>The monotonic clock, in milliseconds since the coordinator was created.</summary>
     public long UptimeMs => (long)timeProvider.GetElapsedTime(_start).TotalMilliseconds;
 
     /// <summary>An empty shard.</summary>

@@ -5,19 +5,18 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Coordination.Runtime;
 
 /// <summary>
-/// Applies a log to a shard. Records that cannot be read are skipped and logged: one bad record does not take the other
-/// groups of its partition away.
+/// Applies a log to a shard. Unreadable records are logged and skipped, so that one bad record does not make the partition's other groups unavailable.
 /// </summary>
 internal sealed class ShardLoader(ICoordinatorLog log, ICoordinatorShard shard, RuntimeOptions options, int partition, ILogger logger)
 {
-    // No record that a coordinator writes comes near; a batch that claims more is corrupt.
+    // Far above any batch that a coordinator writes, so a larger batch is corrupt.
     private const int MaxDecompressedBytes = 256 << 20;
 
     /// <summary>The records applied.</summary>
     public long Records { get; private set; }
 
     /// <summary>Applies the log up to an offset, by default to its end.</summary>
-    /// <param name="isWanted">Asked at every batch: false when the partition has gone elsewhere.</param>
+    /// <param name="isWanted">Called for every batch; false abandons the load.</param>
     /// <param name="endOffset">The first offset that is not applied.</param>
     /// <returns>False if the load was abandoned, or failed and was logged.</returns>
     public bool TryLoad(Func<bool> isWanted, long endOffset = long.MaxValue)
@@ -82,7 +81,7 @@ internal sealed class ShardLoader(ICoordinatorLog log, ICoordinatorShard shard, 
     {
         try
         {
-            // Not by ?: with null, whose type would be Memory, to which null converts as empty.
+            // A plain null in this conditional would convert to an empty Memory instead of a null value.
             ReadOnlyMemory<byte>? value = record.IsValueNull ? default(ReadOnlyMemory<byte>?) : new ReadOnlyMemory<byte>(record.Value.ToArray());
             CoordinatorRecord? applied = shard.Read(record.Key.ToArray(), value);
             if (applied is not null)

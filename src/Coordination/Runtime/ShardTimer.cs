@@ -2,10 +2,10 @@ using Compat.Log.Timing;
 
 namespace Compat.Coordination.Runtime;
 
-/// <summary>A timer of a shard, on the runtime's monotonic clock. Turns set, move and cancel it, and it rings within a turn.</summary>
+/// <summary>A shard's timer, on the runtime's monotonic clock. Turns set, move and cancel it, and it fires within a turn.</summary>
 internal abstract class ShardTimer : Scheduled
 {
-    /// <summary>Decides what follows from the time that has come.</summary>
+    /// <summary>Handles the timer's expiry.</summary>
     public abstract void Ring(Turn turn);
 }
 

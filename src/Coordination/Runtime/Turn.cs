@@ -4,13 +4,13 @@ using Compat.Wire;
 namespace Compat.Coordination.Runtime;
 
 /// <summary>
-/// One decision of a shard: it brings the time and new ids in, and takes records, answers, timers and work out. The runtime
-/// appends the records. When the log has committed all that the turn saw, it gives the answers out and starts the work.
+/// One decision of a shard. The turn supplies the time and new ids, and collects records, responses, timers and work. The runtime
+/// appends the records. When all records that the turn saw are committed, the runtime releases the responses and starts the work.
 /// </summary>
 /// <param name="shard">The shard that decides.</param>
 /// <param name="random">For new ids.</param>
 /// <param name="leadership">The election that made this broker the partition's leader.</param>
-/// <param name="retentionNowMs">Says what time it is for what expires; null for the wall clock.</param>
+/// <param name="retentionNowMs">The clock for retention; null for the wall clock.</param>
 internal sealed class Turn(ICoordinatorShard shard, Random random, Leadership leadership, Func<long>? retentionNowMs = null)
 {
     private readonly List<Reply> _answered = [];
@@ -22,19 +22,19 @@ internal sealed class Turn(ICoordinatorShard shard, Random random, Leadership le
     /// <summary>The shard's timers.</summary>
     public DeadlineHeap<ShardTimer> Timers { get; } = new();
 
-    /// <summary>The replies that were answered and not yet given out.</summary>
+    /// <summary>The replies that are decided and not yet released.</summary>
     public IReadOnlyList<Reply> Answered => _answered;
 
-    /// <summary>The work that turns have left for after their commit.</summary>
+    /// <summary>The work that starts after the commit.</summary>
     public IReadOnlyList<PostCommitWork> Work => _work;
 
     /// <summary>The election that made this broker the partition's leader.</summary>
     public Leadership Leadership => leadership;
 
-    /// <summary>The wall clock, milliseconds since 1970: for what is written into records, never for timeouts.</summary>
+    /// <summary>The wall clock, in milliseconds since 1970. Use it in records, never for timeouts.</summary>
     public long NowMs { get; private set; }
 
-    /// <summary>The time for what is deleted when nobody has used it for long, milliseconds since 1970: a wall clock that jumps ahead deletes nothing.</summary>
+    /// <summary>The clock for expiring unused state, in milliseconds since 1970. A forward jump of the wall clock expires nothing.</summary>
     public long RetentionNowMs => retentionNowMs?.Invoke() ?? NowMs;
 
     /// <summary>The monotonic clock, milliseconds since an arbitrary start.</summary>
@@ -69,9 +69,9 @@ internal sealed class Turn(ICoordinatorShard shard, Random random, Leadership le
         MaxRecordBytes = maxRecordBytes;
     }
 
-    /// <summary>Decides a record and applies it; false, and nothing is changed, when it is larger than the log takes.</summary>
+    /// <summary>Adds a record and applies it. Returns false and changes nothing if the record is too large for the log.</summary>
     /// <param name="record">The record.</param>
-    /// <param name="reservedBytes">By how much a later record may be larger that must not be refused.</param>
+    /// <param name="reservedBytes">Headroom for a later, larger record that must not be rejected.</param>
     public bool TryAppend(CoordinatorRecord record, int reservedBytes = 0)
     {
         if (!Records.TryAdd(record, MaxRecordBytes - reservedBytes))
@@ -79,13 +79,13 @@ internal sealed class Turn(ICoordinatorShard shard, Random random, Leadership le
             return false;
         }
 
-        // Applied before it is appended: a decision goes on from the state it made, and an append that fails drops the shard.
+        // Applied before the append, so that the decision continues from the new state. A failed append drops the shard.
         long offset = FirstOffset + Records.Count - 1;
         shard.Apply(record, Producer is { } producer ? new RecordPosition(offset, producer.ProducerId, producer.ProducerEpoch) : RecordPosition.At(offset));
         return true;
     }
 
-    /// <summary>Decides a record that is too small to be refused.</summary>
+    /// <summary>Adds and applies a record that is known to fit.</summary>
     public void Append(CoordinatorRecord record)
     {
         if (!TryAppend(record))
@@ -94,7 +94,7 @@ internal sealed class Turn(ICoordinatorShard shard, Random random, Leadership le
         }
     }
 
-    /// <summary>Decides the answer to <paramref name="reply"/>.</summary>
+    /// <summary>Decides the response for <paramref name="reply"/>.</summary>
     public void Answer<T>(Reply<T> reply, T response)
         where T : class
     {
@@ -106,7 +106,7 @@ internal sealed class Turn(ICoordinatorShard shard, Random random, Leadership le
     public void Refuse<T>(Reply<T> reply, ErrorCode error)
         where T : class => Answer(reply, reply.Failed(error));
 
-    /// <summary>Answers before anything is committed: for what depends on nothing that is logged.</summary>
+    /// <summary>Responds without waiting for a commit. Use it only for responses that depend on no logged state.</summary>
     public static void AnswerAtOnce<T>(Reply<T> reply, T response)
         where T : class
     {
@@ -114,7 +114,7 @@ internal sealed class Turn(ICoordinatorShard shard, Random random, Leadership le
         reply.Release();
     }
 
-    /// <summary>Leaves work outside the shard for when everything that this turn saw is committed.</summary>
+    /// <summary>Schedules work outside the shard for when all records that this turn saw are committed.</summary>
     public void AfterCommit(PostCommitWork work) => _work.Add(work);
 
     /// <summary>Sets or moves a timer.</summary>
@@ -129,10 +129,10 @@ internal sealed class Turn(ICoordinatorShard shard, Random random, Leadership le
         later.Repeat(intervalMs, action);
     }), intervalMs);
 
-    /// <summary>When a timer rings, milliseconds since 1970; -1 if it is not set.</summary>
+    /// <summary>When a timer fires, in milliseconds since 1970; -1 if it is not set.</summary>
     public long RingsAtMs(ShardTimer timer) => timer.IsSet ? NowMs + timer.DueAt - UptimeMs : -1;
 
-    /// <summary>Takes a timer away.</summary>
+    /// <summary>Cancels a timer.</summary>
     public void Cancel(ShardTimer timer) => Timers.Cancel(timer);
 
     /// <summary>A new random id in the text form of java.util.UUID, which member ids end with.</summary>
@@ -145,7 +145,7 @@ internal sealed class Turn(ICoordinatorShard shard, Random random, Leadership le
         return new Guid(bytes, bigEndian: true).ToString();
     }
 
-    /// <summary>Forgets records, answers and work, once they are on their way.</summary>
+    /// <summary>Clears the records, responses and work after the host has taken them.</summary>
     public void End()
     {
         Records.Clear();

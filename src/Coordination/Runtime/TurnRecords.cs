@@ -6,7 +6,7 @@ namespace Compat.Coordination.Runtime;
 /// <summary>The records that turns have decided and that are not yet appended, encoded as they are decided.</summary>
 internal sealed class TurnRecords
 {
-    // A buffer that one large turn has made larger than this is not kept.
+    // A buffer that has grown beyond this size is not reused.
     private const int MaxRetainedBytes = 1 << 20;
 
     private readonly List<Entry> _entries = [];
@@ -65,7 +65,7 @@ internal sealed class TurnRecords
     /// <summary>The bytes of key and value of record <paramref name="index"/>.</summary>
     public int SizeOf(int index) => _entries[index].KeyLength + Math.Max(0, _entries[index].ValueLength);
 
-    /// <summary>Forgets all records.</summary>
+    /// <summary>Removes all records.</summary>
     public void Clear()
     {
         if (Count == 0 && _bytes.WrittenCount == 0)
