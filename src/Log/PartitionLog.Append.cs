@@ -12,14 +12,13 @@ namespace Compat.Log;
 public sealed partial class PartitionLog
 {
     /// <summary>
-    /// Appends a batch as the leader: checks it, gives it the next offsets and the epoch, and writes it with one call.
-    /// When this returns, the batch outlives the process. Whether it may be acknowledged is for
-    /// <see cref="AcknowledgeableOffset"/> to say: with <c>flush.messages</c> a flush has to come first, which this asks
-    /// for and does not wait for.
+    /// Appends a batch as the leader: validates it, assigns the next offsets and the epoch, and writes it with one call. When
+    /// this returns, the batch survives a process crash. <see cref="AcknowledgeableOffset"/> determines whether it may be
+    /// acknowledged: <c>flush.messages</c> may require a flush first, which this method requests but does not wait for.
     /// </summary>
     /// <param name="batches">
-    /// One whole batch from a producer, one or more from a coordinator or a quorum leader. They are changed in place, and
-    /// the memory is the caller's again afterwards.
+    /// One whole batch from a producer, or one or more from a coordinator or a quorum leader. They are modified in place, and the
+    /// caller may reuse the memory afterwards.
     /// </param>
     /// <param name="leaderEpoch">The epoch in which this broker leads.</param>
     /// <param name="origin">Where the batch comes from.</param>
@@ -49,13 +48,13 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Appends what was fetched from the leader, with the offsets and epochs it has. A flush that is due is waited for: the
-    /// leader takes the next fetch for the word that this replica has the records.
+    /// Appends batches from the leader, with their offsets and epochs. It waits for a flush that is due, because the leader
+    /// treats the next fetch as confirmation that this replica has the records.
     /// </summary>
-    /// <param name="batches">Whole batches; one that is cut off at the end is left out.</param>
+    /// <param name="batches">Whole batches. A partial batch at the end is ignored.</param>
     /// <param name="leaderEpoch">
-    /// The leader epoch the batches were fetched in. Batches of a later one are left out: they come from an answer of a
-    /// leader that has been replaced (KAFKA-18723).
+    /// The leader epoch of the fetch. Batches of a later epoch are ignored, because they come from the response of a leader that
+    /// has been replaced (KAFKA-18723).
     /// </param>
     /// <returns>OffsetOutOfRange when the first batch begins below the log end, CorruptMessage for damaged batches.</returns>
     public AppendResult AppendAsFollower(ReadOnlyMemory<byte> batches, int leaderEpoch = int.MaxValue)
@@ -231,7 +230,7 @@ public sealed partial class PartitionLog
         };
     }
 
-    // The records are in the file. Everything that must hold once they can be read is put in place before the end moves.
+    // The records are in the file. Update all state that readers depend on before advancing the log end offset.
     private void Publish(ReadOnlyMemory<byte> batches, Segment segment, long nextOffset)
     {
         bool endIsHighWatermark = _highWatermark.Offset >= nextOffset;
@@ -261,7 +260,7 @@ public sealed partial class PartitionLog
         IsDuplicate = true,
     };
 
-    // A full device refuses this append and no other; after any other failure the file's content is unknown.
+    // A full disk fails only this append. After any other error, the file's content is unknown.
     private AppendResult WriteFailed(Exception exception)
     {
         if (exception is StorageFullException full)

@@ -7,18 +7,17 @@ namespace Compat.Log;
 /// <summary>Reading.</summary>
 public sealed partial class PartitionLog
 {
-    /// <summary>Reads whole batches from the one that holds an offset on.</summary>
+    /// <summary>Reads batches, starting with the one that contains an offset.</summary>
     /// <param name="offset">The offset of the first record wanted; the batch that holds it may begin before it.</param>
-    /// <param name="maxBytes">The most bytes wanted. The last batch may be cut off by it, as in Kafka.</param>
-    /// <param name="isolation">Up to where to read.</param>
-    /// <param name="minOneBatch">Whether the first batch is returned even when it alone is larger than wanted.</param>
+    /// <param name="maxBytes">The size limit. As in Kafka, it may cut off the last batch.</param>
+    /// <param name="isolation">Determines the offset at which the read ends.</param>
+    /// <param name="minOneBatch">Whether the first batch is returned even if it exceeds the limit.</param>
     /// <param name="endsAtBatch">
     /// Whether to end before the batch that would be cut off, if the index knows a place. The reader would discard that part and fetch it again.
     /// </param>
     /// <returns>
-    /// OffsetOutOfRange for an offset below the log start or above the log end; CorruptMessage for one whose record is
-    /// damaged, because the reader has to decide to pass it over; no records, without an error, when there
-    /// are none below the bound of the isolation.
+    /// OffsetOutOfRange for an offset below the log start or above the log end. CorruptMessage for a corrupt record, because the
+    /// reader must decide whether to skip it. No records and no error if there are none below the isolation level's bound.
     /// </returns>
     public LogReadResult Read(long offset, int maxBytes, FetchIsolation isolation, bool minOneBatch, bool endsAtBatch = false)
     {
@@ -38,9 +37,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Walks all batches from the one that holds an offset on, up to the end of the log as it is when the walk begins. A
-    /// batch is valid until the next one is asked for. For replaying a log. Damaged bytes are left out, with a message that
-    /// names the offsets.
+    /// Enumerates the batches for a replay, from the one that contains an offset to the log end at the start of the enumeration.
+    /// A batch is valid until the next one is read. Corrupt ranges are skipped, and their offsets are logged.
     /// </summary>
     /// <exception cref="IOException">The device fails.</exception>
     public IEnumerable<RecordBatch> ReadBatches(long fromOffset)
@@ -69,7 +67,7 @@ public sealed partial class PartitionLog
                 }
             }
 
-            // Behind the damage there is progress: the next search begins there.
+            // The next search starts after the corrupt range, so the loop always makes progress.
             next = Math.Min(damage?.ToOffset ?? walked.NextOffset, walked.NextOffset);
         }
     }
@@ -121,7 +119,7 @@ public sealed partial class PartitionLog
         }
         catch (Exception exception) when (!IsClosed && exception is ObjectDisposedException or FileNotFoundException)
         {
-            // The segment was deleted between taking the list of segments and opening its file; the new list says so.
+            // The segment was deleted after the segment list was read. The retry uses the new list.
             return ReadOnce(offset, maxBytes, isolation, minOneBatch, endsAtBatch);
         }
     }
@@ -130,11 +128,11 @@ public sealed partial class PartitionLog
     {
         ThrowIfClosed();
 
-        // The bound before the end and the end before the segments: each is then covered by what is read after it.
+        // Read the bound, then the log end, then the segments, so that each later value covers the earlier ones.
         long before = EndFor(FetchIsolation.HighWatermark);
         LogOffsetMetadata bound = BoundOf(isolation);
 
-        // Consumers take an empty answer for the end of the log, unless it says that there is more: so it tells of no more than was looked for.
+        // Consumers treat an empty response as the end of the log unless its high watermark is higher. So the response reports no higher one than this read used.
         long? highWatermark = isolation == FetchIsolation.LogEnd ? null : Math.Max(before, bound.Offset);
         LogOffsetMetadata end = Volatile.Read(ref _end);
         if (offset < LogStartOffset || offset > end.Offset)
@@ -167,7 +165,7 @@ public sealed partial class PartitionLog
         return Result(ErrorCode.None, RecordsPayload.Empty, end, aborted, highWatermark);
     }
 
-    // False when the segment holds nothing at or after the offset, so that the next one has to be asked.
+    // False if the segment has no record at or after the offset, so that the caller tries the next segment.
     private static bool TrySlice(
         Segment segment, long offset, int limit, int maxBytes, bool minOneBatch, bool endsAtBatch, out SegmentSlice? slice, out int sliceEnd)
     {
@@ -179,7 +177,7 @@ public sealed partial class PartitionLog
         }
 
         using SharedFile file = segment.Records.Acquire();
-        // In this order: a cut is seen by the size now, or by the number of cuts when the slice is read.
+        // Read the count before the size: a concurrent truncation then shows in the size now, or in the count when the slice is read.
         int cuts = segment.Records.Cuts;
         limit = Math.Min(limit, segment.Size);
         int batchSize = 0;
@@ -199,7 +197,7 @@ public sealed partial class PartitionLog
         {
             if (endsAtBatch && length < limit - position)
             {
-                // The first batch stays whole, whatever the index says.
+                // The first batch is never cut off, regardless of the index.
                 int whole = segment.OffsetIndex.FloorPosition((long)position + length) - position;
                 length = whole > 0 && whole >= batchSize ? whole : length;
             }
@@ -254,7 +252,7 @@ public sealed partial class PartitionLog
             : bound;
     }
 
-    // Finds where an offset lies and remembers it, unless the offset has moved on meanwhile.
+    // Finds an offset's file position and caches it, unless the offset has advanced meanwhile.
     private LogOffsetMetadata Resolve(ref LogOffsetMetadata? place, LogOffsetMetadata metadata)
     {
         if (metadata.IsResolved)
@@ -302,6 +300,6 @@ public sealed partial class PartitionLog
             AbortedTransactions = aborted,
         };
 
-    // A segment, the walk through it, and where the one after it begins.
+    // A segment, its reader and the base offset of the next segment.
     private readonly record struct WalkedSegment(Segment Segment, BatchReader Reader, long NextOffset);
 }

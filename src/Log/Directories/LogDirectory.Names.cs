@@ -10,7 +10,7 @@ namespace Compat.Log;
 /// </content>
 public sealed partial class LogDirectory
 {
-    // Where names are what they always are, nothing is remembered.
+    // Stays empty on a case-sensitive file system whose logs all have their usual names.
     private readonly ConcurrentDictionary<TopicPartition, string> _names = new();
     private bool _isCaseIgnored;
 
@@ -21,7 +21,7 @@ public sealed partial class LogDirectory
     internal string AsidePathOf(TopicPartition partition, LogDirectoryKind kind = LogDirectoryKind.Deleted) =>
         PathOf(LogDirectoryName.Aside(partition, _context.NextUniqueName(), kind));
 
-    /// <summary>Notes the name of a log's directory that a start has found.</summary>
+    /// <summary>Records the name of a log directory that was found at startup.</summary>
     internal void Found(TopicPartition partition, string name)
     {
         if (_isCaseIgnored || name != LogDirectoryName.Of(partition))

@@ -15,7 +15,7 @@ public sealed partial class LogDirectory
         System.IO.Path.TrimEndingDirectorySeparator(System.IO.Path.GetFullPath(path)) == FullPath
         || (_lockIdentity is { Length: > 0 } && Storage.IdentityOf(System.IO.Path.Combine(path, LockName)) == _lockIdentity);
 
-    /// <summary>Refuses to make anything in a directory that is gone: it would be made with it, and be all that the next start finds.</summary>
+    /// <summary>Prevents creating a log in a removed directory. That would recreate the directory, and the next start would find only this log.</summary>
     /// <exception cref="IOException">The directory is gone.</exception>
     internal void ThrowIfGone()
     {
@@ -26,8 +26,8 @@ public sealed partial class LogDirectory
     }
 
     /// <summary>
-    /// Looks whether the directory is still in its place, which takes two questions as long as it is. A cleaner that took only the lock or
-    /// <c>meta.properties</c> has done no harm: they are written again.
+    /// Checks that the directory is still in place, which normally takes two file system calls. If a cleanup job deleted only the
+    /// lock file or <c>meta.properties</c>, they are written again.
     /// </summary>
     /// <param name="names">The names of the directories that have to be in it.</param>
     /// <exception cref="IOException">The directory is gone, or its device fails.</exception>
@@ -36,7 +36,7 @@ public sealed partial class LogDirectory
         bool isInPlace = HasOwnLock() && Storage.FileExists(PathOf(MetaProperties.FileName));
         if (isInPlace || !_isDoubted)
         {
-            // A directory is removed one file at a time, so the next check knows more.
+            // A directory is removed one file at a time, so the decision waits for the next check.
             _isDoubted = !isInPlace;
             return;
         }

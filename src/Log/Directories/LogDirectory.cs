@@ -35,7 +35,7 @@ public sealed partial class LogDirectory : IDisposable
     /// <summary>The directory's own id, from <c>meta.properties</c>.</summary>
     public Uuid DirectoryId { get; private set; }
 
-    /// <summary>Whether it can be used. One that has failed stays offline until the broker starts again.</summary>
+    /// <summary>Whether it is usable. A failed directory stays offline until the broker restarts.</summary>
     public bool IsOnline => _failure is null;
 
     /// <summary>Whether it takes no new logs (KIP-1066).</summary>
@@ -44,7 +44,7 @@ public sealed partial class LogDirectory : IDisposable
     /// <summary>Why it is offline, or null.</summary>
     public Exception? Failure => _failure;
 
-    /// <summary>Whether it had no <c>meta.properties</c> when it was opened: it is new, another disk was here, or the file was deleted.</summary>
+    /// <summary>Whether it had no <c>meta.properties</c> when it was opened: it is new, the disk was replaced, or the file was deleted.</summary>
     public bool IsUnknown { get; private set; }
 
     /// <summary>Whether the last shutdown closed all its logs.</summary>
@@ -53,10 +53,10 @@ public sealed partial class LogDirectory : IDisposable
     /// <summary>The broker epoch of the last clean shutdown, or null.</summary>
     public long? CleanShutdownEpoch { get; private set; }
 
-    /// <summary>Whether a log was moved aside since the names were last flushed for that reason, so that a power loss may bring it back.</summary>
+    /// <summary>Whether a log was moved aside and the directory not yet flushed, so that a power loss could bring the log back.</summary>
     internal bool HasUnflushedRemoval { get; set; }
 
-    /// <summary>The offsets below which logs are on the device.</summary>
+    /// <summary>The offsets below which logs are flushed.</summary>
     internal OffsetCheckpoint RecoveryPoints { get; }
 
     /// <summary>The start of each log that starts within its first segment.</summary>
@@ -71,10 +71,10 @@ public sealed partial class LogDirectory : IDisposable
 
     private IStorage Storage => _context.Storage;
 
-    /// <summary>The room on the directory's volume.</summary>
+    /// <summary>The size and free space of the directory's volume.</summary>
     public StorageVolume Volume() => Storage.Volume(Path);
 
-    /// <summary>Gives the directory's lock back.</summary>
+    /// <summary>Releases the directory's lock.</summary>
     public void Dispose()
     {
         _lock?.Dispose();
@@ -82,12 +82,12 @@ public sealed partial class LogDirectory : IDisposable
     }
 
     /// <summary>
-    /// Takes a directory into use: makes it if it is missing, locks it, checks or writes whose it is, and reads the
-    /// checkpoints. One whose device fails is returned as offline.
+    /// Creates the directory if it is missing, locks it, checks or writes its owner, and reads the checkpoints. After an I/O
+    /// error, the directory is returned as offline.
     /// </summary>
     /// <param name="context">What all logs share.</param>
-    /// <param name="path">Where it is.</param>
-    /// <param name="options">Whose it is.</param>
+    /// <param name="path">The directory's path.</param>
+    /// <param name="options">The cluster and node that own it.</param>
     /// <param name="id">The id that it gets if it has none; zero for a new one.</param>
     /// <exception cref="LogDirectoryException">Another broker uses it, or it belongs to another cluster or node.</exception>
     internal static LogDirectory Open(LogContext context, string path, LogManagerOptions options, Uuid id = default)
@@ -111,7 +111,7 @@ public sealed partial class LogDirectory : IDisposable
         return directory;
     }
 
-    /// <summary>Gives the directory the id that the metadata has for it, since its own memory was lost.</summary>
+    /// <summary>Restores the directory's id from the metadata, after its <c>meta.properties</c> was lost.</summary>
     /// <exception cref="IOException">The device fails.</exception>
     public void Identify(Uuid id)
     {
@@ -120,17 +120,17 @@ public sealed partial class LogDirectory : IDisposable
         _owner.Write(Storage, Path, _context.Time);
     }
 
-    /// <summary>Takes back that the directory was made this node's, so that the next start sees it as this one did.</summary>
+    /// <summary>Deletes the newly written <c>meta.properties</c>, so that the next start also finds an unknown directory.</summary>
     internal void Disown() => Storage.DeleteFile(PathOf(MetaProperties.FileName));
 
-    /// <summary>Takes the directory out of use.</summary>
+    /// <summary>Takes the directory offline.</summary>
     internal void Fail(Exception exception)
     {
         _failure ??= exception;
         TellFailure();
     }
 
-    /// <summary>Says in the log why the directory is offline.</summary>
+    /// <summary>Logs why the directory is offline.</summary>
     internal void TellFailure() => LogMessages.DirectoryOffline(_context.Logger, Path, _failure!.Message, _failure);
 
     /// <summary>Writes a checkpoint. The logs are enumerated under a lock, so that an older offset never overwrites a newer one.</summary>
@@ -143,11 +143,11 @@ public sealed partial class LogDirectory : IDisposable
         }
     }
 
-    /// <summary>Whether a checkpoint on the device may still have an offset of a partition that has no log here.</summary>
+    /// <summary>Whether a checkpoint file may still have an offset of a partition that has no log here.</summary>
     internal bool Remembers(TopicPartition partition) =>
         _forgotten.Contains(partition) || Array.Exists(Checkpoints, checkpoint => checkpoint.Loaded.ContainsKey(partition));
 
-    /// <summary>Forgets the offsets of a partition; the checkpoints on the device follow with their next writing.</summary>
+    /// <summary>Drops a partition's offsets. The checkpoint files lose them at their next write.</summary>
     internal void Forget(TopicPartition partition)
     {
         Array.ForEach(Checkpoints, checkpoint => checkpoint.Loaded.Remove(partition));
@@ -155,14 +155,14 @@ public sealed partial class LogDirectory : IDisposable
         _forgotten.Add(partition);
     }
 
-    /// <summary>Notes that no checkpoint on the device has a partition any more that has no log here.</summary>
+    /// <summary>Records that the checkpoint files no longer contain removed partitions.</summary>
     internal void Forgotten() => _forgotten.Clear();
 
-    /// <summary>Notes that all logs were closed well.</summary>
+    /// <summary>Writes the marker that all logs were closed cleanly.</summary>
     internal void WriteCleanShutdown(long brokerEpoch, bool flush) =>
         CleanShutdownFile.Write(Storage, PathOf(CleanShutdownFile.FileName), brokerEpoch, flush);
 
-    /// <summary>Says again what the last stop said, when nothing has changed since; a device that fails leaves the directory as after a crash.</summary>
+    /// <summary>Restores the previous clean shutdown marker when nothing has changed since. If the write fails, the next start recovers as after a crash.</summary>
     internal void RestoreCleanShutdown(bool flush)
     {
         if (!WasCleanlyShutDown)
@@ -196,7 +196,7 @@ public sealed partial class LogDirectory : IDisposable
         CheckOwner(options);
         DetectCaseInsensitivity();
 
-        // Deleted at once and for good: if this start crashes, the next one must not take it for clean.
+        // Deleted at once and durably: if this process crashes, the next start must not assume a clean shutdown.
         WasCleanlyShutDown = Storage.FileExists(PathOf(CleanShutdownFile.FileName));
         if (WasCleanlyShutDown)
         {
@@ -211,7 +211,7 @@ public sealed partial class LogDirectory : IDisposable
         Array.ForEach(Checkpoints, checkpoint => checkpoint.Load());
     }
 
-    // Everything in the directory is lost with its name. Without permission to read the parent the name cannot be flushed.
+    // Losing the directory's entry would lose all its content. The entry cannot be flushed without read permission on the parent.
     private void MaybeFlushName(LogManagerOptions options)
     {
         try
@@ -223,7 +223,7 @@ public sealed partial class LogDirectory : IDisposable
         }
         catch (IOException)
         {
-            // The directory serves all the same.
+            // The directory is usable anyway.
         }
     }
 
@@ -252,7 +252,7 @@ public sealed partial class LogDirectory : IDisposable
         _owner = new MetaProperties(options.ClusterId, options.NodeId, DirectoryId);
         if (found != _owner)
         {
-            // The metadata log is opened next, before anything leaves the node, and flushes the names beside its own.
+            // The metadata log is opened next, before the node sends anything, and it flushes the entries of its log directory.
             _owner.Write(Storage, Path, _context.Time, options.FlushOnClose, flushName: Path != MetadataPlace.PathOf(options));
         }
     }

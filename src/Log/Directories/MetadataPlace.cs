@@ -4,14 +4,14 @@ using Compat.Wire;
 namespace Compat.Log;
 
 /// <summary>
-/// Where the metadata log is. Without it a node would take itself for new, and its existing logs for strays. So a start is refused when the
+/// Locates the metadata log. Without it, a node would consider itself new and its existing logs strays. So the start fails if the
 /// metadata log is, or must be, somewhere else.
 /// </summary>
 internal static class MetadataPlace
 {
     public const string LogName = "__cluster_metadata-0";
 
-    /// <summary>Looks whether the metadata log is where the configuration has it, before anything is written.</summary>
+    /// <summary>Checks that the metadata log is in its configured directory, before anything is written.</summary>
     /// <exception cref="LogDirectoryException">It is in another log directory, or gone with its disk.</exception>
     public static void Check(IStorage storage, LogManagerOptions options)
     {
@@ -35,7 +35,7 @@ internal static class MetadataPlace
         }
     }
 
-    /// <summary>Looks whether the logs beside the metadata log have lost it.</summary>
+    /// <summary>Checks that the metadata log is not missing from a directory that has topic logs.</summary>
     /// <exception cref="LogDirectoryException">It is gone, and no other directory has it.</exception>
     public static void CheckNeighbours(IStorage storage, LogManagerOptions options)
     {
@@ -57,7 +57,7 @@ internal static class MetadataPlace
             return shared;
         }
 
-        // Former versions wrote no id of its own there, and the quorum knows this node by that of the first log directory.
+        // Earlier releases wrote no directory id there, and the quorum knows this node by the id of the first log directory.
         Uuid formerId = HasMetadata(context.Storage, place) ? directories[0].DirectoryId : Uuid.Zero;
         LogDirectory own = LogDirectory.Open(context, place, options, formerId);
         if (own.IsOnline)
@@ -82,7 +82,7 @@ internal static class MetadataPlace
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // Said when it is opened.
+            // The error is reported when the directory is opened.
             return false;
         }
     }

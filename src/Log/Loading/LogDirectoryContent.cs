@@ -41,7 +41,7 @@ internal sealed class LogDirectoryContent(IStorage storage, LogFolder folder)
         return offsets;
     }
 
-    /// <summary>Whether there is a file of that name, with nothing in it.</summary>
+    /// <summary>Whether there is an empty file of that name.</summary>
     public bool IsEmpty(string name) => _files.TryGetValue(name, out long length) && length == 0;
 
     /// <summary>The length of a file that exists.</summary>
@@ -67,7 +67,7 @@ internal sealed class LogDirectoryContent(IStorage storage, LogFolder folder)
             firstCleaned = LogFileNames.TryParseOffset(name, out long offset) ? Math.Min(firstCleaned, offset) : firstCleaned;
         }
 
-        // Segments that are swapped in at or above one still being written belong to a split that is not complete.
+        // A .swap segment at or above a .cleaned one belongs to an incomplete split.
         foreach (string name in NamesWith(LogFileNames.SwapSuffix))
         {
             if (!LogFileNames.TryParseOffset(name, out long offset) || offset >= firstCleaned)
@@ -82,7 +82,7 @@ internal sealed class LogDirectoryContent(IStorage storage, LogFolder folder)
         }
     }
 
-    // What remains with the suffix .swap is whole and replaces the segments whose offsets it covers.
+    // The remaining .swap segments are complete, and replace the segments whose offsets they cover.
     private void FinishSwaps()
     {
         List<string> swaps = NamesWith(LogFileNames.SwapSuffix);

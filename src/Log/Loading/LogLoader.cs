@@ -43,7 +43,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
     private LogConfig Config => options.Config;
 
     /// <summary>Loads the log, or creates one when the directory is missing or empty. The properties have the result.</summary>
-    /// <exception cref="IOException">The device fails, or the directory holds what cannot be read.</exception>
+    /// <exception cref="IOException">The device fails, or the directory has unreadable content.</exception>
     public void Load()
     {
         if (!options.IsNew && context.Storage.DirectoryExists(folder.Path))
@@ -72,7 +72,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
 
             if (next > 0)
             {
-                // From now on only its name says where the log goes on.
+                // The segment's file name is now the only record of the next offset.
                 context.Storage.FlushDirectory(folder.Path);
             }
         }
@@ -97,7 +97,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
 
         foreach (long offset in content.OffsetsOf(LogFileNames.ProducerSnapshotSuffix))
         {
-            // After a crash a length says nothing: the file may have been cut off there.
+            // After a crash the length is unreliable, because the file may be incomplete.
             Snapshots.Discovered(offset, options.IsClean ? content.LengthOf(LogFileNames.Name(offset, LogFileNames.ProducerSnapshotSuffix)) : null);
         }
 
@@ -143,7 +143,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
         return new Segment(context, folder, offset, (int)length, hasTransactions, isNew: length == 0)
         {
             RollJitterMs = context.NextRollJitterMs(Config),
-            // A process that was killed has given nothing back.
+            // A killed process has not released its preallocated space.
             Records = { HasReserve = !options.IsClean && Config.Preallocate },
             HasNoIndexEntries = content.IsEmpty(LogFileNames.Name(offset, LogFileNames.OffsetIndexSuffix)),
         };
@@ -154,7 +154,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
         RollJitterMs = context.NextRollJitterMs(Config),
     };
 
-    // Returns the log end offset, with everything behind it removed.
+    // Returns the log end offset, and removes everything after it.
     private long FindEnd()
     {
         if (_segments.Count == 0)
@@ -186,7 +186,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
         return next;
     }
 
-    // Everything below the log start was committed, so what is there of it is certain. What is missing may have been more of the same producers.
+    // Records below the log start offset were committed, so their producer state is valid. The missing records may include more from the same producers.
     private void KeepProducersOf(long end)
     {
         if (Producers.EndOffset != end)
@@ -200,7 +200,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
 
     private void Recover(int first)
     {
-        // Snapshots further on may be as torn as the segments; they are taken again on the way.
+        // Later snapshots may be torn like the segments. Recovery takes them again.
         long from = _segments[first].BaseOffset;
         _recoveredTo = from;
         Snapshots.DeleteWhere(offset => offset > from);
@@ -232,7 +232,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
             }
             catch (StorageFullException)
             {
-                // Also rebuilt below the recovery point: the next flush has to begin here.
+                // The index was rebuilt, possibly below the recovery point, so the next flush must start at this segment.
                 _flushedTo = Math.Min(_flushedTo, segment.BaseOffset);
             }
 
@@ -243,7 +243,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
         }
     }
 
-    // Snapshots and indexes can be made again from the records, and a broker on a full device has to start for records to be deleted.
+    // Snapshots and indexes can be rebuilt from the records, and a broker with a full disk must start so that records can be deleted.
     private static void UnlessFull(Action write)
     {
         try
@@ -252,12 +252,12 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
         }
         catch (StorageFullException)
         {
-            // Until then the next start reads more.
+            // Without the file, the next start reads more of the log.
         }
     }
 
-    // A torn end was never on the device as a whole. With records behind it, it is damage, and those records may have been
-    // acknowledged: a log has no holes above its recovery point, so they go, but not from the disk.
+    // A torn tail was never fully written. If valid records follow, it is corruption, and those records may have been
+    // acknowledged. A log has no holes above its recovery point, so they are removed from the log but kept on disk.
     private void CutOff(int index, InvalidEnd end)
     {
         Segment segment = _segments[index];
@@ -291,7 +291,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
         }
         catch (StorageFullException)
         {
-            // The next try copies all again.
+            // The next attempt copies everything again.
             copies.ForEach(copy => context.Storage.DeleteFile(copy));
             throw;
         }
@@ -312,7 +312,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
         return context.Storage.FileExists(name) ? $"{name}-{context.NextUniqueName()}" : name;
     }
 
-    // A segment whose last records were lost as whole batches looks whole. Only compaction leaves gaps for good, or one that no segment can span.
+    // A segment that lost its last whole batches looks intact. A gap is legitimate only after compaction, or if no segment could span it.
     private bool IsHole(long nextBase) =>
         nextBase > _recoveredTo && nextBase - _recoveredTo <= int.MaxValue
         && !Config.CleanupCompact && _recoveredTo >= (options.CleanedOffset ?? 0);
@@ -322,14 +322,14 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
         RecoverEpoch(batch);
         _recoveredTo = batch.NextOffset;
 
-        // Also below the log start: a producer may repeat a batch whose records have been deleted.
+        // This includes batches below the log start offset, because a producer may retry a batch whose records were deleted.
         if (batch.LastOffset >= Producers.EndOffset)
         {
             ProducerReplay.ApplyAndIndex(Producers, batch, writtenMs, segment);
         }
     }
 
-    // The file may be of before records were cut off and others appended.
+    // The epoch file may predate a truncation and the appends that followed it.
     private void RecoverEpoch(in RecordBatch batch)
     {
         if (batch.PartitionLeaderEpoch >= 0 && batch.PartitionLeaderEpoch < Epochs.EpochFor(batch.BaseOffset))
@@ -357,7 +357,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
     {
         HashSet<long> bases = [.. _segments.Select(segment => segment.BaseOffset)];
 
-        // One per segment, and the one of the last close.
+        // Keeps one snapshot per segment, and the one from the last close.
         long latest = Snapshots.Latest;
         Snapshots.DeleteWhere(offset => offset > next || (offset != latest && !bases.Contains(offset)));
         if (Producers.EndOffset != next || next == 0)

@@ -2,12 +2,12 @@ using Compat.Log.Saving;
 
 namespace Compat.Log;
 
-/// <summary>One moment of all logs, for a saved state.</summary>
+/// <summary>A consistent snapshot of all logs, for a saved state.</summary>
 public sealed partial class LogManager
 {
     /// <summary>Freezes the logs of several brokers at the same moment. Writes wait meanwhile; no file is touched.</summary>
     /// <param name="managers">The brokers' logs, in the same order for every caller.</param>
-    /// <param name="atThatMoment">Runs while no log can change, appear or go.</param>
+    /// <param name="atThatMoment">Runs while no log can be changed, created or deleted.</param>
     /// <exception cref="IOException">A broker is stopping.</exception>
     public static List<FrozenLog> Freeze(IReadOnlyList<LogManager> managers, Action atThatMoment)
     {

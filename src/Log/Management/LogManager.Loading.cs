@@ -6,21 +6,21 @@ using Compat.Wire;
 
 namespace Compat.Log;
 
-/// <summary>Opening the logs that a start finds.</summary>
+/// <summary>Opens the logs that are found at startup.</summary>
 public sealed partial class LogManager
 {
     private const string ClusterMetadataTopic = "__cluster_metadata";
 
     /// <summary>
-    /// Opens all logs of all directories that are not open yet. A log that no topic claims is moved aside and kept; what
-    /// was deleted before the last stop is deleted for good.
+    /// Opens all logs that are not open yet. A log that belongs to no topic is moved aside and kept. Deletions from before the
+    /// last shutdown are completed.
     /// </summary>
     /// <param name="configOf">
     /// The settings of a log by its topic and id, or null when the metadata has no such partition for this broker.
     /// Called from several threads.
     /// </param>
     /// <param name="onlyCopies">
-    /// The ids of the log directories that have records which no other broker leads, by the metadata, each with one of the partitions.
+    /// The ids of the log directories that, by the metadata, have a partition that no other broker leads, each with one such partition.
     /// </param>
     /// <exception cref="IOException">The last directory that was online has failed.</exception>
     /// <exception cref="LogDirectoryException">Two directories have a log of the same partition.</exception>
@@ -78,7 +78,7 @@ public sealed partial class LogManager
         _hasLoaded = true;
     }
 
-    // What was written to an empty mount point would be hidden by the disk when it is back.
+    // Data written to an empty mount point would be hidden when the disk is mounted again.
     private void RefuseMountPoints(TopicPartition missing)
     {
         foreach (LogDirectory directory in Directories.Where(directory => directory.IsOnline && directory.IsUnknown))
@@ -92,8 +92,8 @@ public sealed partial class LogManager
         }
     }
 
-    // As after a disk was missing for a while and its partitions were created again on another: the metadata decides which log counts. If it names
-    // no directory, the log with the topic's id counts, because a power loss can leave a deleted log without its id. Otherwise an operator decides.
+    // Duplicates arise when a disk was missing and its partitions were recreated on another. The metadata decides which log counts. If it names no
+    // directory, the log with the topic id counts, because a power loss can leave a deleted log without its id. Otherwise an operator decides.
     private HashSet<string> FindDuplicates(List<(LogDirectory Directory, string Name)> found, Func<FoundLog, LogConfig?> configOf, HashSet<FoundLog> outdated)
     {
         HashSet<string> twice = [];
@@ -104,7 +104,7 @@ public sealed partial class LogManager
                 continue;
             }
 
-            // The other copy is put aside, like all logs that belong to no topic.
+            // The other copy is moved aside, like any log that belongs to no topic.
             twice.Add(same.Key);
             List<(string Path, FoundLog Log)> claimed =
                 [.. same.Select(each => (each.Directory.Path, Log: Found(each.Directory, partition, isTwice: true))).Where(each => configOf(each.Log) is not null)];

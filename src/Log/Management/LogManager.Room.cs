@@ -12,7 +12,7 @@ public sealed partial class LogManager
 {
     private readonly ConcurrentDictionary<TopicPartition, LogDirectory> _withoutRoom = new();
 
-    /// <summary>Why a directory refused a write for lack of room within the last <paramref name="window"/>; null if it refused none.</summary>
+    /// <summary>Why a directory rejected a write for lack of space within the last <paramref name="window"/>; null if it rejected none.</summary>
     public string? RecentRefusal(LogDirectory directory, TimeSpan window) =>
         _context.RefusedWrites.RecentReason(Path.GetDirectoryName(Path.Combine(directory.Path, "log")) ?? "", window);
 

@@ -5,10 +5,10 @@ namespace Compat.Log;
 /// <summary>Background tasks, and closing.</summary>
 public sealed partial class LogManager
 {
-    /// <summary>With more logs to flush than this at the end, the volume is flushed as a whole.</summary>
+    /// <summary>With more unflushed logs than this, closing flushes the whole volume instead of each log.</summary>
     private const int FewLogs = 100;
 
-    // Soon enough that a crash finds closed segments behind the recovery point, and once for many of them.
+    // Short enough that closed segments are usually below the recovery point at a crash, and long enough to cover many with one write.
     private static readonly TimeSpan RecoveryPointDelay = TimeSpan.FromSeconds(1);
 
     private const int WatchIntervalMs = 1_000;
@@ -18,7 +18,7 @@ public sealed partial class LogManager
     private volatile bool _hasBegunToLoad;
     private volatile bool _hasLoaded;
 
-    /// <summary>Begins to delete old segments, write checkpoints and forget producers, each at its interval, and to compact.</summary>
+    /// <summary>Starts the background tasks: retention, checkpoints, producer expiration and compaction.</summary>
     public void Start()
     {
         AddTask(WatchIntervalMs, WatchDirectories);
@@ -31,7 +31,7 @@ public sealed partial class LogManager
         Mover.Start();
     }
 
-    /// <summary>Deletes the segments that retention has given up, of all logs.</summary>
+    /// <summary>Applies retention to all logs.</summary>
     /// <returns>The number of segments deleted.</returns>
     public int DeleteOldSegments()
     {
@@ -44,23 +44,23 @@ public sealed partial class LogManager
         return deleted;
     }
 
-    /// <summary>Writes up to where each log is on the device.</summary>
+    /// <summary>Checkpoints the offset up to which each log is flushed.</summary>
     public void WriteRecoveryPoints() => WriteCheckpoints(directory => directory.RecoveryPoints, _options.FlushOnClose);
 
-    /// <summary>Writes where each log starts, of those whose first segment does not say it.</summary>
+    /// <summary>Checkpoints the log start offsets that differ from their first segment's base offset.</summary>
     public void WriteLogStartOffsets() => WriteCheckpoints(directory => directory.LogStartOffsets, _options.FlushOnClose);
 
-    /// <summary>Writes the high watermarks. A stale one is no harm: it only moves up again.</summary>
+    /// <summary>Checkpoints the high watermarks. A stale value is harmless, because it advances again.</summary>
     public void WriteHighWatermarks() => WriteCheckpoints(directory => directory.HighWatermarks, flush: false);
 
-    /// <summary>Writes up to where compaction has come. A stale one is no harm: the same records are only looked at again.</summary>
+    /// <summary>Checkpoints the offsets that compaction has reached. A stale value only makes it scan some records again.</summary>
     public void WriteCleanedOffsets() => WriteCheckpoints(directory => directory.CleanedOffsets, _options.FlushOnClose);
 
     /// <summary>
-    /// Closes all logs and gives the directories back. When everything went well, the next start takes the logs as they
-    /// are. When they were never loaded, because the start ended before, the next one finds all as this one did.
+    /// Closes all logs and unlocks the directories. After a clean close, the next start skips recovery. If the start ended before
+    /// the logs were loaded, the directories stay as they were found.
     /// </summary>
-    /// <param name="brokerEpoch">The broker epoch, which the next start tells the controller; -1 for none.</param>
+    /// <param name="brokerEpoch">The broker epoch, which the next start reports to the controller; -1 for none.</param>
     public void Close(long brokerEpoch = -1)
     {
         if (Interlocked.Exchange(ref _isClosed, 1) != 0)
@@ -100,7 +100,7 @@ public sealed partial class LogManager
         List<PartitionLog> logs = [.. LogsIn(directory)];
         if (!_hasBegunToLoad && logs.Count == 0)
         {
-            // What a crash has left is still to be recovered, and the checkpoints are of logs that are not open.
+            // Any crash recovery is still pending, and the checkpoints describe logs that are not open.
             directory.RestoreCleanShutdown(_options.FlushOnClose);
             return;
         }
@@ -123,7 +123,7 @@ public sealed partial class LogManager
             LogMessages.TaskFailed(_context.Logger, directory.Path, exception);
         }
 
-        // The new names come after what they name, and the word that all is well comes after both.
+        // The order is: flush the files, rename them, flush the renames, write the clean shutdown marker.
         bool TryPutAllInPlace()
         {
             int put = 0;
@@ -174,7 +174,7 @@ public sealed partial class LogManager
         {
             try
             {
-                // No log may be made or deleted between the two looks of it.
+                // No log may be created or deleted between listing the directory and listing its logs.
                 lock (_creationLock)
                 {
                     directory.Watch(() => NamesIn(directory));
@@ -218,7 +218,7 @@ public sealed partial class LogManager
 
     private void WriteCheckpoints(Func<LogDirectory, OffsetCheckpoint> checkpointOf, bool flush)
     {
-        // The metadata log is at work already; what the files say of logs that are not open yet has to stay.
+        // The metadata log is already running, but the checkpoints must keep the entries of logs that are not open yet.
         if (!_hasLoaded && (_hasBegunToLoad || _logs.IsEmpty))
         {
             return;
@@ -232,17 +232,17 @@ public sealed partial class LogManager
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
-                // The old checkpoint is still there, and right.
+                // The previous checkpoint is still valid.
                 LogMessages.TaskFailed(_context.Logger, directory.Path, exception);
             }
         }
     }
 
-    // In an order that stays the same, so that an unchanged checkpoint is recognised.
+    // The order is stable, so that an unchanged checkpoint is recognized.
     private IEnumerable<PartitionLog> LogsIn(LogDirectory directory) =>
         _logs.Where(entry => _directoryOf.GetValueOrDefault(entry.Key) == directory || Mover.IsArriving(entry.Key, directory)).Select(entry => entry.Value);
 
-    // A run that takes longer than the interval makes the next one wait for it: the timer is set again at the end.
+    // The timer is restarted after each run, so runs never overlap.
     private void AddTask(long intervalMs, Action task)
     {
         TimeSpan interval = TimeSpan.FromMilliseconds(Math.Clamp(intervalMs, 1, int.MaxValue));
@@ -264,7 +264,7 @@ public sealed partial class LogManager
             LogMessages.TaskFailed(_context.Logger, "the background", exception);
         }
 
-        // False once the manager is closed.
+        // This has no effect once the manager is closed.
         timer.Change(interval, Timeout.InfiniteTimeSpan);
     }
 }

@@ -10,9 +10,8 @@ using Compat.Wire;
 namespace Compat.Log;
 
 /// <summary>
-/// All logs of a broker but the metadata log, which the quorum opens itself, in one or more log directories. Opened in
-/// steps: <see cref="Open"/> takes the directories into use, and <see cref="LoadLogs"/> opens the logs once the metadata
-/// says what they are; <see cref="Start"/> begins the work in the background.
+/// A broker's logs in one or more log directories, except the metadata log, which the quorum opens. <see cref="Open"/> locks the
+/// directories, <see cref="LoadLogs"/> opens the logs once the metadata is known, and <see cref="Start"/> starts the background tasks.
 /// </summary>
 public sealed partial class LogManager : ILogPlaces, IDisposable
 {
@@ -22,7 +21,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _logs = new();
     private readonly ConcurrentDictionary<TopicPartition, LogDirectory> _directoryOf = new();
 
-    // Moved aside, and not yet off the disk.
+    // Logs that were moved aside and whose files are not deleted yet.
     private readonly ConcurrentDictionary<PartitionLog, bool> _deleted = new();
 
     private LogManager(LogContext context, LogManagerOptions options, IReadOnlyList<LogDirectory> directories, LogDirectory metadataDirectory)
@@ -35,7 +34,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
         Mover = new LogMover(context, this) { MoveBytesPerSecond = options.MoveBytesPerSecond };
         RecoveryThreadsPerDataDir = options.RecoveryThreadsPerDataDir;
 
-        // A process that is killed before the next periodic checkpoint would otherwise have the deleted records again.
+        // Otherwise the deleted records would reappear if the process is killed before the next periodic checkpoint.
         context.OnRecordsDeleted = Coalesced(TimeSpan.Zero, WriteLogStartOffsets);
         context.OnFailure = OnLogFailure;
         context.OnSegmentFlushed = Coalesced(RecoveryPointDelay, WriteRecoveryPoints);
@@ -46,19 +45,19 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
         };
     }
 
-    /// <summary>Called when a directory has gone offline, after its logs were taken away. Set once, before <see cref="LoadLogs"/>.</summary>
+    /// <summary>Called when a directory has gone offline, after its logs were removed. Set once, before <see cref="LoadLogs"/>.</summary>
     public Action<LogDirectory>? OnDirectoryOffline { get; set; }
 
     /// <summary>The log directories, in the order they were configured.</summary>
     public IReadOnlyList<LogDirectory> Directories { get; }
 
-    /// <summary>Where the quorum has its log: one of the log directories, or one of its own.</summary>
+    /// <summary>The directory of the metadata log: one of the log directories, or a separate one.</summary>
     public LogDirectory MetadataDirectory { get; }
 
     /// <summary>Logs of one directory that <see cref="LoadLogs"/> opens at a time: <c>num.recovery.threads.per.data.dir</c>.</summary>
     public int RecoveryThreadsPerDataDir { get; set; }
 
-    /// <summary>What compacts logs; it runs from <see cref="Start"/> to <see cref="Close(long)"/>.</summary>
+    /// <summary>Compacts logs. It runs from <see cref="Start"/> to <see cref="Close(long)"/>.</summary>
     public LogCleaner Cleaner { get; }
 
     /// <summary>Moves logs between directories, in the same period.</summary>
@@ -82,7 +81,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
 
     Lock ILogPlaces.CreationLock => _creationLock;
 
-    /// <summary>Takes the log directories into use: makes and locks them and checks whose they are.</summary>
+    /// <summary>Creates and locks the log directories, and checks their owner.</summary>
     /// <exception cref="LogDirectoryException">
     /// A directory is in use by another broker or belongs to another cluster or node, or none of them can be used.
     /// </exception>
@@ -118,7 +117,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
         }
         catch
         {
-            // The next start is to find them as this one did.
+            // The next start must find the directories unchanged.
             directories.ForEach(directory => directory.RestoreCleanShutdown(options.FlushOnClose));
             directories.ForEach(directory => directory.Dispose());
             metadataDirectory?.Dispose();
@@ -126,11 +125,11 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
         }
     }
 
-    /// <summary>Refuses to begin a new metadata log among the logs of an old one.</summary>
+    /// <summary>Refuses to start a new metadata log among the topic logs of a lost one.</summary>
     /// <exception cref="LogDirectoryException">The metadata log is gone, and this node alone had it.</exception>
     public void ThrowIfMetadataIsLost() => MetadataPlace.CheckNeighbours(_context.Storage, _options);
 
-    /// <summary>Closes some log directories to new logs and opens the others (KIP-1066); true if that changes anything.</summary>
+    /// <summary>Cordons the given log directories and uncordons the others (KIP-1066); true if anything changed.</summary>
     /// <param name="paths">Paths as in <see cref="StorageConfig.LogDirs"/>.</param>
     public bool Cordon(IReadOnlyCollection<string> paths)
     {
@@ -152,17 +151,17 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
     public LogDirectory? DirectoryOf(TopicPartition partition) => _directoryOf.GetValueOrDefault(partition);
 
     /// <summary>
-    /// The log of a partition; it is opened if its directory is there, and made otherwise, in the log directory that it is
-    /// said to be in or else the online, uncordoned one with the fewest logs.
+    /// Returns a partition's log, opening it if its directory exists. Otherwise creates it in its assigned log directory, or in
+    /// the online, uncordoned one with the fewest logs.
     /// </summary>
     /// <param name="partition">The partition.</param>
     /// <param name="topicId">The topic's id; zero for none.</param>
-    /// <param name="config">The settings of a log that is opened or made.</param>
-    /// <param name="directoryId">The log directory that the cluster knows the log to be in; zero when it knows none.</param>
+    /// <param name="config">The settings of a log that is opened or created.</param>
+    /// <param name="directoryId">The log directory that the metadata assigns to the log; zero for none.</param>
     /// <param name="isCopied">Whether another broker has the records, so that a log may begin empty although that directory is missing.</param>
-    /// <exception cref="LogDirectoryException">The log that is there belongs to a topic with another id.</exception>
-    /// <exception cref="StorageFullException">The device has no room for a log; the directory stays online.</exception>
-    /// <exception cref="IOException">The device fails, and its directory is offline then; or the log is in a directory that is.</exception>
+    /// <exception cref="LogDirectoryException">The existing log belongs to a topic with another id.</exception>
+    /// <exception cref="StorageFullException">The disk has no space for a log. The directory stays online.</exception>
+    /// <exception cref="IOException">The device fails, which takes its directory offline, or the log is in an offline directory.</exception>
     public PartitionLog GetOrCreate(TopicPartition partition, Uuid topicId, LogConfig config, Uuid directoryId = default, bool isCopied = false)
     {
         if (_logs.TryGetValue(partition, out PartitionLog? existing))
@@ -177,8 +176,8 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
     }
 
     /// <summary>
-    /// Deletes a partition's log: it is gone when this returns, and a new one of the same name may be made. Its files go
-    /// after <c>file.delete.delay.ms</c>, so that answers under way can still be read from them.
+    /// Deletes a partition's log. A new log of the same name may be created as soon as this returns. The files are deleted after
+    /// <c>file.delete.delay.ms</c>, so that in-flight responses can still read them.
     /// </summary>
     /// <returns>False when there is no such log.</returns>
     /// <exception cref="IOException">The device fails; the directory is offline then.</exception>
@@ -215,7 +214,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
 
     void ILogPlaces.WriteAllCheckpoints(LogDirectory directory) => WriteAllCheckpoints(directory);
 
-    // Both would be taken for the place of the same logs.
+    // The metadata could not tell two directories with the same id apart.
     private static void ThrowIfCopied(List<LogDirectory> directories)
     {
         LogDirectory last = directories[^1];
@@ -251,7 +250,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
             catch (IOException) when (!directory.IsOnline && Directories.Any(other => other.IsOnline)
                 && directoryId == Uuid.Zero && !_context.Storage.DirectoryExists(directory.PathOfLog(partition)))
             {
-                // A new log is often the first to find out that a device has failed. Nothing of it is there, so another directory takes it.
+                // Creating a log is often the first operation to hit a failed device. Nothing was written, so another directory takes the log.
             }
         }
     }
@@ -290,7 +289,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
 
             if (isNew && directory.Remembers(partition))
             {
-                // A new log must not begin with the offsets that a checkpoint still has of an old one of its name.
+                // A new log must not inherit the checkpointed offsets of a deleted log with the same name.
                 directory.Forget(partition);
                 WriteAllCheckpoints(directory);
             }
@@ -313,7 +312,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
             _withoutRoom.TryRemove(partition, out _);
             if (!directory.IsOnline && _logs.TryRemove(partition, out _))
             {
-                // The directory has failed meanwhile, and this log was not yet among those that were closed with it.
+                // The directory failed before this log was registered, so TakeOffline did not close it.
                 _directoryOf.TryRemove(partition, out _);
                 log.Abandon();
                 throw new IOException($"The log directory {directory.Path} is offline.", directory.Failure);
@@ -323,7 +322,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
         }
         catch (StorageFullException) when (isNew)
         {
-            // Nothing of it may stay: the name may be another topic's when there is room.
+            // Leave nothing behind, because the name may belong to another topic by the time there is space.
             _context.Storage.DeleteDirectory(path);
             throw;
         }
@@ -334,11 +333,11 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
         }
     }
 
-    // A device without room is read from and has room again some day.
+    // A full disk is not a failure: it is still readable, and space may be freed.
     private static bool IsFailure(Exception exception) =>
         exception is IOException and not StorageFullException or UnauthorizedAccessException;
 
-    // A directory that may not be written any more is a device that fails.
+    // A directory that is no longer writable counts as a failed device.
     private static IOException AsIOException(Exception exception) => exception as IOException ?? new IOException(exception.Message, exception);
 
     private LogDirectory ChooseDirectory(TopicPartition partition, Uuid topicId, Uuid directoryId, bool isCopied)
@@ -364,7 +363,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
             ?? DirectoryForNew(partition, online, directoryId, isCopied);
     }
 
-    // An empty log in place of one in a directory that is offline or not mounted would be taken for it, and its records for lost.
+    // An empty log must not replace one in an offline or unmounted directory, or its records would appear lost.
     private LogDirectory DirectoryForNew(TopicPartition partition, List<LogDirectory> online, Uuid directoryId, bool isCopied)
     {
         if (directoryId != Uuid.Zero && (online.Count < Directories.Count || !isCopied))
@@ -383,14 +382,14 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
 
     private void OnLogFailure(PartitionLog log, Exception exception)
     {
-        // A late failure under the files of a deleted log says nothing of where a new one of its name is.
+        // A late failure of a deleted log must not take the directory of its successor offline.
         if (_logs.GetValueOrDefault(log.TopicPartition) == log && _directoryOf.TryGetValue(log.TopicPartition, out LogDirectory? directory))
         {
             TakeOffline(directory, exception);
         }
     }
 
-    // Its logs answer with storage errors from now on; the others serve on.
+    // The directory's logs return storage errors from now on. The other directories keep serving.
     private void TakeOffline(LogDirectory directory, Exception exception)
     {
         if (!directory.IsOnline)

@@ -8,12 +8,12 @@ namespace Compat.Log.Segments;
 /// change; reading needs no lock.
 /// </summary>
 /// <remarks>
-/// A response that waits for its client holds no file open: it may have more partitions than the process may have files, and there may be
-/// many slow clients. It counts as an answer here instead, and can still read after the segment has left the log.
+/// A response that waits for its client holds no file open, because the partitions of slow clients' responses can exceed the
+/// limit of open files. The response is counted here instead, and can still read after the segment has left the log.
 /// </remarks>
 internal sealed class RecordFile(LogContext context, SegmentFiles files, int size)
 {
-    /// <summary>How many bytes are worth a request to the device.</summary>
+    /// <summary>The minimum number of bytes for which a writeback is started.</summary>
     private const int StartedTogether = 4 << 20;
 
     private static readonly TimeSpan NameCheckInterval = TimeSpan.FromMilliseconds(10);
@@ -30,7 +30,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
     private int _cuts;
     private long _lowestCut = long.MaxValue;
 
-    // The file of a segment that is closed, for the answers that began before.
+    // The file of a closed segment, kept open for the responses that started earlier.
     private SharedFile? _kept;
 
     /// <summary>The bytes of whole batches. Readers see an append once this is set.</summary>
@@ -40,21 +40,21 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         set => Volatile.Write(ref _size, value);
     }
 
-    /// <summary>Whether more room may be reserved on the device than the records take.</summary>
+    /// <summary>Whether the file may have preallocated space beyond its records.</summary>
     public bool HasReserve { get; set; }
 
-    /// <summary>How often the file was cut off.</summary>
+    /// <summary>The number of truncations.</summary>
     public int Cuts => Volatile.Read(ref _cuts);
 
-    /// <summary>Whether the file may have been cut off before a position since <see cref="Cuts"/> was <paramref name="cuts"/>.</summary>
+    /// <summary>Whether the file may have been truncated below a position since <see cref="Cuts"/> was <paramref name="cuts"/>.</summary>
     public bool IsCutBelow(long position, int cuts) => Cuts != cuts && Volatile.Read(ref _lowestCut) < position;
 
-    /// <summary>Puts the file in place even though nothing was written, so that a start knows where the log goes on.</summary>
+    /// <summary>Creates the file before any write, so that the next start finds the log's next offset in its name.</summary>
     public void Create(LogConfig config) => AcquireToWrite(config).Dispose();
 
     /// <summary>
-    /// Creates the empty files of a new log and keeps none open, because Kafka's tools expect a segment in every partition. A file that is to be
-    /// preallocated is left to the first append: room is reserved only when a file is created.
+    /// Creates the empty files of a new log and keeps none open, because Kafka's tools expect a segment in every partition. A
+    /// preallocated file is left to the first append, because space is reserved only when a file is created.
     /// </summary>
     public void CreateEmpty(LogConfig config)
     {
@@ -65,8 +65,8 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         }
     }
 
-    /// <summary>The open file with one more user, which has to dispose it.</summary>
-    /// <param name="preallocationBytes">Bytes to reserve if the file is created by this.</param>
+    /// <summary>Returns the open file with a new reference, which the caller must dispose.</summary>
+    /// <param name="preallocationBytes">Bytes to reserve if this call creates the file.</param>
     /// <exception cref="ObjectDisposedException">The segment was closed.</exception>
     public SharedFile Acquire(long preallocationBytes = 0)
     {
@@ -76,7 +76,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
             file = AcquireOpened(preallocationBytes);
         }
 
-        // Nearly always set already, and then the line stays with all processors that read it.
+        // The flag is nearly always set, and skipping the write keeps its cache line shared among the reading CPUs.
         if (!_isUsed)
         {
             _isUsed = true;
@@ -123,19 +123,19 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         }
     }
 
-    /// <summary>Truncates the file. Answers that include the removed bytes fail.</summary>
+    /// <summary>Truncates the file. Responses that include the removed bytes fail.</summary>
     public void CutAt(int position)
     {
         Size = position;
         using SharedFile file = Acquire();
 
-        // The cut is counted first: a later read may return other bytes.
+        // Count the truncation first, because a later read may return other bytes.
         Volatile.Write(ref _lowestCut, Math.Min(position, _lowestCut));
         Interlocked.Increment(ref _cuts);
         file.File.Truncate(position);
     }
 
-    /// <summary>Copies the file from a position on to another one, and returns when the copy is on the device.</summary>
+    /// <summary>Copies the file from a position onward to another file, and flushes the copy.</summary>
     public void CopyTo(string path, int position)
     {
         using SharedFile file = Acquire();
@@ -151,7 +151,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         copy.Flush();
     }
 
-    /// <summary>Gives back what was reserved for records that will not come.</summary>
+    /// <summary>Releases the preallocated space after the last record.</summary>
     public void ReleaseReserve()
     {
         if (!HasReserve)
@@ -160,7 +160,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         }
 
         using SharedFile file = Acquire();
-        // Also when that is its length already: a file system then lets go of what lies behind it.
+        // Truncating to the current length also frees the preallocated blocks after it.
         file.File.Truncate(_size);
         HasReserve = false;
     }
@@ -182,7 +182,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         }
     }
 
-    /// <summary>Has the next use open the file where the log is now, whose bytes are the same.</summary>
+    /// <summary>Makes the next use open the file at the log's new location, which has the same bytes.</summary>
     public void Reopen()
     {
         lock (files.Lock)
@@ -216,7 +216,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         }
     }
 
-    /// <summary>Whether the file was used since this was last asked.</summary>
+    /// <summary>Whether the file was used since the last call.</summary>
     public bool TakeUsed()
     {
         bool isUsed = _isUsed;
@@ -224,11 +224,11 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         return isUsed;
     }
 
-    /// <summary>Has records stay readable until <see cref="RemoveAnswer"/>.</summary>
+    /// <summary>Keeps the records readable until <see cref="RemoveAnswer"/>.</summary>
     /// <exception cref="ObjectDisposedException">The segment was closed.</exception>
     public void AddAnswer()
     {
-        // In this order: closing the segment sees the answer, or the answer sees that the segment is closed.
+        // Increment first: either Close sees the response, or the response sees that the segment is closed.
         Interlocked.Increment(ref _answers);
         if (_isClosed)
         {
@@ -237,7 +237,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         }
     }
 
-    /// <summary>An answer was sent or dropped.</summary>
+    /// <summary>Called when a response was sent or dropped.</summary>
     public void RemoveAnswer()
     {
         if (Interlocked.Decrement(ref _answers) == 0 && _isClosed)
@@ -249,7 +249,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         }
     }
 
-    /// <summary>Reads for an answer, also when the segment has left the log meanwhile.</summary>
+    /// <summary>Reads for a response, even if the segment has left the log meanwhile.</summary>
     /// <returns>The bytes read; fewer than asked for at the end of the file.</returns>
     /// <exception cref="IOException">The device fails, or the records are gone.</exception>
     public int ReadForAnswer(Span<byte> destination, long position)
@@ -287,7 +287,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
             }
             catch (TooManyOpenFilesException) when (context.OpenSegments.TryCloseOne())
             {
-                // Others have more files open than they were expected to; another segment's makes room.
+                // The process has more files open than expected. Closing another segment's file freed a handle.
             }
         }
     }
@@ -311,7 +311,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         }
     }
 
-    // A read must not create a file that was just deleted, nor an append one that was deleted while it was closed: both have to fail.
+    // Neither a read nor an append may recreate a file that was deleted. Both must fail.
     private SharedFile Open(long preallocationBytes)
     {
         if (_size > 0 || _wasOpened)
@@ -341,7 +341,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         }
     }
 
-    // The segment is closed, and its files may be deleted next. Beyond the limit answers end with their connections, and clients ask again.
+    // The segment is closed, and its files may be deleted next. Above the limit of kept files, responses fail with their connections, and clients retry.
     private void KeepForAnswers(SharedFile? file)
     {
         if (Volatile.Read(ref _answers) > 0 && context.OpenSegments.TryKeep())

@@ -3,18 +3,17 @@ using Compat.Log.Storage;
 namespace Compat.Log.Segments;
 
 /// <summary>
-/// The files of one segment: where they are at the moment. All of them carry a suffix while the segment is not in place:
-/// <c>.cleaned</c> and <c>.swap</c> before it takes the place of others, <c>.deleted</c> after it has left the log. A
-/// reader that holds a segment that is being renamed finds its files all the same.
+/// The current paths of one segment's files. They have a suffix while the segment is not in the log: <c>.cleaned</c> and <c>.swap</c>
+/// before it replaces other segments, and <c>.deleted</c> after its removal. A reader still finds the files during a rename.
 /// </summary>
 internal sealed class SegmentFiles(IStorage storage, LogFolder folder, long baseOffset, string suffix = "")
 {
     private volatile string _suffix = suffix;
 
-    /// <summary>The least offset the segment may hold; its files are named by it.</summary>
+    /// <summary>The lowest offset that the segment may contain. It is the name of its files.</summary>
     public long BaseOffset => baseOffset;
 
-    /// <summary>Held while the files are renamed, created or looked for.</summary>
+    /// <summary>Held while the files are renamed, created or looked up.</summary>
     public Lock Lock { get; } = new();
 
     /// <summary>The path of a file now.</summary>
@@ -59,9 +58,9 @@ internal sealed class SegmentFiles(IStorage storage, LogFolder folder, long base
         }
     }
 
-    /// <summary>Opens a file, which is made if it is missing.</summary>
-    /// <param name="kind">Which one.</param>
-    /// <param name="preallocationBytes">Bytes to reserve if it is made.</param>
+    /// <summary>Opens a file, and creates it if it is missing.</summary>
+    /// <param name="kind">The file's suffix.</param>
+    /// <param name="preallocationBytes">Bytes to reserve if it is created.</param>
     public IStorageFile OpenOrCreate(string kind, long preallocationBytes = 0)
     {
         lock (Lock)
@@ -91,7 +90,7 @@ internal sealed class SegmentFiles(IStorage storage, LogFolder folder, long base
     // kafka-dump-log fails on a missing index file. The entries of an active segment are in memory, so its files stay empty until it is rolled or closed.
     public void CreateIndexFiles() => ForEachIndexFile(kind => OpenOrCreate(kind).Dispose());
 
-    // After a cut, entries in the files may point past the end of the segment.
+    // After a truncation, entries in the files may point past the end of the segment.
     public void EmptyIndexFiles() => ForEachIndexFile(kind => WriteAllBytes(kind, [], flush: false));
 
     /// <summary>When a file was last written, ms since 1970.</summary>
@@ -115,7 +114,7 @@ internal sealed class SegmentFiles(IStorage storage, LogFolder folder, long base
         }
     }
 
-    /// <summary>Gives all the files another suffix, the records first.</summary>
+    /// <summary>Changes the suffix of all files, starting with the records.</summary>
     public void Rename(string newSuffix)
     {
         lock (Lock)
@@ -136,7 +135,7 @@ internal sealed class SegmentFiles(IStorage storage, LogFolder folder, long base
 
     public override string ToString() => $"segment {baseOffset}{_suffix} of {folder}";
 
-    // Compaction may replace segments of one name several times before the files of the first are deleted, and answers under way still read those.
+    // Compaction may replace segments of the same name several times before the first one's files are deleted, and in-flight responses still read those.
     private string FreeDeletedSuffix()
     {
         string suffix = LogFileNames.DeletedSuffix;

@@ -6,8 +6,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Compat.Log.Storage;
 
 /// <summary>
-/// What Linux knows of a file beyond its name, by <c>statx</c>, whose answer has the same layout on every processor. Elsewhere, and where the
-/// C library lacks the call, nothing is known.
+/// Reads a file's identity and link count with Linux's <c>statx</c>, whose result has the same layout on every architecture. On
+/// other systems, or if the C library lacks the call, they are unknown.
 /// </summary>
 internal static partial class FileStatus
 {
@@ -19,21 +19,21 @@ internal static partial class FileStatus
 
     private static readonly bool IsSupported = OperatingSystem.IsLinux() && HasCall();
 
-    /// <summary>Device and number of the file at a path, which no other file has as long as this one is open; null if they are not known.</summary>
+    /// <summary>The device and inode of the file at a path, which are unique while the file is open; null if they are unknown.</summary>
     public static string? IdentityOf(string path)
     {
         Span<byte> status = stackalloc byte[StatusBytes];
         return TryRead(WorkingDirectory, path, 0, status) ? Identity(status) : null;
     }
 
-    /// <summary>Whether an open file was deleted, so that what is written to it is gone with its last handle.</summary>
+    /// <summary>Whether an open file was deleted, so that its content is lost when its last handle closes.</summary>
     /// <param name="handle">The file.</param>
     /// <param name="path">Where it was opened.</param>
     public static bool IsDeleted(SafeFileHandle handle, string path)
     {
         Span<byte> status = stackalloc byte[StatusBytes];
 
-        // Some file systems count no links at all, and there the path has to confirm it.
+        // Some file systems always report zero links, so the path must confirm the deletion.
         return !handle.IsClosed && TryRead((int)handle.DangerousGetHandle(), "", OfTheHandle | FromTheCache, status)
             && BinaryPrimitives.ReadUInt32LittleEndian(status[16..]) == 0
             && IdentityOf(path) != Identity(status);

@@ -1,9 +1,9 @@
 namespace Compat.Log.Storage;
 
 /// <summary>
-/// Everything the log asks of a file system, and nothing more, so that a real one, one in memory and a faulty one
-/// are interchangeable. Paths are the platform's; relative ones are relative to the process.
-/// Members throw <see cref="IOException"/> when the device fails and <see cref="StorageFullException"/> when it is full.
+/// The file system operations that the log needs, so that a real, an in-memory and a faulty file system are interchangeable.
+/// Paths use the platform's format, and relative ones start at the working directory. Members throw <see cref="IOException"/>
+/// when the device fails and <see cref="StorageFullException"/> when it is full.
 /// </summary>
 public interface IStorage
 {
@@ -33,21 +33,18 @@ public interface IStorage
     void Rename(string from, string to);
 
     /// <summary>
-    /// Moves a directory aside although its files may be open. A platform that does not rename such a
-    /// directory has its files moved one by one, so that a crash may leave some in either place.
+    /// Moves a directory aside although its files may be open. If the platform cannot rename such a directory, the files are
+    /// moved one by one, and a crash may leave some in each place.
     /// </summary>
     /// <param name="from">The directory.</param>
-    /// <param name="to">Where it goes; nothing is there.</param>
-    /// <param name="lastFile">The file that leaves last, so that the rest can be recognised.</param>
+    /// <param name="to">The target, which must not exist.</param>
+    /// <param name="lastFile">The file that is moved last, because it identifies the others.</param>
     void MoveAside(string from, string to, string lastFile) => Rename(from, to);
 
     /// <summary>Deletes a file; false when there was none. Open handles keep reading it where the platform allows that.</summary>
     bool DeleteFile(string path);
 
-    /// <summary>
-    /// Deletes a directory with all it holds; nothing happens when there is none. Where an open file keeps its directory it stays, to be deleted by
-    /// a later call.
-    /// </summary>
+    /// <summary>Deletes a directory and its content, if it exists. If an open file prevents that, the directory stays until a later call.</summary>
     void DeleteDirectory(string path);
 
     /// <summary>Makes created, renamed and deleted names of a directory durable.</summary>
@@ -63,14 +60,14 @@ public interface IStorage
     long LastModifiedMs(string path);
 
     /// <summary>
-    /// Tells the file at a path from any other that may take its place while it is open; null when there is none. A storage that cannot tell
-    /// files apart says the same of all.
+    /// An identity that distinguishes the open file at a path from any replacement; null if there is no file. A storage without
+    /// file identities returns the same value for all files.
     /// </summary>
     string? IdentityOf(string path) => FileExists(path) ? "" : null;
 
-    /// <summary>Takes the exclusive lock that a file stands for; null when another broker, here or in another process, holds it.</summary>
+    /// <summary>Takes an exclusive lock on a file; null if another broker, in this process or another, holds it.</summary>
     IDisposable? TryLock(string path);
 
-    /// <summary>The size of the volume a directory is on and the bytes still free for us; -1 for what cannot be said.</summary>
+    /// <summary>The total and usable bytes of a directory's volume; -1 for an unknown value.</summary>
     StorageVolume Volume(string directory);
 }

@@ -1,8 +1,7 @@
 namespace Compat.Log.Storage;
 
 /// <summary>
-/// An open file, read and written at positions that the caller names; it has no cursor and may be used from several
-/// threads at once as long as they do not write the same bytes.
+/// An open file for positional reads and writes. It has no cursor, and several threads may use it at once if they do not write the same bytes.
 /// </summary>
 public interface IStorageFile : IDisposable
 {
@@ -15,16 +14,16 @@ public interface IStorageFile : IDisposable
     /// <summary>Writes all the bytes at a position; on an error an unknown part of them may have been written.</summary>
     void Write(ReadOnlySpan<byte> source, long position);
 
-    /// <summary>Sets the length; what lies beyond is gone.</summary>
+    /// <summary>Sets the length and discards the bytes after it.</summary>
     void Truncate(long length);
 
     /// <summary>Returns when everything written is on the device.</summary>
     void Flush();
 
-    /// <summary>Whether the file has been deleted, so that no start will find what is written to it; false where that cannot be told.</summary>
+    /// <summary>Whether the file has been deleted, so that writes to it are lost; false if the platform cannot tell.</summary>
     bool IsDeleted => false;
 
-    /// <summary>Has the device begin with a part of what was written. It does not wait and promises nothing; where there is no such call it does nothing.</summary>
+    /// <summary>Starts the writeback of a range, without waiting or any guarantee. Does nothing if the platform has no such call.</summary>
     void StartFlush(long position, long length)
     {
     }

@@ -32,7 +32,7 @@ internal sealed class MemoryFile(TimeProvider time)
         }
     }
 
-    /// <summary>Whether it has lost its name, so that only open handles still reach it.</summary>
+    /// <summary>Whether it was deleted, so that only open handles still reach it.</summary>
     public bool IsDeleted { get; set; }
 
     public MemoryFile Copy()
@@ -82,7 +82,7 @@ internal sealed class MemoryFile(TimeProvider time)
             EnsureCapacity(length);
             int from = (int)Math.Min(length, _length);
 
-            // A file that grows again reads zeros, never what was cut off.
+            // A file that grows again must read as zeros, not as the truncated bytes.
             _bytes.AsSpan(from).Clear();
             _length = (int)length;
             _lastModifiedMs = time.GetUtcNow().ToUnixTimeMilliseconds();

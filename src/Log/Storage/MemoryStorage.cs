@@ -3,9 +3,8 @@ using MemoryDirectory = System.Collections.Generic.Dictionary<string, Compat.Log
 namespace Compat.Log.Storage;
 
 /// <summary>
-/// A file system in the memory of the process, for brokers that leave nothing behind and for tests. Writes are visible
-/// at once and outlive the objects that made them, as a page cache outlives a process: opening the same storage again
-/// without closing anything is what a killed process leaves.
+/// An in-memory file system, for temporary brokers and tests. Writes are visible at once and outlive their writers, as the page
+/// cache outlives a process. Reopening the storage without closing anything simulates a killed process.
 /// </summary>
 /// <param name="time">The clock of modification times.</param>
 public sealed class MemoryStorage(TimeProvider time) : IStorage
@@ -14,7 +13,7 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
     private readonly Dictionary<string, MemoryDirectory> _directories = new(StringComparer.Ordinal);
     private readonly HashSet<string> _locks = new(StringComparer.Ordinal);
 
-    /// <summary>A copy of everything stored, without the locks; what a killed process would find at its next start.</summary>
+    /// <summary>A copy of the content without the locks: the state that a killed process would find at its next start.</summary>
     public MemoryStorage Copy()
     {
         MemoryStorage copy = new(time);
@@ -154,7 +153,7 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
     /// <inheritdoc/>
     public void FlushDirectory(string path)
     {
-        // There is nothing between a name and the memory it is in.
+        // Memory needs no flush.
     }
 
     /// <inheritdoc/>
@@ -169,7 +168,7 @@ public sealed class MemoryStorage(TimeProvider time) : IStorage
     /// <inheritdoc/>
     public long LastModifiedMs(string path) => Find(path)?.LastModifiedMs ?? 0;
 
-    /// <summary>The room that every directory's volume is said to have; -1 for unknown.</summary>
+    /// <summary>The size and free space reported for every directory's volume; -1 for unknown.</summary>
     public StorageVolume Room { get; set; } = new(-1, -1);
 
     /// <inheritdoc/>

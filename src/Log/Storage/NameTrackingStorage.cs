@@ -3,19 +3,18 @@ using System.Collections.Concurrent;
 namespace Compat.Log.Storage;
 
 /// <summary>
-/// A storage that flushes a directory only if its names may have changed since the last flush. So each part can flush what it depends on, and several
-/// names that were made one after the other cost one flush, which takes a second on a busy disk.
+/// A storage that flushes a directory only if its entries may have changed since the last flush. Each component can then flush
+/// what it depends on, and several consecutive changes cost one flush, which can take a second on a busy disk.
 /// </summary>
-/// <param name="files">The files. All changes of names that are flushed here have to go through this object.</param>
+/// <param name="files">The underlying storage. All changes to directories that are flushed here must use this object.</param>
 internal sealed class NameTrackingStorage(IStorage files) : IStorage
 {
-    /// <summary>Beyond it all are forgotten, which costs a flush each.</summary>
+    /// <summary>At this size the table is cleared, which costs one more flush per directory.</summary>
     private const int MaxDirectories = 10_000;
 
     private static readonly object Flushed = new();
 
-    // By full path: Flushed, or the flush under way. A change of a name removes the entry after it was made, so that a flush that may have missed it
-    // does not count.
+    // By full path: Flushed, or the flush in progress. The entry is removed after each change, so that a flush that may have missed the change does not count.
     private readonly ConcurrentDictionary<string, object> _directories = new(StringComparer.Ordinal);
 
     /// <inheritdoc/>
@@ -147,7 +146,7 @@ internal sealed class NameTrackingStorage(IStorage files) : IStorage
         }
     }
 
-    // The path may be a directory itself, and another one take its place.
+    // The path may itself be a directory, which another one can replace.
     private void OnNameChanged(string path)
     {
         string changed = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));

@@ -6,7 +6,7 @@ namespace Compat.Log.Storage;
 /// <param name="Length">The length in bytes of a file, 0 for a directory.</param>
 public sealed record StorageEntry(string Name, bool IsDirectory, long Length);
 
-/// <summary>The room on the volume of a directory.</summary>
+/// <summary>The size and free space of a directory's volume.</summary>
 /// <param name="TotalBytes">The size of the volume, -1 when unknown.</param>
 /// <param name="UsableBytes">The bytes that may still be written, -1 when unknown.</param>
 public readonly record struct StorageVolume(long TotalBytes, long UsableBytes);
@@ -24,9 +24,9 @@ public enum StorageOpenMode
     Truncate,
 }
 
-/// <summary>The device has no room left. What was stored before is still readable, so this alone takes no directory offline.</summary>
+/// <summary>The disk is full. Stored data is still readable, so this alone takes no directory offline.</summary>
 public class StorageFullException(string message, Exception? inner = null) : IOException(message, inner);
 
-/// <summary>The process has as many files open as it may. Like a full device this passes, and says nothing about what is stored.</summary>
+/// <summary>The process has reached its limit of open files. Like a full disk, this is temporary and does not affect stored data.</summary>
 public sealed class TooManyOpenFilesException(string path, Exception? inner = null)
     : StorageFullException($"{path} cannot be opened now: the process has as many files open as it may.", inner);

@@ -5,7 +5,7 @@ namespace Compat.Log.Storage;
 /// <summary>Whole small files: checkpoints, properties, snapshots.</summary>
 public static class StorageText
 {
-    /// <summary>No file read as a whole is larger; a larger one is not one of ours.</summary>
+    /// <summary>The size limit for reading a whole file. The broker writes no larger one.</summary>
     public const int MaxWholeFileBytes = 1 << 28;
 
     internal const string TemporarySuffix = ".tmp";
@@ -38,7 +38,7 @@ public static class StorageText
         return bytes is null ? null : Encoding.UTF8.GetString(bytes);
     }
 
-    /// <summary>Writes a file in place; for what is written once, or may be lost with the power.</summary>
+    /// <summary>Writes a file in place. Use it for files that are written once, or that a power loss may destroy.</summary>
     public static void WriteAllBytes(this IStorage storage, string path, ReadOnlySpan<byte> bytes, bool flush)
     {
         using IStorageFile file = storage.Open(path, StorageOpenMode.Truncate);
@@ -50,8 +50,8 @@ public static class StorageText
     }
 
     /// <summary>
-    /// Replaces a file so that a reader sees the old or the new content and never a part: a neighbour with the suffix
-    /// <c>.tmp</c> is written, then renamed. With <paramref name="flush"/> the same holds across a loss of power.
+    /// Replaces a file atomically, by writing a <c>.tmp</c> file next to it and renaming that. With <paramref name="flush"/>, the
+    /// replacement is also atomic across a power loss.
     /// </summary>
     public static void ReplaceAllBytes(this IStorage storage, string path, ReadOnlySpan<byte> bytes, bool flush)
     {
@@ -64,8 +64,8 @@ public static class StorageText
     }
 
     /// <summary>
-    /// The first half of <see cref="ReplaceAllBytes"/>. A caller that flushes many files at once does that before
-    /// <see cref="PutReplacementInPlace"/>: a loss of power may keep the rename and lose what was written.
+    /// The first half of <see cref="ReplaceAllBytes"/>. A caller that flushes many files at once must do so before
+    /// <see cref="PutReplacementInPlace"/>, because a power loss may keep the rename and lose the content.
     /// </summary>
     public static void WriteReplacement(this IStorage storage, string path, ReadOnlySpan<byte> bytes, bool flush) =>
         storage.WriteAllBytes(path + TemporarySuffix, bytes, flush);

@@ -1,8 +1,8 @@
 namespace Compat.Log.Storage;
 
 /// <summary>
-/// Paths that Windows takes as they are. A topic may be called <c>con.events</c>, and its directory would be the console; with this prefix it is a
-/// name like any other. The runtime gives it to paths of 260 characters and more by itself.
+/// Adds the prefix that makes Windows use a path verbatim. Without it, the directory of a topic named <c>con.events</c> would be
+/// the console device. The runtime adds the prefix by itself to paths of 260 characters or more.
 /// </summary>
 internal static class WindowsPath
 {
@@ -19,7 +19,7 @@ internal static class WindowsPath
             return path;
         }
 
-        // The part with such a name must not be made a full path, since it would become the device.
+        // The part with a device name must not pass through GetFullPath, which would resolve it to the device.
         string usual = path;
         while (HasDeviceName(usual))
         {
@@ -31,7 +31,7 @@ internal static class WindowsPath
         return full.StartsWith(@"\\", StringComparison.Ordinal) ? VerbatimShare + full[2..] : Verbatim + full;
     }
 
-    /// <summary>Whether a file or directory of this name would be a device; what follows its first dot does not count.</summary>
+    /// <summary>Whether a file or directory of this name would be a device. Only the part before the first dot counts.</summary>
     public static bool IsDevice(ReadOnlySpan<char> name)
     {
         int dot = name.IndexOf('.');

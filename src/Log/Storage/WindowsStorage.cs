@@ -3,11 +3,10 @@ using Compat.Platform;
 namespace Compat.Log.Storage;
 
 /// <summary>
-/// The file system of Windows, where names behave differently: an open file keeps its directory from being renamed, a deleted one keeps its
-/// name until it is closed, virus scanners and backups hold files for a moment, and a few names are devices. This class waits for each of
-/// these or works around it, so that a log need not know its platform.
+/// Hides the file system rules of Windows from the log, by retries and workarounds. An open file prevents renaming its directory,
+/// a deleted file keeps its name until it is closed, virus scanners and backups briefly lock files, and a few names are devices.
 /// </summary>
-/// <param name="files">The file system as it is.</param>
+/// <param name="files">The underlying file system.</param>
 /// <param name="wait">Waits on this thread.</param>
 public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : IStorage
 {
@@ -15,13 +14,13 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
     private const int SharingViolation = unchecked((int)0x80070020);
     private const int LockViolation = unchecked((int)0x80070021);
 
-    /// <summary>What others hold for longer than this counts as a failure of the device.</summary>
+    /// <summary>A file that another process locks for longer than this counts as a device failure.</summary>
     private static readonly TimeSpan InUseTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>The same for a directory that is to be deleted, since that can be done later.</summary>
+    /// <summary>The timeout for deleting a directory, which can be retried later.</summary>
     private static readonly TimeSpan DeletionTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>The same for a lock, which another broker may hold for good.</summary>
+    /// <summary>The timeout for a lock, which another broker may hold permanently.</summary>
     private static readonly TimeSpan LockTimeout = TimeSpan.FromMilliseconds(100);
 
     private static readonly Backoff Retries = Backoff.FromMilliseconds(1, 250);
@@ -39,7 +38,7 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
 
     /// <inheritdoc/>
     public IStorageFile Open(string path, StorageOpenMode mode, long preallocationBytes = 0) =>
-        // A missing permission fails at once: a name that is only in use becomes free soon.
+        // Access denied fails at once. Only a file that is in use is retried.
         WhenFree(() => files.Open(WindowsPath.Of(path), mode, preallocationBytes), isDenialPassing: false);
 
     /// <inheritdoc/>
@@ -67,7 +66,7 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
         }
         catch (Exception exception) when (IsInUse(exception, isDenialPassing: true))
         {
-            // Files can be moved while they are open, only their directory cannot.
+            // Open files can be moved, but their directory cannot.
         }
 
         CreateDirectory(to);
@@ -90,7 +89,7 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
             return false;
         }
 
-        // Open handles stay valid, but the name is free. If the process ends in between, the next start knows this suffix.
+        // The rename frees the name while open handles stay valid. After a crash before the deletion, the next start removes files with this suffix.
         string aside = $"{path}.{Interlocked.Increment(ref _deletions)}.deleted";
         Rename(path, aside);
         return WhenFree(() => files.DeleteFile(WindowsPath.Of(aside)));
@@ -105,7 +104,7 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
         }
         catch (Exception exception) when (IsInUse(exception, isDenialPassing: true))
         {
-            // It stays until a later call, as it does without an exception when its files are deleted and still open.
+            // The directory stays until a later call, as it also does when its files are deleted but still open.
         }
     }
 
@@ -167,7 +166,7 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
         }
     }
 
-    /// <summary>Longer and longer pauses that take no more than a limit together.</summary>
+    /// <summary>Increasing delays whose total stays within a limit.</summary>
     private struct Pauses(TimeSpan limit)
     {
         private int _failures;
