@@ -1,24 +1,24 @@
 namespace Compat.Replication.Following;
 
 /// <summary>
-/// Limits a replica that catches up to half of the time, because it shares the processors with producers, which must not notice. It does not
-/// pause if the replica would then be too slow to get in sync.
+/// Limits a catching-up replica to half of the time, because it shares the CPUs with producers and must not slow them down. It
+/// does not pause if the replica would then be too slow to catch up.
 /// </summary>
 internal sealed class CatchUpPauses
 {
     /// <summary>A timer is late by up to a millisecond, so a shorter pause would be twice as long.</summary>
     private const long ShortestMs = 2;
 
-    /// <summary>What takes longer waits for a device, and that is a pause already.</summary>
+    /// <summary>An append that takes longer is waiting for the disk, which is a pause already.</summary>
     private const long LongestMs = 5;
 
     private TimeSpan _worked;
     private long _copied;
     private long _committed;
 
-    /// <summary>How long to pause after an answer, ms; 0 for not at all.</summary>
-    /// <param name="worked">How long it took to append it.</param>
-    /// <param name="outcome">What it has changed.</param>
+    /// <summary>The pause after a response in milliseconds, or 0.</summary>
+    /// <param name="worked">How long the append took.</param>
+    /// <param name="outcome">The response's effect.</param>
     public long MsAfter(TimeSpan worked, FetchOutcome outcome)
     {
         _worked += worked;

@@ -3,8 +3,8 @@ using Compat.Wire;
 namespace Compat.Replication.Following;
 
 /// <summary>
-/// The follower's side of a fetch session (KIP-227): its number and the epoch of the next request. Without a session a
-/// request names every partition; within one, those that changed.
+/// The follower's side of a fetch session (KIP-227): its id and the epoch of the next request. Without a session, a request names
+/// every partition. Within one, it names only the changed partitions.
 /// </summary>
 internal sealed class FetcherSession
 {
@@ -20,7 +20,7 @@ internal sealed class FetcherSession
     /// <summary>Whether the next request has to name every partition.</summary>
     public bool IsFull => Epoch == Initial;
 
-    /// <summary>Goes on after an answer without an error; false if the leader has ended the session.</summary>
+    /// <summary>Advances the session after a successful response; false if the leader has closed the session.</summary>
     public bool Continue(int answeredId)
     {
         if (answeredId == NoSession)
@@ -34,7 +34,7 @@ internal sealed class FetcherSession
         return true;
     }
 
-    /// <summary>Begins again after an error, and has the leader forget the session if it still knows it.</summary>
+    /// <summary>Starts over after an error. The next request closes the old session if the leader still has it.</summary>
     public void Restart(ErrorCode error = ErrorCode.None)
     {
         Id = error == ErrorCode.FetchSessionIdNotFound ? NoSession : Id;

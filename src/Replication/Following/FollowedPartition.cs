@@ -4,29 +4,29 @@ using Compat.Wire.Messages;
 
 namespace Compat.Replication.Following;
 
-/// <summary>A partition by which answers find it.</summary>
+/// <summary>The key that matches a response to its partition.</summary>
 internal readonly record struct FollowedKey(Uuid TopicId, int Partition);
 
 /// <summary>
-/// One partition of a fetcher, in one leader epoch: what its leader was last asked for, and whether it may be asked again.
-/// The fetch offset is the end of its log, which only the fetcher moves. Guarded by the fetcher's lock.
+/// A fetcher's state for one partition in one leader epoch: the last fetch position, and whether it may be fetched now. The fetch
+/// offset is the log end offset, which only the fetcher moves. Guarded by the fetcher's lock.
 /// </summary>
 internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
 {
     /// <summary>
-    /// After how many answers that left it behind a partition is no more with those that keep up. One that has missed little, or is
-    /// written to faster than it is asked for, gets in step within a few.
+    /// After this many consecutive responses that leave a partition behind, it moves to a catch-up fetcher. A partition that has
+    /// missed little, or has a burst of writes, catches up within a few.
     /// </summary>
     private const int AnswersToKeepUp = 10;
 
     private FetchPosition _sent;
 
-    // In a row.
+    // Consecutive responses that left the partition below the leader's high watermark.
     private int _answersBehind;
 
     public Partition Partition { get; } = partition;
 
-    /// <summary>The epoch in which the leader is asked.</summary>
+    /// <summary>The leader epoch of the fetches.</summary>
     public int LeaderEpoch { get; } = leaderEpoch;
 
     public FollowedKey Key => new(Partition.TopicId, Partition.TopicPartition.Partition);
@@ -37,30 +37,30 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
     /// <summary>After an error: when it may be fetched again, ms of the monotonic clock.</summary>
     public long? ReadyAtMs { get; set; }
 
-    /// <summary>What the leader said last is committed, -1 while it has said nothing.</summary>
+    /// <summary>The leader's last reported high watermark; -1 before the first response.</summary>
     public long LeaderHighWatermark { get; private set; } = -1;
 
-    /// <summary>How many errors there were since it was last fetched.</summary>
+    /// <summary>The number of errors since the last successful fetch.</summary>
     public int Failures { get; set; }
 
-    /// <summary>Whether its leader has refused its offset, so that the leader's offsets have to be found first.</summary>
+    /// <summary>Whether the leader rejected the fetch offset, so that the leader's offsets must be looked up first.</summary>
     public bool IsOutOfRange { get; set; }
 
-    /// <summary>Whether it can be asked for at present.</summary>
+    /// <summary>Whether it can be fetched now.</summary>
     public bool IsReady => ReadyAtMs is null && !IsOutOfRange;
 
-    /// <summary>Whether an answer to what was last asked still fits the log.</summary>
+    /// <summary>Whether a response to the last fetch still matches the log end offset.</summary>
     public bool IsAwaiting => IsInSession && IsReady && _sent.Offset == Partition.Log.LogEndOffset;
 
-    /// <summary>Whether the leader would have to be told something new.</summary>
+    /// <summary>Whether the next request must include the partition.</summary>
     public bool HasMoved => !IsInSession || _sent != Position;
 
     private FetchPosition Position => new(Partition.Log.LogEndOffset, Partition.Log.LatestEpoch, Partition.Log.LogStartOffset);
 
-    /// <summary>Whether it belongs to a fetcher of a pace, as far as the answers to it tell.</summary>
+    /// <summary>Whether it still belongs to a fetcher of this pace, judging by the responses.</summary>
     public bool Keeps(FollowerPace pace) => pace == FollowerPace.InStep ? _answersBehind < AnswersToKeepUp : _answersBehind > 0;
 
-    /// <summary>Notes what an answer, which is in the log by now, said of the leader.</summary>
+    /// <summary>Records the leader's high watermark after a response has been appended.</summary>
     public void OnFetched(long leaderHighWatermark, FetchOutcome outcome)
     {
         long end = Partition.Log.LogEndOffset;
@@ -70,7 +70,7 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
         _answersBehind = end < leaderHighWatermark ? _answersBehind + 1 : 0;
     }
 
-    /// <summary>The request for what comes next.</summary>
+    /// <summary>Builds the partition's entry of the next request.</summary>
     public FetchRequest.FetchPartition Ask(int maxBytes)
     {
         _sent = Position;

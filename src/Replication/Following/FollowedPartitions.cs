@@ -8,22 +8,22 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Replication.Following;
 
 /// <summary>
-/// The partitions that one fetcher follows: what their leader is to be asked next, and what its answers do to their logs.
-/// Knows no clock and no connection, so a simulation runs it step by step.
+/// The partitions of one fetcher. It builds the requests and applies the responses to the logs. It uses no clock and no
+/// connection, so a simulation can run it step by step.
 /// </summary>
 internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, FollowerPace pace, ILogger logger)
 {
-    /// <summary>How long a throttled partition rests before its quota is looked at again.</summary>
+    /// <summary>How long a throttled partition pauses before its quota is checked again.</summary>
     private const int ThrottledMs = 100;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<FollowedKey, FollowedPartition> _partitions = [];
 
-    // Changes that the leader has not been told yet: partitions with a new offset, and removed ones.
+    // Changes that were not sent to the leader yet: partitions with a new offset, and removed ones.
     private readonly HashSet<FollowedPartition> _moved = [];
     private readonly HashSet<FollowedKey> _forgotten = [];
 
-    // Not to be fetched now.
+    // Partitions that cannot be fetched now.
     private readonly HashSet<FollowedPartition> _pausing = [];
     private readonly HashSet<FollowedPartition> _outOfRange = [];
     private readonly FetcherSession _session = new();
@@ -40,7 +40,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
         }
     }
 
-    /// <summary>When the next pause ends, ms of the monotonic clock; null if none lasts.</summary>
+    /// <summary>When the next pause ends, in milliseconds of the monotonic clock; null if no partition is paused.</summary>
     public long? NextReadyMs
     {
         get
@@ -52,7 +52,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
         }
     }
 
-    /// <summary>Follows a partition in a leader epoch, in place of an earlier one.</summary>
+    /// <summary>Follows a partition in a leader epoch, replacing its state from an earlier one.</summary>
     public void Set(Partition partition, int leaderEpoch)
     {
         lock (_lock)
@@ -67,7 +67,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
         }
     }
 
-    /// <summary>Follows a partition no more.</summary>
+    /// <summary>Stops following a partition.</summary>
     public void Remove(Partition partition)
     {
         lock (_lock)
@@ -80,8 +80,8 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
     }
 
     /// <summary>
-    /// The request to be sent now; null if there is nothing to be fetched. There is one request at a time, and each is
-    /// followed by <see cref="OnAnswer"/> or <see cref="OnFailure"/>.
+    /// The next request; null if there is nothing to fetch. Only one request is in flight at a time, and each must be followed by
+    /// <see cref="OnAnswer"/> or <see cref="OnFailure"/>.
     /// </summary>
     public FetchRequest? NextRequest(long nowMs)
     {
@@ -107,7 +107,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
         }
     }
 
-    /// <summary>Appends, truncates or pauses by an answer, and returns what that has changed.</summary>
+    /// <summary>Applies a response by appending, truncating or pausing, and returns its effect.</summary>
     public FetchOutcome OnAnswer(FetchResponse response, long nowMs)
     {
         var outcome = new FetchOutcome();
@@ -143,7 +143,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
         return outcome;
     }
 
-    /// <summary>Notes that there was no answer: the leader may have carried the request out, so the session is over.</summary>
+    /// <summary>Handles a missing response. The leader may have processed the request, so the session restarts.</summary>
     public void OnFailure()
     {
         lock (_lock)
@@ -152,7 +152,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
         }
     }
 
-    /// <summary>Those whose leader's offsets have to be found before they can be fetched.</summary>
+    /// <summary>The partitions that need the leader's offsets before they can be fetched.</summary>
     public IReadOnlyList<FollowedPartition> OutOfRange
     {
         get
@@ -164,13 +164,13 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
         }
     }
 
-    /// <summary>Goes on with a partition that was out of range, from where its leader's log is.</summary>
+    /// <summary>Resumes a partition that was out of range, from the leader's offsets.</summary>
     /// <param name="followed">The partition.</param>
     /// <param name="error">Why the offsets could not be found; None if they could.</param>
-    /// <param name="startOffset">Where the leader's log starts.</param>
-    /// <param name="endOffset">Where it ends.</param>
+    /// <param name="startOffset">The leader's log start offset.</param>
+    /// <param name="endOffset">The leader's log end offset.</param>
     /// <param name="nowMs">Now.</param>
-    /// <param name="producers">What the leader said of its producers in between.</param>
+    /// <param name="producers">The leader's producers, read between the two offset lookups.</param>
     public void OnOffsets(
         FollowedPartition followed, ErrorCode error, long startOffset, long endOffset, long nowMs, IReadOnlyCollection<ProducerDescription>? producers = null)
     {
@@ -188,7 +188,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
         }
     }
 
-    /// <summary>A leader without news is not waited for beyond the end of the next pause.</summary>
+    /// <summary>A fetch must not wait beyond the end of the next pause.</summary>
     private int MaxWaitMs(long nowMs)
     {
         long? readyMs = _pausing.Min(partition => partition.ReadyAtMs);
@@ -237,8 +237,8 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
             _outOfRange.Add(followed);
             return;
         }
-        // Fenced: there is a newer leader, of whom the image will tell. Unknown: the leader has not heard of its election
-        // yet. In every case asking again costs little and ends when the image changes.
+        // A fenced epoch means a newer leader, which the image will show. An unknown epoch means that the leader has not seen its
+        // election yet. In every case, retries are cheap and end when the image changes.
         Conclude(followed, code, nowMs);
     }
 
@@ -273,7 +273,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
         }
     }
 
-    /// <summary>Counts what was fetched against the quota of replicas that are throttled, and rests if that is used up.</summary>
+    /// <summary>Counts the fetched bytes against the replication quota, and pauses the partition if the quota is used up.</summary>
     private void CountFetched(FollowedPartition followed, FetchResponse.PartitionData data, long nowMs, FetchOutcome outcome)
     {
         followed.OnFetched(data.HighWatermark, outcome);
@@ -337,8 +337,8 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
     }
 
     /// <summary>
-    /// The leader takes the offset that it is asked for as the word that this replica has everything before it, and answers producers.
-    /// With flush.messages that is not true of what was appended just before the process was killed, or a device had no room to flush.
+    /// The leader treats a fetch offset as confirmation that this replica has all earlier records, and acknowledges them to producers. With
+    /// flush.messages, that must wait for records that were appended just before a crash, or whose flush failed on a full disk.
     /// </summary>
     private void HoldWhatIsNotDurable(long nowMs)
     {

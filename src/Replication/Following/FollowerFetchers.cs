@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Replication.Following;
 
 /// <summary>
-/// Replicates the partitions that this broker follows: one fetcher a leader, or num.replica.fetchers of them, each for many partitions, and
-/// as many again while there are partitions that are behind. Follows the image through the registry.
+/// Replicates the partitions that this broker follows. Each leader has num.replica.fetchers fetchers, each for many partitions,
+/// and as many again while some partitions are catching up. The partition registry notifies it of metadata changes.
 /// </summary>
 public sealed class FollowerFetchers : IPartitionListener, IAsyncDisposable
 {
@@ -20,14 +20,14 @@ public sealed class FollowerFetchers : IPartitionListener, IAsyncDisposable
     private int _fetchersPerLeader;
     private bool _isStopped;
 
-    /// <summary>Makes fetchers that follow nothing yet.</summary>
+    /// <summary>Starts without partitions.</summary>
     /// <param name="options">How to fetch.</param>
     /// <param name="peers">The other brokers.</param>
-    /// <param name="endpointOf">Where brokers reach a broker; null while that is not known.</param>
+    /// <param name="endpointOf">A broker's inter-broker endpoint; null while it is unknown.</param>
     /// <param name="brokerEpoch">The epoch of this broker's registration.</param>
     /// <param name="time">The clock.</param>
     /// <param name="logger">The logger.</param>
-    /// <param name="onLost">Told at once of a leader to whom the connection broke; it must not wait.</param>
+    /// <param name="onLost">Called as soon as the connection to a leader breaks. It must not block.</param>
     public FollowerFetchers(
         ReplicaFetchOptions options,
         IPeers peers,
@@ -41,7 +41,7 @@ public sealed class FollowerFetchers : IPartitionListener, IAsyncDisposable
         _fetchersPerLeader = options.FetchersPerLeader;
     }
 
-    /// <summary>num.replica.fetchers: how many fetches may be under way to one leader. A change redistributes the partitions.</summary>
+    /// <summary>num.replica.fetchers: the number of concurrent fetches to one leader. A change redistributes the partitions.</summary>
     public int FetchersPerLeader
     {
         get => Volatile.Read(ref _fetchersPerLeader);
@@ -99,8 +99,7 @@ public sealed class FollowerFetchers : IPartitionListener, IAsyncDisposable
     }
 
     /// <summary>
-    /// Follows no partition any more whose log has failed. An idle one would be asked for at its end as before, and be taken for a replica that has
-    /// everything.
+    /// Stops following the partitions whose logs have failed. An idle one would keep fetching at its log end, and the leader would consider it in sync.
     /// </summary>
     public void ReleaseFailed()
     {
@@ -151,7 +150,7 @@ public sealed class FollowerFetchers : IPartitionListener, IAsyncDisposable
         return fetcher;
     }
 
-    /// <summary>Has a fetcher of the other pace go on with a partition, unless it is followed otherwise by now.</summary>
+    /// <summary>Moves a partition to a fetcher of the other pace, unless it was reassigned meanwhile.</summary>
     private void Move(LeaderFetcher from, FollowedPartition followed)
     {
         Partition partition = followed.Partition;
@@ -167,7 +166,7 @@ public sealed class FollowerFetchers : IPartitionListener, IAsyncDisposable
         }
     }
 
-    /// <summary>Once for all partitions of an image.</summary>
+    /// <summary>Runs once per image, not for each partition.</summary>
     private void WakeChangedFetchers()
     {
         foreach (LeaderFetcher fetcher in _withNews)

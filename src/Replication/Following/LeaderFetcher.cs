@@ -9,12 +9,12 @@ namespace Compat.Replication.Following;
 /// <summary>What all fetchers of a broker share.</summary>
 /// <param name="Options">How to fetch.</param>
 /// <param name="Peers">The other brokers.</param>
-/// <param name="EndpointOf">Where brokers reach a broker; null while that is not known.</param>
+/// <param name="EndpointOf">A broker's inter-broker endpoint; null while it is unknown.</param>
 /// <param name="BrokerEpoch">The epoch of this broker's registration.</param>
 /// <param name="Time">The clock.</param>
 /// <param name="Logger">The logger.</param>
-/// <param name="OnMisplaced">Told of a partition that belongs to a fetcher of the other pace.</param>
-/// <param name="OnLost">Told of a leader to whom the connection broke.</param>
+/// <param name="OnMisplaced">Called for a partition that belongs to a fetcher of the other pace.</param>
+/// <param name="OnLost">Called when the connection to a leader breaks.</param>
 internal sealed record FetcherEnvironment(
     ReplicaFetchOptions Options,
     IPeers Peers,
@@ -26,8 +26,8 @@ internal sealed record FetcherEnvironment(
     Action<int>? OnLost);
 
 /// <summary>
-/// Fetches from one leader, one request after the other, for as long as it has partitions. The requests and what answers
-/// do are <see cref="FollowedPartitions"/>; this is the loop around them.
+/// The loop that fetches from one leader, one request at a time, while it has partitions. <see cref="FollowedPartitions"/> builds
+/// the requests and applies the responses.
 /// </summary>
 internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
 {
@@ -45,7 +45,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
     private readonly CatchUpPauses _pauses = new();
     private readonly PeerChannel _leader;
 
-    // Where a fetch is under way; null if none is.
+    // The connection of the in-flight fetch, or null.
     private IPeerConnection? _asked;
     private int _failures;
     private bool _isReachable = true;
@@ -63,10 +63,10 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
         _running = Task.Run(RunAsync);
     }
 
-    /// <summary>Which partitions it is for.</summary>
+    /// <summary>The kind of partitions that it fetches.</summary>
     public FollowerPace Pace { get; }
 
-    /// <summary>What is fetched.</summary>
+    /// <summary>Its partitions.</summary>
     public FollowedPartitions Partitions { get; }
 
     private ReplicaFetchOptions Options => _environment.Options;
@@ -75,7 +75,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
 
     private long NowMs => (long)_environment.Time.GetElapsedTime(_start).TotalMilliseconds;
 
-    /// <summary>Looks at once whether there is something to be fetched, even if the leader holds a fetch because it has no news.</summary>
+    /// <summary>Makes the loop check for new work at once, even if the leader is holding a fetch for lack of records.</summary>
     public void WakeUp()
     {
         if (_wakeUp.CurrentCount == 0)
@@ -96,7 +96,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
     /// <inheritdoc/>
     public void OnDisconnected(IPeerConnection connection, string reason) => _environment.OnLost?.Invoke(_leaderId);
 
-    /// <summary>Stops; no answer is taken afterwards.</summary>
+    /// <summary>Stops the loop. No response is applied afterwards.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
@@ -137,7 +137,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
     private async Task FetchOnceAsync(CancellationToken cancellation)
     {
         await FindOffsetsAsync(cancellation).ConfigureAwait(false);
-        // What it was woken for so far is in the request that is made now.
+        // The next request covers all wake-ups so far.
         _wakeUp.Wait(0, cancellation);
         if (Partitions.NextRequest(NowMs) is not { } request)
         {
@@ -180,7 +180,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
     {
         ValueTask<PeerAnswer<FetchResponse>> answer = _leader.SendAsync(request, cancellation);
         IPeerConnection? asked = _leader.Connection;
-        // The order matters: first mark the fetch as under way, then check whether a change came before the mark.
+        // The order matters: first mark the fetch as in flight, then check for a wake-up that came before the mark.
         Interlocked.Exchange(ref _asked, asked);
         if (_wakeUp.CurrentCount > 0 && asked is not null)
         {
@@ -197,8 +197,8 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
     }
 
     /// <summary>
-    /// Has the leader answer the fetch that it holds: a leader of this kind does when the follower sends anything more. Others
-    /// answer in their time, and the request does nothing else.
+    /// Makes the leader respond to the fetch that it holds. A Compat leader does so when the follower sends another request.
+    /// Other leaders wait for the fetch's timeout, and the request has no further effect.
     /// </summary>
     private async Task InterruptHeldFetchAsync(IPeerConnection connection)
     {
@@ -225,14 +225,14 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
         return described with { MostSilence = TimeSpan.FromMilliseconds(_silence.Ms), ContinuesInline = true };
     }
 
-    /// <summary>Finds out where the leader's log starts and ends, for those whose offset it refused.</summary>
+    /// <summary>Looks up the leader's log start and end offsets for the partitions that are out of range.</summary>
     private async Task FindOffsetsAsync(CancellationToken cancellation)
     {
         if (Partitions.OutOfRange is not { Count: > 0 } lost)
         {
             return;
         }
-        // In this order: the leader knows the producers of all that it has deleted by then.
+        // The start offset comes first, so that the producers cover all records that the leader has deleted by then.
         LeaderOffsets earliest = await AskForOffsetsAsync(lost, OffsetRequests.Earliest, cancellation).ConfigureAwait(false);
         LeaderProducers? producers = await AskForProducersAsync(lost, earliest, cancellation).ConfigureAwait(false);
         LeaderOffsets latest = producers is null
@@ -247,8 +247,8 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
     }
 
     /// <summary>
-    /// Asks for the producers of logs that start behind the end of ours. Null if the leader has to be asked again. One that cannot say it has them
-    /// forgotten, as in Kafka.
+    /// Requests the producers of logs that start after the local log end. Null if the request must be retried. If the leader does
+    /// not support it, the follower loses that producer state, as in Kafka.
     /// </summary>
     private async Task<LeaderProducers?> AskForProducersAsync(
         IReadOnlyList<FollowedPartition> lost, LeaderOffsets earliest, CancellationToken cancellation)

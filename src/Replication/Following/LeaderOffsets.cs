@@ -4,7 +4,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Replication.Following;
 
-/// <summary>A leader's answer to a ListOffsets of a follower: where its logs start, or end.</summary>
+/// <summary>A leader's response to a follower's ListOffsets: the start or end offsets of its logs.</summary>
 /// <param name="response">The response; null if there was none.</param>
 internal readonly struct LeaderOffsets(ListOffsetsResponse? response)
 {

@@ -4,7 +4,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Replication.Following;
 
-/// <summary>A leader's answer to a DescribeProducers of a follower that will not get the records of some of them.</summary>
+/// <summary>A leader's response to DescribeProducers, for a follower that has missed deleted records of those producers.</summary>
 /// <param name="response">The response; null if there was none.</param>
 internal readonly struct LeaderProducers(DescribeProducersResponse? response)
 {
@@ -28,7 +28,7 @@ internal readonly struct LeaderProducers(DescribeProducersResponse? response)
         ],
     };
 
-    /// <summary>The producers of a partition, as far as the leader told them.</summary>
+    /// <summary>The producers that the leader reported for a partition.</summary>
     public IReadOnlyCollection<ProducerDescription> Of(FollowedPartition followed)
     {
         TopicPartition partition = followed.Partition.TopicPartition;

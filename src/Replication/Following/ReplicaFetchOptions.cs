@@ -12,7 +12,7 @@ public sealed record ReplicaFetchOptions(SettingReader Read = default) : Setting
 {
     private const int FirstPauseMs = 10;
 
-    // Larger answers are no faster, and keep the processors from others for longer.
+    // Larger responses are no faster, and occupy a CPU for longer.
     private const int MaxBytesBehind = 1024 * 1024;
 
     /// <summary>node.id of this broker.</summary>
@@ -39,16 +39,15 @@ public sealed record ReplicaFetchOptions(SettingReader Read = default) : Setting
     public int MaxBytes { get; init; } = Read.Int("replica.fetch.response.max.bytes", 10_485_760, AtLeast(0),
         "Maximum bytes that a follower requests per fetch. A fetch for lagging partitions requests at most 1 MiB.");
 
-    /// <summary>Holds replicas back that are copied slowly on purpose; null for nothing.</summary>
+    /// <summary>The replication throttle; null for none.</summary>
     public ReplicationThrottle? Throttle { get; init; }
 
-    /// <summary>The most bytes in an answer to a fetcher of a pace.</summary>
+    /// <summary>The response size limit for a fetcher of this pace.</summary>
     internal int MaxBytesOf(FollowerPace pace) => pace == FollowerPace.InStep ? MaxBytes : Math.Min(MaxBytes, MaxBytesBehind);
 
     /// <summary>
-    /// The pause after an error, ms. It begins short and doubles: most errors come of an election that the leader has not heard
-    /// of yet, and are over as soon as it has.
+    /// The backoff after an error, in milliseconds. It starts short and doubles, because most errors last only until the leader sees its election.
     /// </summary>
-    /// <param name="earlier">How many errors there were just before.</param>
+    /// <param name="earlier">The number of consecutive earlier errors.</param>
     public long PauseMs(int earlier) => (long)Backoff.FromMilliseconds(FirstPauseMs, BackoffMs).After(earlier + 1).TotalMilliseconds;
 }

@@ -1,9 +1,9 @@
 namespace Compat.Replication.Following;
 
 /// <summary>
-/// How long a leader may be silent before the follower replaces the connection. When only the link between two brokers was cut, no broker is
-/// fenced, and TCP may need as long again as the cut lasted until the old connection works. A new one costs little. But a leader whose disk is slow
-/// must not get the same request again and again, so the next limit is twice the time that the last answer took, or twice the limit that it missed.
+/// How long a leader may be silent before the follower reconnects. If only the link between two brokers was cut, neither is fenced, and
+/// TCP's backoff may stall the old connection for as long again as the outage. Reconnecting is cheap, but a leader with a slow disk must
+/// not get the same request repeatedly. So the next limit is twice the duration of the last response, or twice the limit that expired.
 /// </summary>
 internal sealed class SilenceLimit(ReplicaFetchOptions options)
 {

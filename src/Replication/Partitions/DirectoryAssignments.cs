@@ -9,20 +9,19 @@ using Compat.Wire.Messages;
 namespace Compat.Replication.Partitions;
 
 /// <summary>
-/// Tells the controller in which log directory each replica of this broker is, wherever the metadata says something else
-/// (KIP-858): the controller cannot know which of several directories a broker chose. What could not be told is told again.
-/// To be added to the loader after the <see cref="PartitionRegistry"/>, which makes the logs.
+/// Reports the log directory of each local replica to the controller if the metadata differs (KIP-858), because only the broker knows which
+/// directory it chose. Failed reports are retried. Add it to the loader after the <see cref="PartitionRegistry"/>, which creates the logs.
 /// </summary>
-/// <param name="brokerId">Which broker this is.</param>
-/// <param name="brokerEpoch">The epoch of its present registration.</param>
-/// <param name="logs">Knows where the logs are.</param>
-/// <param name="controller">The way to the active controller.</param>
+/// <param name="brokerId">node.id of this broker.</param>
+/// <param name="brokerEpoch">The epoch of its current registration.</param>
+/// <param name="logs">The logs and their directories.</param>
+/// <param name="controller">The channel to the active controller.</param>
 /// <param name="time">For the pauses between attempts.</param>
 public sealed class DirectoryAssignments(
     int brokerId, Func<long> brokerEpoch, LogManager logs, IControllerChannel controller, TimeProvider time)
     : IMetadataPublisher, IPartitionListener, IDisposable
 {
-    /// <summary>Most replicas of a request, as in Kafka.</summary>
+    /// <summary>The maximum number of replicas per request, as in Kafka.</summary>
     private const int MaxPerRequest = 2250;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
@@ -31,13 +30,13 @@ public sealed class DirectoryAssignments(
     private readonly Lock _lock = new();
     private readonly Dictionary<(Uuid TopicId, int Partition), Assignment> _untold = [];
 
-    // Their logs are opened when the device has room.
+    // Replicas whose logs are opened once there is disk space.
     private readonly HashSet<(Uuid TopicId, int Partition)> _unopened = [];
     private readonly CancellationTokenSource _stopping = new();
     private bool _isStarted;
     private bool _isTelling;
 
-    /// <summary>How many replicas the controller has still to be told of.</summary>
+    /// <summary>The number of replicas that are not reported yet.</summary>
     public int UnreportedCount
     {
         get
@@ -49,7 +48,7 @@ public sealed class DirectoryAssignments(
         }
     }
 
-    /// <summary>Begins to tell, once the broker has registered.</summary>
+    /// <summary>Starts reporting, once the broker has registered.</summary>
     public void Start()
     {
         lock (_lock)
@@ -88,7 +87,7 @@ public sealed class DirectoryAssignments(
         MaybeTell();
     }
 
-    /// <summary>Has the metadata name a log directory: that which a replica is about to move to, or the one where it stays after all.</summary>
+    /// <summary>Reports a replica's log directory: the target of a move, or the current directory if the move was cancelled.</summary>
     public void Assign(TopicPartition partition, Uuid topicId, Uuid directoryId)
     {
         lock (_lock)
@@ -98,7 +97,7 @@ public sealed class DirectoryAssignments(
         MaybeTell();
     }
 
-    /// <summary>Tells nothing more.</summary>
+    /// <summary>Stops reporting.</summary>
     public void Dispose()
     {
         _stopping.Cancel();
@@ -123,7 +122,7 @@ public sealed class DirectoryAssignments(
         var partition = new TopicPartition(topic, index);
         lock (_lock)
         {
-            // The metadata may be older than what the controller has still to be told of a move, so it is compared with where the log is going.
+            // The metadata may predate an unreported move, so it is compared with the move's target.
             LogDirectory? directory = logs.Mover.AssignedDirectoryOf(partition);
             if (directory is null)
             {
@@ -138,7 +137,7 @@ public sealed class DirectoryAssignments(
             {
                 _untold[(topicId, index)] = new Assignment(partition, directory.DirectoryId);
             }
-            // What was not told of a log that has failed since still has to be: by it the controller finds others to lead.
+            // A pending report stays even if its log has failed since, because the controller needs it to elect another leader.
         }
     }
 
@@ -159,7 +158,7 @@ public sealed class DirectoryAssignments(
 
     private async Task TellAsync(CancellationToken cancellation)
     {
-        // The thread that publishes an image must not wait for the next one.
+        // Leaves the thread that publishes images, which must not block.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         int failures = 0;
         try
@@ -184,7 +183,7 @@ public sealed class DirectoryAssignments(
         }
         catch (OperationCanceledException)
         {
-            // The broker stops; the next one begins with a comparison of everything.
+            // The broker is stopping. The next start compares all replicas again.
         }
     }
 
@@ -206,7 +205,7 @@ public sealed class DirectoryAssignments(
            select (topic.TopicId, partition.PartitionIndex),
     ];
 
-    // A replica that the controller refuses is gone or about to be: the metadata will say so.
+    // A replica that the controller rejects is removed or about to be, which the metadata will show.
     private void Forget(List<(Uuid TopicId, Assignment Assignment)> told, HashSet<(Uuid TopicId, int Partition)> refused)
     {
         lock (_lock)
@@ -226,7 +225,7 @@ public sealed class DirectoryAssignments(
         }
     }
 
-    /// <summary>As long as the metadata version has no log directories, no move can wait for it to name one.</summary>
+    /// <summary>If the metadata version has no log directories, moves must not wait for an assignment.</summary>
     private void ConfirmMoves()
     {
         lock (_lock)

@@ -1,17 +1,17 @@
 namespace Compat.Replication.Partitions;
 
-/// <summary>A fetch of a follower: it has everything before its offset.</summary>
+/// <summary>A follower's fetch, which confirms that it has all records below the fetch offset.</summary>
 /// <param name="ReplicaId">The follower.</param>
 /// <param name="ReplicaEpoch">Its broker epoch (KIP-903), -1 if it named none.</param>
 /// <param name="FetchOffset">The offset it fetches from.</param>
-/// <param name="LogStartOffset">Where its log starts, -1 if it did not say.</param>
+/// <param name="LogStartOffset">Its log start offset; -1 if the request has none.</param>
 /// <param name="TimeMs">When the fetch arrived, ms of the monotonic clock.</param>
 /// <param name="HasRecords">Whether it is answered with records.</param>
 /// <param name="ConnectionId">The connection it came over.</param>
 public readonly record struct FollowerFetch(
     int ReplicaId, long ReplicaEpoch, long FetchOffset, long LogStartOffset, long TimeMs, bool HasRecords = false, long ConnectionId = 0);
 
-/// <summary>How far a follower is, as its leader knows from its fetches. Guarded by its leader's lock.</summary>
+/// <summary>A follower's progress, as its leader knows it from its fetches. Guarded by the leader's lock.</summary>
 /// <remarks>A new follower that is in sync counts as caught up, so that it has time to fetch before it is removed.</remarks>
 internal sealed class FollowerProgress(int brokerId, bool isInSync, long knownSinceMs)
 {
@@ -19,8 +19,8 @@ internal sealed class FollowerProgress(int brokerId, bool isInSync, long knownSi
     private const long Never = long.MinValue / 2;
 
     /// <summary>
-    /// After how many answers with the same records a follower is taken for one that cannot store them. One or two get lost with their connections;
-    /// a full device has the follower ask five times within a third of a second.
+    /// After this many responses with the same records, a follower is considered unable to store them. One or two may be lost
+    /// with their connections. A follower with a full disk fetches five times within a third of a second.
     /// </summary>
     private const int AnswersInVain = 5;
 
@@ -41,27 +41,27 @@ internal sealed class FollowerProgress(int brokerId, bool isInSync, long knownSi
     public long BrokerEpoch { get; private set; } = Unknown;
 
     /// <summary>
-    /// Until when it has followed this leader at least, ms of the monotonic clock: until the fetch before its last, whose answer it had when it fetched
-    /// again over the same connection, or until the leader's epoch began. The last fetch itself proves less: it may have been under way since before a
-    /// pause or a cut, and so may be one of each connection that the follower has opened since.
+    /// The time until which it certainly followed this leader, in milliseconds of the monotonic clock. That is the start of the leader's
+    /// epoch, or the time of the previous fetch, because a new fetch on the same connection proves that its response arrived. The latest
+    /// fetch proves less: it may have been delayed by a pause or an outage, and so may one fetch on each connection opened since.
     /// </summary>
     public long FollowedUntilMs { get; private set; } = Never;
 
-    /// <summary>The last time at which it had everything that the leader had, ms of the monotonic clock.</summary>
+    /// <summary>When it last had all of the leader's records, in milliseconds of the monotonic clock.</summary>
     public long LastCaughtUpMs { get; private set; } = isInSync ? knownSinceMs : Never;
 
-    /// <summary>Whether it does not get on although it is sent records: its device has no room, or answers do not arrive.</summary>
+    /// <summary>Whether it makes no progress although it is sent records: its disk is full, or the responses are lost.</summary>
     public bool IsStuck => _answersInVain >= AnswersInVain;
 
     /// <summary>
-    /// Notes a fetch. The follower had caught up when it asks for what is after the leader's end now, or for what was
-    /// after it at the fetch before: then it had at that time.
+    /// Records a fetch. The follower is caught up now if it fetches at the leader's log end. If it fetches at the log end of its
+    /// previous fetch, it was caught up at that time.
     /// </summary>
     public void OnFetch(in FollowerFetch fetch, long leaderEndOffset)
     {
         if (BrokerEpoch != Unknown && fetch.ReplicaEpoch != BrokerEpoch)
         {
-            // Another process. The one before may have fetched to the end after it had left the ISR to stop.
+            // The follower has restarted. Its previous process may have fetched to the log end after it left the ISR to shut down.
             ResetCaughtUp();
         }
         if (fetch.FetchOffset >= leaderEndOffset)
@@ -84,12 +84,12 @@ internal sealed class FollowerProgress(int brokerId, bool isInSync, long knownSi
     }
 
     /// <summary>
-    /// Forgets that the follower was caught up, until it is again: it was fenced and left the ISR, or restarted. It may lack many records by now, and
-    /// producers would wait until it has them.
+    /// Marks the follower as not caught up, because it was fenced and left the ISR, or restarted. It may lack many records by
+    /// now, and producers would have to wait for it.
     /// </summary>
     public void ResetCaughtUp() => (LastCaughtUpMs, _lastFetchTimeMs) = (Never, Never);
 
-    /// <summary>Whether it has everything, or had it not long ago and gets on.</summary>
+    /// <summary>Whether it has all records, or had them recently and is making progress.</summary>
     public bool IsCaughtUp(long leaderEndOffset, long nowMs, long maxLagMs) =>
         LogEndOffset == leaderEndOffset || (nowMs - LastCaughtUpMs <= maxLagMs && !IsStuck);
 }

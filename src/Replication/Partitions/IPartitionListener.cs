@@ -3,8 +3,8 @@ using Compat.Replication.Metadata;
 namespace Compat.Replication.Partitions;
 
 /// <summary>
-/// Follows the role of this broker in each of its partitions. Called in the order of the metadata log, by one thread at a time; it must be
-/// quick. Each method does nothing unless it is implemented.
+/// Observes this broker's role in each of its partitions. The methods are called in metadata log order, by one thread at a time,
+/// and must be fast. They do nothing by default.
 /// </summary>
 public interface IPartitionListener
 {
@@ -23,12 +23,12 @@ public interface IPartitionListener
     {
     }
 
-    /// <summary>This broker has no replica of a partition any more.</summary>
+    /// <summary>This broker no longer has a replica of a partition.</summary>
     void OnGone(Partition partition)
     {
     }
 
-    /// <summary>All partitions are as an image says.</summary>
+    /// <summary>An image has been applied to all partitions.</summary>
     void OnFollowed(MetadataImage image)
     {
     }

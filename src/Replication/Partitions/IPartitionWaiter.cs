@@ -1,12 +1,11 @@
 namespace Compat.Replication.Partitions;
 
-/// <summary>Waits for something to happen to a partition.</summary>
+/// <summary>Waits for a change of a partition.</summary>
 public interface IPartitionWaiter
 {
     /// <summary>
-    /// The end of the log, the high watermark or the leadership changed, or the partition is gone. Called on the thread
-    /// that caused it, without locks held; must be quick and must not throw. It may still be called once after it was
-    /// removed.
+    /// The log end offset, the high watermark or the leadership changed, or the partition was deleted. Called on the thread that
+    /// made the change, without locks held; it must be fast and must not throw. One more call may follow its removal.
     /// </summary>
     void OnChanged(Partition partition);
 }

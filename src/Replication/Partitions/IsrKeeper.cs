@@ -7,13 +7,12 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Replication.Partitions;
 
 /// <summary>
-/// Keeps the in-sync sets of the partitions that this broker leads: sends what leaders propose to the controller, many
-/// partitions in one request and one request at a time, until it is answered or has become pointless; and looks at
-/// intervals for followers that have fallen behind.
+/// Maintains the ISRs of the partitions that this broker leads. It sends their proposals to the controller in batches, one
+/// request at a time, and retries until a proposal is answered or obsolete. It also checks periodically for lagging followers.
 /// </summary>
 /// <param name="brokerId">node.id of this broker.</param>
 /// <param name="brokerEpoch">The epoch of its registration.</param>
-/// <param name="controller">The way to the active controller, asked for when it is needed.</param>
+/// <param name="controller">Returns the channel to the active controller, which is resolved on use.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">The logger.</param>
 public sealed partial class IsrKeeper(
@@ -32,7 +31,7 @@ public sealed partial class IsrKeeper(
     private ITimer? _timer;
     private Task _sending = Task.CompletedTask;
 
-    /// <summary>Begins to look for followers that have fallen behind, at half of replica.lag.time.max.ms.</summary>
+    /// <summary>Starts checking for lagging followers, every half of replica.lag.time.max.ms.</summary>
     public void Start(PartitionRegistry partitions, long replicaLagTimeMaxMs)
     {
         var interval = TimeSpan.FromMilliseconds(Math.Max(1, replicaLagTimeMaxMs / 2));
@@ -44,7 +43,7 @@ public sealed partial class IsrKeeper(
     {
         lock (_lock)
         {
-            // A later proposal of a partition is of a later state.
+            // A partition's later proposal is based on a newer state, so it replaces the earlier one.
             _waiting[proposal.Partition] = proposal;
             if (_sending.IsCompleted && !_stopping.IsCancellationRequested)
             {
@@ -53,7 +52,7 @@ public sealed partial class IsrKeeper(
         }
     }
 
-    /// <summary>Stops; what is under way is not waited for.</summary>
+    /// <summary>Stops, and cancels the in-flight request.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_timer is not null)
@@ -69,7 +68,7 @@ public sealed partial class IsrKeeper(
         await sending.ConfigureAwait(false);
     }
 
-    /// <summary>The request for some proposals, in a version that both sides know; before version 3 members go without their epochs (KIP-903).</summary>
+    /// <summary>Builds the request for some proposals. Before version 3, ISR members have no broker epochs (KIP-903).</summary>
     internal static AlterPartitionRequest Describe(IEnumerable<IsrProposal> proposals, int brokerId, long brokerEpoch, short version)
     {
         var request = new AlterPartitionRequest { BrokerId = brokerId, BrokerEpoch = brokerEpoch };
@@ -80,7 +79,7 @@ public sealed partial class IsrKeeper(
         return request;
     }
 
-    /// <summary>What an answer says of a proposal.</summary>
+    /// <summary>The result of a proposal in a response.</summary>
     internal static IsrAnswer AnswerTo(IsrProposal proposal, AlterPartitionResponse response)
     {
         if (response.ErrorCode != ErrorCode.None)
@@ -134,7 +133,7 @@ public sealed partial class IsrKeeper(
         }
         catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
         {
-            // The controller will notice by other means.
+            // The broker is stopping, so the remaining proposals are dropped.
         }
     }
 
@@ -150,7 +149,7 @@ public sealed partial class IsrKeeper(
         }
         catch (Exception e) when (e is not OperationCanceledException || !_stopping.IsCancellationRequested)
         {
-            // A leader makes no further proposal until it has its answer, so it must get one after any exception.
+            // A leader makes no further proposal until this one is answered, so it must be retried after any exception.
             LogFailed(e);
             Array.ForEach(proposals, SendAgain);
             return true;
@@ -165,14 +164,14 @@ public sealed partial class IsrKeeper(
             _waiting.Clear();
             if (proposals.Length == 0)
             {
-                // In the lock: a proposal that is submitted from now on starts the next request.
+                // Under the lock, so that the next submitted proposal starts a new send loop.
                 _sending = Task.CompletedTask;
             }
             return proposals;
         }
     }
 
-    /// <summary>Tells the partitions; true if some proposals have to be sent again.</summary>
+    /// <summary>Passes the results to the partitions; true if some proposals must be sent again.</summary>
     private bool Conclude(IsrProposal[] proposals, AlterPartitionResponse? response)
     {
         bool isAgain = false;
@@ -181,7 +180,7 @@ public sealed partial class IsrKeeper(
             IsrAnswer answer = response is null ? IsrAnswer.Refused(ErrorCode.NetworkException) : AnswerTo(proposal, response);
             if (proposal.Partition.OnIsrAnswer(proposal, answer))
             {
-                // Said when it ends: without a controller each of thousands of partitions asks ten times a second.
+                // Retries are not logged: without a controller, thousands of partitions each retry ten times a second.
                 isAgain = true;
                 SendAgain(proposal);
             }

@@ -3,17 +3,17 @@ using Compat.Wire;
 
 namespace Compat.Replication.Partitions;
 
-/// <summary>A replica in sync, and the broker epoch by which its leader knows it, -1 if it does not (KIP-903).</summary>
+/// <summary>An in-sync replica and its broker epoch as the leader knows it, or -1 (KIP-903).</summary>
 public readonly record struct IsrMember(int BrokerId, long BrokerEpoch);
 
 /// <summary>An in-sync set that a leader asks the controller for.</summary>
 /// <param name="Partition">The partition.</param>
-/// <param name="NewIsr">The set that is asked for.</param>
-/// <param name="LeaderEpoch">The epoch in which the leader asks.</param>
-/// <param name="PartitionEpoch">The state that the change is based on; the controller refuses a change of any other.</param>
+/// <param name="NewIsr">The proposed set.</param>
+/// <param name="LeaderEpoch">The leader's epoch.</param>
+/// <param name="PartitionEpoch">The state that the change is based on. The controller rejects the change if its state differs.</param>
 public sealed record IsrProposal(Partition Partition, ImmutableArray<IsrMember> NewIsr, int LeaderEpoch, int PartitionEpoch);
 
-/// <summary>The controller's answer to a proposal.</summary>
+/// <summary>The controller's response to a proposal.</summary>
 /// <param name="ErrorCode">Why it was refused; None if not.</param>
 /// <param name="LeaderEpoch">The leader epoch after the change.</param>
 /// <param name="Isr">The in-sync set after the change.</param>
@@ -24,11 +24,9 @@ public readonly record struct IsrAnswer(ErrorCode ErrorCode, int LeaderEpoch, Im
     public static IsrAnswer Refused(ErrorCode error) => new(error, -1, [], -1);
 }
 
-/// <summary>Asks the controller for changes of in-sync sets and tells the partitions the answers.</summary>
+/// <summary>Sends ISR changes to the controller and passes the results to the partitions.</summary>
 public interface IIsrChanges
 {
-    /// <summary>
-    /// Takes a proposal to be sent. A leader has one under way at a time. Returns at once; called with no lock held.
-    /// </summary>
+    /// <summary>Queues a proposal and returns at once. A leader has at most one in flight. Called with no lock held.</summary>
     void Submit(IsrProposal proposal);
 }

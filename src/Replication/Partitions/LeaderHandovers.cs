@@ -22,7 +22,7 @@ public sealed record Handover(TopicPartition Partition, Uuid TopicId, int Leader
 /// </summary>
 /// <param name="brokerId">node.id of this broker.</param>
 /// <param name="brokerEpoch">The epoch of its registration.</param>
-/// <param name="controller">The way to the active controller.</param>
+/// <param name="controller">The channel to the active controller.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">Logs each handover.</param>
 public sealed partial class LeaderHandovers(

@@ -35,14 +35,14 @@ internal sealed partial class LeaderRole
     }
 
     /// <summary>
-    /// Notes a fetch, moves the high watermark by it, and finds out whether the follower can join the ISR.
-    /// NOT_LEADER_OR_FOLLOWER if the broker is no replica, or if its process has been replaced by another (KIP-903).
+    /// Records a fetch, advances the high watermark, and checks whether the follower joins or leaves the ISR.
+    /// NOT_LEADER_OR_FOLLOWER if the broker is not a replica, or if its broker epoch is stale (KIP-903).
     /// </summary>
     /// <param name="partition">The partition, for the proposal.</param>
     /// <param name="fetch">The fetch.</param>
     /// <param name="leaderEndOffset">The end of the log when the fetch was read.</param>
     /// <param name="hasMoved">Whether the high watermark or the low watermark may have moved.</param>
-    /// <param name="proposal">The change to be asked for once no lock is held; null for none.</param>
+    /// <param name="proposal">The ISR change to submit after all locks are released; null for none.</param>
     public ErrorCode OnFetch(Partition partition, in FollowerFetch fetch, long leaderEndOffset, out bool hasMoved, out IsrProposal? proposal)
     {
         lock (_lock)
@@ -82,14 +82,14 @@ internal sealed partial class LeaderRole
         }
     }
 
-    /// <summary>Takes the controller's answer to a proposal over; true if the proposal is to be sent again.</summary>
+    /// <summary>Applies the controller's response to a proposal; true if the proposal must be sent again.</summary>
     public bool OnIsrAnswer(IsrProposal proposal, in IsrAnswer answer)
     {
         lock (_lock)
         {
             if (!_isr.IsPending || proposal.PartitionEpoch != _isr.PartitionEpoch)
             {
-                // The image was faster.
+                // The metadata image has already delivered a newer state.
                 return false;
             }
             switch (answer.ErrorCode)
@@ -101,12 +101,12 @@ internal sealed partial class LeaderRole
                     }
                     return false;
                 case ErrorCode.OperationNotAttempted or ErrorCode.IneligibleReplica:
-                    // Certainly not carried out.
+                    // The controller certainly did not apply the change.
                     _isr = _isr.Withdraw();
                     return false;
                 case ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.FencedLeaderEpoch
                     or ErrorCode.InvalidUpdateVersion or ErrorCode.InvalidRequest or ErrorCode.NewLeaderElected:
-                    // The controller knows something newer, which the image will tell; until then both sets count.
+                    // The controller has a newer state, which the image will deliver. Until then both sets count.
                     return false;
                 default:
                     return true;
@@ -114,7 +114,7 @@ internal sealed partial class LeaderRole
         }
     }
 
-    /// <summary>The followers in sync that can answer a read of an offset, for a client that is near to one of them (KIP-392).</summary>
+    /// <summary>The in-sync followers that can serve a read at an offset, as candidates for the preferred replica (KIP-392).</summary>
     public IReadOnlyList<(int BrokerId, long LogEndOffset, long LastCaughtUpMs)> ReadableFollowers(long offset)
     {
         lock (_lock)
@@ -128,7 +128,7 @@ internal sealed partial class LeaderRole
         }
     }
 
-    /// <summary>The lowest log start of the leader and of all followers that are alive: what is below is deleted everywhere (KIP-107).</summary>
+    /// <summary>The lowest log start offset of the leader and all live followers. Records below it are deleted everywhere (KIP-107).</summary>
     public long LowWatermark(PartitionLog log)
     {
         lock (_lock)
@@ -140,8 +140,8 @@ internal sealed partial class LeaderRole
     }
 
     /// <summary>
-    /// A follower is in sync when it has everything that is committed, and has reached this leader's epoch: before that, the
-    /// high watermark may be older than what the leader before has acknowledged.
+    /// A follower may join when it has all committed records and has reached this leader's epoch. Before that, the high watermark
+    /// may be below records that the previous leader acknowledged.
     /// </summary>
     private bool MayJoin(FollowerProgress follower, PartitionLog log) =>
         _hasSettled

@@ -7,8 +7,8 @@ using Compat.Wire.Records;
 namespace Compat.Replication.Partitions;
 
 /// <summary>
-/// This broker leads: it tracks how far its followers are and which of them are in sync. Its lock makes a check of the in-sync set
-/// and the action that depends on it one step; without followers there is nothing to lock.
+/// The leader's role: it tracks its followers' progress and the ISR. Its lock makes an ISR check atomic with the action that
+/// depends on it. Without followers, appends take no lock here.
 /// </summary>
 internal sealed partial class LeaderRole : PartitionRole
 {
@@ -31,7 +31,7 @@ internal sealed partial class LeaderRole : PartitionRole
         _followers = FollowersOf(registration, []);
     }
 
-    /// <summary>Where the log ended when this broker became the leader: the first offset of its epoch.</summary>
+    /// <summary>The log end offset when this broker became the leader, which is the first offset of its epoch.</summary>
     public long StartOffset { get; }
 
     /// <summary>The replicas in sync.</summary>
@@ -55,7 +55,7 @@ internal sealed partial class LeaderRole : PartitionRole
         return result;
     }
 
-    /// <summary>Notes that a client's batch was refused before it came to be appended.</summary>
+    /// <summary>Records that a client's batch was rejected before the append.</summary>
     public void NoteRefused(ReadOnlySpan<byte> batch, ErrorCode reason) => _refused.Note(batch, reason, _environment.NowMs);
 
     /// <summary>Whether as many replicas are in sync as acks=all needs.</summary>
@@ -81,9 +81,9 @@ internal sealed partial class LeaderRole : PartitionRole
     }
 
     /// <summary>
-    /// Whether this broker is sure to lead: an in-sync follower has fetched from it recently. Without such followers, its metadata is current or no
-    /// other replica can have replaced it. A leader that was paused or cut off may have a successor, whose records it lacks. What it appends meanwhile
-    /// is never committed, but clients fail permanently when they are told that records are missing.
+    /// Whether this broker is certain that it leads: an in-sync follower has fetched from it recently. Without such followers, its metadata
+    /// is current or no other replica can have replaced it. A leader that was paused or cut off may have a successor, whose records it
+    /// lacks. Its own appends are then never committed, but an error about missing records would make clients fail permanently.
     /// </summary>
     public bool IsSure
     {
@@ -101,8 +101,8 @@ internal sealed partial class LeaderRole : PartitionRole
     }
 
     /// <summary>
-    /// Whether a replica may lead after one that is alone in sync: it is eligible without being in sync (KIP-966), or has joined by a change whose answer
-    /// was lost. The eligible replicas of a change that the image lacks are not known yet.
+    /// Whether a replica could succeed a leader that is alone in the ISR: it is an eligible leader replica (KIP-966), or it joined by a
+    /// change whose response was lost. If the image lacks the latest change, the eligible replicas are unknown, so any replica could.
     /// </summary>
     private bool MaySucceed(int brokerId) =>
         _isr.PartitionEpoch != Registration.PartitionEpoch || _isr.MaximalContains(brokerId) || Registration.EligibleLeaderReplicas.Contains(brokerId);
@@ -131,12 +131,12 @@ internal sealed partial class LeaderRole : PartitionRole
     public override ErrorCode CheckCommitted(PartitionLog log) =>
         _isr.Committed.Length < MinIsr(log) ? ErrorCode.NotEnoughReplicasAfterAppend : ErrorCode.None;
 
-    /// <summary>Follows a change of the replicas or of the in-sync set within the same leader epoch.</summary>
+    /// <summary>Applies a change of the replicas or the ISR within the same leader epoch.</summary>
     public void ApplyRegistration(PartitionRegistration registration)
     {
         lock (_lock)
         {
-            // The controller's answer to our own proposal may have been here before the image.
+            // The controller's response to this leader's proposal may have arrived before the image.
             if (registration.PartitionEpoch < _isr.PartitionEpoch)
             {
                 return;
@@ -156,8 +156,8 @@ internal sealed partial class LeaderRole : PartitionRole
     }
 
     /// <summary>
-    /// Lets followers join the ISR again. Without followers, appends moved the high watermark without a look at the
-    /// followers; none of those may be under way any more.
+    /// Lets followers join the ISR again. Without followers, appends advance the high watermark without checking any, so all such
+    /// appends must have finished.
     /// </summary>
     public void AllowIsrToGrow()
     {
@@ -168,8 +168,8 @@ internal sealed partial class LeaderRole : PartitionRole
     }
 
     /// <summary>
-    /// Whether the replicas of a partition that is under min.insync.replicas move the high watermark: they do not, because
-    /// a replica that is elected without having been in such a set must have everything below it (KIP-966).
+    /// Advances the high watermark, unless the ISR is below min.insync.replicas. An eligible leader replica outside such an ISR
+    /// must have all records below the high watermark (KIP-966).
     /// </summary>
     private bool AdvanceLocked(PartitionLog log)
     {
@@ -190,12 +190,12 @@ internal sealed partial class LeaderRole : PartitionRole
         return log.AdvanceHighWatermark(offset);
     }
 
-    /// <summary>A follower that keeps up is waited for before it is in sync; it would never reach a high watermark that runs ahead of it.</summary>
+    /// <summary>The high watermark also waits for a caught-up follower outside the ISR, which could otherwise never reach it.</summary>
     private bool IsAboutToJoin(FollowerProgress follower, long leaderEndOffset, long nowMs) =>
         follower.IsCaughtUp(leaderEndOffset, nowMs, _environment.ReplicaLagTimeMaxMs)
         && _environment.Cluster.MayJoinIsr(Registration, follower.BrokerId, follower.BrokerEpoch);
 
-    // A topic with fewer replicas than it asks to be in sync would never be writable.
+    // Capped, because a topic with fewer replicas than min.insync.replicas would never be writable.
     private int MinIsr(PartitionLog log) => Math.Min(log.Config.MinInsyncReplicas, Registration.Replicas.Length);
 
     private FollowerProgress[] FollowersOf(PartitionRegistration registration, FollowerProgress[] known)

@@ -7,17 +7,17 @@ using Compat.Wire.Records;
 namespace Compat.Replication.Partitions;
 
 /// <summary>
-/// What a follower does with its leader's answers. Everything is refused with NOT_LEADER_OR_FOLLOWER when this broker no longer follows in
-/// the leader epoch that the answer belongs to.
+/// How a follower applies its leader's responses. Each method returns NOT_LEADER_OR_FOLLOWER if this broker no longer follows in
+/// the response's leader epoch.
 /// </summary>
 public sealed partial class Partition
 {
     /// <summary>
-    /// Appends what a leader answered, as it is, and takes its high watermark and log start over. OFFSET_OUT_OF_RANGE if it
-    /// begins below the end of this log, CORRUPT_MESSAGE if it is damaged.
+    /// Appends the leader's records unchanged, and adopts its high watermark and log start offset. OFFSET_OUT_OF_RANGE if the
+    /// records begin below the local log end, CORRUPT_MESSAGE if they are corrupt.
     /// </summary>
-    /// <param name="leaderEpoch">The epoch that was fetched in.</param>
-    /// <param name="data">The answer, without an error and without a divergence.</param>
+    /// <param name="leaderEpoch">The leader epoch of the fetch.</param>
+    /// <param name="data">The response, which has no error and no diverging epoch.</param>
     public ErrorCode AppendAsFollower(int leaderEpoch, FetchResponse.PartitionData data)
     {
         using (BeginWork())
@@ -41,12 +41,12 @@ public sealed partial class Partition
     }
 
     /// <summary>
-    /// Removes the records that the leader does not have. Its answer names the greatest epoch not above ours that it knows,
-    /// and where that ends there; the logs agree up to the smaller end of the two. Where this log does not know that epoch,
-    /// the end of the greatest one below it is a step on the way, and the next fetch asks again (KIP-279).
+    /// Truncates the records that the leader does not have. Its response has its highest epoch that is not above the follower's,
+    /// and that epoch's end offset. The logs agree up to the lower of the two end offsets. If this log lacks that epoch, it
+    /// truncates to the end of the next lower one, and the next fetch repeats the check (KIP-279).
     /// </summary>
-    /// <param name="leaderEpoch">The epoch that was fetched in.</param>
-    /// <param name="diverging">The leader's answer.</param>
+    /// <param name="leaderEpoch">The leader epoch of the fetch.</param>
+    /// <param name="diverging">The diverging epoch from the leader's response.</param>
     /// <exception cref="IOException">The device fails.</exception>
     public ErrorCode TruncateToDivergence(int leaderEpoch, EpochEndOffset diverging)
     {
@@ -65,13 +65,13 @@ public sealed partial class Partition
     }
 
     /// <summary>
-    /// Goes on where the leader's log is, after it said that our offset is out of its range: behind its end after an unclean
-    /// election, or before its start after a long absence.
+    /// Moves the log into the leader's range after OFFSET_OUT_OF_RANGE. The fetch offset is above the leader's log end after an
+    /// unclean election, or below its log start after a long outage.
     /// </summary>
-    /// <param name="leaderEpoch">The epoch that was fetched in.</param>
-    /// <param name="leaderStartOffset">Where the leader's log starts.</param>
-    /// <param name="leaderEndOffset">Where it ends.</param>
-    /// <param name="producers">The leader's producers, as far as it told them after the start.</param>
+    /// <param name="leaderEpoch">The leader epoch of the fetch.</param>
+    /// <param name="leaderStartOffset">The leader's log start offset.</param>
+    /// <param name="leaderEndOffset">The leader's log end offset.</param>
+    /// <param name="producers">The producers that the leader reported after its start offset was read.</param>
     /// <exception cref="IOException">The device fails.</exception>
     public ErrorCode ResetToLeader(
         int leaderEpoch, long leaderStartOffset, long leaderEndOffset, IReadOnlyCollection<ProducerDescription>? producers = null)
@@ -101,7 +101,7 @@ public sealed partial class Partition
         {
             return code;
         }
-        // The leader's log may start within a batch, because records were deleted: an empty log begins with the whole of it.
+        // After a record deletion, the leader's log may start within a batch. An empty log then starts with that whole batch.
         var first = new RecordBatch(batches);
         if (first.BaseOffset >= Log.LogEndOffset || first.LastOffset < Log.LogEndOffset)
         {

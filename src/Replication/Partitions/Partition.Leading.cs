@@ -5,16 +5,16 @@ using Compat.Wire.Records;
 
 namespace Compat.Replication.Partitions;
 
-/// <summary>What only a leader does.</summary>
+/// <summary>The operations of a leader.</summary>
 public sealed partial class Partition
 {
     /// <summary>Milliseconds of the monotonic clock by which fetches are timed.</summary>
     public long NowMs => _environment.NowMs;
 
     /// <summary>
-    /// Whether a broker may fetch as a follower. NOT_LEADER_OR_FOLLOWER if this broker does not lead; a broker that is no
-    /// replica as far as this one knows gets UNKNOWN_LEADER_EPOCH if it named the right epoch, because a reassignment may
-    /// have reached it first, and NOT_LEADER_OR_FOLLOWER if it named none.
+    /// Checks whether a broker may fetch as a follower. NOT_LEADER_OR_FOLLOWER if this broker does not lead. A broker that is not
+    /// a known replica gets UNKNOWN_LEADER_EPOCH if it sent the current epoch, because it may have seen a reassignment first. If
+    /// it sent no epoch, it gets NOT_LEADER_OR_FOLLOWER.
     /// </summary>
     public ErrorCode CheckFollower(int replicaId, int leaderEpoch)
     {
@@ -27,11 +27,11 @@ public sealed partial class Partition
     }
 
     /// <summary>
-    /// Whether the reader has records that this log never had (KIP-595): where the records of its last epoch, or of the
-    /// greatest one before it that is known here, end. Null if it has none; OFFSET_OUT_OF_RANGE if that cannot be told.
+    /// Checks whether the fetcher has records that this log never had (KIP-595). Returns the end offset of its last epoch, or of
+    /// the next lower epoch in this log. Null if the logs agree; OFFSET_OUT_OF_RANGE if that cannot be determined.
     /// </summary>
-    /// <param name="fetchOffset">Where the reader reads on.</param>
-    /// <param name="lastFetchedEpoch">The epoch of the record before that, -1 if the reader does not say.</param>
+    /// <param name="fetchOffset">The fetch offset.</param>
+    /// <param name="lastFetchedEpoch">The epoch of the record before that offset; -1 if the request has none.</param>
     public (ErrorCode ErrorCode, EpochEndOffset End)? FindDivergence(long fetchOffset, int lastFetchedEpoch)
     {
         if (lastFetchedEpoch < 0)
@@ -47,8 +47,8 @@ public sealed partial class Partition
     }
 
     /// <summary>
-    /// Notes that a follower has everything before the offset it fetched from, after that was read without an error. The
-    /// high watermark may move by it, and the follower may join the ISR.
+    /// Records that a follower has all records below its fetch offset, after a successful read. This may advance the high
+    /// watermark and add the follower to the ISR.
     /// </summary>
     /// <param name="fetch">The fetch.</param>
     /// <param name="leaderEndOffset">The end of the log when it was read.</param>
@@ -118,7 +118,7 @@ public sealed partial class Partition
         }
     }
 
-    /// <summary>Takes over what the controller made of a proposal; true if it is to be sent again.</summary>
+    /// <summary>Applies the controller's response to a proposal; true if the proposal must be sent again.</summary>
     public bool OnIsrAnswer(IsrProposal proposal, in IsrAnswer answer)
     {
         using (BeginWork())
@@ -137,14 +137,14 @@ public sealed partial class Partition
         return false;
     }
 
-    /// <summary>The lowest log start of all replicas that are alive (KIP-107); that of the log if this broker does not lead.</summary>
+    /// <summary>The lowest log start offset of all live replicas (KIP-107); the local one if this broker does not lead.</summary>
     public long LowWatermark => (_role as LeaderRole)?.LowWatermark(Log) ?? Log.LogStartOffset;
 
-    /// <summary>The followers in sync that can answer a read of an offset, with the end of their logs and when they last had everything.</summary>
+    /// <summary>The in-sync followers that can serve a read at an offset, with their log end offsets and when they last caught up.</summary>
     public IReadOnlyList<(int BrokerId, long LogEndOffset, long LastCaughtUpMs)> ReadableFollowers(long offset) =>
         (_role as LeaderRole)?.ReadableFollowers(offset) ?? [];
 
-    /// <summary>Deletes what is below an offset, as a client asks for; -1 is the high watermark.</summary>
+    /// <summary>Deletes the records below an offset, for DeleteRecords; -1 means the high watermark.</summary>
     public (ErrorCode ErrorCode, long LogStartOffset) DeleteRecordsBefore(long offset)
     {
         (ErrorCode, long) result;
@@ -156,25 +156,25 @@ public sealed partial class Partition
             }
             result = Log.DeleteRecordsBefore(offset);
         }
-        // Followers learn the new start from their next answers.
+        // Followers learn the new log start offset from their next fetch response.
         _waiters.Notify(this);
         return result;
     }
 
     /// <summary>
-    /// Waits until what is below an offset is deleted from all replicas that are alive. REQUEST_TIMED_OUT if that takes too
-    /// long, NOT_LEADER_OR_FOLLOWER if this broker stops leading.
+    /// Waits until all live replicas have deleted the records below an offset. REQUEST_TIMED_OUT after the timeout,
+    /// NOT_LEADER_OR_FOLLOWER if this broker stops leading.
     /// </summary>
     public ValueTask<ErrorCode> WaitUntilDeletedAsync(long offset, TimeSpan timeout, CancellationToken cancellation = default) =>
         new PartitionWait(this, partition => !partition.IsLeader ? ErrorCode.NotLeaderOrFollower : partition.LowWatermark >= offset ? ErrorCode.None : null)
             .WaitAsync(timeout, _environment.Time, cancellation);
 
     /// <summary>
-    /// Appends the marker that ends a producer's transaction here. INVALID_PRODUCER_EPOCH or TRANSACTION_COORDINATOR_FENCED if
-    /// the producer or the coordinator has a successor; otherwise as <see cref="AppendAsLeader"/> for all replicas in sync.
+    /// Appends the marker that ends a producer's transaction. INVALID_PRODUCER_EPOCH or TRANSACTION_COORDINATOR_FENCED if the
+    /// producer or the coordinator is fenced; otherwise like <see cref="AppendAsLeader"/> with acks=all.
     /// </summary>
-    /// <param name="end">The end.</param>
-    /// <param name="leaderEpoch">The only epoch in which to append; -1 for whichever it is.</param>
+    /// <param name="end">The transaction's result.</param>
+    /// <param name="leaderEpoch">The required leader epoch; -1 for any.</param>
     public AppendResult EndTransaction(in TransactionEnd end, int leaderEpoch = NoLeaderEpoch)
     {
         AppendResult result = AppendAsLeader(

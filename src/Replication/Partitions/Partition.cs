@@ -7,8 +7,8 @@ using Compat.Wire;
 namespace Compat.Replication.Partitions;
 
 /// <summary>
-/// This broker's replica of a partition: its log and its role. Safe for any number of threads; work of a role runs beside
-/// other work as far as the log lets it, and a change of role waits until none is under way.
+/// This broker's replica of a partition: its log and its role. It is thread-safe. A role's operations run concurrently as far as
+/// the log allows, and a role change waits until they have finished.
 /// </summary>
 public sealed partial class Partition
 {
@@ -38,14 +38,14 @@ public sealed partial class Partition
     /// <summary>The log. Append through the partition, because only it knows whether it leads.</summary>
     public PartitionLog Log { get; }
 
-    /// <summary>What was done to the partition since it was opened.</summary>
+    /// <summary>The partition's counters since it was opened.</summary>
     public PartitionCounters Counters { get; } = new();
 
     /// <summary>True if this broker leads.</summary>
     public bool IsLeader => _role is LeaderRole;
 
     /// <summary>
-    /// True if this broker knows that it leads: one that was paused or cut off may have a successor, and then does not know where the log ends.
+    /// True if this broker is certain that it leads. A leader that was paused or cut off may have a successor, and then does not know the log end.
     /// </summary>
     public bool IsSureToLead => _role is LeaderRole { IsSure: true };
 
@@ -58,10 +58,10 @@ public sealed partial class Partition
     /// <summary>The epoch in which it leads.</summary>
     public int LeaderEpoch => _role.Registration.LeaderEpoch;
 
-    /// <summary>What the cluster has agreed on for the partition, as far as this broker has followed.</summary>
+    /// <summary>The partition's registration in the metadata that this broker has applied.</summary>
     public PartitionRegistration Registration => _role.Registration;
 
-    /// <summary>The replicas in sync; the leader knows first.</summary>
+    /// <summary>The ISR. The leader learns of a change before the metadata has it.</summary>
     public ImmutableArray<int> InSyncReplicas => _role is LeaderRole leader ? leader.Isr.Committed : _role.Registration.Isr;
 
     /// <summary>The followers in sync whose logs end before an offset; empty unless this replica leads.</summary>
@@ -71,8 +71,7 @@ public sealed partial class Partition
     public long HighWatermark => Log.HighWatermark;
 
     /// <summary>
-    /// The high watermark while this broker leads in an epoch, -1 once it does not: what is committed from then on may be
-    /// other records at the same offsets.
+    /// The high watermark while this broker leads in the given epoch. Otherwise -1, because other records may be committed at the same offsets later.
     /// </summary>
     public long HighWatermarkIn(int leaderEpoch)
     {
@@ -82,12 +81,12 @@ public sealed partial class Partition
     }
 
     /// <summary>
-    /// True while a new leader does not know yet what the leader before it has committed: its high watermark is below the
-    /// start of its own epoch, and offsets that clients ask for would go back.
+    /// True while a new leader does not know yet what its predecessor committed. Its high watermark is below the start of its
+    /// epoch, so clients could see offsets go backwards.
     /// </summary>
     public bool IsHighWatermarkStale => _role is LeaderRole leader && leader.StartOffset > HighWatermark;
 
-    /// <summary>Where the log ended when this broker became the leader, which is the log end as long as it does not lead.</summary>
+    /// <summary>The log end offset when this broker became the leader; the current log end offset if it does not lead.</summary>
     public long LeaderStartOffset => _role is LeaderRole leader ? leader.StartOffset : Log.LogEndOffset;
 
     /// <summary>True once the partition was deleted from this broker.</summary>
@@ -98,8 +97,8 @@ public sealed partial class Partition
     /// UNKNOWN_LEADER_EPOCH if it is newer, none if it is the same or none was named (-1).
     /// </summary>
     /// <remarks>
-    /// The only broker there is has heard of every epoch, so that a newer one is of a cluster that was here before, as after a restart without the
-    /// data. Clients take this one's for old news and would ask for ever; let in, they find out by their offset.
+    /// A single broker knows every epoch, so a newer one comes from an earlier cluster, as after a restart without data. Such clients would
+    /// ignore this broker's epoch as stale and retry forever. Accepting the request lets them detect the change by their offset.
     /// </remarks>
     public ErrorCode CheckLeaderEpoch(int epoch)
     {
@@ -111,13 +110,13 @@ public sealed partial class Partition
     }
 
     /// <summary>
-    /// Appends batches, which are patched in place. NOT_LEADER_OR_FOLLOWER if this broker does not lead,
-    /// NOT_ENOUGH_REPLICAS if all replicas in sync are asked for and those are fewer than min.insync.replicas.
+    /// Appends batches, which are patched in place. NOT_LEADER_OR_FOLLOWER if this broker does not lead, NOT_ENOUGH_REPLICAS for
+    /// acks=all if the ISR is smaller than min.insync.replicas.
     /// </summary>
     /// <param name="batches">One batch of a client, or several of a coordinator.</param>
     /// <param name="requiredAcks">0, 1, or -1 for all replicas in sync.</param>
     /// <param name="origin">Where the batches come from.</param>
-    /// <param name="leaderEpoch">The only epoch in which to append; -1 for whichever it is.</param>
+    /// <param name="leaderEpoch">The required leader epoch; -1 for any.</param>
     /// <param name="transactionVersion">The version of the transaction protocol, for markers.</param>
     public AppendResult AppendAsLeader(
         Memory<byte> batches, short requiredAcks, AppendOrigin origin, int leaderEpoch = NoLeaderEpoch, short transactionVersion = 0)
@@ -142,16 +141,15 @@ public sealed partial class Partition
     }
 
     /// <summary>
-    /// Notes that a client's batch was refused, for a reason that passes, before it came to be appended: what its producer has sent after it must not
-    /// be taken first.
+    /// Records that a client's batch was rejected with a transient error before the append, so that its producer's later batches are not appended first.
     /// </summary>
     public void NoteRefused(ReadOnlySpan<byte> batch, ErrorCode reason) => (_role as LeaderRole)?.NoteRefused(batch, reason);
 
-    /// <summary>Reads whole batches from an offset on; the result is to be disposed if its records are not encoded.</summary>
+    /// <summary>Reads batches from an offset. Dispose the result if its records are not encoded.</summary>
     /// <param name="offset">The first offset wanted.</param>
-    /// <param name="maxBytes">How much is wanted.</param>
-    /// <param name="isolation">Up to where to read.</param>
-    /// <param name="minOneBatch">True if the first batch is wanted even if it is larger.</param>
+    /// <param name="maxBytes">The size limit.</param>
+    /// <param name="isolation">Determines the offset at which the read ends.</param>
+    /// <param name="minOneBatch">Whether the first batch is returned even if it exceeds the limit.</param>
     public LogReadResult Read(long offset, int maxBytes, FetchIsolation isolation, bool minOneBatch) =>
         Log.Read(offset, maxBytes, isolation, minOneBatch);
 
@@ -167,8 +165,8 @@ public sealed partial class Partition
         WaitAsync(offset, leaderEpoch, isForAll: true, timeout, cancellation);
 
     /// <summary>
-    /// Waits until everything below an offset may be acknowledged as far as this replica alone goes: until it is flushed,
-    /// if <c>flush.messages</c> asks for that. KAFKA_STORAGE_ERROR if the flush fails, REQUEST_TIMED_OUT if it takes too long.
+    /// Waits until this replica alone may acknowledge the records below an offset, which requires a flush if
+    /// <c>flush.messages</c> demands one. KAFKA_STORAGE_ERROR if the flush fails, REQUEST_TIMED_OUT after the timeout.
     /// </summary>
     /// <param name="offset">The offset after the last record waited for.</param>
     /// <param name="leaderEpoch">The epoch in which it was appended.</param>
@@ -177,13 +175,13 @@ public sealed partial class Partition
     public ValueTask<ErrorCode> WaitUntilFlushedAsync(long offset, int leaderEpoch, TimeSpan timeout, CancellationToken cancellation = default) =>
         WaitAsync(offset, leaderEpoch, isForAll: false, timeout, cancellation);
 
-    /// <summary>Has a waiter called at every change until it is removed. Look at the partition after adding, not before.</summary>
+    /// <summary>Calls a waiter at every change until it is removed. Check the partition after adding the waiter, not before.</summary>
     public void AddWaiter(IPartitionWaiter waiter) => _waiters.Add(waiter);
 
     /// <summary>Removes a waiter.</summary>
     public void RemoveWaiter(IPartitionWaiter waiter) => _waiters.Remove(waiter);
 
-    /// <summary>Follows what the cluster has agreed on; true if this broker leads in a new epoch.</summary>
+    /// <summary>Applies the partition's registration; true if this broker leads in a new epoch.</summary>
     internal bool ApplyRegistration(PartitionRegistration registration)
     {
         bool leads = registration.Leader == _environment.BrokerId;
@@ -196,7 +194,7 @@ public sealed partial class Partition
         return leads;
     }
 
-    /// <summary>Stops for good: the topic is deleted.</summary>
+    /// <summary>Stops the replica permanently, because it was deleted or reassigned.</summary>
     internal void MarkDeleted()
     {
         _isDeleted = true;
@@ -206,13 +204,13 @@ public sealed partial class Partition
     /// <summary>Notifies the partition's waiters of a change that is not in its log.</summary>
     public void NotifyWaiters() => _waiters.Notify(this);
 
-    /// <summary>What became of records of an epoch, once that is known.</summary>
-    /// <param name="offset">The offset after the last of them.</param>
+    /// <summary>The outcome of an append; null while it is not known.</summary>
+    /// <param name="offset">The offset after its last record.</param>
     /// <param name="leaderEpoch">The epoch.</param>
-    /// <param name="isForAll">Whether all replicas in sync have to have them, or only this one's device, where flush.messages promises that.</param>
+    /// <param name="isForAll">Whether it needs all in-sync replicas, or only the local flush that flush.messages requires.</param>
     internal ErrorCode? FindOutcome(long offset, int leaderEpoch, bool isForAll = true)
     {
-        // The role before the offsets: one that has ended leaves them to the next leader's log.
+        // Read the role before the offsets, because after a role change the offsets may belong to the next leader's records.
         PartitionRole role = _role;
         long reached = isForAll ? HighWatermark : Log.AcknowledgeableOffset;
         if (role is not LeaderRole || role.Registration.LeaderEpoch != leaderEpoch || !ReferenceEquals(role, _role))
@@ -231,14 +229,14 @@ public sealed partial class Partition
             ? new ValueTask<ErrorCode>(outcome)
             : new PartitionWait(this, partition => partition.FindOutcome(offset, leaderEpoch, isForAll)).WaitAsync(timeout, _environment.Time, cancellation);
 
-    /// <summary>Takes the settings of the topic over: where fewer replicas have to be in sync, more may be committed.</summary>
+    /// <summary>Applies the topic's settings. A lower min.insync.replicas may advance the high watermark.</summary>
     internal void ApplyConfig(LogConfig config)
     {
         Log.Config = config;
         AdvanceHighWatermark();
     }
 
-    // What waited for the device, or for other replicas, may be committed now.
+    // Records that waited for a flush or for other replicas may be committed now.
     private void AdvanceHighWatermark()
     {
         using (BeginWork())
@@ -259,7 +257,7 @@ public sealed partial class Partition
 
     private void ChangeRole(PartitionRegistration registration, bool leads)
     {
-        // Nothing of the former role may follow the start of the new one.
+        // All operations of the previous role must finish before the new role starts.
         _role = new FollowerRole(registration);
         WaitForWork();
         if (leads)
@@ -276,7 +274,7 @@ public sealed partial class Partition
 
     private void WaitForWork()
     {
-        // An append takes microseconds; there is no cheaper wait than looking again.
+        // An append takes microseconds, so spinning is the cheapest wait.
         Interlocked.MemoryBarrier();
         var spin = default(SpinWait);
         while (Volatile.Read(ref _workUnderWay) != 0)
@@ -285,7 +283,7 @@ public sealed partial class Partition
         }
     }
 
-    /// <summary>A piece of work of a role, which is looked up within it.</summary>
+    /// <summary>Counts a running operation. The operation must read the role inside this scope.</summary>
     private readonly ref struct Work
     {
         private readonly Partition _partition;

@@ -1,8 +1,8 @@
 namespace Compat.Replication.Partitions;
 
 /// <summary>
-/// What was done to a partition on this broker since it was opened, under the names of Kafka's BrokerTopicMetrics. Any number of threads
-/// count and read; a count is one addition.
+/// A partition's counters on this broker since it was opened, named after Kafka's BrokerTopicMetrics. They are thread-safe, and
+/// each count is one atomic addition.
 /// </summary>
 public sealed class PartitionCounters
 {
@@ -45,10 +45,10 @@ public sealed class PartitionCounters
     /// <summary>Counts that a read was answered with an error.</summary>
     public void CountFailedFetch() => Interlocked.Increment(ref _failedFetchRequests);
 
-    /// <summary>Counts what a client was sent.</summary>
+    /// <summary>Counts the bytes sent to a client.</summary>
     public void CountBytesOut(long bytes) => Interlocked.Add(ref _bytesOut, bytes);
 
-    /// <summary>Adds all counts of a partition that is no more, so that totals never fall.</summary>
+    /// <summary>Adds the counts of a removed partition, so that totals never decrease.</summary>
     public void Add(PartitionCounters other)
     {
         Interlocked.Add(ref _produceRequests, other.ProduceRequests);

@@ -16,13 +16,14 @@ internal sealed class PartitionEnvironment(PartitionRegistryOptions options, IIs
     public long ReplicaLagTimeMaxMs => options.ReplicaLagTimeMaxMs;
 
     /// <summary>
-    /// For how long a leader is sure to lead after a follower in sync has followed it: three times as long as fetches are held
-    /// (replica.fetch.wait.max.ms). Of one without news that is known until the fetch before its last, which is up to two of them ago.
+    /// How long an in-sync follower's fetch confirms the leadership: three times replica.fetch.wait.max.ms. On an idle partition,
+    /// the confirmation dates from the fetch before the latest one, which can be two wait periods old.
     /// </summary>
     private long SureForMs => 3L * options.FetchWaitMaxMs;
 
     /// <summary>
-    /// Since when a follower in sync must have followed a leader for it to be sure. One that does not hear of changes may have a successor at any moment.
+    /// The earliest time of an in-sync follower's fetch that still confirms the leadership. None does while the broker receives
+    /// no metadata, because it may have a successor at any moment.
     /// </summary>
     public long SureSinceMs => options.UninformedUntil() switch
     {
@@ -34,13 +35,13 @@ internal sealed class PartitionEnvironment(PartitionRegistryOptions options, IIs
     /// <summary>Whether this broker would know by now of an election that happened more than a moment ago.</summary>
     public bool IsMetadataCurrent => options.IsMetadataCurrent();
 
-    /// <summary>Where changes of in-sync sets are asked for.</summary>
+    /// <summary>Sends ISR changes to the controller.</summary>
     public IIsrChanges IsrChanges => isrChanges;
 
     /// <summary>The clock of waits.</summary>
     public TimeProvider Time { get; } = time;
 
-    /// <summary>Milliseconds of the monotonic clock. A wall clock that jumps must not throw followers out.</summary>
+    /// <summary>Milliseconds of the monotonic clock, so that a jump of the wall clock does not shrink the ISR.</summary>
     public long NowMs => (long)Time.GetElapsedTime(_start).TotalMilliseconds;
 
     /// <summary>The brokers as of the newest image.</summary>

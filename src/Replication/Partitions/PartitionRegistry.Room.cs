@@ -13,7 +13,7 @@ public sealed partial class PartitionRegistry
 {
     private const int RoomRetryMs = 1_000;
 
-    // A log that is repaired is read first, which may take long and holds up the metadata.
+    // A repair reads the log first, which can be slow and blocks metadata updates. So the pause is a multiple of the last attempt's duration.
     private const int PausesAnAttempt = 10;
 
     private readonly HashSet<(Uuid TopicId, int Partition)> _withoutRoom = [];
@@ -22,7 +22,7 @@ public sealed partial class PartitionRegistry
     private MetadataImage _latest = MetadataImage.Empty;
     private bool _isDisposed;
 
-    /// <summary>Makes no log any more that has found no room yet.</summary>
+    /// <summary>Stops retrying the logs that wait for disk space.</summary>
     public void Dispose()
     {
         lock (_gate)
@@ -59,7 +59,7 @@ public sealed partial class PartitionRegistry
             long start = _environment.NowMs;
             foreach ((Uuid topicId, int index) in _isDisposed ? [] : _withoutRoom.ToArray())
             {
-                // Of a deleted topic nothing waits any more.
+                // The entries of a deleted topic have already been removed.
                 if (_latest.Topics.TryGet(topicId, out TopicImage? topic))
                 {
                     OpenWithoutRoom(topic, index);

@@ -10,17 +10,16 @@ using Microsoft.Extensions.Logging;
 namespace Compat.Replication.Partitions;
 
 /// <summary>
-/// The partitions of which this broker has a replica, kept in step with the metadata: logs are made and deleted,
-/// settings followed, roles taken. Finding a partition takes no lock and allocates nothing.
+/// This broker's replicas, kept consistent with the metadata: it creates and deletes logs, and applies settings and roles. A
+/// lookup takes no lock and allocates nothing.
 /// </summary>
 /// <remarks>
-/// The broker leads nothing before its own registration is in the image, because until then the leader epochs are those
-/// of its former process.
+/// The broker leads nothing before its own registration is in the image, because until then the leader epochs belong to its previous process.
 /// </remarks>
-/// <param name="options">Which broker this is.</param>
+/// <param name="options">The broker's identity and settings.</param>
 /// <param name="logs">The logs; loaded with the first image.</param>
 /// <param name="configOf">The settings of a topic's logs in an image; called from several threads at the start.</param>
-/// <param name="isrChanges">Where leaders ask for changes of their in-sync sets.</param>
+/// <param name="isrChanges">Sends leaders' ISR changes to the controller.</param>
 /// <param name="time">For waits.</param>
 /// <param name="logger">Logs failures.</param>
 public sealed partial class PartitionRegistry(
@@ -43,7 +42,7 @@ public sealed partial class PartitionRegistry(
     /// <summary>Number of partitions.</summary>
     public int Count => Volatile.Read(ref _count);
 
-    /// <summary>What was done to partitions that are no more.</summary>
+    /// <summary>The summed counters of removed partitions.</summary>
     public PartitionCounters Retired { get; } = new();
 
     /// <summary>All partitions, in no particular order.</summary>
@@ -89,12 +88,12 @@ public sealed partial class PartitionRegistry(
             _isRegistered = true;
             FollowOtherLeaders(image);
         }
-        // How many replicas have to be in sync before which are: the high watermark moves by both.
+        // Settings come before ISR changes, because the high watermark depends on both min.insync.replicas and the ISR.
         foreach (ConfigResource resource in delta.Configs?.Changed ?? [])
         {
             ApplyConfig(resource, image);
         }
-        // The deletions first: a topic made again under the same name needs the name of the log.
+        // Deletions come first, because a recreated topic needs its log's name.
         foreach (TopicImage topic in delta.Topics?.Deleted ?? [])
         {
             Delete(topic);
@@ -109,7 +108,7 @@ public sealed partial class PartitionRegistry(
     private bool IsRegistered(ClusterImage cluster) =>
         cluster.TryGetBroker(options.BrokerId, out BrokerRegistration? self) && self.IncarnationId == options.IncarnationId;
 
-    /// <summary>What the former process followed is followed on; what it led will be given a leader in a new epoch.</summary>
+    /// <summary>Resumes following the partitions that other brokers lead. Those that the previous process led get a leader in a new epoch.</summary>
     private void FollowOtherLeaders(MetadataImage image)
     {
         foreach (Partition partition in All)
@@ -152,8 +151,8 @@ public sealed partial class PartitionRegistry(
     private bool IsLedElsewhere(PartitionRegistration partition) =>
         partition.Leader != PartitionRegistration.NoLeader && partition.Leader != options.BrokerId;
 
-    // Opened without the remote part, such a log would forget its leader epochs and delete what was never copied. Kafka refuses as well
-    // when its remote storage is off.
+    // Without its remote part, such a log would lose its leader epochs and delete records that were never uploaded. Kafka also
+    // refuses to start if its remote storage is off.
     private void ThrowIfRemote(MetadataImage image)
     {
         string[] remote =
@@ -251,7 +250,7 @@ public sealed partial class PartitionRegistry(
         catch (IOException e)
         {
             _withoutRoom.Remove((topicId, name.Partition));
-            // The others serve on; this one is answered as a partition that is led elsewhere until a restart.
+            // The other partitions keep serving. Until a restart, this one is treated as if another broker led it.
             LogNotOpened(name, e);
             return null;
         }
@@ -314,7 +313,7 @@ public sealed partial class PartitionRegistry(
                 SetConfig(topic, configOf(image, resource.Name));
                 break;
             case ConfigResourceType.Broker when resource.Name.Length == 0 || resource == ConfigResource.Broker(options.BrokerId):
-                // The defaults of all topics.
+                // Broker settings supply the defaults of all topics.
                 foreach ((string name, TopicPartitions topic) in _byName)
                 {
                     SetConfig(topic, configOf(image, name));
@@ -363,16 +362,14 @@ public sealed partial class PartitionRegistry(
     }
 }
 
-/// <summary>Which broker the partitions are of.</summary>
+/// <summary>The broker that owns the partitions.</summary>
 /// <param name="BrokerId">node.id.</param>
 /// <param name="IncarnationId">The id of this process, with which it registers.</param>
 /// <param name="ReplicaLagTimeMaxMs">replica.lag.time.max.ms.</param>
 /// <param name="FetchWaitMaxMs">replica.fetch.wait.max.ms.</param>
 public sealed record PartitionRegistryOptions(int BrokerId, Uuid IncarnationId, long ReplicaLagTimeMaxMs, int FetchWaitMaxMs)
 {
-    /// <summary>
-    /// Until when this broker did not hear which partitions it leads, as a timestamp of its clock; <see cref="long.MaxValue"/> while it does not.
-    /// </summary>
+    /// <summary>The timestamp until which this broker missed leadership changes; <see cref="long.MaxValue"/> while it still misses them.</summary>
     public Func<long> UninformedUntil { get; init; } = () => 0;
 
     /// <summary>Whether this broker had all committed metadata a moment ago. Takes no lock.</summary>

@@ -19,13 +19,13 @@ internal abstract class PartitionRole(PartitionRegistration registration)
     /// <summary>Appends to the log as the leader, if the role may.</summary>
     public abstract AppendResult Append(PartitionLog log, Memory<byte> batches, short requiredAcks, AppendOrigin origin, short transactionVersion);
 
-    /// <summary>Moves the high watermark to where all replicas in sync are; true if it moved.</summary>
+    /// <summary>Advances the high watermark to the lowest log end offset in the ISR; true if it moved.</summary>
     public abstract bool AdvanceHighWatermark(PartitionLog log);
 
-    /// <summary>The error of acks=all although all replicas in sync have the records, or none.</summary>
+    /// <summary>The error for an acks=all append that all in-sync replicas have, or None.</summary>
     public abstract ErrorCode CheckCommitted(PartitionLog log);
 
-    /// <summary>The answer of a replica that does not lead.</summary>
+    /// <summary>The result of an append to a replica that does not lead.</summary>
     public static AppendResult NotLeading(PartitionLog log) =>
         Failed(log, ErrorCode.NotLeaderOrFollower, ErrorCodes.Message(ErrorCode.NotLeaderOrFollower));
 

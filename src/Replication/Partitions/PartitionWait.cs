@@ -3,8 +3,7 @@ using Compat.Wire;
 namespace Compat.Replication.Partitions;
 
 /// <summary>
-/// One wait at a partition for an outcome: records that become committed, flushed, or deleted everywhere. Only made when it
-/// is not there yet, that is, with other replicas or with <c>flush.messages</c>.
+/// One wait for records to be committed, flushed, or deleted on all replicas. It is needed only with other replicas or with <c>flush.messages</c>.
 /// </summary>
 /// <param name="partition">Where to wait.</param>
 /// <param name="findOutcome">The outcome; null while there is none.</param>

@@ -4,16 +4,16 @@ using Compat.Wire.Records;
 namespace Compat.Replication.Partitions;
 
 /// <summary>
-/// Batches of idempotent producers that a leader refused for a temporary reason, such as a full disk. Producers send them again, but have already
-/// sent the batches after them. Those are refused for the same reason until the first ones arrive. If librdkafka were told that records are missing, it would
-/// begin a new epoch and repeat everything without an answer on all partitions, and no broker could recognize the duplicates.
+/// Batches of idempotent producers that a leader rejected with a transient error, such as a full disk. A producer retries such a batch, but
+/// has already sent later ones. Those get the same error until the retry arrives. After an out-of-order error, librdkafka would start a new
+/// epoch and resend all unacknowledged batches of all partitions, and no broker could detect the duplicates.
 /// </summary>
 internal sealed class RefusedBatches
 {
-    /// <summary>For so long a batch is expected again; clients wait for a second at most between two tries.</summary>
+    /// <summary>How long a retry is expected. Clients wait at most a second between attempts.</summary>
     public const long ExpectedForMs = 10_000;
 
-    // Beyond that many, those of some are forgotten.
+    // At this size the table is cleared.
     private const int MaxProducers = 1_000;
 
     private readonly Lock _lock = new();
@@ -21,10 +21,10 @@ internal sealed class RefusedBatches
     private long _lastMs;
     private volatile bool _isEmpty = true;
 
-    /// <summary>Whether there is none, as nearly always.</summary>
+    /// <summary>Whether there is no rejected batch, which is the usual case.</summary>
     public bool IsEmpty => _isEmpty;
 
-    /// <summary>Why a batch that follows a refused one cannot be taken yet; none if it does not follow one.</summary>
+    /// <summary>The error for a batch that follows a rejected one; None for any other batch.</summary>
     public ErrorCode ReasonToWait(ReadOnlySpan<byte> bytes, long nowMs)
     {
         if (bytes.Length < RecordBatch.HeaderSize)
@@ -36,7 +36,7 @@ internal sealed class RefusedBatches
         {
             if (nowMs - _lastMs >= ExpectedForMs)
             {
-                // Of producers that have gone.
+                // All entries have expired.
                 _refused.Clear();
                 _isEmpty = true;
             }
@@ -48,7 +48,7 @@ internal sealed class RefusedBatches
         }
     }
 
-    /// <summary>Notes what became of a batch that follows no refused one.</summary>
+    /// <summary>Records the result of a batch that does not follow a rejected one.</summary>
     public void Note(ReadOnlySpan<byte> bytes, ErrorCode result, long nowMs)
     {
         // It may have been refused before it was validated.

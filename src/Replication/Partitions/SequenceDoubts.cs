@@ -3,18 +3,18 @@ using Compat.Wire.Records;
 namespace Compat.Replication.Partitions;
 
 /// <summary>
-/// Batches that are out of sequence by what this leader knows. An unknown successor may have acknowledged the missing ones, and a producer
-/// that is told of missing records fails for good. So the producer is first sent away, and gets the error when it comes back with the same
-/// batch after all in-sync replicas have fetched in between. Guarded by its leader's lock.
+/// Batches that this leader finds out of order. An unknown successor may have acknowledged the missing batches, and an
+/// out-of-order error is fatal for a producer. So the producer first gets NOT_LEADER_OR_FOLLOWER. It gets the real error when it
+/// retries the same batch after all in-sync replicas have fetched. Guarded by the leader's lock.
 /// </summary>
 internal sealed class SequenceDoubts
 {
-    // Of more producers at once some are sent away once more.
+    // At this size the table is cleared, which costs some producers one more retry.
     private const int MaxProducers = 1_000;
 
     private readonly Dictionary<long, (short Epoch, int Sequence, long SinceMs)> _doubts = [];
 
-    /// <summary>Whether a batch is certainly out of order; if not, that is known from now on.</summary>
+    /// <summary>Whether a batch is certainly out of order. If not, it is recorded for its retry.</summary>
     /// <param name="batch">The batch.</param>
     /// <param name="nowMs">The time, ms of the monotonic clock.</param>
     /// <param name="followedUntilMs">Until when all replicas in sync certainly followed this leader.</param>
@@ -29,7 +29,7 @@ internal sealed class SequenceDoubts
             if (RecordBatch.DecrementSequence(batch.BaseSequence, doubt.Sequence) is > 0 and < int.MaxValue / 2
                 && nowMs - doubt.SinceMs < RefusedBatches.ExpectedForMs)
             {
-                // It was sent together with the one in doubt, and will be again.
+                // It was in flight together with the recorded batch, and will be retried with it.
                 return false;
             }
         }
