@@ -28,8 +28,8 @@ internal static unsafe partial class Epoll
         return EpollControl(epoll, operation, descriptor, raw);
     }
 
-    /// <summary>Waits for one event, as long as it takes, and returns its token.</summary>
-    /// <exception cref="IOException">The operating system refuses.</exception>
+    /// <summary>Waits for one event without a timeout, and returns its token.</summary>
+    /// <exception cref="IOException">The system call fails.</exception>
     public static ulong Wait(int epoll, Span<byte> buffer)
     {
         fixed (byte* raw = buffer)
@@ -47,7 +47,7 @@ internal static unsafe partial class Epoll
         }
     }
 
-    /// <summary>Waits on this thread for something to receive. False when there was nothing, as far as can be told.</summary>
+    /// <summary>Blocks this thread until the descriptor is readable. False after a timeout or an error.</summary>
     public static bool WaitFor(int descriptor, int milliseconds)
     {
         PollRequest request = new() { Descriptor = descriptor, Events = (short)Readable };

@@ -1,9 +1,9 @@
 namespace Compat.Platform;
 
 /// <summary>
-/// A pooled array that frames are slices of. Everyone who holds a slice holds a reference; the array goes back to the
-/// pool with the last one. A request holds its reference until nothing reads or quotes it any more, usually until its answer is
-/// encoded: an array given back too early would put one client's records into another's topic (KAFKA-19012).
+/// A pooled, reference-counted array that frames are slices of. Each slice holds a reference, and the last release returns the
+/// array to the pool. A request keeps its reference while anything reads the frame, usually until its response is encoded. An
+/// array returned too early would put one client's records into another's topic (KAFKA-19012).
 /// </summary>
 public sealed class FrameBuffer
 {
@@ -24,16 +24,16 @@ public sealed class FrameBuffer
     /// <summary>A buffer of at least <paramref name="minimumBytes"/>, with one reference, the caller's.</summary>
     public static FrameBuffer Rent(int minimumBytes) => new(LastUsedPool.Shared.Rent(minimumBytes));
 
-    /// <summary>Has the last reference give back what the frame in the buffer took.</summary>
+    /// <summary>Makes the last release return the frame's share of the request memory.</summary>
     public void ReturnsTo(RequestMemory memory, int bytes) => (_memory, _takenBytes) = (memory, bytes);
 
-    /// <summary>Has the array go to the collector instead of the pool: somebody may still use it who holds no reference.</summary>
+    /// <summary>Leaves the array to the garbage collector instead of the pool, because code without a reference may still use it.</summary>
     public void Abandon() => _isAbandoned = true;
 
-    /// <summary>Takes one more reference.</summary>
+    /// <summary>Adds a reference.</summary>
     public void AddReference() => Interlocked.Increment(ref _references);
 
-    /// <summary>Gives one reference up; the last one returns the array to the pool.</summary>
+    /// <summary>Releases a reference. The last one returns the array to the pool.</summary>
     public void Release()
     {
         int left = Interlocked.Decrement(ref _references);
@@ -54,6 +54,6 @@ public sealed class FrameBuffer
 }
 
 /// <summary>One request as received, without its length: a slice of a buffer, holding a reference to it.</summary>
-/// <param name="Buffer">The buffer; whoever takes the frame releases it.</param>
+/// <param name="Buffer">The buffer, which the frame's receiver must release.</param>
 /// <param name="Memory">The bytes of the frame. Handlers patch record batches in place, so they are writable.</param>
 public readonly record struct Frame(FrameBuffer Buffer, Memory<byte> Memory);

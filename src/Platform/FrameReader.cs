@@ -3,7 +3,7 @@ using Compat.Wire;
 
 namespace Compat.Platform;
 
-/// <summary>What became of an attempt to receive more of a connection's requests.</summary>
+/// <summary>The result of a receive.</summary>
 public enum ReceiveStatus
 {
     /// <summary>Bytes arrived.</summary>
@@ -17,15 +17,14 @@ public enum ReceiveStatus
 }
 
 /// <summary>
-/// Cuts a stream of bytes into frames: a length of four bytes, big-endian, then that many bytes. A connection that
-/// waits for a request holds the four bytes of the length and no buffer. Small frames share one read; a large one is
-/// received straight into a contiguous buffer of its own. Nothing of a declared size is allocated before bytes of it
-/// arrive: the buffer starts at what this connection has shown itself good for and doubles as it fills. A large frame also
-/// takes its size from the <see cref="RequestMemory"/>; until it has it, it gets no more than a small buffer.
+/// Splits a byte stream into frames: a four-byte big-endian length, then that many bytes. An idle connection holds only the length bytes
+/// and no buffer. Small frames share one read, and a large frame is received directly into its own contiguous buffer. The declared size is
+/// not trusted: the buffer starts at the largest size that this connection has delivered, and doubles as it fills. A large frame also
+/// reserves its size in the <see cref="RequestMemory"/>, and gets only a small buffer until then.
 /// </summary>
 /// <param name="channel">The channel.</param>
-/// <param name="memory">What large frames take their size from; null if they need not.</param>
-/// <param name="provenLimitBytes">The largest first buffer, however large the frames were that the connection sent before.</param>
+/// <param name="memory">The limit that large frames count against; null for none.</param>
+/// <param name="provenLimitBytes">The maximum size of a frame's first buffer, regardless of earlier frames.</param>
 public sealed class FrameReader(IByteChannel channel, RequestMemory? memory = null, int provenLimitBytes = FrameReader.ProvenLimitBytes)
 {
     /// <summary>Frames up to this size share a buffer of this size.</summary>
@@ -53,19 +52,19 @@ public sealed class FrameReader(IByteChannel channel, RequestMemory? memory = nu
     private RequestMemory.Wait? _wait;
     private volatile bool _isAborted;
 
-    /// <summary>Whether a frame took memory before a time, and is still on its way.</summary>
+    /// <summary>Whether a frame reserved memory before the given time and is still incomplete.</summary>
     public bool HoldsMemorySince(long timestamp) =>
         Volatile.Read(ref _takenBytes) > 0 && Volatile.Read(ref _takenAt) < timestamp && Volatile.Read(ref _end) - Volatile.Read(ref _start) < _frameBytes;
 
-    /// <summary>Whether nothing of the next frame is there but a part of its length, as far as <see cref="TryPeek"/> has looked.</summary>
+    /// <summary>Whether the next frame's length is still incomplete, as of the last <see cref="TryPeek"/>.</summary>
     public bool IsBetweenFrames => _frameBytes == NoFrame;
 
     /// <summary>The size that the client declared, when <see cref="TryRead"/> has refused it; otherwise null.</summary>
     public int? RefusedBytes { get; private set; }
 
     /// <summary>
-    /// Takes the next frame that is complete. False when more has to be received first, or when the declared size is
-    /// not in 1..<paramref name="maxFrameBytes"/>, which <see cref="RefusedBytes"/> then tells.
+    /// Takes the next complete frame. False if more bytes are needed, or if the declared size is outside
+    /// 1..<paramref name="maxFrameBytes"/>, which sets <see cref="RefusedBytes"/>.
     /// </summary>
     public bool TryRead(int maxFrameBytes, out Frame frame)
     {
@@ -80,7 +79,7 @@ public sealed class FrameReader(IByteChannel channel, RequestMemory? memory = nu
         _provenBytes = Math.Clamp(_frameBytes, _provenBytes, provenLimitBytes);
         if (_takenBytes > 0)
         {
-            // A large frame is alone in its buffer, so they go together.
+            // A large frame is alone in its buffer, so its reservation is released with the buffer.
             _buffer.ReturnsTo(_takenFrom!, _takenBytes);
             _takenBytes = 0;
         }
@@ -106,7 +105,7 @@ public sealed class FrameReader(IByteChannel channel, RequestMemory? memory = nu
         return frame;
     }
 
-    /// <summary>Shows the frame that <see cref="TryRead"/> takes next, and leaves it where it is.</summary>
+    /// <summary>Returns the next complete frame without consuming it.</summary>
     public bool TryPeek(int maxFrameBytes, out ReadOnlySpan<byte> frame)
     {
         bool isComplete = (_frameBytes != NoFrame || TryReadLength(maxFrameBytes)) && _end - _start >= _frameBytes;
@@ -114,7 +113,7 @@ public sealed class FrameReader(IByteChannel channel, RequestMemory? memory = nu
         return isComplete;
     }
 
-    /// <summary>Receives once: the length if that is what is missing, otherwise as much as the buffer takes.</summary>
+    /// <summary>Receives once: the length if it is missing, otherwise as much as fits into the buffer.</summary>
     public async ValueTask<ReceiveStatus> ReceiveAsync()
     {
         int received;
@@ -138,14 +137,14 @@ public sealed class FrameReader(IByteChannel channel, RequestMemory? memory = nu
         return received > 0 ? ReceiveStatus.Received : received == 0 ? ReceiveStatus.Ended : ReceiveStatus.Failed;
     }
 
-    /// <summary>Ends a wait for memory, now and for good. The channel ends all others.</summary>
+    /// <summary>Cancels the current and all future waits for memory. Aborting the channel ends the other waits.</summary>
     public void Abort()
     {
         _isAborted = true;
         Volatile.Read(ref _wait)?.TrySetResult(false);
     }
 
-    /// <summary>Gives the buffer up if all that it holds was taken, as before a wait that may be long.</summary>
+    /// <summary>Releases the buffer if all its frames were consumed. Call it before a long wait.</summary>
     public void ReleaseEmptyBuffer()
     {
         if (_frameBytes == NoFrame && _start == _end)
@@ -154,7 +153,7 @@ public sealed class FrameReader(IByteChannel channel, RequestMemory? memory = nu
         }
     }
 
-    /// <summary>Gives the buffer up when the connection is over.</summary>
+    /// <summary>Releases the buffer and the reserved memory.</summary>
     public void ReleaseBuffer()
     {
         if (_takenBytes > 0)
@@ -194,7 +193,7 @@ public sealed class FrameReader(IByteChannel channel, RequestMemory? memory = nu
         return true;
     }
 
-    /// <summary>Whether the frame under way has the memory that it needs for what is received next, or gets it without waiting.</summary>
+    /// <summary>Whether the current frame has the memory for the next receive, or can reserve it without waiting.</summary>
     private bool MayGrow()
     {
         if (memory is null || _takenBytes > 0 || _frameBytes <= SharedReadBytes)
@@ -202,7 +201,7 @@ public sealed class FrameReader(IByteChannel channel, RequestMemory? memory = nu
             return true;
         }
 
-        // A frame as large as others before it is believed. Of any other, and when memory is short, the first piece has to be there.
+        // A frame that is no larger than an earlier one reserves at once. For a larger frame, or when memory is short, the first piece must arrive first.
         if (_frameBytes <= _provenBytes && memory.TryTake(_frameBytes))
         {
             NoteTaken(memory);
@@ -246,10 +245,10 @@ public sealed class FrameReader(IByteChannel channel, RequestMemory? memory = nu
         Volatile.Write(ref _takenBytes, _frameBytes);
     }
 
-    /// <summary>Free space for the frame under way, in a buffer that is made, or replaced by a larger one, if need be.</summary>
+    /// <summary>Returns free space for the current frame, and rents or grows the buffer if necessary.</summary>
     private Memory<byte> RoomForFrame()
     {
-        // Without memory of its own a large frame begins in a buffer as small as others share.
+        // Until it has reserved memory, a large frame uses a buffer of the shared size.
         bool isShared = _frameBytes <= SharedReadBytes;
         bool isSmall = isShared || (memory is not null && _takenBytes == 0);
         if (_buffer is null)
@@ -265,7 +264,7 @@ public sealed class FrameReader(IByteChannel channel, RequestMemory? memory = nu
             Move(isSmall ? SharedReadBytes : GrownBytes(_end - _start));
         }
 
-        // A large frame is received exactly, so that the next one starts in a buffer of its own.
+        // A receive never reads past the end of a large frame, so that the next frame starts in its own buffer.
         int limit = isShared ? _buffer.Capacity : Math.Min(_buffer.Capacity, _start + _frameBytes);
         return _buffer.Array.AsMemory(_end, limit - _end);
     }

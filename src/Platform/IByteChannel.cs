@@ -3,30 +3,28 @@ using System.Net;
 namespace Compat.Platform;
 
 /// <summary>
-/// One connected stream of bytes: a socket, or the in-memory form that tests use. A failing peer is ordinary, so
-/// failures are values here and never exceptions. One receive and one send may be under way at a time.
+/// A connected byte stream: a socket, or an in-memory channel. Peer failures are normal, so they are returned as values and never
+/// thrown. One receive and one send may be in progress at a time.
 /// </summary>
 public interface IByteChannel : IDisposable
 {
     /// <summary>What a transfer returns when the stream has failed or was aborted.</summary>
     const int Failed = -1;
 
-    /// <summary>
-    /// Makes an accepted channel ready for use, once and before anything else. False when the peer has gone already.
-    /// </summary>
+    /// <summary>Prepares an accepted channel. Call it once, before any other method. False if the peer has already disconnected.</summary>
     bool TryOpen();
 
     /// <summary>
-    /// Takes the steps that come before the first request, such as a TLS handshake, and tells who the peer is; null when they fail. Plaintext takes none.
+    /// Runs the handshake before the first request, such as TLS, and returns the peer's principal; null if it fails. Plaintext has no handshake.
     /// </summary>
     ValueTask<Principal?> AuthenticateAsync() => new(Principal.Anonymous);
 
     /// <summary>
-    /// Whether <see cref="AuthenticateAsync"/> knows the peer without asking it, because this process has made both ends. The listener then asks for nothing either.
+    /// Whether this process created both ends, so that <see cref="AuthenticateAsync"/> already knows the peer. The listener then skips TLS and SASL.
     /// </summary>
     bool IsOfThisProcess => false;
 
-    /// <summary>Why <see cref="AuthenticateAsync"/> failed, if that is worth a line in the log.</summary>
+    /// <summary>Why <see cref="AuthenticateAsync"/> failed, if that should be logged.</summary>
     string? Refusal => null;
 
     /// <summary>The address that the client dialled.</summary>
@@ -42,20 +40,20 @@ public interface IByteChannel : IDisposable
     ValueTask<int> ReceiveAsync(Memory<byte> buffer);
 
     /// <summary>
-    /// The same for a buffer that the peer has announced to fill: there is nothing to be done before it has, so the channel may gather a good piece
-    /// before it wakes anybody.
+    /// Receives into a buffer that the peer has announced it will fill. The caller needs all of it, so the channel may collect a
+    /// large piece before it wakes a thread.
     /// </summary>
     ValueTask<int> ReceiveAnnouncedAsync(Memory<byte> buffer) => ReceiveAsync(buffer);
 
     /// <summary>
-    /// Receives what is there, or comes in a moment, into a buffer that the peer has announced to fill. 0 when that is nothing: the next receive tells
-    /// whether more comes.
+    /// Receives the bytes that are available now or very soon, into a buffer that the peer has announced it will fill. Returns 0
+    /// if there are none; the next receive detects a closed stream.
     /// </summary>
     int TryReceiveAnnounced(Span<byte> buffer) => 0;
 
     /// <summary>
-    /// Sends what is taken without waiting, and returns how many bytes that were, or <see cref="Failed"/>. A channel that transforms what it sends
-    /// may hold a little of it; no other send may be under way.
+    /// Sends as much as possible without waiting, and returns the number of bytes or <see cref="Failed"/>. A channel that
+    /// transforms its data may buffer a little. No other send may be in progress.
     /// </summary>
     int TrySend(ReadOnlySpan<byte> bytes);
 
@@ -65,6 +63,6 @@ public interface IByteChannel : IDisposable
     /// </summary>
     ValueTask<bool> SendAsync(IReadOnlyList<ReadOnlyMemory<byte>> segments);
 
-    /// <summary>Ends transfers under way, now and for good. Safe to call from any thread, any number of times.</summary>
+    /// <summary>Cancels current and future transfers. Any thread may call it, any number of times.</summary>
     void Abort();
 }

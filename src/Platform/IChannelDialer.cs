@@ -5,29 +5,29 @@ namespace Compat.Platform;
 /// <summary>Connects to other nodes: over sockets, or in memory for tests.</summary>
 public interface IChannelDialer
 {
-    /// <summary>Connects to a listener. A node that cannot be reached is ordinary, so failures are values.</summary>
+    /// <summary>Connects to a listener. An unreachable node is normal, so failures are returned as values.</summary>
     ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation);
 }
 
-/// <summary>What came of an attempt to connect.</summary>
+/// <summary>The result of a connection attempt.</summary>
 /// <param name="Channel">The open channel, or null.</param>
-/// <param name="Reason">Why there is none, in a line; null if there is one.</param>
-/// <param name="Login">The login that was made on it, if that ends before the channel does.</param>
+/// <param name="Reason">Why the attempt failed, in one line; null if it succeeded.</param>
+/// <param name="Login">The channel's login, if it expires.</param>
 public readonly record struct DialResult(IByteChannel? Channel, string? Reason, IRenewableLogin? Login = null)
 {
     /// <summary>The socket's error, if that is the reason.</summary>
     public SocketError Error { get; init; }
 }
 
-/// <summary>A login that ends unless it is proved again, with one message, on the same channel (KIP-368).</summary>
+/// <summary>A login that expires unless the client reauthenticates with one message on the same channel (KIP-368).</summary>
 public interface IRenewableLogin
 {
     /// <summary>The name of the SASL mechanism.</summary>
     string Mechanism { get; }
 
-    /// <summary>How long it holds from its beginning.</summary>
+    /// <summary>How long the login is valid.</summary>
     TimeSpan Lifetime { get; }
 
-    /// <summary>The message that proves it again; null if there is none at this time.</summary>
+    /// <summary>The reauthentication message; null if none is available now.</summary>
     ValueTask<byte[]?> ProveAgainAsync();
 }

@@ -4,15 +4,14 @@ using System.Text;
 namespace Compat.Platform;
 
 /// <summary>
-/// The text of <c>java.util.Properties</c>: comments, continued lines, escapes, and <c>=</c>, <c>:</c> or white space between name and value.
-/// One thing is not as in Java: a value that begins with a drive, as <c>C:\temp</c>, is a path of Windows as it was typed, where Java would read
-/// <c>C:</c>, a tab and <c>emp</c>.
+/// The format of <c>java.util.Properties</c>: comments, continued lines, escapes, and <c>=</c>, <c>:</c> or white space between name and value. Unlike in
+/// Java, a value that begins with a drive letter is a literal Windows path. Java would read <c>C:\temp</c> as <c>C:</c>, a tab and <c>emp</c>.
 /// </summary>
 public static class JavaProperties
 {
     private static readonly string[] LineEnds = ["\r\n", "\n", "\r"];
 
-    /// <summary>The entries in their order, with the number of the line that each begins on; of several with one name the last counts.</summary>
+    /// <summary>The entries in order, each with its first line number. If a name repeats, the last entry applies.</summary>
     /// <exception cref="FormatException">An escape is malformed; the message names its line.</exception>
     public static IEnumerable<(int Line, string Name, string Value)> Read(string text)
     {
@@ -23,7 +22,7 @@ public static class JavaProperties
         }
     }
 
-    /// <summary>A line for each name and value, which Java reads alike in any encoding.</summary>
+    /// <summary>Formats one line per property, escaped so that Java reads it the same in any encoding.</summary>
     public static string Format(IEnumerable<KeyValuePair<string, string>> properties)
     {
         StringBuilder text = new();
@@ -41,7 +40,7 @@ public static class JavaProperties
     /// <summary>Lines with their continuations, without comments and blank lines.</summary>
     private static IEnumerable<(int Number, string Line)> LogicalLines(string text)
     {
-        // Only these end a line: a form feed is white space, and U+0085 is a letter of a legacy code page more often than a line's end.
+        // Only these end a line. A form feed is white space, and U+0085 is more often a character of a legacy code page than a line break.
         string[] lines = text.Split(LineEnds, StringSplitOptions.None);
         for (int i = 0; i < lines.Length; i++)
         {
@@ -62,10 +61,10 @@ public static class JavaProperties
         }
     }
 
-    /// <summary>A line goes on in the next one when the backslash at its end is not itself escaped.</summary>
+    /// <summary>A line continues if it ends with an unescaped backslash.</summary>
     private static bool IsContinued(string line) => (line.Length - line.TrimEnd('\\').Length) % 2 == 1;
 
-    // A second backslash says that they are escaped.
+    // A doubled backslash means that the path is escaped.
     private static bool IsTypedPath(string value) =>
         value.TrimStart('"', '\'') is [var drive, ':', '\\', ..] and not [_, _, _, '\\', ..] && char.IsAsciiLetter(drive);
 

@@ -4,22 +4,22 @@ using System.Numerics;
 namespace Compat.Platform;
 
 /// <summary>
-/// A pool that hands out the large array that came back last, whichever thread asks: its bytes have just been written to a file
-/// or a socket, so they are still in a processor's cache. The runtime's own pool, which serves smaller sizes, keeps one
-/// for each thread first, and the frames of a client come to many threads in turn. What nobody needs for a while is let go.
+/// A pool that hands out the most recently returned large array, on any thread. Its bytes were just written to a file or socket,
+/// so they are still in a CPU cache. The runtime's pool, which serves the smaller sizes, prefers a per-thread array, but a
+/// client's frames arrive on many threads in turn. Arrays that stay unused are freed.
 /// </summary>
 public sealed class LastUsedPool : ArrayPool<byte>
 {
-    /// <summary>The smallest array that is worth it: a smaller one costs next to nothing to bring into a cache.</summary>
+    /// <summary>The smallest array in this pool. A smaller one is cheap to load into a cache.</summary>
     internal const int LeastBytes = 64 * 1024;
 
-    /// <summary>The largest array that is kept. Larger ones are as large as was asked for, and not the next power of two.</summary>
+    /// <summary>The largest array that is pooled. Larger ones have the exact requested size, not the next power of two.</summary>
     internal const int MostBytes = 16 * 1024 * 1024;
 
-    /// <summary>How many arrays of one size are kept for the next who ask.</summary>
+    /// <summary>The maximum number of idle arrays of one size.</summary>
     internal const int Limit = 8;
 
-    /// <summary>The most bytes that arrays of one size are kept of.</summary>
+    /// <summary>The maximum total bytes of idle arrays of one size.</summary>
     internal const int LimitBytes = 16 * 1024 * 1024;
 
     // One for each power of two.
@@ -58,7 +58,7 @@ public sealed class LastUsedPool : ArrayPool<byte>
         }
     }
 
-    /// <summary>Lets go of arrays that nobody has needed since the last call.</summary>
+    /// <summary>Frees the arrays that were not needed since the last call.</summary>
     public void Trim()
     {
         foreach (Shelf shelf in _shelves)
@@ -75,7 +75,7 @@ public sealed class LastUsedPool : ArrayPool<byte>
         }
         catch (OutOfMemoryException)
         {
-            // The memory may be here, in arrays of other sizes.
+            // Idle arrays of other sizes may hold the memory.
             foreach (Shelf shelf in _shelves)
             {
                 shelf.Trim(all: true);

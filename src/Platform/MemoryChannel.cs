@@ -8,7 +8,7 @@ namespace Compat.Platform;
 /// </summary>
 public sealed class MemoryChannel : IByteChannel
 {
-    /// <summary>How much one side may send before the other has received it: beyond it sends wait, as on a socket.</summary>
+    /// <summary>The number of unreceived bytes at which sends start to wait, as on a socket.</summary>
     internal const int WindowBytes = 64 * 1024;
 
     private readonly PipeReader _incoming;
@@ -81,11 +81,11 @@ public sealed class MemoryChannel : IByteChannel
 
         try
         {
-            // It takes what is less than the window, whether there is room for it or not.
+            // Accepts up to one window, regardless of the pipe's free space.
             int taken = Math.Min(bytes.Length, WindowBytes);
 
-            // A copy, which the pipe takes under its lock: the memory that it lends to be written to goes back to the pool when the channel is aborted
-            // meanwhile, and may be somebody else's by then.
+            // The pipe copies this array under its lock. Writing directly into the pipe's memory is unsafe, because a concurrent
+            // abort returns that memory to the pool.
             _flushing = _outgoing.WriteAsync(bytes[..taken].ToArray()).AsTask();
             return _flushing is { IsCompleted: true, Result.IsCompleted: true } ? IByteChannel.Failed : taken;
         }
@@ -118,7 +118,7 @@ public sealed class MemoryChannel : IByteChannel
         }
     }
 
-    /// <summary>Tells the peer that nothing more will be sent; receiving goes on.</summary>
+    /// <summary>Signals the end of the stream to the peer. Receiving continues.</summary>
     public void FinishSending() => _outgoing.Complete();
 
     /// <inheritdoc/>

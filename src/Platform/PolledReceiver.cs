@@ -5,23 +5,20 @@ using System.Threading.Tasks.Sources;
 namespace Compat.Platform;
 
 /// <summary>
-/// Receives from a socket with the help of a <see cref="SocketPoller"/>. What awaits a receive continues on the thread
-/// that learned of the arrival. Errors are values.
+/// Receives from a socket through a <see cref="SocketPoller"/>. The awaiting code continues on the thread that detected the data.
+/// Errors are returned as values.
 /// </summary>
 internal sealed class PolledReceiver : IValueTaskSource<int>, IDisposable
 {
-    /// <summary>
-    /// After so many receives on one thread, waited for or not, others get a turn: a client that sends without a pause
-    /// would otherwise keep its thread for itself.
-    /// </summary>
+    /// <summary>The maximum number of consecutive receives on one thread. Without it, a client that sends continuously would keep its thread forever.</summary>
     internal const int ReceivesInARow = 128;
 
-    /// <summary>A receive of so many bytes says that the client is sending, and that more is about to come.</summary>
+    /// <summary>A receive of this size indicates that the client is streaming and that more data follows.</summary>
     internal const int FlowBytes = 16 * 1024;
 
     /// <summary>
-    /// So much of what a client has announced is gathered before the thread that waits for it is woken. One that sends in small pieces, as with TLS, would
-    /// pay for a wake-up with each of them. A new socket holds more than this, so the client can go on meanwhile.
+    /// The number of announced bytes to collect before the waiting thread is woken. Otherwise a client that sends small pieces, as with
+    /// TLS, would cost one wake-up per piece. A new socket buffers more than this, so the client is not blocked meanwhile.
     /// </summary>
     /// <remarks>A fixed SO_RCVLOWAT of 128 or 256 KiB in place of this wait took more CPU time: 0.93 against 0.76 s per GiB.</remarks>
     internal const int GatheredBytes = 64 * 1024;
@@ -39,13 +36,13 @@ internal sealed class PolledReceiver : IValueTaskSource<int>, IDisposable
     private bool _isFlowing;
     private bool _wasArmed;
 
-    // How many bytes the socket has to hold to count as readable; null where that cannot be set, as in sandboxes that imitate Linux.
+    // The number of bytes at which the socket counts as readable; null if that cannot be set, as in sandboxes that emulate Linux.
     private int? _lowWater = 1;
 
-    // The thread of the poller that is at work for this connection now, 0 for none.
+    // The poller thread that is serving this connection, or 0.
     private int _servingThread;
 
-    /// <summary>Makes the socket one that never blocks.</summary>
+    /// <summary>Makes the socket non-blocking.</summary>
     public PolledReceiver(Socket socket, SocketPoller poller)
     {
         socket.Blocking = false;
@@ -65,7 +62,7 @@ internal sealed class PolledReceiver : IValueTaskSource<int>, IDisposable
             return new ValueTask<int>(received);
         }
 
-        // What is there may be all that comes for a while.
+        // No more data may follow for a while, so a single byte must wake the thread.
         SetLowWater(1);
         _buffer = buffer;
         _completion.Reset();
@@ -73,7 +70,7 @@ internal sealed class PolledReceiver : IValueTaskSource<int>, IDisposable
         bool isFirst = !_wasArmed;
         _wasArmed = true;
 
-        // From here on another thread may be at it.
+        // After this call, another thread may already run OnReady.
         _poller.Arm(_descriptor, _self, isFirst);
         return new ValueTask<int>(this, version);
     }
@@ -111,31 +108,31 @@ internal sealed class PolledReceiver : IValueTaskSource<int>, IDisposable
     public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _completion.OnCompleted(continuation, state, token, flags & ~ValueTaskSourceOnCompletedFlags.UseSchedulingContext);
 
-    /// <summary>Called when no receive is under way, before the socket is closed.</summary>
+    /// <summary>Call it when no receive is in progress, before the socket is closed.</summary>
     public void Dispose()
     {
         _self.Dispose();
         _poller.ReleaseUser();
     }
 
-    // What is less than a flow comes in one piece.
+    // A frame smaller than FlowBytes arrives in one piece.
     private static int LeastOf(int announced) => announced < FlowBytes ? 1 : Math.Min(announced, GatheredBytes);
 
     /// <summary>
-    /// Receives what is there or, from a client that is sending, is there soon. Between two pieces of a large frame another
-    /// thread would take longer to wake, and have neither the frame nor its pooled buffer in its processor's cache.
+    /// Receives the available bytes, and waits briefly for more if the client is streaming. Between two pieces of a large frame,
+    /// waking another thread would take longer, and its CPU cache would have neither the frame nor its pooled buffer.
     /// </summary>
-    /// <param name="buffer">Where to.</param>
-    /// <param name="least">How much has to be there, if it has to be waited for, before the thread is woken.</param>
+    /// <param name="buffer">The destination.</param>
+    /// <param name="least">The number of bytes that ends a wait.</param>
     private int ReceiveSoon(Span<byte> buffer, int least)
     {
-        // A receive that left room has emptied the socket, so the next would most likely be in vain.
+        // A receive that did not fill its buffer has emptied the socket, so the next one would most likely find nothing.
         if (!_isDrained && Receive(buffer) is not WouldBlock and var received)
         {
             return received;
         }
 
-        // Any other thread has work of its own to go back to.
+        // Only the poller thread that serves this connection may wait. Any other thread has its own work to return to.
         _isFlowing = _isFlowing && Volatile.Read(ref _servingThread) == Environment.CurrentManagedThreadId && WaitInline(least);
         return _isFlowing ? Receive(buffer) : WouldBlock;
     }
@@ -172,7 +169,7 @@ internal sealed class PolledReceiver : IValueTaskSource<int>, IDisposable
         }
         catch (SocketException)
         {
-            // The thread is woken more often.
+            // Without the option, the thread is just woken more often.
             _lowWater = null;
         }
     }

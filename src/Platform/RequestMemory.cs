@@ -1,15 +1,15 @@
 namespace Compat.Platform;
 
 /// <summary>
-/// The memory that large requests of all connections take together, from the first piece received until they release their frame (queued.max.request.bytes).
-/// A request takes all of its size at once or waits with next to nothing, so requests that have arrived in part never wait for
-/// each other. As in Kafka the last one to be let in may exceed the limit.
+/// The total memory of all connections' large requests, from their first piece until they release their frame
+/// (queued.max.request.bytes). A request reserves its whole size at once, or waits with a small buffer. Partly received requests
+/// therefore never wait for each other. As in Kafka, the last admitted request may exceed the limit.
 /// </summary>
 public sealed class RequestMemory
 {
     /// <summary>
-    /// How long a request may take to arrive while others wait for the memory that it holds. Clients wait for an answer for 30 s by default,
-    /// so those who wait still get theirs in time.
+    /// How long a request may take to arrive while others wait for its memory. Clients time out after 30 s by default, so the
+    /// waiting requests still complete in time.
     /// </summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
@@ -19,7 +19,7 @@ public sealed class RequestMemory
     private readonly TimeProvider _time;
     private long _taken;
 
-    /// <summary>Makes a limit for the requests of a broker.</summary>
+    /// <summary>Creates a broker's limit.</summary>
     public RequestMemory(long limit, TimeProvider time)
         : this(limit, time, new RequestMemory(Math.Max(limit / 2, 1), time, withoutRecords: null))
     {
@@ -33,12 +33,12 @@ public sealed class RequestMemory
     }
 
     /// <summary>
-    /// What requests without records have for themselves when there is nothing left here. Transactional records are held until followers have asked
-    /// for their coordinator's log, so those who ask may not wait for the same memory.
+    /// A separate reserve for requests without records, used when this memory is exhausted. A transactional Produce holds its
+    /// memory until followers have fetched the coordinator's log, so their fetches must not wait for the same memory.
     /// </summary>
     public RequestMemory WithoutRecords { get; }
 
-    /// <summary>The present, for those who note when they took memory.</summary>
+    /// <summary>The current timestamp, for recording when memory was reserved.</summary>
     public long Timestamp => _time.GetTimestamp();
 
     /// <summary>Whether any request waits.</summary>
@@ -53,7 +53,7 @@ public sealed class RequestMemory
         }
     }
 
-    /// <summary>Takes memory for a request of so many bytes if there is some and nobody waits for it.</summary>
+    /// <summary>Reserves memory for a request, if some is free and no request is waiting.</summary>
     public bool TryTake(int bytes)
     {
         lock (_lock)
@@ -68,7 +68,7 @@ public sealed class RequestMemory
         }
     }
 
-    /// <summary>Takes memory as soon as there is some, in the order of the calls.</summary>
+    /// <summary>Reserves memory as soon as some is free, in call order.</summary>
     internal Wait Take(int bytes)
     {
         var wait = new Wait(bytes);
@@ -81,7 +81,7 @@ public sealed class RequestMemory
         return wait;
     }
 
-    /// <summary>Gives back what a request took.</summary>
+    /// <summary>Releases a request's reservation.</summary>
     public void Return(int bytes)
     {
         lock (_lock)
@@ -102,7 +102,7 @@ public sealed class RequestMemory
         }
     }
 
-    /// <summary>A request that waits: true once it has its memory, false if it was given up before.</summary>
+    /// <summary>A waiting request: true once it has its memory, false if it was cancelled first.</summary>
     internal sealed class Wait(int bytes) : TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously)
     {
         public int Bytes => bytes;

@@ -7,12 +7,12 @@ public static class SavedText
 {
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    // By what a file begins with. The mark of UTF-32 begins with that of UTF-16.
+    // Recognized by their byte-order marks. UTF-32 comes before UTF-16, whose mark is a prefix of its own.
     private static readonly Encoding[] Marked = [Encoding.UTF8, Encoding.UTF32, Encoding.Unicode, Encoding.BigEndianUnicode];
 
     /// <summary>
-    /// The text of a file: by its byte-order mark, which Windows' editors write, or else UTF-8. What is not valid UTF-8 is Latin-1, as which Java reads
-    /// every file of properties.
+    /// Decodes a file by its byte-order mark, which Windows editors write, or else as UTF-8. Invalid UTF-8 is decoded as Latin-1,
+    /// the encoding that Java uses for properties files.
     /// </summary>
     public static string Decode(ReadOnlySpan<byte> content)
     {

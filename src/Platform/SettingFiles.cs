@@ -1,4 +1,4 @@
-// Like HostMachine, it is what the banned names are replaced by.
+// Like HostMachine, this class is the replacement for the banned APIs.
 #pragma warning disable RS0030
 
 namespace Compat.Platform;
@@ -13,7 +13,7 @@ public class SettingFiles
     public virtual byte[] Read(string path) => Read(path, path, () => File.OpenRead(path), MostBytes);
 
     /// <summary>The content of a file or pipe.</summary>
-    /// <param name="name">What the error message calls it.</param>
+    /// <param name="name">The file's name in the error message.</param>
     /// <param name="path">Its path.</param>
     /// <param name="open">Opens it.</param>
     /// <param name="mostBytes">The size limit.</param>
@@ -50,8 +50,8 @@ public class SettingFiles
     public virtual bool Exists(string path) => File.Exists(path);
 
     /// <summary>Writes or replaces a file.</summary>
-    /// <param name="path">Where it is.</param>
-    /// <param name="content">What is in it.</param>
+    /// <param name="path">The file's path.</param>
+    /// <param name="content">The new content.</param>
     /// <param name="isSecret">Whether only its owner may read it.</param>
     /// <exception cref="IOException">It cannot be written.</exception>
     public virtual void Write(string path, ReadOnlySpan<byte> content, bool isSecret)
@@ -66,8 +66,8 @@ public class SettingFiles
         File.Move(temporary, path, overwrite: true);
     }
 
-    /// <summary>Keeps other processes from what this one does meanwhile, if they ask for the same file too; null while one of them does. Its directory is made.</summary>
-    /// <exception cref="IOException">The directory cannot be had.</exception>
+    /// <summary>Takes an exclusive lock on a file, and creates its directory if necessary; null if another process holds the lock.</summary>
+    /// <exception cref="IOException">The directory cannot be created.</exception>
     public virtual IDisposable? TryLock(string path)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
@@ -93,8 +93,8 @@ public class SettingFiles
     }
 
     /// <summary>
-    /// Something that changes when the file does. Behind a link it is the file that counts: Kubernetes renews a secret by leading the links to it elsewhere, and
-    /// the links themselves stay.
+    /// A value that changes when the file does. Symbolic links are resolved, because Kubernetes renews a secret by redirecting an
+    /// intermediate link and leaves the file's own link unchanged.
     /// </summary>
     public virtual long AgeOf(string path)
     {

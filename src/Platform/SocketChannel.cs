@@ -7,7 +7,7 @@ namespace Compat.Platform;
 /// <summary>A connected TCP socket.</summary>
 public sealed class SocketChannel(Socket socket, SocketOptions options, SocketTransferPool senders) : IByteChannel
 {
-    // Bytes arrive by the poller's threads or, without a poller, by the runtime's.
+    // Receives run on the poller's threads or, without a poller, on the runtime's.
     private PolledReceiver? _polled;
     private SocketTransfer? _transfer;
     private int _isAborted;
@@ -46,7 +46,7 @@ public sealed class SocketChannel(Socket socket, SocketOptions options, SocketTr
         }
         catch (SocketException)
         {
-            // The client was gone before it was looked at.
+            // The client has already disconnected.
             return false;
         }
     }
@@ -114,15 +114,15 @@ public sealed class SocketChannel(Socket socket, SocketOptions options, SocketTr
 
         try
         {
-            // What was sent still reaches the client; closing alone could reset the connection under it.
+            // A shutdown still delivers the sent bytes. Closing alone could reset the connection first.
             socket.Shutdown(SocketShutdown.Both);
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // The client went first.
+            // The client disconnected first.
         }
 
-        // A polled receive ends by the shutdown, and needs its socket until then.
+        // The shutdown ends a polled receive, which needs its socket until then.
         if (_polled is null)
         {
             socket.Dispose();

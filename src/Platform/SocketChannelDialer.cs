@@ -13,7 +13,7 @@ public sealed class SocketChannelDialer(SocketOptions options) : IChannelDialer,
         Socket? socket = null;
         try
         {
-            // Even this can fail, for want of file handles.
+            // Even this can fail, if no file handle is free.
             socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
             await socket.ConnectAsync(host, port, cancellation);
             if (IsConnectedToItself(socket))
@@ -42,8 +42,8 @@ public sealed class SocketChannelDialer(SocketOptions options) : IChannelDialer,
     public void Dispose() => _senders.Dispose();
 
     /// <summary>
-    /// A port that nobody listens on can be given to the very socket that dials it: TCP then connects it to itself, and
-    /// a node that restarts could not have its port back.
+    /// The system may pick an unused target port as the socket's own source port. TCP then connects the socket to itself, and a
+    /// restarting node could not bind that port.
     /// </summary>
     private static bool IsConnectedToItself(Socket socket) => Equals(socket.LocalEndPoint, socket.RemoteEndPoint);
 }

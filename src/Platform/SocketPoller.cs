@@ -3,35 +3,35 @@ using System.Runtime.InteropServices;
 namespace Compat.Platform;
 
 /// <summary>
-/// The threads that carry out requests, all waiting at one epoll instance of Linux. Whichever is woken receives, works
-/// and answers: a request costs one wake-up and no hop, and a thread that is kept by a slow disk keeps nobody else, as
-/// long as another is free. The runtime's own sockets hand every arrival from one thread to another, with a wake-up each.
+/// The request threads, which all wait on one Linux epoll instance. The woken thread receives, handles and responds, so a request
+/// costs one wake-up and no thread hop. A thread that blocks on a slow disk delays no other connection while another thread is
+/// free. The runtime's own sockets pass each arrival between threads, with one wake-up per hop.
 /// </summary>
-/// <remarks>A connection is armed for one arrival at a time, so it is never with two threads at once.</remarks>
+/// <remarks>A connection is armed for one event at a time, so two threads never serve it at once.</remarks>
 public sealed unsafe partial class SocketPoller : IDisposable
 {
-    /// <summary>What the names of the threads begin with.</summary>
+    /// <summary>The name prefix of the threads.</summary>
     public const string ThreadName = "requests";
 
     private const ulong Stop = 0;
 
-    // As many as Kafka's num.io.threads has by default, or two a processor: what waits for a disk may not hold all of them.
+    // Kafka's default of num.io.threads, or two per CPU if that is more, so that disk waits do not block all threads.
     private const int LeastThreads = 8;
 
-    // Longer than a client that sends at full speed ever pauses. A limit of less than a tick of the system's clock (1 to 10 ms)
-    // would have a timer of its own programmed for each wait, which in a virtual machine costs more than the wait saves.
+    // Longer than any pause of a client that sends at full speed. A timeout below one tick of the system clock (1 to 10 ms) would
+    // program a timer for each wait, which in a virtual machine costs more than the wait saves.
     private const int InlineWaitMilliseconds = 20;
 
     private readonly int _epoll;
     private readonly int _stopEvent;
     private readonly string _name;
 
-    // The owner, and every receiver that may still be armed: the threads serve until all are gone.
+    // The owner and every receiver that may still be armed. The threads run until all are released.
     private int _users = 1;
     private int _threads;
     private int _unstartedThreads;
 
-    // How many more threads may wait for one client each. The other half is there for everybody.
+    // How many more threads may wait for a single client. Half of the threads always stay available to all clients.
     private int _freeInlineWaits;
 
     private SocketPoller(int threads, string name, bool startsAtOnce)
@@ -51,7 +51,7 @@ public sealed unsafe partial class SocketPoller : IDisposable
     /// <summary>How many threads a broker serves its connections with.</summary>
     public static int DefaultThreads => Math.Max(LeastThreads, 2 * Environment.ProcessorCount);
 
-    /// <summary>Starts the threads; null where there is no epoll, and the runtime's own sockets have to do.</summary>
+    /// <summary>Starts the threads; null on systems without epoll, which use the runtime's own sockets.</summary>
     public static SocketPoller? TryStart(int threads) => OperatingSystem.IsLinux() ? new SocketPoller(threads, ThreadName, startsAtOnce: true) : null;
 
     /// <summary>Like <see cref="TryStart"/>, but the threads have another name and start with the first receiver.</summary>
@@ -64,18 +64,17 @@ public sealed unsafe partial class SocketPoller : IDisposable
         StartThreads();
     }
 
-    /// <summary>Has one thread call the receiver once there is something to receive, even if there is already.</summary>
+    /// <summary>Makes one thread call the receiver when the socket is readable, which may be at once.</summary>
     /// <param name="socket">The receiver's socket.</param>
     /// <param name="receiver">What to call.</param>
-    /// <param name="isFirst">Whether the socket was never armed before. One that is not armed is not known to epoll,
-    /// which would tell of its end whether asked or not.</param>
-    /// <exception cref="IOException">The operating system has no room for one more.</exception>
+    /// <param name="isFirst">
+    /// Whether the socket was never armed before. It is added to epoll only then, because epoll reports a hang-up even if no event was requested.
+    /// </param>
+    /// <exception cref="IOException">The operating system's limit of watched sockets is reached.</exception>
     internal void Arm(int socket, GCHandle<PolledReceiver> receiver, bool isFirst) => Checked(Epoll.Control(
         _epoll, isFirst ? Epoll.Add : Epoll.Modify, socket, Epoll.Readable | Epoll.PeerEnded | Epoll.OneShot, Token(receiver)));
 
-    /// <summary>
-    /// Whether the calling thread, one of the poller's, may be kept for one client until <see cref="LeaveInline"/>. False when half of the threads are kept already.
-    /// </summary>
+    /// <summary>Reserves the calling poller thread for one client until <see cref="LeaveInline"/>. False if half of the threads are already reserved.</summary>
     public bool TryEnterInline()
     {
         if (Interlocked.Decrement(ref _freeInlineWaits) >= 0)
@@ -87,13 +86,13 @@ public sealed unsafe partial class SocketPoller : IDisposable
         return false;
     }
 
-    /// <summary>Has the thread serve everybody again.</summary>
+    /// <summary>Makes the thread available to all clients again.</summary>
     public void LeaveInline() => Interlocked.Increment(ref _freeInlineWaits);
 
-    /// <summary>Waits on the calling thread until there is something to receive. False when there was nothing for too long.</summary>
+    /// <summary>Blocks the calling thread until the socket is readable. False after a timeout.</summary>
     public static bool WaitInline(int socket) => Epoll.WaitFor(socket, InlineWaitMilliseconds);
 
-    /// <summary>Counts a receiver out that will never be armed again.</summary>
+    /// <summary>Releases a receiver that will never be armed again.</summary>
     public void ReleaseUser()
     {
         if (Interlocked.Decrement(ref _users) != 0)
@@ -129,7 +128,7 @@ public sealed unsafe partial class SocketPoller : IDisposable
 
     private void Serve()
     {
-        // One at a time: what a thread took and has not come to yet, no other could serve.
+        // One event at a time: further events would wait for this thread while others are idle.
         Span<byte> buffer = stackalloc byte[Epoll.EventBytes];
         while (Epoll.Wait(_epoll, buffer) is not Stop and var token)
         {

@@ -4,9 +4,8 @@ using System.Threading.Tasks.Sources;
 namespace Compat.Platform;
 
 /// <summary>
-/// One direction of a socket as an awaitable that is used again and again. What awaits it continues on the thread that
-/// learns of the completion: a request that has arrived costs no further hop. Errors are values, so a client that
-/// resets its connection raises no exception.
+/// A reusable awaitable for one direction of a socket. The awaiting code continues on the thread that detects the completion, so
+/// a received request needs no further thread hop. Errors are returned as values, so a connection reset throws no exception.
 /// </summary>
 internal sealed class SocketTransfer : SocketAsyncEventArgs, IValueTaskSource<int>
 {
@@ -48,7 +47,7 @@ internal sealed class SocketTransfer : SocketAsyncEventArgs, IValueTaskSource<in
     public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _completion.OnCompleted(continuation, state, token, flags & ~ValueTaskSourceOnCompletedFlags.UseSchedulingContext);
 
-    /// <summary>Lets go of the caller's memory, so that an idle connection keeps nothing alive.</summary>
+    /// <summary>Releases the caller's memory, so that an idle connection keeps nothing alive.</summary>
     public void Forget()
     {
         BufferList = null;

@@ -7,13 +7,13 @@ namespace Compat.Platform;
 /// </summary>
 public sealed class SocketTransferPool : IDisposable
 {
-    /// <summary>How many idle senders are kept for the next to send.</summary>
+    /// <summary>The maximum number of idle senders.</summary>
     internal const int Limit = 64;
 
     private readonly ConcurrentStack<SocketTransfer> _idle = new();
     private int _idleCount;
 
-    /// <summary>A sender for the caller alone.</summary>
+    /// <summary>Rents a sender for exclusive use.</summary>
     internal SocketTransfer Rent()
     {
         if (_idle.TryPop(out SocketTransfer? transfer))
@@ -25,7 +25,7 @@ public sealed class SocketTransferPool : IDisposable
         return new SocketTransfer();
     }
 
-    /// <summary>Takes a sender back that has nothing under way.</summary>
+    /// <summary>Returns a sender that has no send in progress.</summary>
     internal void Return(SocketTransfer transfer)
     {
         transfer.Forget();

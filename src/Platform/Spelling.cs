@@ -1,9 +1,9 @@
 namespace Compat.Platform;
 
-/// <summary>Finds what a misspelt name probably means.</summary>
+/// <summary>Suggests a correction for a misspelt name.</summary>
 public static class Spelling
 {
-    /// <summary>The name that is fewest edits away, whatever the case; null if each needs more than <paramref name="mostEdits"/>.</summary>
+    /// <summary>The name with the smallest edit distance, ignoring case; null if all need more than <paramref name="mostEdits"/>.</summary>
     public static string? Nearest(string typed, IEnumerable<string> names, int mostEdits)
     {
         string? nearest = null;

@@ -1,22 +1,22 @@
 namespace Compat.Platform.Settings;
 
-/// <summary>A setting has a value it cannot have. The message is one line that names the setting, the value and what is wrong.</summary>
+/// <summary>An invalid setting. The message is one line with the setting, the value and the problem.</summary>
 public sealed class ConfigException : FormatException
 {
-    /// <summary>A refusal of one value of one setting.</summary>
+    /// <summary>Rejects the value of one setting.</summary>
     public ConfigException(string name, string? value, string problem, string? source = null)
         : base(Describe(name, value, problem, source))
     {
         Name = name;
     }
 
-    /// <summary>A refusal that concerns how several settings go together.</summary>
+    /// <summary>Rejects a combination of settings.</summary>
     public ConfigException(string message)
         : base(message)
     {
     }
 
-    /// <summary>The setting that was refused, or null when several are concerned.</summary>
+    /// <summary>The rejected setting; null for a combination.</summary>
     public string? Name { get; init; }
 
     private static string Describe(string name, string? value, string problem, string? source)

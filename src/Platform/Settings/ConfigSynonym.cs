@@ -4,7 +4,7 @@ namespace Compat.Platform.Settings;
 
 /// <summary>A broker setting that gives a topic setting its value when the topic does not set it.</summary>
 /// <param name="Name">The broker setting.</param>
-/// <param name="UnitMs">Milliseconds one of its units is worth when the units differ, else 1.</param>
+/// <param name="UnitMs">Milliseconds per unit if the units differ; otherwise 1.</param>
 /// <param name="IsFirstOfList">Whether it is a list whose first element is the default.</param>
 public sealed record ConfigSynonym(string Name, long UnitMs = 1, bool IsFirstOfList = false)
 {
@@ -17,7 +17,7 @@ public sealed record ConfigSynonym(string Name, long UnitMs = 1, bool IsFirstOfL
     /// <summary>The definition of a fallback; null for the first synonym, whose definition follows from the topic's or group's.</summary>
     public ConfigDefinition? Definition { get; init; }
 
-    /// <summary>The synonym's value as one of the setting that it stands in for. Any negative time means "no limit", which is -1.</summary>
+    /// <summary>Converts the synonym's value to a value of the setting that it supplies. Any negative time means "no limit", which is -1.</summary>
     public string Convert(string value)
     {
         if (IsFirstOfList)
