@@ -22,19 +22,19 @@ internal static partial class LogMessages
     [LoggerMessage(Level = LogLevel.Error, Message = "Flushing {Partition} in {Directory} failed; no further records of it are acknowledged")]
     public static partial void FlushFailed(ILogger logger, TopicPartition partition, string directory, Exception exception);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "No room in log directory {Directory}: writes are refused until there is some ({Count} since the last such line, the latest to {Partition}): {Reason}")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "No room in log directory {Directory}: writes are rejected until disk space is freed ({Count} since the last such line, the latest to {Partition}): {Reason}")]
     public static partial void WritesRefused(ILogger logger, string directory, int count, TopicPartition partition, string reason);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Reading from {Partition} in {Directory} failed")]
     public static partial void ReadFailed(ILogger logger, TopicPartition partition, string directory, Exception exception);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Segment} ended with an incomplete batch of {Bytes} bytes, which was cut off; the log ends at offset {NextOffset}: {Problem}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Segment} ended with an incomplete batch of {Bytes} bytes, which was truncated; the log ends at offset {NextOffset}: {Problem}")]
     public static partial void RecordsCutOff(ILogger logger, Segment segment, int bytes, long nextOffset, string problem);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "{Segment} is damaged from offset {NextOffset} on: {Problem}. The log ends there now. The rest, with {Segments} more segments, is kept in {File} and the files beside it")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "{Segment} is damaged from offset {NextOffset} on: {Problem}. The log was truncated there. The rest, with {Segments} more segments, is kept in {File} and other files in that directory")]
     public static partial void RecordsPutAside(ILogger logger, Segment segment, long nextOffset, string problem, int segments, string file);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The log in {Directory} ends at {LogEndOffset}, below its start {LogStartOffset}; it continues empty from its start")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The log in {Directory} ends at {LogEndOffset}, below its start {LogStartOffset}; it restarts empty at the start offset")]
     public static partial void LogEndsBelowStart(ILogger logger, string directory, long logEndOffset, long logStartOffset);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Partition} has had a transaction open since offset {Offset} (producer id {ProducerId}): read_committed consumers and compaction wait until its coordinator ends it")]
@@ -58,7 +58,7 @@ internal static partial class LogMessages
     [LoggerMessage(Level = LogLevel.Error, Message = "{Partition} cannot be compacted until the broker restarts")]
     public static partial void Uncleanable(ILogger logger, TopicPartition partition, Exception exception);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "A log cleaner thread has ended")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "A log cleaner thread failed and has stopped")]
     public static partial void CleanerThreadDied(ILogger logger, Exception exception);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Log directory {Directory} is offline until the broker restarts: {Reason}")]
@@ -82,10 +82,10 @@ internal static partial class LogMessages
     [LoggerMessage(Level = LogLevel.Error, Message = "Moving {Partition} to log directory {Directory} failed; it stays where it is")]
     public static partial void MoveFailed(ILogger logger, TopicPartition partition, string directory, Exception exception);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{File} was missing beside existing logs; wrote it again for cluster {ClusterId} and node {NodeId}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{File} was missing beside existing logs; recreated it for cluster {ClusterId} and node {NodeId}")]
     public static partial void OwnerForgotten(ILogger logger, string file, string clusterId, int nodeId);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = ".lock or meta.properties was deleted from log directory {Directory} while the broker runs; wrote it again. Is the directory cleaned up as temporary files?")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = ".lock or meta.properties was deleted from log directory {Directory} while the broker was running; recreated it. Check that no cleanup of temporary files covers this directory")]
     public static partial void FilesRestored(ILogger logger, string directory);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The log of {Partition} (topic id {TopicId}) in {Directory} belongs to no topic; keeping it as {Name}")]

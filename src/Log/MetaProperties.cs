@@ -36,12 +36,12 @@ public sealed record MetaProperties(string? ClusterId, int? NodeId, Uuid Directo
         Dictionary<string, string> properties = Parse(path, text);
         if (!properties.TryGetValue(VersionKey, out string? version))
         {
-            throw new LogDirectoryException($"{path} has no version; it is damaged, or no broker wrote it.");
+            throw new LogDirectoryException($"{path} has no version; it is damaged or was not written by a broker.");
         }
 
         if (version is not ("0" or CurrentVersion))
         {
-            throw new LogDirectoryException($"{path} has version {version}, which is not known.");
+            throw new LogDirectoryException($"{path} has the unsupported version {version}.");
         }
 
         MetaProperties read = new(

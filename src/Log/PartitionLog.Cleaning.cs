@@ -91,7 +91,7 @@ public sealed partial class PartitionLog
             {
                 // The swap may be half done, so even a full disk fails the log.
                 Fail(exception);
-                throw new IOException("Cleaned segments could not be put in place.", exception);
+                throw new IOException("Swapping in the cleaned segments failed.", exception);
             }
         }
 

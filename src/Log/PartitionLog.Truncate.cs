@@ -102,7 +102,7 @@ public sealed partial class PartitionLog
         {
             // The truncation may be partial, so the log end offset is unknown.
             Fail(exception);
-            throw new IOException($"{TopicPartition} could not be cut off at offset {offset}.", exception);
+            throw new IOException($"{TopicPartition} could not be truncated to offset {offset}.", exception);
         }
 
         // Records appended from now on are neither durable nor compacted, although the existing checkpoints cover their offsets.

@@ -11,13 +11,13 @@ public class PageProblemTests
     [InlineData("  Title text", 1, 2, ProblemKind.Name, "text is not declared")]
     [InlineData("  Title string 3-1", 1, 15, ProblemKind.Versions, "not a range of versions")]
     [InlineData("  Title string?x 1+", 1, 8, ProblemKind.Versions, "not a range of versions")]
-    [InlineData("  Title string?0+ 1+", 1, 2, ProblemKind.Versions, "null in 0+")]
-    [InlineData("  Shelf Place 2-3\n    Row int8 1+", 2, 4, ProblemKind.Versions, "what it is part of only in 2-3")]
+    [InlineData("  Title string?0+ 1+", 1, 2, ProblemKind.Versions, "nullable in 0+")]
+    [InlineData("  Shelf Place 2-3\n    Row int8 1+", 2, 4, ProblemKind.Versions, "its parent is only in 2-3")]
     [InlineData("  Shelf Place\n  struct Place 1+\n    Row int8", 1, 2, ProblemKind.Versions, "Place only in 1+")]
-    [InlineData("  Title string often", 1, 15, ProblemKind.Syntax, "none of the marks")]
+    [InlineData("  Title string often", 1, 15, ProblemKind.Syntax, "not a field mark")]
     [InlineData("  Title string tag x", 1, 19, ProblemKind.Syntax, "should be the tag")]
     [InlineData("  Title string tag 0", 1, 2, ProblemKind.Versions, "the message is flexible in 2+")]
-    [InlineData("  Title string 2-3 tag 0", 1, 2, ProblemKind.Versions, "should stay so")]
+    [InlineData("  Title string 2-3 tag 0", 1, 2, ProblemKind.Versions, "must be open-ended")]
     [InlineData("  A int8 2+ tag 0\n  B int8 2+ tag 0", 2, 2, ProblemKind.Field, "used twice")]
     [InlineData("  Pages int32?", 1, 2, ProblemKind.Field, "cannot be null")]
     [InlineData("  Pages int32 = many", 1, 2, ProblemKind.Field, "cannot be the default")]
@@ -36,7 +36,7 @@ public class PageProblemTests
         AssertProblem($"data Book 0-4 flexible 2+\n{fields}", line, column, kind, text);
 
     [Theory]
-    [InlineData("book 7", 0, 0, ProblemKind.Syntax, "begins neither")]
+    [InlineData("book 7", 0, 0, ProblemKind.Syntax, "does not start a type")]
     [InlineData("  Title string", 0, 2, ProblemKind.Syntax, "no message is above")]
     [InlineData("type Epoch long", 0, 11, ProblemKind.Name, "not a primitive type")]
     [InlineData("type Epoch string as E", 0, 21, ProblemKind.Field, "whole numbers")]
@@ -50,9 +50,9 @@ public class PageProblemTests
     [InlineData("api 7 Lend on broker\nrequest 0\n  Title string\nresponse 0\n  Name string from Titel", 0, 0, ProblemKind.Name, "Name is from Titel")]
     [InlineData("api 7 Lend on broker\nrequest 0\nresponse 0\n  Slips []Slip from Books\n    Desk int8", 0, 0, ProblemKind.Name, "Slips is from Books")]
     [InlineData("error 3 Overdue retriable", 0, 0, ProblemKind.Syntax, "a colon and its message")]
-    [InlineData("request 0", 0, 0, ProblemKind.Syntax, "below the line of its api")]
+    [InlineData("request 0", 0, 0, ProblemKind.Syntax, "follow the line of its api")]
     [InlineData("data Book 0+", 0, 0, ProblemKind.Versions, "first and a last version")]
-    [InlineData("data Book 0-3 flexible 1-2", 0, 0, ProblemKind.Versions, "stays so")]
+    [InlineData("data Book 0-3 flexible 1-2", 0, 0, ProblemKind.Versions, "stays flexible")]
     [InlineData("metadata Book 0", 0, 9, ProblemKind.Syntax, "the record's type")]
     public void A_mistake_in_a_head_is_reported_on_its_line(string page, int line, int column, ProblemKind kind, string text) =>
         AssertProblem(page, line, column, kind, text);

@@ -104,7 +104,7 @@ public abstract class RecordLineReader(Stream input, TimeText times) : IDisposab
 
     /// <summary>Reads a timestamp; -1 means none.</summary>
     internal long ParseTimestamp(string text) =>
-        times.Parse(text) is >= -1 and var ms ? ms : throw Error($"The timestamp {Quote(text)} is no time since 1970. Use {TimeText.Forms}.");
+        times.Parse(text) is >= -1 and var ms ? ms : throw Error($"The timestamp {Quote(text)} is not a time since 1970. Use {TimeText.Forms}.");
 
     /// <summary>Reads a partition; null for -1, which clients use for any partition.</summary>
     internal int? ParsePartition(string text) =>

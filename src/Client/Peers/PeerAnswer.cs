@@ -61,7 +61,7 @@ public sealed class PeerAnswer<TResponse> : IDisposable
 
     /// <summary>The response.</summary>
     /// <exception cref="InvalidOperationException">There is no response.</exception>
-    public TResponse Response => _response ?? throw new InvalidOperationException($"There is no answer: {Failure}, {Reason}");
+    public TResponse Response => _response ?? throw new InvalidOperationException($"There is no response: {Failure}, {Reason}");
 
     /// <summary>A result with a response.</summary>
     public static PeerAnswer<TResponse> Of(TResponse response, short version, IDisposable? frame = null) =>

@@ -48,7 +48,7 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
         }
         catch (WireFormatException e)
         {
-            reason = $"its answer cannot be read: {e.Message}";
+            reason = $"its response is malformed: {e.Message}";
         }
 
         Break(reason);
@@ -198,7 +198,7 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
                 if (!TryTakeWaiting(out PeerExchange? exchange))
                 {
                     frame.Buffer.Release();
-                    return "it answered what was not asked";
+                    return "it sent a response without a request";
                 }
 
                 traffic?.CountAnswer(sizeof(int) + frame.Memory.Length);
@@ -207,7 +207,7 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
 
             if (_reader.RefusedBytes is { } refused)
             {
-                return $"it announced an answer of {refused} bytes";
+                return $"it announced a response of {refused} bytes";
             }
 
             ReceiveStatus status = await _reader.ReceiveAsync();

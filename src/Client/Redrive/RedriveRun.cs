@@ -61,7 +61,7 @@ public sealed class RedriveRun
         }
         catch (KafkaException e) when (IsFenced(e.Error))
         {
-            throw new RedriveException("another process sends the same dead letters back, or a transaction took too long; what was committed stays, the rest is left for the next run");
+            throw new RedriveException("another process is sending the same dead letters back, or a transaction timed out; committed records stay, and the rest is left for the next run");
         }
     }
 
@@ -286,7 +286,7 @@ public sealed class RedriveRun
         }
         catch (KafkaException e) when (e.Partition is { } partition && !e.Error.IsRetriable() && !IsFenced(e.Error))
         {
-            return partition == RedriveProgress.Partition ? throw new RedriveException($"{partition} keeps what was sent: {e.Error.Message()}") : $"{partition}: {e.Error.Message()}";
+            return partition == RedriveProgress.Partition ? throw new RedriveException($"the progress cannot be written to {partition}: {e.Error.Message()}") : $"{partition}: {e.Error.Message()}";
         }
 
         progress.ForEach(_progress.Apply);

@@ -199,7 +199,7 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
             int read = Copy(source.File, target, copied.Bytes, bytes);
             copied.Bytes += read;
             copied.IsWhole = false;
-            return read > 0 ? read : throw new IOException($"{segment} ends in the middle of its records.");
+            return read > 0 ? read : throw new IOException($"{segment} is shorter than its recorded size.");
         }
     }
 

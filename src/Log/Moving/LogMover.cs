@@ -200,8 +200,8 @@ public sealed class LogMover
         if (_copiesWithoutLog.TryGetValue(partition, out CopyWithoutLog? copy) && (copy.TopicId == topicId || copy.TopicId == Uuid.Zero))
         {
             throw new IOException(
-                $"The log of {partition} is missing: is the disk mounted that it was moving from? {copy.Path} is a copy that may lack its last records. "
-                + $"If there is nothing better, rename it to {LogDirectoryName.Of(partition)} while the broker is stopped.");
+                $"The log of {partition} is missing. Check that the disk it was moving from is mounted. {copy.Path} is a copy that may lack its last records. "
+                + $"If the original is lost, rename the copy to {LogDirectoryName.Of(partition)} while the broker is stopped.");
         }
     }
 

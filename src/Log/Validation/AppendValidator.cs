@@ -46,7 +46,7 @@ internal struct AppendValidator(LogConfig config, long nowMs, AppendOrigin origi
 
         if (RecordBatch.TryReadSize(batch.Span, out int size) && size != batch.Length)
         {
-            return new AppendProblem(ErrorCode.InvalidRecord, "A producer sends one batch for a partition at a time.");
+            return new AppendProblem(ErrorCode.InvalidRecord, "A request must have exactly one record batch per partition.");
         }
 
         Batches = verdict.Batch;
@@ -81,7 +81,7 @@ internal struct AppendValidator(LogConfig config, long nowMs, AppendOrigin origi
                 if (batch.PartitionLeaderEpoch != leaderEpoch)
                 {
                     return new AppendProblem(
-                        ErrorCode.InvalidRecord, $"A batch has the epoch {batch.PartitionLeaderEpoch}, the leader {leaderEpoch}.");
+                        ErrorCode.InvalidRecord, $"A batch has epoch {batch.PartitionLeaderEpoch}, but the leader epoch is {leaderEpoch}.");
                 }
 
                 batches = batches[batch.SizeInBytes..];

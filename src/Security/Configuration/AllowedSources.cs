@@ -33,7 +33,7 @@ internal sealed class AllowedSources(SettingReader read)
     {
         if (value is not null && !ConfigText.SplitList(list ?? "").Contains(value))
         {
-            throw new ConfigException(name, value, $"it has to be named in {listName} too");
+            throw new ConfigException(name, value, $"it must also be listed in {listName}");
         }
     }
 }

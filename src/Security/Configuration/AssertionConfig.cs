@@ -60,7 +60,7 @@ public sealed class AssertionConfig(SettingReader read)
             return null;
         }
 
-        allowed.CheckFile(KeySetting, KeyFile.OrNull() ?? throw new ConfigException(KeySetting, null, "an assertion is to be signed, so that a key is needed"));
+        allowed.CheckFile(KeySetting, KeyFile.OrNull() ?? throw new ConfigException(KeySetting, null, "a key is required to sign assertions"));
         allowed.CheckFile(TemplateSetting, TemplateFile);
         return this;
     }

@@ -103,7 +103,7 @@ public sealed class OAuthConfig(SettingReader read)
         if (_keysUrl is null)
         {
             return _handler is null && _validator != SignatureValidator ? null
-                : throw new ConfigException(KeysSetting, null, "tokens are to have a signature, so that its keys are needed");
+                : throw new ConfigException(KeysSetting, null, "it is required to validate signed tokens");
         }
 
         var keys = new KeysConfig(allowed.Url(KeysSetting, _keysUrl), ConfigTime.Milliseconds(_refreshMs), _backoff);

@@ -98,5 +98,5 @@ public sealed record TlsConfig(SettingReader Read = default) : SettingSet
 
     private static string TypeOf(string setting, string type) => type.ToUpperInvariant() is ("JKS" or "PKCS12" or "PEM") and var known
         ? known
-        : throw new ConfigException(setting, type.OrNull(), "a store is JKS, PKCS12 or PEM");
+        : throw new ConfigException(setting, type.OrNull(), "it must be JKS, PKCS12 or PEM");
 }

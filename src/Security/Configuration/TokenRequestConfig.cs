@@ -66,7 +66,7 @@ public sealed class TokenRequestConfig(SettingReader read)
         Uri url = allowed.Url(Endpoint, _url ?? throw new ConfigException(Endpoint, null, $"{SimpleName(RequestedTokens)} needs it"));
         if (url.IsFile ? _retriever is BearerRetriever or CredentialsRetriever : _retriever == FileRetriever)
         {
-            throw new ConfigException(Endpoint, _url, $"{_retriever} cannot ask it");
+            throw new ConfigException(Endpoint, _url, $"{_retriever} does not support this kind of URL");
         }
 
         Assertion = url.IsFile ? null : Assertion!.Resolve(allowed, IsJwtBearer);

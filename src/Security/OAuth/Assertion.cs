@@ -24,7 +24,7 @@ internal sealed class Assertion(AssertionConfig config, SettingFiles files, Time
             }
 
             JsonElement template = config.TemplateFile is { } path
-                ? JsonText.TryReadObject(Encoding.UTF8.GetBytes(files.ReadText(path))) ?? throw new FormatException($"{path}: it is no JSON object")
+                ? JsonText.TryReadObject(Encoding.UTF8.GetBytes(files.ReadText(path))) ?? throw new FormatException($"{path}: it is not a JSON object")
                 : default;
             string text = WebToken.Write(
                 Write(template, "header", [], json =>

@@ -62,7 +62,7 @@ public sealed class OAuthParts(string name, SettingFiles files, TimeProvider tim
             [.. options.Where(option => option.Key.StartsWith(prefix, StringComparison.Ordinal)).Select(option => (option.Key[prefix.Length..], option.Value))];
         return extensions.All(extension => OAuthMessage.IsExtension(extension.Name, extension.Value) && extension.Name != "auth")
             ? new TokenSource(giver, config.Renewal, extensions, time)
-            : throw new FormatException($"the name of a SASL extension ({prefix}*) has letters only, and its value no special characters");
+            : throw new FormatException($"the name of a SASL extension ({prefix}*) must have only letters, and its value only printable ASCII characters");
     }
 
     /// <summary>Stops refreshing the keys.</summary>
@@ -80,7 +80,7 @@ public sealed class OAuthParts(string name, SettingFiles files, TimeProvider tim
         }
         catch (FormatException e)
         {
-            throw new FormatException($"a login module has an option that it cannot have: {e.Message}", e);
+            throw new FormatException($"a login module has an invalid option: {e.Message}", e);
         }
     }
 }

@@ -28,19 +28,19 @@ internal sealed class OwnTokens : ITokenGiver
         if (string.IsNullOrWhiteSpace(options.GetValueOrDefault(TextPrefix + userClaim)))
         {
             throw new FormatException(
-                $"OAUTHBEARER, by which nodes log in at each other, needs sasl.oauthbearer.token.endpoint.url, or {TextPrefix}{userClaim} among the options of an OAuthBearerLoginModule");
+                $"OAUTHBEARER logins need sasl.oauthbearer.token.endpoint.url, or {TextPrefix}{userClaim} among the options of an OAuthBearerLoginModule");
         }
 
         if (!long.TryParse(options.GetValueOrDefault($"{Prefix}LifetimeSeconds", "3600"), NumberStyles.None, CultureInfo.InvariantCulture, out _lifeSeconds)
             || _lifeSeconds is 0 or > int.MaxValue
             || options.Any(option => option.Key.StartsWith(NumberPrefix, StringComparison.Ordinal) && !double.TryParse(option.Value, CultureInfo.InvariantCulture, out _)))
         {
-            throw new FormatException($"{Prefix}LifetimeSeconds and {NumberPrefix}* are numbers");
+            throw new FormatException($"{Prefix}LifetimeSeconds and {NumberPrefix}* must be numbers");
         }
 
         if (options.ContainsKey($"{NumberPrefix}exp") || options.ContainsKey($"{NumberPrefix}iat"))
         {
-            throw new FormatException("the claims exp and iat are made for each token");
+            throw new FormatException("the claims exp and iat are generated for each token and cannot be set");
         }
     }
 

@@ -11,7 +11,7 @@ internal sealed class SignedTokens(OAuthConfig config, IKeySource keys, TimeProv
     {
         if (WebToken.TryRead(token) is not { } read)
         {
-            return TokenVerdict.Refuse("its token is no JSON web token");
+            return TokenVerdict.Refuse("its token is not a JSON web token");
         }
 
         if (SigningAlgorithm.Find(read.Algorithm) is not { } algorithm || read.HasCriticalHeaders)
@@ -20,7 +20,7 @@ internal sealed class SignedTokens(OAuthConfig config, IKeySource keys, TimeProv
         }
 
         IReadOnlyList<SigningKey> fitting = await keys.FindAsync(read, algorithm);
-        return fitting.Count == 0 ? TokenVerdict.Refuse(keys.Problem ?? "its token is signed with a key that the identity provider does not name")
+        return fitting.Count == 0 ? TokenVerdict.Refuse(keys.Problem ?? "its token is signed with a key that the identity provider does not list")
             : !fitting.Any(key => key.HasSigned(read, algorithm)) ? TokenVerdict.Refuse("the signature of its token is wrong")
             : CheckClaims(read);
     }
@@ -29,10 +29,10 @@ internal sealed class SignedTokens(OAuthConfig config, IKeySource keys, TimeProv
     {
         DateTimeOffset now = time.GetUtcNow();
         string? user = token.Text(config.SubjectClaim)?.Trim();
-        string? problem = token.Time("exp") is not { } end ? "it does not say when it ends (exp)"
-            : token.Time("iat") is not { } begin ? "it does not say when it was made (iat)"
-            : now - config.ClockSkew >= end ? "it has ended"
-            : end < begin ? "it ends before it was made"
+        string? problem = token.Time("exp") is not { } end ? "it has no expiry time (exp)"
+            : token.Time("iat") is not { } begin ? "it has no issue time (iat)"
+            : now - config.ClockSkew >= end ? "it has expired"
+            : end < begin ? "it expires before its issue time"
             : token.Has("nbf") && !(token.Time("nbf") <= now + config.ClockSkew) ? "it is not valid yet"
             : config.Issuer is not null && token.Text("iss") != config.Issuer ? "it is not from sasl.oauthbearer.expected.issuer"
             : config.Audiences.Count > 0 && token.Texts("aud")?.Any(config.Audiences.Contains) != true ? "it is not for one of sasl.oauthbearer.expected.audience"
@@ -40,7 +40,7 @@ internal sealed class SignedTokens(OAuthConfig config, IKeySource keys, TimeProv
             : string.IsNullOrEmpty(user) ? $"its claim {config.SubjectClaim} names no user"
             : !IsScope(token.Texts(config.ScopeClaim) ?? []) ? $"its claim {config.ScopeClaim} has an empty or repeated value"
             : null;
-        return problem is null ? new TokenVerdict(user, token.Time("exp")!.Value) : TokenVerdict.Refuse($"its token is not taken: {problem}");
+        return problem is null ? new TokenVerdict(user, token.Time("exp")!.Value) : TokenVerdict.Refuse($"its token is rejected: {problem}");
     }
 
     private static bool IsScope(IReadOnlyList<string> scope) => scope.All(value => !string.IsNullOrWhiteSpace(value)) && scope.Select(value => value.Trim()).Distinct().Count() == scope.Count;

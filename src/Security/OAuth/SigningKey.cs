@@ -21,7 +21,7 @@ internal sealed class SigningKey(JsonElement key, string? curve, RSAParameters r
     public static IReadOnlyList<SigningKey> ReadSet(ReadOnlyMemory<byte> json) =>
         JsonText.TryReadObject(json) is { } set && set.TryGetProperty("keys", out JsonElement keys) && keys.ValueKind == JsonValueKind.Array
             ? [.. keys.EnumerateArray().Select(TryRead).OfType<SigningKey>().Limit(MostKeys)]
-            : throw new FormatException("it is no JSON web key set");
+            : throw new FormatException("it is not a JSON web key set");
 
     /// <summary>Whether a token may be signed with it.</summary>
     public bool Fits(WebToken token, SigningAlgorithm algorithm) =>

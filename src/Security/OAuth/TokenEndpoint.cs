@@ -42,7 +42,7 @@ internal sealed class TokenEndpoint(TokenRequestConfig config, IReadOnlyDictiona
             {
                 return JsonText.TryReadObject(reply.Body) is JsonElement body && (body.Text("access_token") ?? body.Text("id_token")) is { Length: > 0 } token
                     ? (token.Trim(), null)
-                    : (null, "there is no token in its answer");
+                    : (null, "its response has no token");
             }
 
             TimeSpan pause = config.Backoff.After(failures);

@@ -39,8 +39,8 @@ public sealed class TokenSource(ITokenGiver giver, TokenRenewalConfig renewal, I
         (string? token, string? problem) = await giver.AskAsync();
         DateTimeOffset now = time.GetUtcNow();
         Answer answer = token is null ? new Answer(null, default, default, problem)
-            : WebToken.TryRead(token) is not { } read || read.Time("exp") is not { } end ? new Answer(null, default, default, "what it was given is no JSON web token that ends")
-            : end <= now ? new Answer(null, default, default, "the token that it was given has ended")
+            : WebToken.TryRead(token) is not { } read || read.Time("exp") is not { } end ? new Answer(null, default, default, "the received token is not a JSON web token with an expiry time")
+            : end <= now ? new Answer(null, default, default, "the received token has expired")
             : new Answer(token, end, ReplaceAt(now, read.Time("iat") ?? now, end), null);
         lock (_lock)
         {

@@ -16,7 +16,7 @@ internal sealed class UnsecuredTokens(IReadOnlyDictionary<string, string> option
     private readonly string[] _scope = Words(Option(options, "RequiredScope") ?? "");
     private readonly TimeSpan _clockSkew = int.TryParse(Option(options, "AllowableClockSkewMs") ?? "0", NumberStyles.None, CultureInfo.InvariantCulture, out int skewMs)
         ? TimeSpan.FromMilliseconds(skewMs)
-        : throw new FormatException($"{Prefix}AllowableClockSkewMs is a number of milliseconds");
+        : throw new FormatException($"{Prefix}AllowableClockSkewMs must be a number of milliseconds");
 
     public ValueTask<TokenVerdict> CheckAsync(string token) => new(Check(WebToken.TryRead(token)));
 
@@ -24,26 +24,26 @@ internal sealed class UnsecuredTokens(IReadOnlyDictionary<string, string> option
     {
         if (token is null || token.Algorithm != "none" || token.Signature.Length > 0)
         {
-            return TokenVerdict.Refuse("its token is signed, or none at all: without sasl.oauthbearer.jwks.endpoint.url only tokens with the algorithm none are taken");
+            return TokenVerdict.Refuse("its token is signed or malformed: without sasl.oauthbearer.jwks.endpoint.url, only tokens with the algorithm none are accepted");
         }
 
         DateTimeOffset now = time.GetUtcNow();
         string? user = token.Text(_userClaim);
         DateTimeOffset? begin = token.Time("iat");
-        string? problem = token.Time("exp") is not { } end ? "it does not say when it ends (exp)"
-            : now - _clockSkew >= end ? "it has ended"
+        string? problem = token.Time("exp") is not { } end ? "it has no expiry time (exp)"
+            : now - _clockSkew >= end ? "it has expired"
             : token.Has("iat") && !(begin <= now + _clockSkew) ? "it is not valid yet"
-            : end <= begin ? "it ends before it was made"
+            : end <= begin ? "it expires before its issue time"
             : string.IsNullOrWhiteSpace(user) ? $"its claim {_userClaim} names no user"
             : null;
         if (problem is not null)
         {
-            return TokenVerdict.Refuse($"its token is not taken: {problem}");
+            return TokenVerdict.Refuse($"its token is rejected: {problem}");
         }
 
         string[] scope = [.. (token.Texts(_scopeClaim) ?? []).SelectMany(Words)];
         return _scope.Except(scope).Any()
-            ? new TokenVerdict(null, default, "its token is not taken: it lacks a scope of unsecuredValidatorRequiredScope", $"[{string.Join(", ", _scope)}]")
+            ? new TokenVerdict(null, default, "its token is rejected: it lacks a scope of unsecuredValidatorRequiredScope", $"[{string.Join(", ", _scope)}]")
             : new TokenVerdict(user, token.Time("exp")!.Value);
     }
 

@@ -60,7 +60,7 @@ public sealed class KerberosMechanism(KerberosIdentity own, Func<string, string?
             }
 
             // As in Kafka, the user follows from the ticket, whichever authorization id the client asks for.
-            return context.ReadLayers(message) != KerberosContext.NoSecurityLayer ? Refuse("it wants a security layer; SASL_SSL encrypts")
+            return context.ReadLayers(message) != KerberosContext.NoSecurityLayer ? Refuse("it requests a security layer; use SASL_SSL for encryption")
                 : userOf(context.Client!) is { } user ? new SaslReply(default, user)
                 : Refuse($"no rule of sasl.kerberos.principal.to.local.rules gives {context.Client} a user name");
         }

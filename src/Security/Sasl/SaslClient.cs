@@ -29,7 +29,7 @@ public sealed class SaslClient(OwnLogin login, string clientId)
             SaslHandshakeResponse? chosen = await AskAsync<SaslHandshakeRequest, SaslHandshakeResponse>(
                 channel, reader, new() { Mechanism = login.Mechanism }, HandshakeVersion);
             return chosen is null ? ("it closed the connection before the login", null)
-                : chosen.ErrorCode != ErrorCode.None ? ($"it does not take {login.Mechanism} but {string.Join(", ", chosen.Mechanisms)}", null)
+                : chosen.ErrorCode != ErrorCode.None ? ($"it does not offer {login.Mechanism}, only {string.Join(", ", chosen.Mechanisms)}", null)
                 : login.Tokens is { } tokens ? await ShowAsync(channel, reader, tokens)
                 : login.Kerberos is { } kerberos ? (await ShowTicketAsync(channel, reader, kerberos, host), null)
                 : login.Mechanism == "PLAIN" ? ((await SendAsync(channel, reader, $"\0{login.User}\0{login.Password}")).Problem, null)
@@ -37,7 +37,7 @@ public sealed class SaslClient(OwnLogin login, string clientId)
         }
         catch (WireFormatException e)
         {
-            return ($"its answer to the login cannot be read: {e.Message}", null);
+            return ($"its response to the login is malformed: {e.Message}", null);
         }
         finally
         {
@@ -117,7 +117,7 @@ public sealed class SaslClient(OwnLogin login, string clientId)
             || ScramText.Value(parts[1], 's') is not { } salt || ScramText.TryDecode(salt) is not { } saltBytes
             || !int.TryParse(ScramText.Value(parts[2], 'i'), out int iterations) || iterations < ScramHash.LeastIterations)
         {
-            return problem ?? "its SCRAM challenge makes no sense";
+            return problem ?? "its SCRAM challenge is invalid";
         }
 
         byte[] salted = hash.SaltedPassword(login.Password, saltBytes, iterations);

@@ -82,7 +82,7 @@ internal sealed class JksStore
         }
         catch (ArgumentException e)
         {
-            throw new StoreException("its key is not that of its certificate", e);
+            throw new StoreException("its key does not match its certificate", e);
         }
         finally
         {
@@ -101,7 +101,7 @@ internal sealed class JksStore
 
         if (certificate.GetECDsaPublicKey() is null)
         {
-            throw new StoreException("its key is neither RSA nor of an elliptic curve");
+            throw new StoreException("its key is neither an RSA nor an elliptic curve key");
         }
 
         using ECDsa ecdsa = ECDsa.Create();

@@ -75,7 +75,7 @@ internal static partial class StoreReader
         X509Certificate2Collection all = ReadCertificates(pem);
         string? problem = all.Count == 0 ? "there is no certificate in it"
             : !key.Contains("PRIVATE KEY-----", StringComparison.Ordinal) ? "there is no private key in it"
-            : key.Contains("Proc-Type: 4,ENCRYPTED", StringComparison.Ordinal) ? "its key is encrypted in a form that Java cannot read either; openssl pkcs8 -topk8 writes the other one"
+            : key.Contains("Proc-Type: 4,ENCRYPTED", StringComparison.Ordinal) ? "its key is encrypted in a form that Java cannot read either; convert it with openssl pkcs8 -topk8"
             : null;
         if (problem is not null)
         {

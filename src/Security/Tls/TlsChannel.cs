@@ -75,7 +75,7 @@ public sealed class TlsChannel : IByteChannel
         }
 
         Principal? principal = _settings.PrincipalOf(_tls.RemoteCertificate);
-        Refusal = principal is null ? "no rule of ssl.principal.mapping.rules fits the name in its certificate" : null;
+        Refusal = principal is null ? "no rule of ssl.principal.mapping.rules matches the name in its certificate" : null;
         return principal;
     }
 
@@ -273,7 +273,7 @@ public sealed class TlsChannel : IByteChannel
     {
         string reason = e.GetBaseException().Message;
         return reason.Contains("unexpected EOF", StringComparison.OrdinalIgnoreCase) || reason.Contains("0 bytes from the transport", StringComparison.Ordinal)
-            ? $"the other side ended it, as those do who do not trust the certificate{(_settings.WhyNotInForce() is { } end ? $", which {end}" : "")}"
+            ? $"the peer closed the connection, which usually means that it does not trust the certificate{(_settings.WhyNotInForce() is { } end ? $", which {end}" : "")}"
             : reason.Contains("peer did not return a certificate", StringComparison.Ordinal) ? TlsSettings.NoCertificate
             : reason.TrimEnd('.');
     }

@@ -117,8 +117,8 @@ public sealed partial class TlsSettings
     {
         DateTime now = _time.GetUtcNow().UtcDateTime;
         return _loaded.Server.ServerCertificateContext?.TargetCertificate is not { } own ? null
-            : own.NotAfter.ToUniversalTime() < now ? string.Create(CultureInfo.InvariantCulture, $"ended on {own.NotAfter.ToUniversalTime():yyyy-MM-dd HH:mm} UTC")
-            : own.NotBefore.ToUniversalTime() > now ? string.Create(CultureInfo.InvariantCulture, $"begins on {own.NotBefore.ToUniversalTime():yyyy-MM-dd HH:mm} UTC")
+            : own.NotAfter.ToUniversalTime() < now ? string.Create(CultureInfo.InvariantCulture, $"expired on {own.NotAfter.ToUniversalTime():yyyy-MM-dd HH:mm} UTC")
+            : own.NotBefore.ToUniversalTime() > now ? string.Create(CultureInfo.InvariantCulture, $"becomes valid on {own.NotBefore.ToUniversalTime():yyyy-MM-dd HH:mm} UTC")
             : null;
     }
 

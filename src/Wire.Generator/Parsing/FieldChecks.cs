@@ -15,12 +15,12 @@ internal static class FieldChecks
 
         if (!field.Versions.Contains(field.Nullable))
         {
-            yield return new Problem(ProblemKind.Versions, $"{field.Name} is null in {field.Nullable}, and there only in {field.Versions}.", span);
+            yield return new Problem(ProblemKind.Versions, $"{field.Name} is nullable in {field.Nullable}, but exists only in {field.Versions}.", span);
         }
 
         if (!field.TaggedVersions.IsEmpty && (field.TaggedVersions.High != VersionRange.Open || !field.Versions.Contains(field.TaggedVersions)))
         {
-            yield return new Problem(ProblemKind.Versions, $"{field.Name} is tagged in {field.TaggedVersions}: it should stay so, and be in {field.Versions}.", span);
+            yield return new Problem(ProblemKind.Versions, $"{field.Name} is tagged in {field.TaggedVersions}, but that range must be open-ended and within {field.Versions}.", span);
         }
 
         if (!message.Flexible.Contains(field.TaggedVersions))

@@ -34,7 +34,7 @@ internal static class FieldLineParser
             string range = type.Substring(mark + 1);
             if (!VersionRange.TryParse(range, out VersionRange nullable) && range.Length > 0)
             {
-                words.Report(ProblemKind.Versions, $"'{range}' behind the question mark is not a range of versions.", span);
+                words.Report(ProblemKind.Versions, $"'{range}' after the question mark is not a range of versions.", span);
             }
 
             field = field with { CanBeNull = true, NullVersions = range.Length > 0 ? nullable : null };
@@ -69,7 +69,7 @@ internal static class FieldLineParser
             case "secondary":
                 return field with { ErrorMarks = field.ErrorMarks with { IsSecondary = true } };
             default:
-                words.Report(ProblemKind.Syntax, "The word is none of the marks of a field: = (default), tag, key, ignorable, inflexible, from, error, distinct, secondary.", words.LastSpan);
+                words.Report(ProblemKind.Syntax, "The word is not a field mark. The marks are: = (default), tag, key, ignorable, inflexible, from, error, distinct, secondary.", words.LastSpan);
                 return field;
         }
     }

@@ -130,7 +130,7 @@ internal sealed class HeadParser(SourceLine line, List<Problem> problems)
         _words.Take();
         if (api is null)
         {
-            _words.Report(ProblemKind.Syntax, "A request or response should stand below the line of its api.", line.Span);
+            _words.Report(ProblemKind.Syntax, "A request or response must follow the line of its api.", line.Span);
         }
 
         MessageDeclaration message = ParseVersions(kind, api?.Key ?? -1, api?.Name + suffix);

@@ -46,7 +46,7 @@ internal sealed class LineReader
         SourceSpan span = new(_path, number, indent, content.Length - indent, offset + indent);
         if (content.IndexOf('\t') is var tab && tab >= 0)
         {
-            _problems.Add(new Problem(ProblemKind.Syntax, "A tab is on the line; pages are indented with spaces.", span with { Column = tab, Length = 1, Offset = offset + tab }));
+            _problems.Add(new Problem(ProblemKind.Syntax, "The line has a tab; indent pages with spaces.", span with { Column = tab, Length = 1, Offset = offset + tab }));
         }
         else if (indent % SpacesALevel != 0)
         {

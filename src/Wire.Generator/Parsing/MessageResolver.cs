@@ -46,7 +46,7 @@ internal sealed class MessageResolver(MessageDeclaration message, Dictionary<str
 
         if (!message.Flexible.IsEmpty && message.Flexible.High != VersionRange.Open)
         {
-            Report(ProblemKind.Versions, "A message that is flexible stays so: write the first flexible version and a plus sign.", message.Span);
+            Report(ProblemKind.Versions, "A flexible message stays flexible in later versions: write the first flexible version and a plus sign.", message.Span);
         }
 
         foreach (FieldDeclaration field in message.Fields.Where(field => ReservedNames.Contains(field.Name)))
@@ -101,7 +101,7 @@ internal sealed class MessageResolver(MessageDeclaration message, Dictionary<str
         VersionRange versions = field.Versions ?? parent;
         if (!parent.Contains(versions))
         {
-            Report(ProblemKind.Versions, $"{field.Name} is in {versions}, and what it is part of only in {parent}.", field.Span);
+            Report(ProblemKind.Versions, $"{field.Name} is in versions {versions}, but its parent is only in {parent}.", field.Span);
         }
 
         types.TryGetValue(field.TypeName, out TypeDeclaration? domain);

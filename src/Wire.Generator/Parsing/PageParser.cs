@@ -66,7 +66,7 @@ public sealed class PageParser
         }
         else
         {
-            Report(line, $"'{line.Words[0].Text}' begins neither a type, an error, an api nor a message.");
+            Report(line, $"'{line.Words[0].Text}' does not start a type, an error, an api or a message.");
             SkipBelow(0);
         }
     }

@@ -84,7 +84,7 @@ public ref partial struct WireReader
         {
             if ((long)count * elementSize > Remaining)
             {
-                throw new WireFormatException($"An array says it has {count} elements, and {Remaining} bytes are left.");
+                throw new WireFormatException($"An array declares {count} elements, but only {Remaining} bytes are left.");
             }
 
             Charge((long)count * elementCost);
@@ -129,7 +129,7 @@ public ref partial struct WireReader
         uint size = ReadUnsignedVarint();
         return size <= (uint)Remaining
             ? (int)size
-            : throw new WireFormatException($"A tagged field says it has {size} bytes, and {Remaining} are left.");
+            : throw new WireFormatException($"A tagged field declares {size} bytes, but only {Remaining} are left.");
     }
 
     /// <summary>Checks that a tagged field had its declared size.</summary>
@@ -142,7 +142,7 @@ public ref partial struct WireReader
         }
     }
 
-    private static WireFormatException NullFound(string type) => new($"A null {type} is where the version allows none.");
+    private static WireFormatException NullFound(string type) => new($"A field of type {type} is null, which this version does not allow.");
 
     private int ReadLength(bool flexible) => flexible ? ReadCompactLength() : Math.Max(ReadInt32(), Null);
 

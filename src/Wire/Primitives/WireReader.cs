@@ -122,14 +122,14 @@ public ref partial struct WireReader
     }
 
     private readonly void ThrowTooShort(int count) =>
-        throw new WireFormatException($"{count} bytes are wanted at position {_position}, and {Remaining} are left.");
+        throw new WireFormatException($"{count} bytes are needed at position {_position}, but only {Remaining} are left.");
 
     private void Charge(long bytes)
     {
         _allocationLeft -= bytes;
         if (_allocationLeft < 0)
         {
-            throw new WireFormatException($"The frame of {_span.Length} bytes holds more elements than may be allocated for it.");
+            throw new WireFormatException($"The frame of {_span.Length} bytes has too many elements for its allocation limit.");
         }
     }
 }

@@ -28,7 +28,7 @@ public static partial class ApiCatalog
     /// <summary>The API of a key.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The key is unknown.</exception>
     public static ApiInfo Get(ApiKey key) =>
-        TryGet(key, out ApiInfo api) ? api : throw new ArgumentOutOfRangeException(nameof(key), key, "The key is none of the protocol's.");
+        TryGet(key, out ApiInfo api) ? api : throw new ArgumentOutOfRangeException(nameof(key), key, "The API key is unknown.");
 
     /// <summary>The version of the header in front of a request: 2 for flexible requests, 1 for the others and for keys that are not known.</summary>
     public static short RequestHeaderVersion(ApiKey key, short version) =>

@@ -56,7 +56,7 @@ internal sealed class DecompressedRecords(in RecordBatch batch, int maxRecordByt
         int size = RecordVarint.Read32(rest, ref position);
         return size <= maxRecordBytes
             ? size <= rest.Length - position
-            : throw new WireFormatException($"A record has {size} bytes uncompressed, more than the {maxRecordBytes} that it may have.");
+            : throw new WireFormatException($"A record has {size} bytes uncompressed, more than the limit of {maxRecordBytes}.");
     }
 
     private void Read()

@@ -52,7 +52,7 @@ public readonly record struct EndTransactionMarker(ControlRecordType Type, int C
         ReadOnlySpan<byte> value = record.Value;
         if (value.Length < ValueSize || BinaryPrimitives.ReadInt16BigEndian(value) < Version)
         {
-            throw new WireFormatException("A transaction marker has a value that is not one.");
+            throw new WireFormatException("A transaction marker has a malformed value.");
         }
 
         return new EndTransactionMarker(type, BinaryPrimitives.ReadInt32BigEndian(value[2..]));

@@ -119,7 +119,7 @@ public sealed class RecordBatchBuilder : IDisposable
     {
         if (!IsControl)
         {
-            throw new InvalidOperationException("Control records belong into control batches.");
+            throw new InvalidOperationException("A control record needs a control batch.");
         }
 
         Append(timestamp, ControlRecordTypes.Key(type), value);

@@ -46,7 +46,7 @@ public ref struct RecordEnumerator
         _left--;
         if (_left == 0 && HasMore())
         {
-            throw new WireFormatException("A record batch has bytes behind its last record.");
+            throw new WireFormatException("A record batch has bytes after its last record.");
         }
 
         return true;

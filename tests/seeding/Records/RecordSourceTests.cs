@@ -75,7 +75,7 @@ public sealed class RecordSourceTests : IDisposable
     [InlineData("""{"topic":"other","partition":2000000000}""", "needs a declaration")]
     [InlineData("""{"value":"b"}""", "needs a key")]
     [InlineData("""{"key":"a","value":"0123456789012345678901234567890123456789"}""", "max.message.bytes")]
-    [InlineData("""{"key":"a","timestamp":"yesterday"}""", "is no time")]
+    [InlineData("""{"key":"a","timestamp":"yesterday"}""", "is not a time")]
     [InlineData("""{"key":"a","value":{},"value_schema_id":1}""", "names a schema")]
     [InlineData("""{"topic":"a b"}""", "Topic name is invalid")]
     [InlineData("""{"topic":"__consumer_offsets"}""", "is internal")]

@@ -78,7 +78,7 @@ public static class ProducedRecords
 
         if (records.Length >= SizeUpToMagic && records[RecordBatchLayout.Magic] > RecordBatch.CurrentMagic)
         {
-            message = $"There is no magic {(sbyte)records[RecordBatchLayout.Magic]}.";
+            message = $"A batch has the unknown magic {(sbyte)records[RecordBatchLayout.Magic]}.";
             return false;
         }
 

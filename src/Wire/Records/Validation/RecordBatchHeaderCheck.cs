@@ -18,7 +18,7 @@ internal static class RecordBatchHeaderCheck
 
         if (!batch.IsCrcValid())
         {
-            return RecordBatchVerdict.Refused(ErrorCode.CorruptMessage, "The checksum of the batch is not that of its bytes.");
+            return RecordBatchVerdict.Refused(ErrorCode.CorruptMessage, "The checksum of the batch does not match its content.");
         }
 
         if (header.CompressionType > CompressionType.Zstd)

@@ -56,11 +56,11 @@ internal ref partial struct RecordSkimmer
     {
         if (_position < _piece.Length || (_source is not null && !_source.ReadChunk().IsEmpty))
         {
-            throw new WireFormatException("A record batch has bytes behind its last record.");
+            throw new WireFormatException("A record batch has bytes after its last record.");
         }
     }
 
-    private static WireFormatException CutOff() => new("A record is cut off, or its fields are longer than it says.");
+    private static WireFormatException CutOff() => new("A record is truncated, or its fields exceed its declared size.");
 
     private void NextByByte()
     {
@@ -73,7 +73,7 @@ internal ref partial struct RecordSkimmer
 
         if (size > _maxSize)
         {
-            throw new WireFormatException($"A record has {size} bytes uncompressed, more than the {_maxSize} that it may have.");
+            throw new WireFormatException($"A record has {size} bytes uncompressed, more than the limit of {_maxSize}.");
         }
 
         _end = _passed + _position + size;

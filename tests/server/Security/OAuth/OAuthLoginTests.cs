@@ -80,8 +80,8 @@ public class OAuthLoginTests
             }
         }
 
-        await Eventually.True(() => broker.Loggers.Lines.Any(line => line.Text.Contains("its login failed: its token is not taken: it ends before it was made", StringComparison.Ordinal)
-            || line.Text.Contains("its login failed: its token is not taken: it has ended", StringComparison.Ordinal)));
+        await Eventually.True(() => broker.Loggers.Lines.Any(line => line.Text.Contains("its login failed: its token is rejected: it expires before its issue time", StringComparison.Ordinal)
+            || line.Text.Contains("its login failed: its token is rejected: it has expired", StringComparison.Ordinal)));
         AssertNothingTold(broker, token, provider.Sign());
     }
 

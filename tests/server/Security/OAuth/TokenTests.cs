@@ -55,11 +55,11 @@ public class TokenTests
     }
 
     [Theory]
-    [InlineData("exp", null, "when it ends")]
-    [InlineData("exp", -31, "has ended")]
+    [InlineData("exp", null, "no expiry time")]
+    [InlineData("exp", -31, "has expired")]
     [InlineData("exp", -29, null)]
-    [InlineData("iat", null, "when it was made")]
-    [InlineData("iat", 7200, "ends before it was made")]
+    [InlineData("iat", null, "no issue time")]
+    [InlineData("iat", 7200, "expires before its issue time")]
     [InlineData("nbf", 29, null)]
     [InlineData("nbf", 31, "not valid yet")]
     [InlineData("nbf", "soon", "not valid yet")]
