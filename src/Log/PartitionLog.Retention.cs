@@ -9,7 +9,7 @@ namespace Compat.Log;
 public sealed partial class PartitionLog
 {
     // Segments with records that consumers cannot read yet are retained. The maintenance lock guards this field.
-    private long _mayGoBefore;
+    private long _deletableBelow;
 
     /// <summary>
     /// Deletes the segments that exceed retention or are below the log start offset. Only whole segments below the high watermark are
@@ -42,7 +42,7 @@ public sealed partial class PartitionLog
     private (int Count, long End, bool IsAll) CountOldSegments()
     {
         // Before taking the lock, because this may read files.
-        _mayGoBefore = EndFor(FetchIsolation.HighWatermark);
+        _deletableBelow = EndFor(FetchIsolation.HighWatermark);
         lock (_lock)
         {
             ThrowIfClosed();
@@ -83,14 +83,14 @@ public sealed partial class PartitionLog
     }
 
     // Continues from segment "count" up to the first one that is retained. Returns the total number of segments to delete.
-    private int CountFrom(int count, Func<Segment, Segment?, bool> mayGo)
+    private int CountFrom(int count, Func<Segment, Segment?, bool> isDeletable)
     {
         SegmentList segments = _segments;
         while (count < segments.Count)
         {
             Segment? next = count + 1 < segments.Count ? segments[count + 1] : null;
             bool isEmptyActive = next is null && segments[count].Size == 0;
-            if (isEmptyActive || _mayGoBefore < (next?.BaseOffset ?? _end.Offset) || !mayGo(segments[count], next))
+            if (isEmptyActive || _deletableBelow < (next?.BaseOffset ?? _end.Offset) || !isDeletable(segments[count], next))
             {
                 break;
             }

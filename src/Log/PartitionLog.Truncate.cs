@@ -26,7 +26,7 @@ public sealed partial class PartitionLog
             }
         }
 
-        Cut(offset, () =>
+        Truncate(offset, () =>
         {
             if (offset < _segments.First.BaseOffset)
             {
@@ -52,7 +52,7 @@ public sealed partial class PartitionLog
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
         using Lock.Scope maintenance = _maintenanceLock.EnterScope();
-        Cut(offset, () => StartAt(offset, logStartOffset ?? offset, producers));
+        Truncate(offset, () => StartAt(offset, logStartOffset ?? offset, producers));
     }
 
     /// <summary>
@@ -82,7 +82,7 @@ public sealed partial class PartitionLog
     }
 
     // The maintenance lock is held.
-    private void Cut(long offset, Action cut)
+    private void Truncate(long offset, Action truncate)
     {
         (long recoveryPoint, long? cleanedOffset) = (RecoveryPoint, CleanedOffset);
         try
@@ -91,7 +91,7 @@ public sealed partial class PartitionLog
             {
                 ThrowIfClosed();
                 LogMessages.Truncated(_context.Logger, TopicPartition, offset, _end.Offset, _highWatermark.Offset);
-                cut();
+                truncate();
             }
 
             // A power failure must not restore truncated records among or after newly appended ones.

@@ -10,7 +10,7 @@ namespace Compat.Log;
 /// <param name="logger">Logs the refusals.</param>
 internal sealed class RefusedWrites(TimeProvider time, ILogger logger)
 {
-    private static readonly TimeSpan SayAgain = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Refusals> _byDirectory = [];
@@ -25,11 +25,11 @@ internal sealed class RefusedWrites(TimeProvider time, ILogger logger)
         lock (_lock)
         {
             Refusals before = _byDirectory.GetValueOrDefault(directory);
-            count = before.Unsaid + 1;
-            bool isSaid = before.SaidAt is not { } saidAt || time.GetElapsedTime(saidAt) >= SayAgain;
+            count = before.Unlogged + 1;
+            bool isLogged = before.LoggedAt is not { } loggedAt || time.GetElapsedTime(loggedAt) >= LogInterval;
             long now = time.GetTimestamp();
-            _byDirectory[directory] = isSaid ? new Refusals(now, 0, now, reason.Message) : new Refusals(before.SaidAt, count, now, reason.Message);
-            if (!isSaid)
+            _byDirectory[directory] = isLogged ? new Refusals(now, 0, now, reason.Message) : new Refusals(before.LoggedAt, count, now, reason.Message);
+            if (!isLogged)
             {
                 return;
             }
@@ -47,5 +47,5 @@ internal sealed class RefusedWrites(TimeProvider time, ILogger logger)
         }
     }
 
-    private readonly record struct Refusals(long? SaidAt, int Unsaid, long At, string Reason);
+    private readonly record struct Refusals(long? LoggedAt, int Unlogged, long At, string Reason);
 }

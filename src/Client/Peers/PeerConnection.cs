@@ -260,7 +260,7 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
     {
         observer?.OnConnected(this);
         string reason = await link.Broken;
-        if (!_disposed.IsCancellationRequested && !link.IsGivenUp)
+        if (!_disposed.IsCancellationRequested && !link.IsTimedOut)
         {
             observer?.OnDisconnected(this, reason);
         }

@@ -33,7 +33,7 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
     public bool IsBroken => Volatile.Read(ref _brokenBy) is not null;
 
     /// <summary>True if this side closed the link after a timeout.</summary>
-    public bool IsGivenUp { get; private set; }
+    public bool IsTimedOut { get; private set; }
 
     /// <summary>The number of completed receives.</summary>
     public long Receptions => Volatile.Read(ref _receptions);
@@ -93,7 +93,7 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
     /// <summary>Closes the channel after a timeout.</summary>
     public void GiveUp(string reason)
     {
-        IsGivenUp = true;
+        IsTimedOut = true;
         Break(reason);
     }
 

@@ -16,8 +16,8 @@ internal static class PeerLogin
     private const short HandshakeVersion = 1;
     private const short AuthenticateVersion = 1;
 
-    private static readonly TimeSpan LeastPause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromDays(1);
+    private static readonly TimeSpan MinPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromDays(1);
 
     /// <summary>Reauthenticates until the link breaks or the session no longer expires. Never throws.</summary>
     public static async Task KeepAsync(PeerLink link, IRenewableLogin login, TimeProvider time)
@@ -26,7 +26,7 @@ internal static class PeerLogin
         while (left > TimeSpan.Zero)
         {
             long start = time.GetTimestamp();
-            TimeSpan pause = TimeSpan.FromTicks(Math.Clamp((left * Share).Ticks, LeastPause.Ticks, LongestPause.Ticks));
+            TimeSpan pause = TimeSpan.FromTicks(Math.Clamp((left * Share).Ticks, MinPause.Ticks, MaxPause.Ticks));
             await ((Task)link.Broken).WaitAsync(pause, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (link.IsBroken)
             {
@@ -34,12 +34,12 @@ internal static class PeerLogin
             }
 
             // If no token is available now, retry before the session expires.
-            left = await login.ProveAgainAsync() is { } message ? await ProveAsync(link, login.Mechanism, message) : left - time.GetElapsedTime(start);
+            left = await login.ProveAgainAsync() is { } message ? await ReauthenticateAsync(link, login.Mechanism, message) : left - time.GetElapsedTime(start);
         }
     }
 
     /// <summary>Returns the new session's lifetime; zero if it is unlimited, or if the login was rejected and the link is closed.</summary>
-    private static async Task<TimeSpan> ProveAsync(PeerLink link, string mechanism, byte[] message)
+    private static async Task<TimeSpan> ReauthenticateAsync(PeerLink link, string mechanism, byte[] message)
     {
         (Task<PeerAnswer<SaslHandshakeResponse>> choosing, Task<PeerAnswer<SaslAuthenticateResponse>> proving) = link.AskTogetherAsync(
             new SaslHandshakeRequest { Mechanism = mechanism }, HandshakeVersion, new SaslAuthenticateRequest { AuthBytes = message }, AuthenticateVersion);

@@ -217,16 +217,16 @@ public sealed class RedriveRun
             return null;
         }
 
-        long diedMs = letter.Record.Timestamp;
-        if (found.Timestamp <= diedMs)
+        long deadLetteredMs = letter.Record.Timestamp;
+        if (found.Timestamp <= deadLetteredMs)
         {
             return found;
         }
 
         // Either its producer's clock is ahead or the topic is newer than the dead letter. An older record in the partition rules out the second.
-        return found.Timestamp <= diedMs + DeadLetterTimes.ClockSkewMs
+        return found.Timestamp <= deadLetteredMs + DeadLetterTimes.ClockSkewMs
             && await _reader.FindAsync(letter.Source, await _client.ListOffsetAsync(letter.Source, OffsetRequests.Earliest), isOptional: false) is { } first
-            && first.Timestamp <= diedMs ? found : null;
+            && first.Timestamp <= deadLetteredMs ? found : null;
     }
 
     private async Task SendWaitingAsync()

@@ -28,7 +28,7 @@ internal sealed class BatchFilter(CleanerFilter filter, int maxRecordBytes, long
         }
 
         (int kept, bool hasTombstones) = decision.DropsRecords ? (0, false) : MarkKept(batch);
-        bool needsHorizon = !batch.HasDeleteHorizon && (hasTombstones || decision.IsMarkerOfNothing);
+        bool needsHorizon = !batch.HasDeleteHorizon && (hasTombstones || decision.IsObsoleteMarker);
         if (kept == 0)
         {
             if (decision.KeepsEmpty)

@@ -12,17 +12,17 @@ internal sealed class CleanedTransactions
 {
     // The producers of ongoing transactions that will commit and whose batches were seen.
     private readonly HashSet<long> _committed = [];
-    private readonly Dictionary<long, UnderWay> _aborted = [];
+    private readonly Dictionary<long, OngoingAbort> _aborted = [];
 
     // Aborted transactions that have not started yet, by first offset.
-    private readonly PriorityQueue<AbortedTransaction, long> _toCome = new();
+    private readonly PriorityQueue<AbortedTransaction, long> _upcoming = new();
 
     /// <summary>Registers aborted transactions before their first batch is processed. Duplicates are allowed.</summary>
     public void Add(params IEnumerable<AbortedTransaction> aborted)
     {
         foreach (AbortedTransaction transaction in aborted)
         {
-            _toCome.Enqueue(transaction, transaction.FirstOffset);
+            _upcoming.Enqueue(transaction, transaction.FirstOffset);
         }
     }
 
@@ -52,7 +52,7 @@ internal sealed class CleanedTransactions
             return false;
         }
 
-        if (_aborted.TryGetValue(batch.ProducerId, out UnderWay? transaction))
+        if (_aborted.TryGetValue(batch.ProducerId, out OngoingAbort? transaction))
         {
             transaction.HasBatches = true;
             return true;
@@ -72,7 +72,7 @@ internal sealed class CleanedTransactions
         BeginUpTo(batch.LastOffset);
         switch (TypeOf(batch))
         {
-            case ControlRecordType.Abort when _aborted.Remove(batch.ProducerId, out UnderWay? transaction) && transaction.HasBatches:
+            case ControlRecordType.Abort when _aborted.Remove(batch.ProducerId, out OngoingAbort? transaction) && transaction.HasBatches:
                 aborted = transaction.Transaction;
                 return false;
             case ControlRecordType.Commit:
@@ -97,14 +97,14 @@ internal sealed class CleanedTransactions
 
     private void BeginUpTo(long offset)
     {
-        while (_toCome.TryPeek(out AbortedTransaction transaction, out long firstOffset) && firstOffset <= offset)
+        while (_upcoming.TryPeek(out AbortedTransaction transaction, out long firstOffset) && firstOffset <= offset)
         {
-            _toCome.Dequeue();
-            _aborted.TryAdd(transaction.ProducerId, new UnderWay(transaction));
+            _upcoming.Dequeue();
+            _aborted.TryAdd(transaction.ProducerId, new OngoingAbort(transaction));
         }
     }
 
-    private sealed class UnderWay(AbortedTransaction transaction)
+    private sealed class OngoingAbort(AbortedTransaction transaction)
     {
         public AbortedTransaction Transaction => transaction;
 

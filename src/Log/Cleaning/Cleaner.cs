@@ -44,7 +44,7 @@ internal sealed class Cleaner(LogContext context, CleanerLimits limits, CleanerP
         void Passed(RecordBatch batch)
         {
             Stats.MapBytesRead += batch.SizeInBytes;
-            ThrowIfEnded(dirty.Log, batch.SizeInBytes);
+            CheckAndThrottle(dirty.Log, batch.SizeInBytes);
         }
     }
 
@@ -121,7 +121,7 @@ internal sealed class Cleaner(LogContext context, CleanerLimits limits, CleanerP
             Stats.RecordsRead += batch.RecordCount;
             Stats.BytesWritten += _batch.WrittenCount;
             Stats.RecordsWritten += kept;
-            ThrowIfEnded(log, batch.SizeInBytes + _batch.WrittenCount);
+            CheckAndThrottle(log, batch.SizeInBytes + _batch.WrittenCount);
         }
     }
 
@@ -137,7 +137,7 @@ internal sealed class Cleaner(LogContext context, CleanerLimits limits, CleanerP
         }
     }
 
-    private void ThrowIfEnded(PartitionLog log, long bytes)
+    private void CheckAndThrottle(PartitionLog log, long bytes)
     {
         cancellation.ThrowIfCancellationRequested();
         ObjectDisposedException.ThrowIf(log.IsClosed || log.IsFailed, log);

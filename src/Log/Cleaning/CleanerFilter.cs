@@ -19,12 +19,12 @@ internal sealed class CleanerFilter(OffsetMap map, CleanedTransactions transacti
     public RetentionDecision Decide(in RecordBatch batch)
     {
         AbortedTransaction? aborted = null;
-        bool canGo = batch.IsControl ? transactions.PassControl(batch, out aborted) : transactions.Pass(batch);
+        bool isDiscardable = batch.IsControl ? transactions.PassControl(batch, out aborted) : transactions.Pass(batch);
 
         // A consumer that has read a transaction's records must also see its marker, so the marker is retained as long as a tombstone.
-        bool dropsRecords = canGo && (!batch.IsControl || batch.DeleteHorizonMs <= nowMs);
+        bool dropsRecords = isDiscardable && (!batch.IsControl || batch.DeleteHorizonMs <= nowMs);
         bool keepsEmpty = IsLastOfProducer(batch) || batch.NextOffset == HighWatermark;
-        return new RetentionDecision(dropsRecords, keepsEmpty, canGo && batch.IsControl, aborted);
+        return new RetentionDecision(dropsRecords, keepsEmpty, isDiscardable && batch.IsControl, aborted);
     }
 
     /// <summary>Whether a record is retained. Only called for batches that are not dropped entirely.</summary>

@@ -188,7 +188,7 @@ public sealed class LogCleaner(
         {
             Volatile.Write(ref _lastRunTimestamp, context.Time.GetTimestamp());
             _uncleanable.RemoveWhere(log => log.IsClosed);
-            List<LogToClean> dirty = [.. logs().Where(IsCandidate).Select(Look).OfType<LogToClean>()];
+            List<LogToClean> dirty = [.. logs().Where(IsCandidate).Select(TryInspect).OfType<LogToClean>()];
             MaxDirtyPercent = dirty.Count == 0 ? 0 : (int)(100 * dirty.Max(each => each.DirtyRatio));
             MaxCompactionDelaySeconds = dirty.Count == 0 ? 0 : (int)(dirty.Max(each => each.MaxDelayMs) / 1000);
             LogToClean? dirtiest = dirty.Where(each => each.IsDue).MaxBy(each => each.DirtyRatio);
@@ -203,7 +203,7 @@ public sealed class LogCleaner(
 
     private bool IsCandidate(PartitionLog log) => log.Config.CleanupCompact && !log.IsFailed && !_inProgress.Contains(log) && !_uncleanable.Contains(log);
 
-    private LogToClean? Look(PartitionLog log)
+    private LogToClean? TryInspect(PartitionLog log)
     {
         try
         {

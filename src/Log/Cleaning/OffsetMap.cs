@@ -15,7 +15,7 @@ internal sealed class OffsetMap
     /// <summary>The size of an entry: the hash and an offset.</summary>
     public const int BytesPerEntry = 24;
 
-    private const int FewestSlots = 2;
+    private const int MinSlots = 2;
 
     private readonly Slot[] _slots;
     private readonly long _seed;
@@ -30,7 +30,7 @@ internal sealed class OffsetMap
         _seed = seed;
         double factor = Math.Clamp(loadFactor, 0.01, 1);
         long needed = (long)Math.Min(Math.Ceiling(mostKeys / factor) + 1, Array.MaxLength);
-        int slots = (int)Math.Clamp(memoryBytes / BytesPerEntry, FewestSlots, Math.Max(needed, FewestSlots));
+        int slots = (int)Math.Clamp(memoryBytes / BytesPerEntry, MinSlots, Math.Max(needed, MinSlots));
         _slots = new Slot[slots];
 
         // One slot always stays free, so that the search for a missing key terminates.
@@ -66,12 +66,12 @@ internal sealed class OffsetMap
             slot.Hash = hash;
         }
 
-        slot.OffsetAndOne = offset + 1;
+        slot.OffsetPlusOne = offset + 1;
         return true;
     }
 
     /// <summary>The latest offset of a key, or -1.</summary>
-    public long OffsetOf(ReadOnlySpan<byte> key) => Find(XxHash128.HashToUInt128(key, _seed)).OffsetAndOne - 1;
+    public long OffsetOf(ReadOnlySpan<byte> key) => Find(XxHash128.HashToUInt128(key, _seed)).OffsetPlusOne - 1;
 
     // The slot of a hash, or the free one where it belongs.
     private ref Slot Find(UInt128 hash)
@@ -92,9 +92,9 @@ internal sealed class OffsetMap
         private ulong _low;
 
         /// <summary>The offset plus 1, so that zeroed memory is a free slot.</summary>
-        public long OffsetAndOne;
+        public long OffsetPlusOne;
 
-        public readonly bool IsUsed => OffsetAndOne != 0;
+        public readonly bool IsUsed => OffsetPlusOne != 0;
 
         public UInt128 Hash
         {

@@ -33,8 +33,8 @@ internal sealed class LogFlusher(
     {
         None,
         Waiting,
-        UnderWay,
-        UnderWayAndWaiting,
+        Running,
+        RunningAndWaiting,
     }
 
     /// <summary>The offset below which the log is durable. The log's lock guards changes.</summary>
@@ -115,7 +115,7 @@ internal sealed class LogFlusher(
         }
 
         FlushRequest before = FlushRequest.None;
-        while (before is FlushRequest.None or FlushRequest.UnderWay)
+        while (before is FlushRequest.None or FlushRequest.Running)
         {
             FlushRequest seen = Interlocked.CompareExchange(ref _flushRequest, before + 1, before);
             if (seen == before)
@@ -244,11 +244,11 @@ internal sealed class LogFlusher(
 
     private void RunRequestedFlush()
     {
-        Interlocked.Exchange(ref _flushRequest, FlushRequest.UnderWay);
+        Interlocked.Exchange(ref _flushRequest, FlushRequest.Running);
         TryFlush(log.LogEndOffset);
 
         // The next flush starts before the requests that waited for this one are answered.
-        if (Interlocked.CompareExchange(ref _flushRequest, FlushRequest.None, FlushRequest.UnderWay) != FlushRequest.UnderWay)
+        if (Interlocked.CompareExchange(ref _flushRequest, FlushRequest.None, FlushRequest.Running) != FlushRequest.Running)
         {
             Interlocked.Exchange(ref _flushRequest, FlushRequest.Waiting);
             ScheduleRequestedFlush();

@@ -79,7 +79,7 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
                 return Math.Max(total, 1);
             }
 
-            if (segment != segments.Active && !copied.IsWhole)
+            if (segment != segments.Active && !copied.IsComplete)
             {
                 Complete(segment, copied);
             }
@@ -198,7 +198,7 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
             using IStorageFile target = storage.Open(FileOf(segment.BaseOffset, LogFileNames.LogSuffix), StorageOpenMode.OpenOrCreate);
             int read = Copy(source.File, target, copied.Bytes, bytes);
             copied.Bytes += read;
-            copied.IsWhole = false;
+            copied.IsComplete = false;
             return read > 0 ? read : throw new IOException($"{segment} is shorter than its recorded size.");
         }
     }
@@ -211,7 +211,7 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
         }
 
         Flush(segment.BaseOffset);
-        copied.IsWhole = true;
+        copied.IsComplete = true;
     }
 
     // Leader epochs, the topic id, the producer snapshot at the log start, and damaged records that recovery has set aside. The files of
@@ -220,7 +220,7 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
     {
         string firstProducers = LogFileNames.Name(log.Segments.First.BaseOffset, LogFileNames.ProducerSnapshotSuffix);
         HashSet<string> copied = [.. storage.List(Path).Select(entry => entry.Name)];
-        HashSet<string> wanted = [.. storage.List(log.DirectoryPath).Where(entry => !entry.IsDirectory && !IsPassing(entry.Name)).Select(entry => entry.Name)];
+        HashSet<string> wanted = [.. storage.List(log.DirectoryPath).Where(entry => !entry.IsDirectory && !IsTemporary(entry.Name)).Select(entry => entry.Name)];
         foreach (string name in copied.Except(wanted))
         {
             storage.DeleteFile(System.IO.Path.Combine(Path, name));
@@ -276,7 +276,7 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
     private static readonly string[] SideFiles =
         [LogFileNames.OffsetIndexSuffix, LogFileNames.TimeIndexSuffix, LogFileNames.TransactionIndexSuffix, LogFileNames.ProducerSnapshotSuffix];
 
-    private static bool IsPassing(string name) =>
+    private static bool IsTemporary(string name) =>
         name.EndsWith(LogFileNames.DeletedSuffix, StringComparison.Ordinal) || name.EndsWith(LogFileNames.CleanedSuffix, StringComparison.Ordinal)
         || name.EndsWith(LogFileNames.SwapSuffix, StringComparison.Ordinal) || name.EndsWith(StorageText.TemporarySuffix, StringComparison.Ordinal);
 
@@ -284,6 +284,6 @@ internal sealed class LogCopy(IStorage storage, PartitionLog log, string path)
     {
         public int Bytes { get; set; }
 
-        public bool IsWhole { get; set; }
+        public bool IsComplete { get; set; }
     }
 }

@@ -40,7 +40,7 @@ public sealed class LogMove
     internal bool IsConfirmed { get; set; }
 
     /// <summary>Whether the target lacked free space at the last step.</summary>
-    internal bool IsWithoutRoom { get; set; }
+    internal bool IsTargetFull { get; set; }
 
     /// <summary>The time of the next step, on the monotonic clock.</summary>
     internal long DueTimestamp { get; set; }

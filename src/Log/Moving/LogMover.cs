@@ -15,12 +15,12 @@ public sealed class LogMover
     /// <summary>The maximum number of preferred log directories stored for partitions without a local log.</summary>
     private const int MaxPreferred = 10_000;
 
-    private const int LeastPieceBytes = 4096;
+    private const int MinPieceBytes = 4096;
     private const int PiecesPerSecond = 4;
 
-    private static readonly TimeSpan LeastPause = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan ConfirmationPause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
 
     private readonly LogContext _context;
     private readonly ILogPlaces _logs;
@@ -128,7 +128,7 @@ public sealed class LogMover
     internal void Start()
     {
         _moveTimer = _context.Time.CreateTimer(_ => ContinueMoves(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        _moveTimer.Change(LeastPause, Timeout.InfiniteTimeSpan);
+        _moveTimer.Change(MinPause, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>
@@ -241,7 +241,7 @@ public sealed class LogMover
         lock (_moveQueue)
         {
             move.DueTimestamp = 0;
-            _moveTimer?.Change(LeastPause, Timeout.InfiniteTimeSpan);
+            _moveTimer?.Change(MinPause, Timeout.InfiniteTimeSpan);
         }
     }
 
@@ -260,7 +260,7 @@ public sealed class LogMover
                     }
                 }
 
-                _moveTimer!.Change(pause > LeastPause ? pause : LeastPause, Timeout.InfiniteTimeSpan);
+                _moveTimer!.Change(pause > MinPause ? pause : MinPause, Timeout.InfiniteTimeSpan);
             }
         }
     }
@@ -279,7 +279,7 @@ public sealed class LogMover
             if (_moveQueue.Count > 0)
             {
                 TimeSpan pause = _context.Time.GetElapsedTime(now, _moveQueue.Min(move => move.DueTimestamp));
-                _moveTimer!.Change(pause > LeastPause ? pause : LeastPause, Timeout.InfiniteTimeSpan);
+                _moveTimer!.Change(pause > MinPause ? pause : MinPause, Timeout.InfiniteTimeSpan);
             }
 
             return null;
@@ -299,7 +299,7 @@ public sealed class LogMover
         }
         catch (StorageFullException exception)
         {
-            WaitForRoom(move, exception.Message);
+            WaitForDiskSpace(move, exception.Message);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ObjectDisposedException)
         {
@@ -323,20 +323,20 @@ public sealed class LogMover
         long rate = MoveBytesPerSecond;
         if (rate <= 0)
         {
-            return LongestPause;
+            return MaxPause;
         }
 
         // The copy must fit, or it would take the space that the target's logs need for appends.
-        long room = move.Target.Volume().UsableBytes;
-        if (room >= 0 && room < move.Copy.Missing)
+        long freeBytes = move.Target.Volume().UsableBytes;
+        if (freeBytes >= 0 && freeBytes < move.Copy.Missing)
         {
-            throw new StorageFullException($"{room} bytes are free, and {move.Copy.Missing} are needed.");
+            throw new StorageFullException($"{freeBytes} bytes are free, and {move.Copy.Missing} are needed.");
         }
 
-        move.IsWithoutRoom = false;
-        int copied = move.Copy.CopyPiece((int)Math.Clamp(rate / PiecesPerSecond, LeastPieceBytes, LogCopy.MaxPieceBytes));
+        move.IsTargetFull = false;
+        int copied = move.Copy.CopyPiece((int)Math.Clamp(rate / PiecesPerSecond, MinPieceBytes, LogCopy.MaxPieceBytes));
         isOver = move.Copy.Missing <= LogCopy.MaxPieceBytes && IsConfirmed(move) && TryPutInPlace(move);
-        return TimeSpan.FromSeconds(Math.Min((double)copied / rate, LongestPause.TotalSeconds));
+        return TimeSpan.FromSeconds(Math.Min((double)copied / rate, MaxPause.TotalSeconds));
     }
 
     /// <summary>
@@ -360,15 +360,15 @@ public sealed class LogMover
         return move.IsConfirmed;
     }
 
-    private void WaitForRoom(LogMove move, string reason)
+    private void WaitForDiskSpace(LogMove move, string reason)
     {
-        if (!move.IsWithoutRoom)
+        if (!move.IsTargetFull)
         {
             LogMessages.MoveWithoutRoom(_context.Logger, move.TopicPartition, move.Target.Path, reason);
         }
 
-        move.IsWithoutRoom = true;
-        Wait(move, LongestPause);
+        move.IsTargetFull = true;
+        Wait(move, MaxPause);
         if (move.Copy.Size > 0 || move.IsAnnounced)
         {
             Retract(move);

@@ -154,9 +154,9 @@ internal sealed class ProducerStates
     /// <param name="committed">The high watermark. If the log restarts beyond its end, only batches below it are sure to be in the leader's log.</param>
     public void RestartAt(long offset, long committed)
     {
-        bool isBehindGap = offset > EndOffset;
-        long end = isBehindGap ? committed : offset;
-        List<ProducerState> kept = [.. _producers.Values.Select(state => state.Before(end, isBehindGap)).OfType<ProducerState>()];
+        bool isAfterGap = offset > EndOffset;
+        long end = isAfterGap ? committed : offset;
+        List<ProducerState> kept = [.. _producers.Values.Select(state => state.Before(end, isAfterGap)).OfType<ProducerState>()];
         Reset(offset);
         foreach (ProducerState state in kept)
         {

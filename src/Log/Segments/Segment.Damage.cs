@@ -22,7 +22,7 @@ internal sealed partial class Segment
         }
 
         DamagedRange? known = Array.Find(Volatile.Read(ref _damages), damage => damage.Position <= position && position < damage.End);
-        return known ?? Remember(Explore(file, position, fromOffset, end));
+        return known ?? Remember(MeasureDamage(file, position, fromOffset, end));
     }
 
     /// <summary>The same for callers without an open file.</summary>
@@ -43,7 +43,7 @@ internal sealed partial class Segment
         return position;
     }
 
-    private DamagedRange Explore(IStorageFile file, int position, long fromOffset, int end)
+    private DamagedRange MeasureDamage(IStorageFile file, int position, long fromOffset, int end)
     {
         int next = BatchFinder.Find(file, position + 1, end, fromOffset, BaseOffset + int.MaxValue);
         return next < 0

@@ -53,7 +53,7 @@ internal sealed partial class Segment
             }
 
             IndexEntry? last = OffsetIndex.Last();
-            if (last is { } entry ? !IsTrue(entry) : Size > MaxBytesWithoutEntry)
+            if (last is { } entry ? !MatchesRecords(entry) : Size > MaxBytesWithoutEntry)
             {
                 RebuildIndexes();
                 return;
@@ -209,7 +209,7 @@ internal sealed partial class Segment
                 Index(header, at, RebuildIntervalBytes);
                 next = header.NextOffset;
             });
-            position = position < Size ? BehindDamage(position, next) : position;
+            position = position < Size ? ResumeAfterDamage(position, next) : position;
         }
 
         try
@@ -223,7 +223,7 @@ internal sealed partial class Segment
     }
 
     // The first batch after the damage gets an index entry, so that lookups need not scan the damage.
-    private int BehindDamage(int position, long nextOffset)
+    private int ResumeAfterDamage(int position, long nextOffset)
     {
         _bytesSinceIndexEntry = int.MaxValue;
         return DamageAt(position, nextOffset, Size)?.End ?? Size;
@@ -232,7 +232,7 @@ internal sealed partial class Segment
     // Kafka 3 writes one entry for all batches of an append, as on a follower or in compaction: the last batch's offset and the first
     // batch's position. An entry is therefore valid if a forward scan from its position reaches its offset. Position 0 is invalid, because
     // that is how the zeros at the end of an untrimmed index file read.
-    private bool IsTrue(IndexEntry entry)
+    private bool MatchesRecords(IndexEntry entry)
     {
         if (entry.Position <= 0 || entry.Position >= Size)
         {

@@ -82,7 +82,7 @@ internal sealed partial class Segment
         IndexEntry entry = OffsetIndex.Lookup(offset);
         int position = entry.Position < end ? entry.Position : 0;
         if (!OffsetIndex.IsInMemory
-            && (entry.IsEntry ? !IsTrue(entry) : !OffsetIndex.FileExists || (Size > MaxBytesWithoutEntry && OffsetIndex.Last() is null)))
+            && (entry.IsEntry ? !MatchesRecords(entry) : !OffsetIndex.FileExists || (Size > MaxBytesWithoutEntry && OffsetIndex.Last() is null)))
         {
             // The index file contradicts the records.
             Repair();
@@ -104,7 +104,7 @@ internal sealed partial class Segment
     public long OffsetBelowTimestamp(long timestamp)
     {
         TimestampOffset entry = TimeIndex.Lookup(timestamp - 1);
-        if (!TimeIndex.IsInMemory && !IsTrue(entry))
+        if (!TimeIndex.IsInMemory && !MatchesRecords(entry))
         {
             Repair();
             entry = TimeIndex.Lookup(timestamp - 1);
@@ -121,7 +121,7 @@ internal sealed partial class Segment
         // Wait for a concurrent index rebuild, during which the maximum covers only the batches read so far.
         lock (_indexLock)
         {
-            if (!TimeIndex.IsInMemory && !IsTrue(Maximum))
+            if (!TimeIndex.IsInMemory && !MatchesRecords(Maximum))
             {
                 Repair();
             }
@@ -143,7 +143,7 @@ internal sealed partial class Segment
         }
 
         IndexEntry? last = HasNoIndexEntries && !OffsetIndex.IsInMemory ? null : OffsetIndex.Last();
-        int from = last is { } entry && IsTrue(entry) ? entry.Position : 0;
+        int from = last is { } entry && MatchesRecords(entry) ? entry.Position : 0;
         long next = BaseOffset;
         int end = ScanHeaders(from, (header, _) => next = header.NextOffset);
         nextOffset = next;
@@ -169,7 +169,7 @@ internal sealed partial class Segment
     }
 
     // An entry is valid if the batch at its offset has its timestamp.
-    private bool IsTrue(TimestampOffset entry)
+    private bool MatchesRecords(TimestampOffset entry)
     {
         if (entry.Timestamp == RecordBatch.NoTimestamp)
         {

@@ -18,7 +18,7 @@ internal sealed class LoadedPartition(SavedTopic topic, int index)
     private readonly SavedPartition _saved = topic.Partitions[index];
     private HashSet<long>? _openProducers;
     private int _segments;
-    private long _leastOffset;
+    private long _minOffset;
     private long _passedOffset;
 
     /// <summary>Checks that an entry of the archive is the partition's next segment.</summary>
@@ -35,7 +35,7 @@ internal sealed class LoadedPartition(SavedTopic topic, int index)
             throw new StateFileException($"The segment {name} has {length} bytes, but state.json says {segment.Length}.");
         }
 
-        _leastOffset = Math.Max(_leastOffset, segment.BaseOffset);
+        _minOffset = Math.Max(_minOffset, segment.BaseOffset);
     }
 
     /// <summary>Checks the next batch.</summary>
@@ -47,10 +47,10 @@ internal sealed class LoadedPartition(SavedTopic topic, int index)
             : Crc32C.Compute(batch[ChecksumEnd..]) != header.Crc ? "has a wrong checksum"
             : header.CompressionType > CompressionType.Zstd || header.LastOffsetDelta < 0 || header.RecordCount < 0 || header.RecordCount - 1 > header.LastOffsetDelta
                 || (header.IsTransactional && !header.HasProducerId) ? "has an invalid header"
-            : header.BaseOffset < _leastOffset ? "is out of order"
+            : header.BaseOffset < _minOffset ? "is out of order"
             : header.BaseOffset >= _saved.End - header.LastOffsetDelta ? $"passes the partition's end, {_saved.End}"
             : null;
-        _leastOffset = problem is null ? header.NextOffset : throw new StateFileException($"The segment {segment} is damaged: the batch at offset {header.BaseOffset} {problem}.");
+        _minOffset = problem is null ? header.NextOffset : throw new StateFileException($"The segment {segment} is damaged: the batch at offset {header.BaseOffset} {problem}.");
     }
 
     /// <summary>Adapts checked batches in place and passes them on.</summary>

@@ -95,8 +95,8 @@ internal static class StateJsonReader
             partition.End = Number(item, "end", partition.Start, MaxOffset);
             foreach (JsonElement segment in Items(item, "segments"))
             {
-                long least = partition.Segments is [.., var last] ? last.BaseOffset + 1 : 0;
-                partition.Segments.Add(new SavedSegment(Number(segment, "baseOffset", least, partition.End), Number(segment, "length", 0, int.MaxValue)));
+                long min = partition.Segments is [.., var last] ? last.BaseOffset + 1 : 0;
+                partition.Segments.Add(new SavedSegment(Number(segment, "baseOffset", min, partition.End), Number(segment, "length", 0, int.MaxValue)));
             }
 
             topic.Partitions.Add(partition);
@@ -152,12 +152,12 @@ internal static class StateJsonReader
     private static byte[] Bytes(JsonElement parent, string name) =>
         Member(parent, name, JsonValueKind.String).TryGetBytesFromBase64(out byte[]? bytes) ? bytes : throw Invalid($"{name} must be base 64");
 
-    private static sbyte Code(JsonElement parent, string name, sbyte least, sbyte most) => (sbyte)Number(parent, name, least, most);
+    private static sbyte Code(JsonElement parent, string name, sbyte min, sbyte max) => (sbyte)Number(parent, name, min, max);
 
-    private static long Number(JsonElement parent, string name, long least, long most) =>
-        Member(parent, name, JsonValueKind.Number).TryGetInt64(out long number) && number >= least && number <= most
+    private static long Number(JsonElement parent, string name, long min, long max) =>
+        Member(parent, name, JsonValueKind.Number).TryGetInt64(out long number) && number >= min && number <= max
             ? number
-            : throw Invalid($"{name} must be a whole number from {least} to {most}");
+            : throw Invalid($"{name} must be a whole number from {min} to {max}");
 
     private static JsonElement Member(JsonElement parent, string name, JsonValueKind kind) =>
         parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(name, out JsonElement member) && member.ValueKind == kind

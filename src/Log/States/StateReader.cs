@@ -50,7 +50,7 @@ public sealed class StateReader
         {
             if (name == StateWriter.JsonName)
             {
-                DemandJsonLength(length);
+                CheckJsonLength(length);
                 using var json = new NativeBuffer();
                 Tar.Read(tar, json.Append((int)length));
                 return StateJsonReader.Read(json.Written);
@@ -79,7 +79,7 @@ public sealed class StateReader
         }
     }
 
-    internal static void DemandJsonLength(long length)
+    internal static void CheckJsonLength(long length)
     {
         if (length > MaxJsonBytes)
         {

@@ -46,7 +46,7 @@ public static class StateWriter
     {
         using var json = new NativeBuffer();
         StateJsonWriter.Write(state, json);
-        StateReader.DemandJsonLength(json.Count);
+        StateReader.CheckJsonLength(json.Count);
         StateJsonReader.Read(json.Written);
 
         bool isLarge = state.SegmentBytes > LargeBytes;

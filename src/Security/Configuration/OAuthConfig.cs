@@ -126,6 +126,6 @@ public sealed record KeysConfig(Uri Url, TimeSpan Refresh, Backoff Backoff);
 /// <summary>When a node replaces its own token, as Kafka's clients do.</summary>
 /// <param name="Share">The fraction of its lifetime after which it is replaced.</param>
 /// <param name="Jitter">The random part of that fraction.</param>
-/// <param name="LeastPeriod">The minimum time between renewals.</param>
+/// <param name="MinPeriod">The minimum time between renewals.</param>
 /// <param name="Buffer">The minimum time between the renewal and the expiry.</param>
-public sealed record TokenRenewalConfig(double Share, double Jitter, TimeSpan LeastPeriod, TimeSpan Buffer);
+public sealed record TokenRenewalConfig(double Share, double Jitter, TimeSpan MinPeriod, TimeSpan Buffer);

@@ -7,13 +7,13 @@ namespace Compat.Security.Configuration;
 public static class SecuritySettings
 {
     // A retry loop without a pause would spin.
-    private const long LeastPauseMs = 10;
+    private const long MinBackoffMs = 10;
 
     /// <summary>An empty value counts as not set.</summary>
     internal static string? OrNull(this string? text) => string.IsNullOrEmpty(text) ? null : text;
 
     internal static Backoff BackoffOf(long firstMs, long maxMs) =>
-        Backoff.FromMilliseconds(Math.Max(LeastPauseMs, ConfigTime.TimerMs(firstMs)), Math.Max(LeastPauseMs, ConfigTime.TimerMs(maxMs)));
+        Backoff.FromMilliseconds(Math.Max(MinBackoffMs, ConfigTime.TimerMs(firstMs)), Math.Max(MinBackoffMs, ConfigTime.TimerMs(maxMs)));
 
     /// <summary>The rule for a setting that names one of Kafka's classes that are built in.</summary>
     public static ConfigRule OneClass(params string[] known) => new(

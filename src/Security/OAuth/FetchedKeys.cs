@@ -13,7 +13,7 @@ internal sealed partial class FetchedKeys(KeysConfig config, ProviderClient http
     internal static readonly TimeSpan LeastPause = TimeSpan.FromSeconds(10);
 
     // The longest wait for keys. A client's login has to finish within 30 s.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stop = new();
@@ -49,7 +49,7 @@ internal sealed partial class FetchedKeys(KeysConfig config, ProviderClient http
             lock (_lock)
             {
                 List<SigningKey> fitting = [.. (_keys ?? []).Where(key => key.Fits(token, algorithm))];
-                if (fitting.Count > 0 || (_keys is not null && !WantUnderLock()))
+                if (fitting.Count > 0 || (_keys is not null && !RequestRefreshUnderLock()))
                 {
                     return fitting;
                 }
@@ -57,7 +57,7 @@ internal sealed partial class FetchedKeys(KeysConfig config, ProviderClient http
                 reading = _reading.Task;
             }
 
-            if (Patience - time.GetElapsedTime(start) is var left && left <= TimeSpan.Zero)
+            if (MaxWait - time.GetElapsedTime(start) is var left && left <= TimeSpan.Zero)
             {
                 return [];
             }
@@ -78,7 +78,7 @@ internal sealed partial class FetchedKeys(KeysConfig config, ProviderClient http
     /// Requests a refresh, unless one was just requested. True until that refresh finishes: a read already in progress may have started
     /// before the provider had the key.
     /// </summary>
-    private bool WantUnderLock()
+    private bool RequestRefreshUnderLock()
     {
         if (_wantedAt == 0 || time.GetElapsedTime(_wantedAt) >= LeastPause)
         {

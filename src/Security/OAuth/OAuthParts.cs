@@ -53,7 +53,7 @@ public sealed class OAuthParts(string name, SettingFiles files, TimeProvider tim
     {
         IReadOnlyDictionary<string, string> options = module?.Options ?? NoOptions;
         TokenRequestConfig? request = config.Request;
-        ITokenGiver giver = request is null ? new OwnTokens(options, time)
+        ITokenRetriever retriever = request is null ? new OwnTokens(options, time)
             : request.Url.IsFile ? new TokenFile(files, request.Url.LocalPath)
             : new TokenEndpoint(
                 request, options, ClientOf(TlsOf(request.Url, module), request), request.Assertion is { } assertion ? new Assertion(assertion, files, time) : null, time);
@@ -61,7 +61,7 @@ public sealed class OAuthParts(string name, SettingFiles files, TimeProvider tim
         (string Name, string Value)[] extensions =
             [.. options.Where(option => option.Key.StartsWith(prefix, StringComparison.Ordinal)).Select(option => (option.Key[prefix.Length..], option.Value))];
         return extensions.All(extension => OAuthMessage.IsExtension(extension.Name, extension.Value) && extension.Name != "auth")
-            ? new TokenSource(giver, config.Renewal, extensions, time)
+            ? new TokenSource(retriever, config.Renewal, extensions, time)
             : throw new FormatException($"the name of a SASL extension ({prefix}*) must have only letters, and its value only printable ASCII characters");
     }
 

@@ -8,7 +8,7 @@ namespace Compat.Security.OAuth;
 /// Creates a node's own unsigned tokens from the options of its login module: <c>unsecuredLoginStringClaim_sub="node"</c>. It is for tests,
 /// like its counterpart <see cref="UnsecuredTokens"/>.
 /// </summary>
-internal sealed class OwnTokens : ITokenGiver
+internal sealed class OwnTokens : ITokenRetriever
 {
     private const string Prefix = "unsecuredLogin";
     private const string TextPrefix = $"{Prefix}StringClaim_";
@@ -84,7 +84,7 @@ internal sealed class OwnTokens : ITokenGiver
 }
 
 /// <summary>A node's own token in a file, which another process renews.</summary>
-internal sealed class TokenFile(SettingFiles files, string path) : ITokenGiver
+internal sealed class TokenFile(SettingFiles files, string path) : ITokenRetriever
 {
     public ValueTask<(string? Token, string? Problem)> AskAsync()
     {

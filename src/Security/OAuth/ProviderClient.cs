@@ -14,7 +14,7 @@ internal sealed class ProviderClient(TlsSettings? tls, TimeProvider time, TimeSp
     /// <summary>The largest response body.</summary>
     internal const int MostBytes = 1024 * 1024;
 
-    private const int MostErrorCharacters = 100;
+    private const int MaxErrorCharacters = 100;
 
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(10);
 
@@ -74,7 +74,7 @@ internal sealed class ProviderClient(TlsSettings? tls, TimeProvider time, TimeSp
         }
 
         string word = JsonText.TryReadObject(body)?.Text("error") ?? "";
-        word = string.Concat(word.Limit(MostErrorCharacters).Where(character => char.IsAsciiLetterOrDigit(character) || character is '_' or '-' or '.'));
+        word = string.Concat(word.Limit(MaxErrorCharacters).Where(character => char.IsAsciiLetterOrDigit(character) || character is '_' or '-' or '.'));
         return status is >= 300 and < 400 ? $"it answers with {status}, and redirections are not followed" : $"it answers with {status}{(word.Length > 0 ? $" ({word})" : "")}";
     }
 }

@@ -9,9 +9,9 @@ namespace Compat.Security.OAuth;
 internal sealed class SigningKey(JsonElement key, string? curve, RSAParameters rsaKey, ECParameters point)
 {
     /// <summary>The maximum number of keys used from a set. Each costs time for a token without a key id.</summary>
-    internal const int MostKeys = 100;
+    internal const int MaxKeys = 100;
 
-    private const int LeastRsaBytes = 2048 / 8;
+    private const int MinRsaBytes = 2048 / 8;
 
     private readonly string? _id = key.Text("kid");
     private readonly string? _algorithm = key.Text("alg");
@@ -20,7 +20,7 @@ internal sealed class SigningKey(JsonElement key, string? curve, RSAParameters r
     /// <exception cref="FormatException">It is not a key set.</exception>
     public static IReadOnlyList<SigningKey> ReadSet(ReadOnlyMemory<byte> json) =>
         JsonText.TryReadObject(json) is { } set && set.TryGetProperty("keys", out JsonElement keys) && keys.ValueKind == JsonValueKind.Array
-            ? [.. keys.EnumerateArray().Select(TryRead).OfType<SigningKey>().Limit(MostKeys)]
+            ? [.. keys.EnumerateArray().Select(TryRead).OfType<SigningKey>().Limit(MaxKeys)]
             : throw new FormatException("it is not a JSON web key set");
 
     /// <summary>Whether a token may be signed with it.</summary>
@@ -67,7 +67,7 @@ internal sealed class SigningKey(JsonElement key, string? curve, RSAParameters r
     {
         var parameters = new RSAParameters { Modulus = Bytes(key, "n"), Exponent = Bytes(key, "e") };
         RSA.Create(parameters).Dispose();
-        return parameters.Modulus.AsSpan().TrimStart((byte)0).Length >= LeastRsaBytes ? new SigningKey(key, null, parameters, default) : null;
+        return parameters.Modulus.AsSpan().TrimStart((byte)0).Length >= MinRsaBytes ? new SigningKey(key, null, parameters, default) : null;
     }
 
     private static SigningKey? ReadPoint(JsonElement key)

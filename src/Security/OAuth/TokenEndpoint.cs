@@ -14,7 +14,7 @@ namespace Compat.Security.OAuth;
 /// <param name="assertion">Creates the assertions; null if the secret is used.</param>
 /// <param name="time">The clock.</param>
 /// <exception cref="FormatException">There are no credentials.</exception>
-internal sealed class TokenEndpoint(TokenRequestConfig config, IReadOnlyDictionary<string, string> options, ProviderClient http, Assertion? assertion, TimeProvider time) : ITokenGiver
+internal sealed class TokenEndpoint(TokenRequestConfig config, IReadOnlyDictionary<string, string> options, ProviderClient http, Assertion? assertion, TimeProvider time) : ITokenRetriever
 {
     private const string AssertionType = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer";
     private const string JwtBearer = "urn:ietf:params:oauth:grant-type:jwt-bearer";

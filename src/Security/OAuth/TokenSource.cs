@@ -5,20 +5,20 @@ using Compat.Security.Configuration;
 namespace Compat.Security.OAuth;
 
 /// <summary>A node's own token, which is renewed before it expires. Concurrent callers share one request.</summary>
-/// <param name="giver">The source of the tokens.</param>
+/// <param name="retriever">The source of the tokens.</param>
 /// <param name="renewal">When they are replaced.</param>
 /// <param name="extensions">The SASL extensions that are sent with them.</param>
 /// <param name="time">The clock.</param>
-public sealed class TokenSource(ITokenGiver giver, TokenRenewalConfig renewal, IReadOnlyList<(string Name, string Value)> extensions, TimeProvider time)
+public sealed class TokenSource(ITokenRetriever retriever, TokenRenewalConfig renewal, IReadOnlyList<(string Name, string Value)> extensions, TimeProvider time)
 {
     private readonly Lock _lock = new();
-    private Task<Answer>? _asking;
+    private Task<Answer>? _request;
     private Answer? _held;
 
     /// <summary>The SASL message that presents the token, or why there is none.</summary>
     public async ValueTask<(byte[]? Message, string? Problem)> ShowAsync()
     {
-        Task<Answer> asking;
+        Task<Answer> request;
         lock (_lock)
         {
             if (_held is { } held && time.GetUtcNow() < held.ReplaceAt)
@@ -27,16 +27,16 @@ public sealed class TokenSource(ITokenGiver giver, TokenRenewalConfig renewal, I
             }
 
             // A completed request is never reused, because it may have failed.
-            asking = _asking is { IsCompleted: false } ? _asking : _asking = Task.Run(AskAsync);
+            request = _request is { IsCompleted: false } ? _request : _request = Task.Run(AskAsync);
         }
 
-        Answer answer = await asking;
+        Answer answer = await request;
         return answer.Token is { } token ? (OAuthMessage.Write(token, extensions), null) : (null, $"this node has no token: {answer.Problem}");
     }
 
     private async Task<Answer> AskAsync()
     {
-        (string? token, string? problem) = await giver.AskAsync();
+        (string? token, string? problem) = await retriever.AskAsync();
         DateTimeOffset now = time.GetUtcNow();
         Answer answer = token is null ? new Answer(null, default, default, problem)
             : WebToken.TryRead(token) is not { } read || read.Time("exp") is not { } end ? new Answer(null, default, default, "the received token is not a JSON web token with an expiry time")
@@ -60,14 +60,14 @@ public sealed class TokenSource(ITokenGiver giver, TokenRenewalConfig renewal, I
     {
         const int Steps = 1000;
         double share = renewal.Share + (renewal.Jitter * RandomNumberGenerator.GetInt32(Steps) / Steps);
-        if (now + renewal.LeastPeriod + renewal.Buffer > end)
+        if (now + renewal.MinPeriod + renewal.Buffer > end)
         {
             return now + ((end - now) * share);
         }
 
         DateTimeOffset proposed = begin + ((end - begin) * share);
         return proposed > end - renewal.Buffer ? end - renewal.Buffer
-            : proposed < now + renewal.LeastPeriod ? now + renewal.LeastPeriod
+            : proposed < now + renewal.MinPeriod ? now + renewal.MinPeriod
             : proposed;
     }
 

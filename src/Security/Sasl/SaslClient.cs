@@ -31,9 +31,9 @@ public sealed class SaslClient(OwnLogin login, string clientId)
             return chosen is null ? ("it closed the connection before the login", null)
                 : chosen.ErrorCode != ErrorCode.None ? ($"it does not offer {login.Mechanism}, only {string.Join(", ", chosen.Mechanisms)}", null)
                 : login.Tokens is { } tokens ? await ShowAsync(channel, reader, tokens)
-                : login.Kerberos is { } kerberos ? (await ShowTicketAsync(channel, reader, kerberos, host), null)
+                : login.Kerberos is { } kerberos ? (await LogInWithKerberosAsync(channel, reader, kerberos, host), null)
                 : login.Mechanism == "PLAIN" ? ((await SendAsync(channel, reader, $"\0{login.User}\0{login.Password}")).Problem, null)
-                : (await ProveAsync(channel, reader, ScramHash.Of(login.Mechanism)), null);
+                : (await LogInWithScramAsync(channel, reader, ScramHash.Of(login.Mechanism)), null);
         }
         catch (WireFormatException e)
         {
@@ -61,7 +61,7 @@ public sealed class SaslClient(OwnLogin login, string clientId)
             : (null, answer.SessionLifetimeMs > 0 ? new TokenLogin(tokens, TimeSpan.FromMilliseconds(answer.SessionLifetimeMs)) : null);
     }
 
-    private async ValueTask<string?> ShowTicketAsync(IByteChannel channel, FrameReader reader, KerberosIdentity own, string host)
+    private async ValueTask<string?> LogInWithKerberosAsync(IByteChannel channel, FrameReader reader, KerberosIdentity own, string host)
     {
         if (KerberosIdentity.MissingLibrary is { } missing)
         {
@@ -107,7 +107,7 @@ public sealed class SaslClient(OwnLogin login, string clientId)
         }
     }
 
-    private async ValueTask<string?> ProveAsync(IByteChannel channel, FrameReader reader, ScramHash hash)
+    private async ValueTask<string?> LogInWithScramAsync(IByteChannel channel, FrameReader reader, ScramHash hash)
     {
         string nonce = Convert.ToBase64String(RandomNumberGenerator.GetBytes(hash.Bytes));
         string first = $"n={SaslName.Encode(login.User!)},r={nonce}{(login.IsDelegationToken ? ",tokenauth=true" : "")}";

@@ -26,7 +26,7 @@ public sealed class ScramMechanism(ScramHash hash, Func<string, ScramCredential?
 
     private TokenCredential? FindToken(string id) => findToken(id);
 
-    private ScramCredential Invent(string user) =>
+    private ScramCredential FakeCredential(string user) =>
         new ScramCredential(_hash.Sign(_secret, Encoding.UTF8.GetBytes(user)).AsMemory(0, 20), _secret, _secret, ScramHash.LeastIterations);
 
     private sealed class Exchange(ScramMechanism owner) : ISaslExchange
@@ -42,7 +42,7 @@ public sealed class ScramMechanism(ScramHash hash, Func<string, ScramCredential?
         private string _header = "";
         private string _clientNonce = "";
         private string _nonce = "";
-        private string _soFar = "";
+        private string _transcript = "";
 
         private SaslReply Invalid => SaslReply.Refuse($"Authentication failed during authentication due to invalid credentials with SASL mechanism {_hash.Name}");
 
@@ -73,12 +73,12 @@ public sealed class ScramMechanism(ScramHash hash, Func<string, ScramCredential?
             _user = token?.Owner ?? user;
             _tokenId = token is null ? null : user;
             _until = token?.Until;
-            _credential = (isToken ? token?.Credential : owner.Find(user)) ?? owner.Invent(user);
+            _credential = (isToken ? token?.Credential : owner.Find(user)) ?? owner.FakeCredential(user);
             _header = $"{parts[0]},{parts[1]},";
             _clientNonce = nonce;
             _nonce = nonce + Convert.ToBase64String(RandomNumberGenerator.GetBytes(NonceBytes));
             string first = $"r={_nonce},s={Convert.ToBase64String(_credential.Salt.Span)},i={_credential.Iterations}";
-            _soFar = $"{text[_header.Length..]},{first}";
+            _transcript = $"{text[_header.Length..]},{first}";
             return new SaslReply(Encoding.UTF8.GetBytes(first));
         }
 
@@ -94,7 +94,7 @@ public sealed class ScramMechanism(ScramHash hash, Func<string, ScramCredential?
                 return Invalid;
             }
 
-            byte[] conversation = Encoding.UTF8.GetBytes($"{_soFar},{text[..beforeProof]}");
+            byte[] conversation = Encoding.UTF8.GetBytes($"{_transcript},{text[..beforeProof]}");
             byte[] clientKey = _hash.Sign(_credential.StoredKey.Span, conversation);
             ScramText.Xor(clientKey, proof);
             return CryptographicOperations.FixedTimeEquals(_hash.Hash(clientKey), _credential.StoredKey.Span)

@@ -20,7 +20,7 @@ internal sealed class ChannelStream(IByteChannel channel, TlsUse use) : Stream
     private const int RecordBytes = 20 * 1024;
 
     /// <summary>A smaller read-ahead is not worth a buffer.</summary>
-    private const int LeastAheadBytes = 16 * 1024;
+    private const int MinAheadBytes = 16 * 1024;
 
     // Enough for the header of a record.
     private readonly byte[] _first = new byte[5];
@@ -284,7 +284,7 @@ internal sealed class ChannelStream(IByteChannel channel, TlsUse use) : Stream
     private bool TryReceiveAhead()
     {
         int most = Math.Min(AnnouncedBytes - RecordBytes, AheadBytes);
-        if (_ahead is null && most >= LeastAheadBytes)
+        if (_ahead is null && most >= MinAheadBytes)
         {
             byte[] ahead = LastUsedPool.Shared.Rent(AheadBytes);
             int received = channel.TryReceiveAnnounced(ahead.AsSpan(0, most));

@@ -28,7 +28,7 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
     private static readonly TimeSpan Renewal = TimeSpan.FromDays(30);
 
     // Five seconds: far longer than another process needs to write the files.
-    private const int MostAttempts = 250;
+    private const int MaxAttempts = 250;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     // Clocks differ, also between a container and its host.
@@ -95,7 +95,7 @@ public sealed class OwnAuthority(SettingFiles files, string directory, TimeProvi
                 return alone;
             }
 
-            await (attempt < MostAttempts ? Task.Delay(Pause, time) : throw new IOException($"{LockFile} cannot be locked"));
+            await (attempt < MaxAttempts ? Task.Delay(Pause, time) : throw new IOException($"{LockFile} cannot be locked"));
         }
     }
 

@@ -16,12 +16,12 @@ internal sealed record KeyAndChain(X509Certificate2 Certificate, X509Certificate
 /// </summary>
 internal static partial class StoreReader
 {
-    private const int LeastStoreBytes = 4;
+    private const int MinStoreBytes = 4;
     private const string PemMark = "-----BEGIN ";
 
     // A PKCS12 file is a sequence that begins with the number 3.
     private const byte Asn1Sequence = 0x30;
-    private const int MostHeaderBytes = 10;
+    private const int MaxHeaderBytes = 10;
 
     private static ReadOnlySpan<byte> Pkcs12Version => [2, 1, 3];
 
@@ -63,7 +63,7 @@ internal static partial class StoreReader
         }
 
         byte[] bytes = files.Read(store.Location!);
-        string text = bytes.Length < LeastStoreBytes ? throw new StoreException("it is empty")
+        string text = bytes.Length < MinStoreBytes ? throw new StoreException("it is empty")
             : JksStore.IsJks(bytes) || IsPkcs12(bytes) ? ""
             : SavedText.Decode(bytes);
         return (bytes, text.Contains(PemMark, StringComparison.Ordinal) ? Unfold(text) : null);
@@ -143,7 +143,7 @@ internal static partial class StoreReader
     }
 
     private static bool IsPkcs12(byte[] bytes) =>
-        bytes[0] == Asn1Sequence && bytes.AsSpan(0, Math.Min(bytes.Length, MostHeaderBytes)).IndexOf(Pkcs12Version) > 0;
+        bytes[0] == Asn1Sequence && bytes.AsSpan(0, Math.Min(bytes.Length, MaxHeaderBytes)).IndexOf(Pkcs12Version) > 0;
 
     private static KeyAndChain KeyAmong(X509Certificate2Collection all)
     {

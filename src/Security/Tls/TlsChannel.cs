@@ -22,7 +22,7 @@ public sealed class TlsChannel : IByteChannel
     private readonly TlsSettings _settings;
     private readonly TlsUse _use = new();
     private OpenSslAlerts? _alerts;
-    private string? _distrust;
+    private string? _certificateProblem;
     private volatile bool _isReady;
     private int _isAborted;
 
@@ -68,7 +68,7 @@ public sealed class TlsChannel : IByteChannel
         }
 
         _stream.SendingHandshake = AttachAlerts;
-        if (!await ShakeHandsAsync(() => _tls.AuthenticateAsServerAsync(_settings.ForServer())))
+        if (!await HandshakeAsync(() => _tls.AuthenticateAsServerAsync(_settings.ForServer())))
         {
             Refusal += _stream.OffersHttp ? " (it is an HTTP client)" : "";
             return null;
@@ -81,7 +81,7 @@ public sealed class TlsChannel : IByteChannel
 
     /// <summary>Runs the client's handshake with another node; null if it succeeds, otherwise the reason.</summary>
     public async ValueTask<string?> ConnectAsync(string host) =>
-        await ShakeHandsAsync(() => _tls.AuthenticateAsClientAsync(_settings.ForClient(host))) ? null : Refusal;
+        await HandshakeAsync(() => _tls.AuthenticateAsClientAsync(_settings.ForClient(host))) ? null : Refusal;
 
     /// <inheritdoc/>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -185,7 +185,7 @@ public sealed class TlsChannel : IByteChannel
     {
         if (Interlocked.Exchange(ref _isAborted, 1) == 0)
         {
-            SayGoodbye();
+            SendCloseNotify();
             _channel.Abort();
         }
     }
@@ -212,24 +212,24 @@ public sealed class TlsChannel : IByteChannel
         }
     }
 
-    private async ValueTask<bool> ShakeHandsAsync(Func<Task> shakeHands)
+    private async ValueTask<bool> HandshakeAsync(Func<Task> handshake)
     {
         try
         {
-            await shakeHands();
+            await handshake();
             _stream.EndHandshake();
             _isReady = true;
             return true;
         }
         catch (Exception e) when (IsEndOfConnection(e))
         {
-            Refusal = $"the TLS handshake failed: {_distrust ?? _alerts?.Refusal ?? Explain(e)}";
+            Refusal = $"the TLS handshake failed: {_certificateProblem ?? _alerts?.Refusal ?? Explain(e)}";
             return false;
         }
     }
 
     /// <summary>Sends close_notify, unless a send, an encryption or a decryption is in progress.</summary>
-    private void SayGoodbye()
+    private void SendCloseNotify()
     {
         if (!_isReady || !_stream.IsQuiet || !_use.TryEnd())
         {
@@ -261,8 +261,8 @@ public sealed class TlsChannel : IByteChannel
 
     private bool Validate(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
-        _distrust = _settings.FindProblem(certificate, chain, errors, isServer: _tls.IsServer);
-        return _distrust is null;
+        _certificateProblem = _settings.FindProblem(certificate, chain, errors, isServer: _tls.IsServer);
+        return _certificateProblem is null;
     }
 
     private static bool IsEndOfConnection(Exception e) =>
@@ -273,7 +273,7 @@ public sealed class TlsChannel : IByteChannel
     {
         string reason = e.GetBaseException().Message;
         return reason.Contains("unexpected EOF", StringComparison.OrdinalIgnoreCase) || reason.Contains("0 bytes from the transport", StringComparison.Ordinal)
-            ? $"the peer closed the connection, which usually means that it does not trust the certificate{(_settings.WhyNotInForce() is { } end ? $", which {end}" : "")}"
+            ? $"the peer closed the connection, which usually means that it does not trust the certificate{(_settings.ValidityProblem() is { } end ? $", which {end}" : "")}"
             : reason.Contains("peer did not return a certificate", StringComparison.Ordinal) ? TlsSettings.NoCertificate
             : reason.TrimEnd('.');
     }

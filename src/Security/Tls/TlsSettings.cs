@@ -17,7 +17,7 @@ public sealed partial class TlsSettings
     /// <summary>The reason for refusing a peer without a certificate.</summary>
     internal const string NoCertificate = "it showed no certificate";
 
-    private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ReloadCheckInterval = TimeSpan.FromSeconds(10);
 
     private readonly string _listener;
     private readonly bool _isServed;
@@ -30,7 +30,7 @@ public sealed partial class TlsSettings
     private readonly Lock _lock = new();
     private volatile Loaded _loaded;
     private volatile Wanted _wanted;
-    private long _lookedAt;
+    private long _checkedAt;
 
     /// <summary>Reads the stores. A listener passes <c>parseRules</c>, which turns ssl.principal.mapping.rules into a function from name to user.</summary>
     /// <exception cref="StoreException">A store cannot be used.</exception>
@@ -42,10 +42,10 @@ public sealed partial class TlsSettings
         _files = files;
         _time = time;
         _logger = logger;
-        _lookedAt = time.GetTimestamp();
+        _checkedAt = time.GetTimestamp();
         _wanted = Want(config);
         _loaded = Load(config);
-        WarnIfNotInForce();
+        WarnIfNotValid();
     }
 
     /// <summary>The current trust store.</summary>
@@ -113,7 +113,7 @@ public sealed partial class TlsSettings
     }
 
     /// <summary>When this node's certificate expired or becomes valid; null if it is valid now. Otherwise no peer trusts it.</summary>
-    public string? WhyNotInForce()
+    public string? ValidityProblem()
     {
         DateTime now = _time.GetUtcNow().UtcDateTime;
         return _loaded.Server.ServerCertificateContext?.TargetCertificate is not { } own ? null
@@ -144,8 +144,8 @@ public sealed partial class TlsSettings
 
     private void MaybeReload()
     {
-        long lookedAt = Interlocked.Read(ref _lookedAt);
-        if (_time.GetElapsedTime(lookedAt) < LookAgain || Interlocked.CompareExchange(ref _lookedAt, _time.GetTimestamp(), lookedAt) != lookedAt)
+        long checkedAt = Interlocked.Read(ref _checkedAt);
+        if (_time.GetElapsedTime(checkedAt) < ReloadCheckInterval || Interlocked.CompareExchange(ref _checkedAt, _time.GetTimestamp(), checkedAt) != checkedAt)
         {
             return;
         }
@@ -190,7 +190,7 @@ public sealed partial class TlsSettings
             }
 
             LogReloaded(_listener, wanted.Config.KeyStore);
-            WarnIfNotInForce();
+            WarnIfNotValid();
         }
         catch (StoreException e)
         {
@@ -198,11 +198,11 @@ public sealed partial class TlsSettings
         }
     }
 
-    private void WarnIfNotInForce()
+    private void WarnIfNotValid()
     {
-        if (WhyNotInForce() is { } reason)
+        if (ValidityProblem() is { } reason)
         {
-            LogNotInForce(_listener, reason, _loaded.Config.KeyStore);
+            LogNotValid(_listener, reason, _loaded.Config.KeyStore);
         }
     }
 
@@ -237,7 +237,7 @@ public sealed partial class TlsSettings
     private partial void LogReloaded(string listener, StoreConfig store);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Clients will not trust the certificate of {Listener}, because it {Reason} ({Store})")]
-    private partial void LogNotInForce(string listener, string reason, StoreConfig store);
+    private partial void LogNotValid(string listener, string reason, StoreConfig store);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Listener} keeps its former certificates, because the new ones cannot be used: {Problem}")]
     private partial void LogNotReloaded(string listener, string problem);

@@ -5,7 +5,7 @@ namespace Compat.Wire.Generator.Emission;
 /// <summary>Gathers lines of C# and keeps their indentation.</summary>
 internal sealed class CodeWriter
 {
-    private const int SpacesALevel = 4;
+    private const int SpacesPerLevel = 4;
 
     private readonly StringBuilder _text = new();
     private int _level;
@@ -34,7 +34,7 @@ internal sealed class CodeWriter
     {
         if (line.Length > 0)
         {
-            _text.Append(' ', _level * SpacesALevel).Append(line);
+            _text.Append(' ', _level * SpacesPerLevel).Append(line);
         }
 
         _text.Append('\n');

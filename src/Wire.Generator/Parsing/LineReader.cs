@@ -5,7 +5,7 @@ namespace Compat.Wire.Generator.Parsing;
 /// <summary>Splits a page into lines and words. A comment runs from <c>#</c> to the end of the line.</summary>
 internal sealed class LineReader
 {
-    private const int SpacesALevel = 2;
+    private const int SpacesPerLevel = 2;
 
     private readonly string _path;
     private readonly List<Problem> _problems;
@@ -48,13 +48,13 @@ internal sealed class LineReader
         {
             _problems.Add(new Problem(ProblemKind.Syntax, "The line has a tab; indent pages with spaces.", span with { Column = tab, Length = 1, Offset = offset + tab }));
         }
-        else if (indent % SpacesALevel != 0)
+        else if (indent % SpacesPerLevel != 0)
         {
-            _problems.Add(new Problem(ProblemKind.Syntax, $"The line is indented by {indent} spaces; a level is {SpacesALevel}.", span));
+            _problems.Add(new Problem(ProblemKind.Syntax, $"The line is indented by {indent} spaces; a level is {SpacesPerLevel}.", span));
         }
         else
         {
-            _lines.Add(new SourceLine(indent / SpacesALevel, Words(content, span, offset), _comment, span));
+            _lines.Add(new SourceLine(indent / SpacesPerLevel, Words(content, span, offset), _comment, span));
         }
 
         _comment = "";

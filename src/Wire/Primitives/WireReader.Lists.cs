@@ -8,7 +8,7 @@ public ref partial struct WireReader
     /// <summary>Reads an array of int8 into an empty list.</summary>
     public void ReadInt8List(List<sbyte> list, int count)
     {
-        foreach (ref sbyte value in MakeRoom(list, count))
+        foreach (ref sbyte value in Resize(list, count))
         {
             value = ReadInt8();
         }
@@ -17,7 +17,7 @@ public ref partial struct WireReader
     /// <summary>Reads an array of int16 into an empty list.</summary>
     public void ReadInt16List(List<short> list, int count)
     {
-        foreach (ref short value in MakeRoom(list, count))
+        foreach (ref short value in Resize(list, count))
         {
             value = ReadInt16();
         }
@@ -26,7 +26,7 @@ public ref partial struct WireReader
     /// <summary>Reads an array of int32 into an empty list.</summary>
     public void ReadInt32List(List<int> list, int count)
     {
-        foreach (ref int value in MakeRoom(list, count))
+        foreach (ref int value in Resize(list, count))
         {
             value = ReadInt32();
         }
@@ -35,7 +35,7 @@ public ref partial struct WireReader
     /// <summary>Reads an array of int64 into an empty list.</summary>
     public void ReadInt64List(List<long> list, int count)
     {
-        foreach (ref long value in MakeRoom(list, count))
+        foreach (ref long value in Resize(list, count))
         {
             value = ReadInt64();
         }
@@ -44,7 +44,7 @@ public ref partial struct WireReader
     /// <summary>Reads an array of uuid into an empty list.</summary>
     public void ReadUuidList(List<Uuid> list, int count)
     {
-        foreach (ref Uuid value in MakeRoom(list, count))
+        foreach (ref Uuid value in Resize(list, count))
         {
             value = ReadUuid();
         }
@@ -61,7 +61,7 @@ public ref partial struct WireReader
     }
 
     // The count was checked against the remaining bytes, so the list is never larger than the frame.
-    private static Span<T> MakeRoom<T>(List<T> list, int count)
+    private static Span<T> Resize<T>(List<T> list, int count)
         where T : unmanaged
     {
         CollectionsMarshal.SetCount(list, count);

@@ -65,14 +65,14 @@ internal sealed class DecompressedRecords(in RecordBatch batch, int maxRecordByt
         _isAtEnd = piece.IsEmpty;
         if (piece.Length > _buffer.Length - _end)
         {
-            MakeRoom(piece.Length);
+            EnsureCapacity(piece.Length);
         }
 
         piece.CopyTo(_buffer.AsSpan(_end));
         _end += piece.Length;
     }
 
-    private void MakeRoom(int size)
+    private void EnsureCapacity(int size)
     {
         int left = _end - _start;
         byte[] buffer = _buffer;

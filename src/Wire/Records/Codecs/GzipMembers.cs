@@ -19,7 +19,7 @@ internal static class GzipMembers
     private const byte Comment = 16;
 
     /// <summary>Whether every member is whole. Bytes after the last member are ignored, as in Java.</summary>
-    internal static bool AreWhole(ReadOnlyMemory<byte> source)
+    internal static bool AreComplete(ReadOnlyMemory<byte> source)
     {
         for (int member = 0; !source.IsEmpty; member++)
         {

@@ -47,5 +47,5 @@ internal sealed class GzipReader : CodecReader
 
     // The library compresses empty input to empty output, so that is valid.
     private bool IsComplete() => _source.IsEmpty || (_source.Length >= MinSize
-        && (BinaryPrimitives.ReadUInt32LittleEndian(_source.Span[^sizeof(uint)..]) == _produced || GzipMembers.AreWhole(_source)));
+        && (BinaryPrimitives.ReadUInt32LittleEndian(_source.Span[^sizeof(uint)..]) == _produced || GzipMembers.AreComplete(_source)));
 }
