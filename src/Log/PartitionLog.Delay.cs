@@ -55,7 +55,7 @@ public sealed partial class PartitionLog
             Volatile.Write(ref _hidden, found);
             return found;
         }
-        catch (Exception exception) when (exception is IOException or ObjectDisposedException or UnauthorizedAccessException)
+        catch (Exception exception) when (IsUnreadable(exception))
         {
             // The segments may have been replaced. The next reader retries, so no timer is needed.
             return known with { Timestamp = null };

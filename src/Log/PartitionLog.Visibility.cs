@@ -11,18 +11,7 @@ public sealed partial class PartitionLog
 
     /// <summary>The aborted transactions that overlap the offsets from <paramref name="from"/> to below <paramref name="to"/>, in the order of their markers.</summary>
     /// <exception cref="IOException">The device fails.</exception>
-    public List<AbortedTransaction> AbortedTransactions(long from, long to)
-    {
-        List<AbortedTransaction> aborted = [];
-        SegmentList segments = Volatile.Read(ref _segments);
-        int index = Math.Max(0, segments.FloorIndex(from));
-        while (index < segments.Count && !segments[index].TransactionIndex.Collect(from, to, aborted))
-        {
-            index++;
-        }
-
-        return aborted;
-    }
+    public List<AbortedTransaction> AbortedTransactions(long from, long to) => Segments.AbortedTransactions(from, to);
 
     /// <summary>Reads the offset bounds and the open transactions atomically, and returns the log end offset.</summary>
     internal long ReadBounds(Dictionary<long, long> openSince, out long highWatermark, out long stableOffset)

@@ -30,17 +30,7 @@ internal sealed class CleanedTransactions
     /// <param name="segments">The segments of the log.</param>
     /// <param name="index">The segment, which is not the last one.</param>
     /// <param name="fromOffset">The first relevant offset in the segment.</param>
-    public void AddAbortedIn(SegmentList segments, int index, long fromOffset)
-    {
-        List<AbortedTransaction> aborted = [];
-        bool isComplete = false;
-        for (int each = index; each < segments.Count && !isComplete; each++)
-        {
-            isComplete = segments[each].TransactionIndex.Collect(fromOffset, segments[index + 1].BaseOffset, aborted);
-        }
-
-        Add(aborted);
-    }
+    public void AddAbortedIn(SegmentList segments, int index, long fromOffset) => Add(segments.AbortedTransactions(fromOffset, segments[index + 1].BaseOffset));
 
     /// <summary>Processes a data batch.</summary>
     /// <returns>Whether its transaction was aborted, so that its records can be dropped.</returns>

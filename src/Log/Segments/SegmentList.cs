@@ -36,6 +36,19 @@ internal sealed class SegmentList(Segment[] segments)
         // A reader at the tail, and thus nearly every reader, wants the last one.
         segments[^1].BaseOffset <= offset ? segments.Length - 1 : OrderedSearch.FirstAtOrAfter(AsSpan(), offset + 1, static segment => segment.BaseOffset) - 1;
 
+    /// <summary>The aborted transactions that overlap a range of offsets, in marker order. The upper bound is exclusive.</summary>
+    public List<AbortedTransaction> AbortedTransactions(long from, long to)
+    {
+        List<AbortedTransaction> aborted = [];
+        int index = Math.Max(0, FloorIndex(from));
+        while (index < segments.Length && !segments[index].TransactionIndex.Collect(from, to, aborted))
+        {
+            index++;
+        }
+
+        return aborted;
+    }
+
     public SegmentList Add(Segment segment) => new([.. segments, segment]);
 
     public SegmentList Without(IReadOnlyCollection<Segment> removed) => new([.. segments.Where(segment => !removed.Contains(segment))]);
