@@ -23,7 +23,8 @@ internal static class CleanShutdownFile
         {
             using JsonDocument document = JsonDocument.Parse(storage.ReadAllBytes(path) ?? []);
             return document.RootElement.ValueKind == JsonValueKind.Object
-                && document.RootElement.TryGetProperty("brokerEpoch", out JsonElement epoch) && epoch.TryGetInt64(out long value)
+                && document.RootElement.TryGetProperty("brokerEpoch", out JsonElement epoch)
+                && epoch.ValueKind == JsonValueKind.Number && epoch.TryGetInt64(out long value)
                     ? value
                     : null;
         }
