@@ -143,6 +143,8 @@ internal abstract class SegmentIndex(SegmentFiles files, string kind, int entryS
         byte[]? bytes = Volatile.Read(ref _bytes);
         if (bytes is not null)
         {
+            // A truncation may have published a shorter array after the count was read.
+            count = Math.Min(count, bytes.Length / entrySize);
             int index = number < 0 ? count + number : number;
             if (index < 0 || index >= count)
             {
