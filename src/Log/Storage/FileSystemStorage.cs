@@ -32,32 +32,26 @@ public sealed partial class FileSystemStorage : IStorage
     /// <inheritdoc/>
     public IStorageFile Open(string path, StorageOpenMode mode, long preallocationBytes = 0)
     {
-        FileMode fileMode = mode switch
-        {
-            StorageOpenMode.Existing => FileMode.Open,
-            StorageOpenMode.OpenOrCreate => FileMode.OpenOrCreate,
-            _ => FileMode.Create,
-        };
-
-        // Reserving is allowed for new files only; an old one keeps what it has.
+        // Space can be reserved only for a new file.
         long reserve = preallocationBytes > 0 && !File.Exists(path) ? preallocationBytes : 0;
-        if (reserve > 0)
-        {
-            fileMode = FileMode.CreateNew;
-        }
-
+        SafeFileHandle? handle = null;
         try
         {
-            // ReadWrite and Delete sharing: no lock is taken, and the file may be renamed and deleted while it is open.
-            SafeFileHandle handle = File.OpenHandle(
-                path, fileMode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, FileOptions.None, reserve);
+            handle = OpenHandle(path, reserve > 0 ? FileMode.CreateNew : mode == StorageOpenMode.Existing ? FileMode.Open : FileMode.OpenOrCreate, reserve);
             if (handle.DangerousGetHandle() >= HandleLimit)
             {
-                handle.Dispose();
                 throw new TooManyOpenFilesException(path);
             }
 
-            return new FileSystemFile(handle, path);
+            // ext4 starts a disk write when a truncated file is closed, even if the file was empty. That was a third of the time to create a partition.
+            if (mode == StorageOpenMode.Truncate && RandomAccess.GetLength(handle) > 0)
+            {
+                RandomAccess.SetLength(handle, 0);
+            }
+
+            var file = new FileSystemFile(handle, path);
+            handle = null;
+            return file;
         }
         catch (IOException exception) when (reserve > 0 && exception is not TooManyOpenFilesException)
         {
@@ -67,6 +61,10 @@ public sealed partial class FileSystemStorage : IStorage
         catch (IOException exception) when (IsFull(exception))
         {
             throw Full(path, exception);
+        }
+        finally
+        {
+            handle?.Dispose();
         }
     }
 
@@ -238,6 +236,21 @@ public sealed partial class FileSystemStorage : IStorage
         }
     }
 
+    // The runtime adds three system calls for an advisory lock that no reader or writer of a log needs. It repeats a failed call to get its exception.
+    private static SafeFileHandle OpenHandle(string path, FileMode mode, long reserve)
+    {
+        const int ReadWrite = 0x2, Create = 0x40, CloseOnExec = 0x80000;
+        const int ReadWriteForAll = 0b110_110_110;
+        if (OperatingSystem.IsLinux() && reserve == 0
+            && OpenDescriptor(path, ReadWrite | CloseOnExec | (mode == FileMode.Open ? 0 : Create), ReadWriteForAll) is >= 0 and int descriptor)
+        {
+            return new SafeFileHandle(descriptor, ownsHandle: true);
+        }
+
+        // This sharing lets the file be renamed and deleted while it is open.
+        return File.OpenHandle(path, mode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, FileOptions.None, reserve);
+    }
+
     // Everything else, as on a device that can only be read, is a failure of its own.
     private static bool IsInUse(IOException exception)
     {
@@ -323,7 +336,7 @@ public sealed partial class FileSystemStorage : IStorage
 
     private static void Synchronize(string path, Func<int, int> call)
     {
-        int descriptor = OpenForReading(path, 0);
+        int descriptor = OpenDescriptor(path, 0, 0);
         if (descriptor < 0)
         {
             int error = Marshal.GetLastPInvokeError();
@@ -345,7 +358,7 @@ public sealed partial class FileSystemStorage : IStorage
     }
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int OpenForReading(string path, int flags);
+    private static partial int OpenDescriptor(string path, int flags, int permissions);
 
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static partial int SynchronizeFile(int descriptor);
