@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Compat.Brokers.Clients;
 
 /// <summary>The latest reports, up to a limit. A repetition only counts, and a client that fills the log displaces its own reports first.</summary>
@@ -9,22 +11,39 @@ internal sealed class RequestLog(int limit)
     // Ordered by the last time.
     private readonly List<RequestReport> _reports = [];
 
-    /// <summary>Adds a report, which nobody may change afterwards.</summary>
+    // The hash codes of each report and of its client. A rebalance of many groups fills the log, and a search of the reports themselves is slow.
+    private readonly List<int> _hashes = [];
+    private readonly List<int> _clientHashes = [];
+
+    /// <summary>Adds a report. The caller must not change it afterwards.</summary>
     public void Add(RequestReport report)
     {
+        int clientHash = report.Client.Id.GetHashCode(StringComparison.Ordinal);
+        int hash = HashCode.Combine(report.Client.Id, report.Api, report.Topic, report.Group, report.Error);
         lock (_reports)
         {
-            if (TryRepeat(report))
+            int replaced = FindRepeated(report, hash);
+            if (replaced >= 0)
             {
-                return;
+                // The new report stays, because it has the present values of the settings.
+                (report.Count, report.FirstAt) = (_reports[replaced].Count + 1, _reports[replaced].FirstAt);
+            }
+            else if (_reports.Count == limit)
+            {
+                ReadOnlySpan<int> clients = CollectionsMarshal.AsSpan(_clientHashes);
+                replaced = clients.Count(clientHash) >= limit / 10 ? Math.Max(0, clients.IndexOf(clientHash)) : 0;
             }
 
-            if (_reports.Count == limit)
+            if (replaced >= 0)
             {
-                _reports.RemoveAt(FindDisplaced(report.Client));
+                _reports.RemoveAt(replaced);
+                _hashes.RemoveAt(replaced);
+                _clientHashes.RemoveAt(replaced);
             }
 
             _reports.Add(report);
+            _hashes.Add(hash);
+            _clientHashes.Add(clientHash);
         }
     }
 
@@ -42,38 +61,19 @@ internal sealed class RequestLog(int limit)
         }
     }
 
-    private bool TryRepeat(RequestReport report)
+    private int FindRepeated(RequestReport report, int hash)
     {
-        for (int i = _reports.Count - 1; i >= 0 && _reports[i].LastAt >= report.LastAt - RepeatMs; i--)
+        ReadOnlySpan<int> hashes = CollectionsMarshal.AsSpan(_hashes);
+        for (int i = hashes.LastIndexOf(hash); i >= 0 && _reports[i].LastAt >= report.LastAt - RepeatMs; i = hashes[..i].LastIndexOf(hash))
         {
             RequestReport earlier = _reports[i];
             if (earlier.Client.Id == report.Client.Id && earlier.Api == report.Api && earlier.Topic == report.Topic && earlier.Group == report.Group
                 && earlier.Error == report.Error && earlier.Reason == report.Reason && earlier.Fault == report.Fault && earlier.Setting == report.Setting)
             {
-                // The new report stays, because it has the present values of the settings.
-                (report.Count, report.FirstAt) = (earlier.Count + 1, earlier.FirstAt);
-                _reports.RemoveAt(i);
-                _reports.Add(report);
-                return true;
+                return i;
             }
         }
 
-        return false;
-    }
-
-    private int FindDisplaced(ClientIdentity client)
-    {
-        int oldest = 0;
-        int count = 0;
-        for (int i = _reports.Count - 1; i >= 0; i--)
-        {
-            if (_reports[i].Client.Id == client.Id)
-            {
-                oldest = i;
-                count++;
-            }
-        }
-
-        return count >= limit / 10 ? oldest : 0;
+        return -1;
     }
 }
