@@ -13,7 +13,7 @@ internal sealed class SocketNetwork : INetwork
     public SocketNetwork(SocketOptions options)
     {
         _options = options with { Poller = _poller };
-        // Peers are few and their answers are waited for one by one: the runtime receives them.
+        // The runtime receives the responses of peers. The poller was no faster for them, and a slow disk could occupy all its threads.
         _dialer = new SocketChannelDialer(_options with { Poller = null });
     }
 
