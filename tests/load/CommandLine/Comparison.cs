@@ -28,7 +28,9 @@ internal static class Comparison
         var results = options.Targets.Select(target => (target.Label, Rounds: new List<ScenarioResult>())).ToArray();
         for (var round = 0; round < rounds; round++)
         {
-            foreach (var (target, (label, done)) in options.Targets.Zip(results))
+            // Every other round runs backwards. A fixed order is unfair: each target inherits the page cache and the writeback of the one before it.
+            var order = options.Targets.Zip(results);
+            foreach (var (target, (label, done)) in round % 2 == 0 ? order : order.Reverse())
             {
                 options.BrokerProcessIds = target.ProcessIds;
                 var result = await ScenarioRunner.RunAsync(create(), target.BootstrapServers, options, simulation, new LiveLine(label, console));
