@@ -11,7 +11,7 @@ namespace Compat.Platform;
 internal sealed class PolledReceiver : IValueTaskSource<int>, IDisposable
 {
     /// <summary>The maximum number of consecutive receives on one thread. Without it, a client that sends continuously would keep its thread forever.</summary>
-    internal const int ReceivesInARow = 128;
+    internal const int MaxConsecutiveReceives = 128;
 
     /// <summary>A receive of this size indicates that the client is streaming and that more data follows.</summary>
     internal const int FlowBytes = 16 * 1024;
@@ -31,7 +31,7 @@ internal sealed class PolledReceiver : IValueTaskSource<int>, IDisposable
     private readonly GCHandle<PolledReceiver> _self;
     private ManualResetValueTaskSourceCore<int> _completion;
     private Memory<byte> _buffer;
-    private int _inARow;
+    private int _consecutiveReceives;
     private bool _isDrained;
     private bool _isFlowing;
     private bool _wasArmed;
@@ -56,9 +56,10 @@ internal sealed class PolledReceiver : IValueTaskSource<int>, IDisposable
     /// <summary>Receives once; see <see cref="IByteChannel.ReceiveAsync"/> and <see cref="IByteChannel.ReceiveAnnouncedAsync"/>.</summary>
     public ValueTask<int> ReceiveAsync(Memory<byte> buffer, bool isAnnounced)
     {
-        if (_inARow < ReceivesInARow && ReceiveSoon(buffer.Span, isAnnounced ? LeastOf(buffer.Length) : 1) is not WouldBlock and var received)
+        if (_consecutiveReceives < MaxConsecutiveReceives
+            && ReceiveSoon(buffer.Span, isAnnounced ? LowWaterFor(buffer.Length) : 1) is not WouldBlock and var received)
         {
-            _inARow++;
+            _consecutiveReceives++;
             return new ValueTask<int>(received);
         }
 
@@ -78,8 +79,8 @@ internal sealed class PolledReceiver : IValueTaskSource<int>, IDisposable
     /// <summary>Receives without a long wait; see <see cref="IByteChannel.TryReceiveAnnounced"/>.</summary>
     public int TryReceiveAnnounced(Span<byte> buffer)
     {
-        int received = _inARow < ReceivesInARow ? ReceiveSoon(buffer, LeastOf(buffer.Length)) : WouldBlock;
-        _inARow += received > 0 ? 1 : 0;
+        int received = _consecutiveReceives < MaxConsecutiveReceives ? ReceiveSoon(buffer, LowWaterFor(buffer.Length)) : WouldBlock;
+        _consecutiveReceives += received > 0 ? 1 : 0;
         return Math.Max(received, 0);
     }
 
@@ -93,7 +94,7 @@ internal sealed class PolledReceiver : IValueTaskSource<int>, IDisposable
             return;
         }
 
-        _inARow = 0;
+        _consecutiveReceives = 0;
         _buffer = default;
         int thread = Environment.CurrentManagedThreadId;
         Volatile.Write(ref _servingThread, thread);
@@ -116,7 +117,7 @@ internal sealed class PolledReceiver : IValueTaskSource<int>, IDisposable
     }
 
     // A frame smaller than FlowBytes arrives in one piece.
-    private static int LeastOf(int announced) => announced < FlowBytes ? 1 : Math.Min(announced, GatheredBytes);
+    private static int LowWaterFor(int announced) => announced < FlowBytes ? 1 : Math.Min(announced, GatheredBytes);
 
     /// <summary>
     /// Receives the available bytes, and waits briefly for more if the client is streaming. Between two pieces of a large frame,

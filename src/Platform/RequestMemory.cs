@@ -75,7 +75,7 @@ public sealed class RequestMemory
         lock (_lock)
         {
             _waiting.Enqueue(wait);
-            LetIn();
+            AdmitWaiting();
         }
 
         return wait;
@@ -87,11 +87,11 @@ public sealed class RequestMemory
         lock (_lock)
         {
             _taken -= bytes;
-            LetIn();
+            AdmitWaiting();
         }
     }
 
-    private void LetIn()
+    private void AdmitWaiting()
     {
         while (_taken < _limit && _waiting.TryDequeue(out Wait? next))
         {

@@ -16,7 +16,7 @@ public sealed unsafe partial class SocketPoller : IDisposable
     private const ulong Stop = 0;
 
     // Kafka's default of num.io.threads, or two per CPU if that is more, so that disk waits do not block all threads.
-    private const int LeastThreads = 8;
+    private const int MinThreads = 8;
 
     // Longer than any pause of a client that sends at full speed. A timeout below one tick of the system clock (1 to 10 ms) would
     // program a timer for each wait, which in a virtual machine costs more than the wait saves.
@@ -49,7 +49,7 @@ public sealed unsafe partial class SocketPoller : IDisposable
     }
 
     /// <summary>How many threads a broker serves its connections with.</summary>
-    public static int DefaultThreads => Math.Max(LeastThreads, 2 * Environment.ProcessorCount);
+    public static int DefaultThreads => Math.Max(MinThreads, 2 * Environment.ProcessorCount);
 
     /// <summary>Starts the threads; null on systems without epoll, which use the runtime's own sockets.</summary>
     public static SocketPoller? TryStart(int threads) => OperatingSystem.IsLinux() ? new SocketPoller(threads, ThreadName, startsAtOnce: true) : null;

@@ -21,20 +21,20 @@ internal static class AbortedTransactionOrder
             return aborted;
         }
 
-        AbortedTransaction[] toCome = [.. aborted.OrderBy(transaction => transaction.FirstOffset)];
+        AbortedTransaction[] byFirstOffset = [.. aborted.OrderBy(transaction => transaction.FirstOffset)];
         var begun = new PriorityQueue<AbortedTransaction, long>();
-        var ordered = new List<AbortedTransaction>(toCome.Length);
+        var ordered = new List<AbortedTransaction>(byFirstOffset.Length);
         int next = 0;
-        for (long record = fetchOffset; ordered.Count < toCome.Length; record++)
+        for (long record = fetchOffset; ordered.Count < byFirstOffset.Length; record++)
         {
             if (begun.Count == 0)
             {
-                record = Math.Max(record, toCome[next].FirstOffset);
+                record = Math.Max(record, byFirstOffset[next].FirstOffset);
             }
 
-            for (; next < toCome.Length && toCome[next].FirstOffset <= record; next++)
+            for (; next < byFirstOffset.Length && byFirstOffset[next].FirstOffset <= record; next++)
             {
-                begun.Enqueue(toCome[next], toCome[next].LastOffset);
+                begun.Enqueue(byFirstOffset[next], byFirstOffset[next].LastOffset);
             }
 
             ordered.Add(begun.Dequeue());

@@ -7,7 +7,7 @@ namespace Compat.Brokers.Fetching;
 internal sealed class FetchContext
 {
     // Existing partitions bound a session's size, but clients can invent any number of names.
-    private const int MostUnknown = 1_000;
+    private const int MaxUnknownPartitions = 1_000;
 
     private readonly FetchSessionCache _cache;
     private readonly FetchSession? _session;
@@ -112,7 +112,8 @@ internal sealed class FetchContext
     }
 
     private static bool NamesTooManyUnknown(IReadOnlyList<(FetchKey Key, FetchResponse.PartitionData Data)> results) =>
-        results.Count > MostUnknown && results.Count(result => result.Data.ErrorCode is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId) > MostUnknown;
+        results.Count > MaxUnknownPartitions
+        && results.Count(result => result.Data.ErrorCode is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId) > MaxUnknownPartitions;
 
     private static FetchContext Refuse(FetchSessionCache cache, ErrorCode error) =>
         new(cache, [], usesTopicIds: false, wantsSession: false, session: null, error);
@@ -174,7 +175,7 @@ internal sealed class FetchContext
 
             foreach ((FetchKey key, FetchResponse.PartitionData data) in results)
             {
-                if (session.MustTell(key, data))
+                if (session.ShouldInclude(key, data))
                 {
                     Add(response, key, data);
                 }

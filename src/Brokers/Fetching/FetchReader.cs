@@ -87,33 +87,33 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
             read.IsUrgent = true;
             return divergence.ErrorCode == ErrorCode.None
                 ? Diverging(partition.Log, target, divergence.End)
-                : Failed(plan, target, Known(divergence.ErrorCode, plan, partition), read);
+                : Failed(plan, target, UnlessUnsureOfLogEnd(divergence.ErrorCode, plan, partition), read);
         }
 
-        if (plan.Replica is null && preferred?.Choose(partition, target.FetchOffset, plan.ClientRack) is { } nearby)
+        if (plan.Replica is null && preferred?.Choose(partition, target.FetchOffset, plan.ClientRack) is { } preferredReplica)
         {
             read.IsUrgent = true;
-            return Elsewhere(partition.Log, target, nearby);
+            return Redirected(partition.Log, target, preferredReplica);
         }
 
         return ReadLog(plan, target, left, read, partition, isArrival);
     }
 
     // Only the leader knows the log end. A consumer would reset its offset if a lagging replica returned OFFSET_OUT_OF_RANGE.
-    private static ErrorCode Known(ErrorCode code, FetchPlan plan, Partition partition) =>
+    private static ErrorCode UnlessUnsureOfLogEnd(ErrorCode code, FetchPlan plan, Partition partition) =>
         code == ErrorCode.OffsetOutOfRange && plan.Replica is null && !partition.IsSureToLead ? ErrorCode.NotLeaderOrFollower : code;
 
     private FetchResponse.PartitionData ReadLog(
         FetchPlan plan, FetchTarget target, int left, FetchRead read, Partition partition, bool isArrival)
     {
         // A throttled follower gets the offsets but no records.
-        bool isHeld = plan.Replica is { } follower && throttle?.HoldsFollower(partition, follower.BrokerId) == true;
+        bool isThrottled = plan.Replica is { } follower && throttle?.HoldsFollower(partition, follower.BrokerId) == true;
 
         // A shorter response must not make a follower wait for its minimum.
         bool endsAtBatch = plan.Replica is not null && plan.MinBytes <= 1;
         LogReadResult result = partition.Log.Read(
-            target.FetchOffset, isHeld ? 0 : Math.Min(target.MaxBytes, left), plan.Isolation, minOneBatch: read.Bytes == 0 && !isHeld, endsAtBatch);
-        ErrorCode code = Known(result.ErrorCode, plan, partition);
+            target.FetchOffset, isThrottled ? 0 : Math.Min(target.MaxBytes, left), plan.Isolation, minOneBatch: read.Bytes == 0 && !isThrottled, endsAtBatch);
+        ErrorCode code = UnlessUnsureOfLogEnd(result.ErrorCode, plan, partition);
         if (code == ErrorCode.None && isArrival && plan.Replica is { } replica)
         {
             var fetch = new FollowerFetch(
@@ -168,7 +168,7 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
         return data;
     }
 
-    private static FetchResponse.PartitionData Elsewhere(PartitionLog log, FetchTarget target, int preferredReplica)
+    private static FetchResponse.PartitionData Redirected(PartitionLog log, FetchTarget target, int preferredReplica)
     {
         FetchResponse.PartitionData data = WithoutRecords(log, target);
         data.PreferredReadReplica = preferredReplica;

@@ -71,7 +71,7 @@ internal sealed class FetchSession
     }
 
     /// <summary>Records a partition's result, and returns whether the response must include it. A partition that was removed meanwhile is left out.</summary>
-    public bool MustTell(FetchKey key, FetchResponse.PartitionData data)
+    public bool ShouldInclude(FetchKey key, FetchResponse.PartitionData data)
     {
         if (!_partitions.TryGetValue(key, out LinkedListNode<FetchSessionPartition>? node))
         {
@@ -113,7 +113,7 @@ internal sealed class FetchSessionPartition
     /// <summary>Records the result that the client gets; false if nothing has changed.</summary>
     public bool Remember(FetchResponse.PartitionData data)
     {
-        bool isNews = data.Records.Size > 0
+        bool hasChanged = data.Records.Size > 0
             || _highWatermark != data.HighWatermark
             || _logStartOffset != data.LogStartOffset
             || data.PreferredReadReplica != -1
@@ -123,7 +123,7 @@ internal sealed class FetchSessionPartition
 
         // After an error, the first successful result is sent in any case.
         _highWatermark = data.ErrorCode == ErrorCode.None ? data.HighWatermark : -1;
-        return isNews;
+        return hasChanged;
     }
 }
 

@@ -88,14 +88,14 @@ internal sealed class FetchSessionCache(int slots, TimeProvider time, Random ran
 
     private bool TryEvict(int newSize)
     {
-        FetchSession? longestUnused = _sessions.Values.MinBy(session => session.LastUsedAt);
-        if (longestUnused is null)
+        FetchSession? leastRecentlyUsed = _sessions.Values.MinBy(session => session.LastUsedAt);
+        if (leastRecentlyUsed is null)
         {
             return false;
         }
 
-        FetchSession? evicted = IsOld(longestUnused.LastUsedAt)
-            ? longestUnused
+        FetchSession? evicted = IsOld(leastRecentlyUsed.LastUsedAt)
+            ? leastRecentlyUsed
             : _sessions.Values.Where(session => IsOld(session.CreatedAt) && session.Count <= newSize).MinBy(session => session.Count);
         if (evicted is null)
         {

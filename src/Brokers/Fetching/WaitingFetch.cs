@@ -22,7 +22,7 @@ internal sealed class WaitingFetch(FetchReader reader, FetchPlan plan, DeadlineQ
 
     protected override FetchRead? Read(bool isOver)
     {
-        (bool hasNews, bool isGone) = Survey();
+        (bool hasNews, bool isGone) = InspectPartitions();
         if (!isOver && !isGone && !hasNews)
         {
             return null;
@@ -39,7 +39,7 @@ internal sealed class WaitingFetch(FetchReader reader, FetchPlan plan, DeadlineQ
     }
 
     /// <summary>Whether any partition has something to return, and whether one has left this broker.</summary>
-    private (bool HasNews, bool IsGone) Survey()
+    private (bool HasNews, bool IsGone) InspectPartitions()
     {
         bool hasNews = false;
         int found = 0;

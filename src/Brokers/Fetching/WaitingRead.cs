@@ -18,7 +18,7 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
     private CancellationTokenRegistration _closing;
 
     // 0: idle. 1: a check is running. 2: a check is queued, or due after the running one.
-    private int _looks;
+    private int _checks;
     private volatile bool _isOver;
 
     // Whether records can become visible without a notification, because their delivery delay ends.
@@ -44,7 +44,7 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
             deadlines.Schedule(this, maxWait);
 
             // Records that arrived between the first read and the registration notified no waiter.
-            QueueLook();
+            QueueCheck();
             return await _completion.Task;
         }
         finally
@@ -64,20 +64,20 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
     }
 
     /// <inheritdoc/>
-    public void OnChanged(Partition partition) => QueueLook();
+    public void OnChanged(Partition partition) => QueueCheck();
 
     /// <summary>Checks whether the wait is over. Only one check runs at a time.</summary>
     public void Execute()
     {
         do
         {
-            Interlocked.Exchange(ref _looks, 1);
-            if (Look())
+            Interlocked.Exchange(ref _checks, 1);
+            if (Check())
             {
                 return;
             }
         }
-        while (Interlocked.CompareExchange(ref _looks, 0, 1) != 1);
+        while (Interlocked.CompareExchange(ref _checks, 0, 1) != 1);
     }
 
     public override void Pass() => End();
@@ -86,7 +86,7 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
     public void End()
     {
         _isOver = true;
-        QueueLook();
+        QueueCheck();
     }
 
     /// <summary>The partitions to watch.</summary>
@@ -95,7 +95,7 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
     /// <summary>Reads if there is enough data or the wait is over; null to keep waiting.</summary>
     protected abstract TRead? Read(bool isOver);
 
-    private void LookWhenMoreIsDue()
+    private void ScheduleDelayedCheck()
     {
         if (FindPartitions().Min(partition => partition.Log.UntilNextIsDue) is { } next)
         {
@@ -105,9 +105,9 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
         }
     }
 
-    private void QueueLook()
+    private void QueueCheck()
     {
-        if (Interlocked.Exchange(ref _looks, 2) != 0)
+        if (Interlocked.Exchange(ref _checks, 2) != 0)
         {
             return;
         }
@@ -123,7 +123,7 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
         }
     }
 
-    private bool Look()
+    private bool Check()
     {
         try
         {
@@ -134,7 +134,7 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
 
             if (_hasDelays)
             {
-                LookWhenMoreIsDue();
+                ScheduleDelayedCheck();
             }
 
             return false;
@@ -149,6 +149,6 @@ internal abstract class WaitingRead<TRead>(DeadlineQueue deadlines, BurstWork de
     /// <summary>Triggers a check when the next delayed record is due.</summary>
     private sealed class Alarm(WaitingRead<TRead> read) : Deadline
     {
-        public override void Pass() => read.QueueLook();
+        public override void Pass() => read.QueueCheck();
     }
 }

@@ -45,7 +45,7 @@ internal sealed class BurstWork
         {
             if (item != own)
             {
-                HandOn(item);
+                QueueToPool(item);
             }
         }
 
@@ -53,7 +53,7 @@ internal sealed class BurstWork
         own?.Execute();
     }
 
-    private static void HandOn(IThreadPoolWorkItem item)
+    private static void QueueToPool(IThreadPoolWorkItem item)
     {
         try
         {

@@ -22,7 +22,7 @@ public static class HostMachine
     /// <summary>A new random number generator, seeded by the machine.</summary>
     public static Random CreateRandom() => new();
 
-    private const int MostConfigBytes = 1024 * 1024;
+    private const int MaxConfigBytes = 1024 * 1024;
 
     /// <summary>The content of the file that <c>--config</c> names, which may be a pipe.</summary>
     /// <exception cref="IOException">It cannot be read; the message is one line for the user.</exception>
@@ -31,11 +31,11 @@ public static class HostMachine
     /// <summary>The content of a small file or pipe that an option names.</summary>
     /// <exception cref="IOException">It cannot be read; the message is one line for the user.</exception>
     public static byte[] ReadFile(string option, string path) =>
-        SettingFiles.Read($"{option} {path}", path, () => File.OpenRead(Paths.Exists(path) ? path : Paths.Expand(path)), MostConfigBytes);
+        SettingFiles.Read($"{option} {path}", path, () => File.OpenRead(Paths.Exists(path) ? path : Paths.Expand(path)), MaxConfigBytes);
 
     /// <summary>Standard input up to its end, for an option that names <c>-</c> as its file.</summary>
     /// <exception cref="IOException">It cannot be read; the message is one line for the user.</exception>
-    public static byte[] ReadStandardInput(string option) => SettingFiles.Read($"{option} -", "-", Console.OpenStandardInput, MostConfigBytes);
+    public static byte[] ReadStandardInput(string option) => SettingFiles.Read($"{option} -", "-", Console.OpenStandardInput, MaxConfigBytes);
 
     /// <summary>The home directory and the files of this machine, for paths that users type.</summary>
     public static UserPaths Paths => new(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify), Path.Exists);

@@ -5,7 +5,7 @@ namespace Compat.Brokers.Platform;
 /// <param name="DataDirectory">The default data directory.</param>
 public sealed record HostProfile(bool IsContainer, string DataDirectory)
 {
-    private const string DockerMark = "/.dockerenv";
+    private const string DockerMarkerFile = "/.dockerenv";
 
     /// <summary>Resolves the hosts that the settings name.</summary>
     public IHostNames Names { get; init; } = new MachineHostNames();
@@ -18,7 +18,7 @@ public sealed record HostProfile(bool IsContainer, string DataDirectory)
     {
         bool isContainer = variables.ContainsKey("KUBERNETES_SERVICE_HOST")
             || (variables.TryGetValue("DOTNET_RUNNING_IN_CONTAINER", out string? flag) && flag.Equals("true", StringComparison.OrdinalIgnoreCase))
-            || fileExists(DockerMark);
+            || fileExists(DockerMarkerFile);
         string root = localData.Length > 0 ? localData : Path.GetFullPath(".");
         return new HostProfile(isContainer, Path.Combine(root, "compat", "data"));
     }

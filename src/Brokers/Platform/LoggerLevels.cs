@@ -19,7 +19,7 @@ public sealed class LoggerLevels
     private readonly ConcurrentDictionary<string, byte> _categories = new(StringComparer.Ordinal);
 
     // Caches the effective levels, because every message checks one. Any level change replaces the cache with an empty one.
-    private volatile ConcurrentDictionary<string, LogLevel> _inForce = new(StringComparer.Ordinal);
+    private volatile ConcurrentDictionary<string, LogLevel> _effective = new(StringComparer.Ordinal);
 
     /// <summary>Starts with only the root's level set.</summary>
     public LoggerLevels(LogLevel root)
@@ -33,12 +33,12 @@ public sealed class LoggerLevels
     /// <summary>Whether a message of that level is logged. The first call registers the category.</summary>
     public bool IsEnabled(string category, LogLevel level)
     {
-        ConcurrentDictionary<string, LogLevel> inForce = _inForce;
-        if (!inForce.TryGetValue(category, out LogLevel least))
+        ConcurrentDictionary<string, LogLevel> effective = _effective;
+        if (!effective.TryGetValue(category, out LogLevel least))
         {
             Register(category);
             least = LevelOf(category);
-            inForce[category] = least;
+            effective[category] = least;
         }
 
         return level >= least;
@@ -66,7 +66,7 @@ public sealed class LoggerLevels
         }
 
         _levels[name] = parsed;
-        _inForce = new ConcurrentDictionary<string, LogLevel>(StringComparer.Ordinal);
+        _effective = new ConcurrentDictionary<string, LogLevel>(StringComparer.Ordinal);
         return true;
     }
 
@@ -76,7 +76,7 @@ public sealed class LoggerLevels
         if (name != Root)
         {
             _levels.TryRemove(name, out _);
-            _inForce = new ConcurrentDictionary<string, LogLevel>(StringComparer.Ordinal);
+            _effective = new ConcurrentDictionary<string, LogLevel>(StringComparer.Ordinal);
         }
     }
 

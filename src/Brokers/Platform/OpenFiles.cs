@@ -9,15 +9,16 @@ namespace Compat.Brokers.Platform;
 public static unsafe partial class OpenFiles
 {
     /// <summary>OPEN_MAX of macOS: the real maximum when the hard limit is reported as unlimited.</summary>
-    private const uint MostOnMac = 10_240;
+    private const uint MaxOnMac = 10_240;
 
-    private const int ForRuntime = 16;
+    private const int RuntimeHandles = 16;
 
     /// <summary>The current limit; <see cref="int.MaxValue"/> if there is none.</summary>
     public static int Limit => TryRead(out ResourceLimit limit) ? (int)Math.Min(limit.Soft, int.MaxValue) : int.MaxValue;
 
     /// <summary>The first handle reserved for the runtime. Without a free handle, the runtime cannot load code and ends the process.</summary>
-    public static int FirstOfRuntime => OperatingSystem.IsLinux() && Limit is > 4 * ForRuntime and < int.MaxValue and var limit ? limit - ForRuntime : int.MaxValue;
+    public static int FirstOfRuntime =>
+        OperatingSystem.IsLinux() && Limit is > 4 * RuntimeHandles and < int.MaxValue and var limit ? limit - RuntimeHandles : int.MaxValue;
 
     // RLIMIT_NOFILE.
     private static int Resource => OperatingSystem.IsLinux() ? 7 : 8;
@@ -28,9 +29,9 @@ public static unsafe partial class OpenFiles
         if (TryRead(out ResourceLimit limit) && limit.Soft < limit.Hard)
         {
             ResourceLimit raised = limit with { Soft = limit.Hard };
-            if (Write(Resource, &raised) != 0 && limit.Soft < MostOnMac)
+            if (Write(Resource, &raised) != 0 && limit.Soft < MaxOnMac)
             {
-                raised.Soft = MostOnMac;
+                raised.Soft = MaxOnMac;
                 _ = Write(Resource, &raised);
             }
         }

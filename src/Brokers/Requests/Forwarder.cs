@@ -20,7 +20,7 @@ internal sealed class Forwarder(QuorumController local, IControllerChannel contr
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     // A response does not include the change's metadata offset, so the broker asks the controller for its high watermark.
-    private static readonly DescribeQuorumRequest HowFar = new()
+    private static readonly DescribeQuorumRequest HighWatermarkRequest = new()
     {
         Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new() { PartitionIndex = 0 }] }],
     };
@@ -90,7 +90,7 @@ internal sealed class Forwarder(QuorumController local, IControllerChannel contr
     {
         const short version = 0;
         using PeerAnswer<EnvelopeResponse> answer = await controller.SendAsync(
-            PeerRequest.Of(Envelope(HowFar, version, context), timeout), context.ConnectionClosed);
+            PeerRequest.Of(Envelope(HighWatermarkRequest, version, context), timeout), context.ConnectionClosed);
         if (answer.IsAnswered && answer.Response is { ErrorCode: ErrorCode.None, ResponseData: { } data }
             && Decode<DescribeQuorumResponse>(data, ApiKey.DescribeQuorum, version) is { Topics: [{ Partitions: [{ } log] }] })
         {

@@ -13,7 +13,7 @@ internal sealed class AnswerQueue
     internal const int MostSliceBytes = 2 * 1024 * 1024;
 
     /// <summary>The smallest slice for a channel that takes little at a time.</summary>
-    internal const int LeastSliceBytes = 64 * 1024;
+    internal const int MinSliceBytes = 64 * 1024;
 
     /// <summary>The bytes kept in memory while the channel is full. Once they are sent, the channel can accept another slice.</summary>
     internal const int WaitingBytes = 512;
@@ -68,7 +68,7 @@ internal sealed class AnswerQueue
 
             if (sent < wanted)
             {
-                _sliceBytes = Math.Clamp(2 * sent, LeastSliceBytes, MostSliceBytes);
+                _sliceBytes = Math.Clamp(2 * sent, MinSliceBytes, MostSliceBytes);
                 return await SendWaitingAsync(channel);
             }
         }

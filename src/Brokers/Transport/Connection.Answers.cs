@@ -25,22 +25,22 @@ internal sealed partial class Connection
     private readonly ResponseWriter _writer = new(channel);
     private PendingRequest? _head;
     private PendingRequest? _tail;
-    private int _underWay;
+    private int _inFlight;
 
     // The kind of the request that arrived last.
     private RequestKind? _newest;
 
     // The kind of the request that waits in the buffer; null if there is none. Only the receive loop changes it.
     private RequestKind? _next;
-    private long _bytesUnderWay;
-    private TaskCompletionSource? _room;
+    private long _bytesInFlight;
+    private TaskCompletionSource? _capacityAvailable;
 
     // The number of active throttle delays.
     private int _mutes;
 
-    private bool HasRoomUnderLock =>
+    private bool HasCapacityUnderLock =>
         !IsAny(ConnectionState.Closing | ConnectionState.Aborted) && _mutes == 0
-        && (_underWay == 0 || (_underWay < MaxRequestsUnderWay && _bytesUnderWay < MaxBytesUnderWay && MayNextBegin));
+        && (_inFlight == 0 || (_inFlight < MaxRequestsUnderWay && _bytesInFlight < MaxBytesUnderWay && MayNextBegin));
 
     // All in-flight requests may run concurrently with the newest, so checking the newest is enough. A request is in flight until its response is sent.
     private bool MayNextBegin => _next is null || (_newest is not null && _next.MayRunBeside(_newest));
@@ -53,9 +53,9 @@ internal sealed partial class Connection
     {
         lock (_lock)
         {
-            _underWay++;
+            _inFlight++;
             _newest = request.Kind;
-            _bytesUnderWay += request.Frame.Memory.Length;
+            _bytesInFlight += request.Frame.Memory.Length;
             if (_tail is null)
             {
                 _head = request;
@@ -157,7 +157,7 @@ internal sealed partial class Connection
         lock (_lock)
         {
             _next = next;
-            if (HasRoomUnderLock)
+            if (HasCapacityUnderLock)
             {
                 return true;
             }
@@ -200,13 +200,13 @@ internal sealed partial class Connection
         Task room;
         lock (_lock)
         {
-            if (HasRoomUnderLock || Is(ConnectionState.Aborted) || MayAwaitNext)
+            if (HasCapacityUnderLock || Is(ConnectionState.Aborted) || MayAwaitNext)
             {
                 return false;
             }
 
-            _room ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            room = _room.Task;
+            _capacityAvailable ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            room = _capacityAvailable.Task;
         }
 
         // A throttled client may wait for an hour, so other connections get its buffer memory meanwhile.
@@ -215,7 +215,8 @@ internal sealed partial class Connection
         return true;
     }
 
-    private TaskCompletionSource? TakeWaiterIfRoom() => _room is not null && HasRoomUnderLock ? Interlocked.Exchange(ref _room, null) : null;
+    private TaskCompletionSource? TakeWaiterIfRoom() =>
+        _capacityAvailable is not null && HasCapacityUnderLock ? Interlocked.Exchange(ref _capacityAvailable, null) : null;
 
     private async Task UnmuteAsync(TimeSpan delay)
     {
@@ -335,8 +336,8 @@ internal sealed partial class Connection
         bool isDone;
         lock (_lock)
         {
-            _underWay -= answered;
-            _bytesUnderWay -= bytes;
+            _inFlight -= answered;
+            _bytesInFlight -= bytes;
             isDone = _head is not { IsComplete: true };
             _state = isDone ? _state & ~ConnectionState.Draining : _state;
             room = TakeWaiterIfRoom();
@@ -384,7 +385,7 @@ internal sealed partial class Connection
         bool isOver;
         lock (_lock)
         {
-            isOver = Is(ConnectionState.Closing) && !IsAny(ConnectionState.Aborted | ConnectionState.Draining | ConnectionState.InBurst) && !OwesAnswer();
+            isOver = Is(ConnectionState.Closing) && !IsAny(ConnectionState.Aborted | ConnectionState.Draining | ConnectionState.InBurst) && !HasPendingResponse();
         }
 
         if (isOver)
@@ -393,7 +394,7 @@ internal sealed partial class Connection
         }
     }
 
-    private bool OwesAnswer()
+    private bool HasPendingResponse()
     {
         PendingRequest? request = _head;
         while (Is(ConnectionState.Stopping) && request is { IsComplete: false, Kind.WaitsForOthers: true })

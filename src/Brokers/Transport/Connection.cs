@@ -114,7 +114,7 @@ internal sealed partial class Connection(
         lock (_lock)
         {
             _state |= ConnectionState.Aborted;
-            (room, _room) = (_room, null);
+            (room, _capacityAvailable) = (_capacityAvailable, null);
         }
 
         _channel.Abort();

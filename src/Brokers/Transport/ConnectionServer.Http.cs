@@ -11,7 +11,7 @@ internal sealed partial class ConnectionServer
     /// <summary>Takes over a connection that begins with HTTP, with the four bytes that were read; null to close it. Set before the start.</summary>
     public Func<IByteChannel, ConnectionInfo, int, Task>? ServeHttp { get; set; }
 
-    private bool MayHoldAside(IByteChannel channel) => ServeHttp is not null && !channel.IsOfThisProcess && Volatile.Read(ref _held) < MostHeld;
+    private bool MayHoldAside(IByteChannel channel) => ServeHttp is not null && !channel.IsOfThisProcess && Volatile.Read(ref _held) < MaxHeldAside;
 
     /// <summary>Waits for a slot on a full listener, without blocking the accept loop.</summary>
     private async Task WaitAsideAsync(Listener listener, IByteChannel channel)
@@ -19,9 +19,9 @@ internal sealed partial class ConnectionServer
         Interlocked.Increment(ref _held);
         await Task.Yield();
         PeekedChannel? peeked = channel.TryOpen() ? Peek(listener, channel) : null;
-        bool hasPlace = peeked is not null && await EnterAsync(listener.Name, peeked);
+        bool hasSlot = peeked is not null && await EnterAsync(listener.Name, peeked);
         Interlocked.Decrement(ref _held);
-        if (hasPlace)
+        if (hasSlot)
         {
             await ServeAsync(listener, peeked!);
         }
@@ -38,7 +38,7 @@ internal sealed partial class ConnectionServer
         {
             Interlocked.Increment(ref _held);
             PeekedChannel peeked = channel as PeekedChannel ?? Peek(listener, channel);
-            await peeked.Peeking.WaitAsync(LookAgain, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await peeked.Peeking.WaitAsync(RecheckInterval, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             Interlocked.Decrement(ref _held);
             if (TryPassToConsole(listener, peeked))
             {

@@ -8,10 +8,10 @@ namespace Compat.Brokers.Transport;
 internal sealed partial class ConnectionServer : IAsyncDisposable
 {
     /// <summary>How many connections beyond a limit or quota are held aside. Further ones are closed at once, or wait to be accepted.</summary>
-    internal const int MostHeld = 200;
+    internal const int MaxHeldAside = 200;
 
-    private static readonly TimeSpan LongestSweep = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan ShortestSweep = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MaxSweepInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MinSweepInterval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
     /// The pause after a failed accept. A shortage of file handles lasts until a connection closes, and retrying without a pause
@@ -20,11 +20,11 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
     internal static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The idle time after which a connection may be closed to free a file handle. It is longer than a group member's heartbeat interval.</summary>
-    internal static readonly TimeSpan IdleEnough = TimeSpan.FromSeconds(10);
+    internal static readonly TimeSpan MinIdleToEvict = TimeSpan.FromSeconds(10);
 
     // How often a waiting connection looks for an idle one to replace.
-    private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan SayAgain = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FullWarningInterval = TimeSpan.FromMinutes(1);
 
     private readonly ConnectionLimits _limits;
     private readonly RequestMemory? _memory;
@@ -35,7 +35,7 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
     private readonly WarningLimiter _warnings;
     private readonly ITimer _sweeper;
     private readonly CancellationTokenSource _stopping = new();
-    private long _saidFullAt;
+    private long _warnedFullAt;
     private int _held;
 
     // Null while all listeners are PLAINTEXT.
@@ -50,7 +50,7 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
         _logger = logger;
         _warnings = new WarningLimiter(time);
         Connections = new ConnectionTable(limits);
-        TimeSpan sweep = TimeSpan.FromTicks(Math.Clamp((limits.MaxIdle ?? TimeSpan.MaxValue).Ticks / 4, ShortestSweep.Ticks, LongestSweep.Ticks));
+        TimeSpan sweep = TimeSpan.FromTicks(Math.Clamp((limits.MaxIdle ?? TimeSpan.MaxValue).Ticks / 4, MinSweepInterval.Ticks, MaxSweepInterval.Ticks));
         _sweeper = time.CreateTimer(static state => ((ConnectionServer)state!).Sweep(), this, sweep, sweep);
     }
 
@@ -121,7 +121,7 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
                 }
 
                 hasFailed = true;
-                Connections.CloseIdlest(TimestampBefore(IdleEnough));
+                Connections.CloseIdlest(TimestampBefore(MinIdleToEvict));
                 await Task.Delay(AcceptPause, _time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 continue;
             }
@@ -159,15 +159,15 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
 
         while (Connections.TryEnter(listenerName, out Task whenChanged) is (string setting, int limit))
         {
-            SayFull(listenerName, setting, limit);
-            bool makesRoom = setting == ConnectionLimits.OpenFilesLimit && Connections.CloseIdlest(TimestampBefore(IdleEnough));
+            WarnFull(listenerName, setting, limit);
+            bool hasEvicted = setting == ConnectionLimits.OpenFilesLimit && Connections.CloseIdlest(TimestampBefore(MinIdleToEvict));
             whenChanged = aside is { Peeking.IsCompleted: false } ? Task.WhenAny(whenChanged, aside.Peeking) : whenChanged;
             if (aside?.HttpStart is not null)
             {
                 return false;
             }
 
-            await whenChanged.WaitAsync(makesRoom ? Timeout.InfiniteTimeSpan : LookAgain, _time, _stopping.Token)
+            await whenChanged.WaitAsync(hasEvicted ? Timeout.InfiniteTimeSpan : RecheckInterval, _time, _stopping.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (_stopping.IsCancellationRequested)
             {
@@ -179,10 +179,10 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
     }
 
     /// <summary>Logs at most one line a minute.</summary>
-    private void SayFull(string listenerName, string setting, int limit)
+    private void WarnFull(string listenerName, string setting, int limit)
     {
-        long last = Interlocked.Read(ref _saidFullAt);
-        if ((last == 0 || _time.GetElapsedTime(last) >= SayAgain) && Interlocked.CompareExchange(ref _saidFullAt, _time.GetTimestamp(), last) == last)
+        long last = Interlocked.Read(ref _warnedFullAt);
+        if ((last == 0 || _time.GetElapsedTime(last) >= FullWarningInterval) && Interlocked.CompareExchange(ref _warnedFullAt, _time.GetTimestamp(), last) == last)
         {
             TransportLog.ConnectionsFull(_logger, listenerName, limit, setting);
         }
@@ -247,11 +247,11 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Closes a throttled connection after a delay. It holds no slot meanwhile, and at most <see cref="MostHeld"/> connections wait.</summary>
+    /// <summary>Closes a throttled connection after a delay. It holds no slot meanwhile, and at most <see cref="MaxHeldAside"/> connections wait.</summary>
     private async Task CloseLaterAsync(IByteChannel channel, Listener listener, TimeSpan wait)
     {
         TransportLog.AddressThrottled(_logger, _warnings.LevelOf(channel.RemoteEndPoint.Address, "connects too often"), channel.RemoteEndPoint, listener.Name);
-        if (Interlocked.Increment(ref _held) <= MostHeld)
+        if (Interlocked.Increment(ref _held) <= MaxHeldAside)
         {
             await Task.Delay(wait, _time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

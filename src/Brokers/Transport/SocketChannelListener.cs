@@ -15,7 +15,7 @@ internal sealed class SocketChannelListener : IChannelListener
     /// The minimum backlog. Clients that overflow the operating system's queue retry only after one to three seconds. Measured:
     /// 5,000 connections in 0.24 s, against 60 per second with a backlog of 50.
     /// </summary>
-    internal const int LeastBacklog = 512;
+    internal const int MinBacklog = 512;
 
     /// <summary>
     /// The highest file handles are reserved for logs and the runtime; the operating system allocates the lowest free one. The
@@ -87,7 +87,7 @@ internal sealed class SocketChannelListener : IChannelListener
     public void Listen()
     {
         ShareAddress(_socket, isShared: true);
-        _socket.Listen(Math.Max(_options.BacklogSize, LeastBacklog));
+        _socket.Listen(Math.Max(_options.BacklogSize, MinBacklog));
     }
 
     public async ValueTask<AcceptResult> AcceptAsync()

@@ -5,9 +5,9 @@ namespace Compat.Coordination.Runtime;
 
 /// <summary>A coordinator's internal topic, and the mapping of keys to its partitions.</summary>
 /// <param name="name">The topic's name.</param>
-/// <param name="partitionsWhenNew">The partition count at creation.</param>
+/// <param name="initialPartitions">The partition count at creation.</param>
 /// <param name="metadata">The cluster's metadata.</param>
-internal sealed class CoordinatorTopic(string name, int partitionsWhenNew, MetadataLoader metadata)
+internal sealed class CoordinatorTopic(string name, int initialPartitions, MetadataLoader metadata)
 {
     // 0 while the topic does not exist.
     private volatile int _partitions;
@@ -32,7 +32,7 @@ internal sealed class CoordinatorTopic(string name, int partitionsWhenNew, Metad
         int count = _partitions;
         if (count == 0)
         {
-            count = metadata.Image.Topics.TryGet(name, out TopicImage? topic) ? _partitions = topic.Partitions.Length : partitionsWhenNew;
+            count = metadata.Image.Topics.TryGet(name, out TopicImage? topic) ? _partitions = topic.Partitions.Length : initialPartitions;
         }
 
         return PartitionFor(key, count);

@@ -59,12 +59,12 @@ internal sealed class TimerTurn : IQueuedTurn
     /// When the turn was queued, in milliseconds of the monotonic clock. Timers that are due later fire after the requests that
     /// were queued meanwhile, because those may include heartbeats of members that would otherwise expire.
     /// </summary>
-    public long AskedForMs { get; set; } = long.MaxValue;
+    public long QueuedAtMs { get; set; } = long.MaxValue;
 
     public void Decide(ICoordinatorShard shard, Turn turn)
     {
-        long until = Math.Min(turn.UptimeMs, AskedForMs);
-        for (int rung = 0; rung < MaxTimers && turn.Timers.TryTakeDue(until, out ShardTimer? timer); rung++)
+        long until = Math.Min(turn.UptimeMs, QueuedAtMs);
+        for (int fired = 0; fired < MaxTimers && turn.Timers.TryTakeDue(until, out ShardTimer? timer); fired++)
         {
             timer.Ring(turn);
         }

@@ -33,7 +33,7 @@ internal sealed partial class ShardHost
 
         shard.ApplyTransactionEnd(end.ProducerId, end.IsCommitted);
         reply.Decide(ErrorCode.None);
-        GiveOut([reply]);
+        ReleaseWhenCommitted([reply]);
     }
 
     /// <summary>A reply that consists only of an error code.</summary>

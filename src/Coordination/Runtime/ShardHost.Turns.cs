@@ -197,7 +197,7 @@ internal sealed partial class ShardHost
 
         if (turn.Answered.Count > 0)
         {
-            GiveOut(turn.Answered);
+            ReleaseWhenCommitted(turn.Answered);
         }
 
         if (turn.Work.Count > 0)
@@ -242,7 +242,7 @@ internal sealed partial class ShardHost
         return ErrorCode.None;
     }
 
-    private void GiveOut(IReadOnlyList<Reply> replies)
+    private void ReleaseWhenCommitted(IReadOnlyList<Reply> replies)
     {
         long seen = _log!.EndOffset;
         bool isCommitted = _log.HighWatermark >= seen;

@@ -12,7 +12,7 @@ internal sealed partial class ShardHost : IThreadPoolWorkItem, IDisposable
     /// <summary>The maximum number of queued requests per shard. Further ones get COORDINATOR_NOT_AVAILABLE.</summary>
     public const int MaxQueuedTurns = 1 << 16;
 
-    private const int MaxTurnsAnAppend = 64;
+    private const int MaxTurnsPerAppend = 64;
 
     private readonly ShardHostEnvironment _environment;
     private readonly int _partition;
@@ -145,7 +145,7 @@ internal sealed partial class ShardHost : IThreadPoolWorkItem, IDisposable
         ArmTimer();
         lock (_lock)
         {
-            while (_taken.Count < MaxTurnsAnAppend && _queue.TryDequeue(out IQueuedTurn? turn))
+            while (_taken.Count < MaxTurnsPerAppend && _queue.TryDequeue(out IQueuedTurn? turn))
             {
                 _taken.Add(turn);
             }
@@ -178,7 +178,7 @@ internal sealed partial class ShardHost : IThreadPoolWorkItem, IDisposable
             }
 
             _isTimerQueued = true;
-            _timerTurn.AskedForMs = _environment.UptimeMs;
+            _timerTurn.QueuedAtMs = _environment.UptimeMs;
         }
 
         Post(_timerTurn);

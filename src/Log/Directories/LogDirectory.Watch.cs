@@ -5,7 +5,7 @@ public sealed partial class LogDirectory
 {
     private string? _lockIdentity;
     private MetaProperties? _owner;
-    private bool _isDoubted;
+    private bool _isSuspect;
 
     /// <summary>False once the directory was found to be removed or replaced under the running broker.</summary>
     public bool IsInPlace { get; private set; } = true;
@@ -34,14 +34,14 @@ public sealed partial class LogDirectory
     internal void Watch(Func<IEnumerable<string>> names)
     {
         bool isInPlace = HasOwnLock() && Storage.FileExists(PathOf(MetaProperties.FileName));
-        if (isInPlace || !_isDoubted)
+        if (isInPlace || !_isSuspect)
         {
             // A directory is removed one file at a time, so the decision waits for the next check.
-            _isDoubted = !isInPlace;
+            _isSuspect = !isInPlace;
             return;
         }
 
-        _isDoubted = false;
+        _isSuspect = false;
         if (!Storage.DirectoryExists(Path))
         {
             throw Gone("has been removed");

@@ -121,17 +121,17 @@ public sealed partial class LogDirectory : IDisposable
     }
 
     /// <summary>Deletes the newly written <c>meta.properties</c>, so that the next start also finds an unknown directory.</summary>
-    internal void Disown() => Storage.DeleteFile(PathOf(MetaProperties.FileName));
+    internal void DeleteMetaProperties() => Storage.DeleteFile(PathOf(MetaProperties.FileName));
 
     /// <summary>Takes the directory offline.</summary>
     internal void Fail(Exception exception)
     {
         _failure ??= exception;
-        TellFailure();
+        LogFailure();
     }
 
     /// <summary>Logs why the directory is offline.</summary>
-    internal void TellFailure() => LogMessages.DirectoryOffline(_context.Logger, Path, _failure!.Message, _failure);
+    internal void LogFailure() => LogMessages.DirectoryOffline(_context.Logger, Path, _failure!.Message, _failure);
 
     /// <summary>Writes a checkpoint. The logs are enumerated under a lock, so that an older offset never overwrites a newer one.</summary>
     /// <exception cref="IOException">The device fails.</exception>
@@ -144,7 +144,7 @@ public sealed partial class LogDirectory : IDisposable
     }
 
     /// <summary>Whether a checkpoint file may still have an offset of a partition that has no log here.</summary>
-    internal bool Remembers(TopicPartition partition) =>
+    internal bool MayHaveCheckpointOf(TopicPartition partition) =>
         _forgotten.Contains(partition) || Array.Exists(Checkpoints, checkpoint => checkpoint.Loaded.ContainsKey(partition));
 
     /// <summary>Drops a partition's offsets. The checkpoint files lose them at their next write.</summary>
@@ -156,7 +156,7 @@ public sealed partial class LogDirectory : IDisposable
     }
 
     /// <summary>Records that the checkpoint files no longer contain removed partitions.</summary>
-    internal void Forgotten() => _forgotten.Clear();
+    internal void OnCheckpointsWritten() => _forgotten.Clear();
 
     /// <summary>Writes the marker that all logs were closed cleanly.</summary>
     internal void WriteCleanShutdown(long brokerEpoch, bool flush) =>

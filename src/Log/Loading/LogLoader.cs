@@ -67,7 +67,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
             }
             else
             {
-                UnlessFull(() => _segments[0].Records.CreateEmpty(Config));
+                WriteUnlessFull(() => _segments[0].Records.CreateEmpty(Config));
             }
 
             if (next > 0)
@@ -195,7 +195,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
         }
 
         Producers.RestartAt(options.LogStartOffset, end);
-        UnlessFull(() => Snapshots.Replace(Producers));
+        WriteUnlessFull(() => Snapshots.Replace(Producers));
     }
 
     private void Recover(int first)
@@ -217,7 +217,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
             if (index > first)
             {
                 Producers.EndOffset = Math.Max(Producers.EndOffset, segment.BaseOffset);
-                UnlessFull(() => Snapshots.Take(Producers, flush: false));
+                WriteUnlessFull(() => Snapshots.Take(Producers, flush: false));
             }
 
             long writtenMs = Math.Min(segment.LastModifiedMs, context.NowMs);
@@ -238,13 +238,13 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
 
             if (index + 1 < _segments.Count)
             {
-                UnlessFull(segment.OnBecomeInactive);
+                WriteUnlessFull(segment.OnBecomeInactive);
             }
         }
     }
 
     // Snapshots and indexes can be rebuilt from the records, and a broker with a full disk must start so that records can be deleted.
-    private static void UnlessFull(Action write)
+    private static void WriteUnlessFull(Action write)
     {
         try
         {
@@ -261,8 +261,8 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
     private void CutOff(int index, InvalidEnd end)
     {
         Segment segment = _segments[index];
-        Segment[] behind = [.. _segments.Drop(index + 1).Where(each => each.Size > 0)];
-        if (behind.Length == 0 && !end.IsFollowedByBatch)
+        Segment[] following = [.. _segments.Drop(index + 1).Where(each => each.Size > 0)];
+        if (following.Length == 0 && !end.IsFollowedByBatch)
         {
             LogMessages.RecordsCutOff(context.Logger, segment, segment.Size - end.Position, end.NextOffset, end.Problem);
         }
@@ -273,7 +273,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
         }
         else
         {
-            PutAside(segment, end, behind);
+            MoveAside(segment, end, following);
         }
 
         segment.CutInvalidEnd(end);
@@ -281,13 +281,13 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
         context.Storage.FlushDirectory(folder.Path);
     }
 
-    private void PutAside(Segment segment, InvalidEnd end, Segment[] behind)
+    private void MoveAside(Segment segment, InvalidEnd end, Segment[] following)
     {
         List<string> copies = [];
         try
         {
             Copy(segment, end.NextOffset, end.Position);
-            Array.ForEach(behind, each => Copy(each, each.BaseOffset, 0));
+            Array.ForEach(following, each => Copy(each, each.BaseOffset, 0));
         }
         catch (StorageFullException)
         {
@@ -297,7 +297,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
         }
 
         context.Storage.FlushDirectory(folder.Path);
-        LogMessages.RecordsPutAside(context.Logger, segment, end.NextOffset, end.Problem, behind.Length, copies[0]);
+        LogMessages.RecordsPutAside(context.Logger, segment, end.NextOffset, end.Problem, following.Length, copies[0]);
 
         void Copy(Segment from, long offset, int position)
         {

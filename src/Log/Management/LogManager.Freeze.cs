@@ -7,9 +7,9 @@ public sealed partial class LogManager
 {
     /// <summary>Freezes the logs of several brokers at the same moment. Writes wait meanwhile; no file is touched.</summary>
     /// <param name="managers">The brokers' logs, in the same order for every caller.</param>
-    /// <param name="atThatMoment">Runs while no log can be changed, created or deleted.</param>
+    /// <param name="whileFrozen">Runs while no log can be changed, created or deleted.</param>
     /// <exception cref="IOException">A broker is stopping.</exception>
-    public static List<FrozenLog> Freeze(IReadOnlyList<LogManager> managers, Action atThatMoment)
+    public static List<FrozenLog> Freeze(IReadOnlyList<LogManager> managers, Action whileFrozen)
     {
         List<Lock> held = [];
         List<FrozenLog> frozen = [];
@@ -30,7 +30,7 @@ public sealed partial class LogManager
                 }
             }
 
-            atThatMoment();
+            whileFrozen();
             return frozen;
         }
         catch

@@ -53,13 +53,13 @@ public sealed partial class LogManager
             }
         });
         HashSet<FoundLog> outdated = [];
-        HashSet<string> twice = found.Count > 1 ? FindDuplicates(found, configOf, outdated) : [];
-        _hasBegunToLoad = true;
+        HashSet<string> duplicates = found.Count > 1 ? FindDuplicates(found, configOf, outdated) : [];
+        _hasStartedLoading = true;
         if (found.Count > 0)
         {
             ParallelOptions parallel = new() { MaxDegreeOfParallelism = Math.Max(1, RecoveryThreadsPerDataDir) * Directories.Count };
             Parallel.ForEach(
-                found, parallel, each => Load(each.Directory, each.Name, twice.Contains(UsualName(each.Name)), log => outdated.Contains(log) ? null : configOf(log)));
+                found, parallel, each => Load(each.Directory, each.Name, duplicates.Contains(UsualName(each.Name)), log => outdated.Contains(log) ? null : configOf(log)));
         }
 
         foreach ((LogDirectory directory, string name) in found)
@@ -85,7 +85,7 @@ public sealed partial class LogManager
         {
             if (Directories.Any(other => other.IsOnline && !other.IsUnknown) && !MetadataPlace.HasLogs(_context.Storage, directory.Path))
             {
-                directory.Disown();
+                directory.DeleteMetaProperties();
                 TakeOffline(directory, new IOException(
                     $"{directory.Path} is empty, and the log directory that had the only copy of {missing} is missing: is the disk mounted? If it is lost, delete the topics that were on it."));
             }
@@ -96,7 +96,7 @@ public sealed partial class LogManager
     // directory, the log with the topic id counts, because a power loss can leave a deleted log without its id. Otherwise an operator decides.
     private HashSet<string> FindDuplicates(List<(LogDirectory Directory, string Name)> found, Func<FoundLog, LogConfig?> configOf, HashSet<FoundLog> outdated)
     {
-        HashSet<string> twice = [];
+        HashSet<string> duplicates = [];
         foreach (IGrouping<string, (LogDirectory Directory, string Name)> same in found.GroupBy(each => UsualName(each.Name)).Where(same => same.Drop(1).Any()))
         {
             if (!LogDirectoryName.TryParse(same.Key, out TopicPartition partition, out LogDirectoryKind kind) || kind != LogDirectoryKind.Current)
@@ -105,9 +105,9 @@ public sealed partial class LogManager
             }
 
             // The other copy is moved aside, like any log that belongs to no topic.
-            twice.Add(same.Key);
+            duplicates.Add(same.Key);
             List<(string Path, FoundLog Log)> claimed =
-                [.. same.Select(each => (each.Directory.Path, Log: Found(each.Directory, partition, isTwice: true))).Where(each => configOf(each.Log) is not null)];
+                [.. same.Select(each => (each.Directory.Path, Log: Found(each.Directory, partition, isDuplicate: true))).Where(each => configOf(each.Log) is not null)];
             if (claimed.Exists(each => each.Log.TopicId != Uuid.Zero))
             {
                 outdated.UnionWith(claimed.Select(each => each.Log).Where(log => log.TopicId == Uuid.Zero));
@@ -120,7 +120,7 @@ public sealed partial class LogManager
             }
         }
 
-        return twice;
+        return duplicates;
     }
 
     /// <summary>Whether a directory has the log of the metadata quorum, which opens it itself.</summary>
@@ -131,12 +131,12 @@ public sealed partial class LogManager
     private static string UsualName(string name) =>
         LogDirectoryName.TryParse(name, out TopicPartition partition, out LogDirectoryKind kind) && kind == LogDirectoryKind.Current ? LogDirectoryName.Of(partition) : name;
 
-    private FoundLog Found(LogDirectory directory, TopicPartition partition, bool isTwice) => new(
+    private FoundLog Found(LogDirectory directory, TopicPartition partition, bool isDuplicate) => new(
         partition,
         PartitionMetadataFile.Read(_context.Storage, Path.Combine(directory.PathOfLog(partition), PartitionMetadataFile.FileName)),
-        isTwice ? directory.DirectoryId : Uuid.Zero);
+        isDuplicate ? directory.DirectoryId : Uuid.Zero);
 
-    private void Load(LogDirectory directory, string name, bool isTwice, Func<FoundLog, LogConfig?> configOf)
+    private void Load(LogDirectory directory, string name, bool isDuplicate, Func<FoundLog, LogConfig?> configOf)
     {
         if (!LogDirectoryName.TryParse(name, out TopicPartition partition, out LogDirectoryKind kind))
         {
@@ -151,7 +151,7 @@ public sealed partial class LogManager
                 _context.DeleteLater(TimeSpan.Zero, Path.Combine(directory.Path, name));
                 break;
             case LogDirectoryKind.Current when _directoryOf.GetValueOrDefault(partition) != directory && directory.IsOnline:
-                LoadCurrent(directory, partition, isTwice, configOf);
+                LoadCurrent(directory, partition, isDuplicate, configOf);
                 break;
             case LogDirectoryKind.Stray:
                 LogMessages.DirectoryLeftAlone(_context.Logger, directory.Path, name);
@@ -159,11 +159,11 @@ public sealed partial class LogManager
         }
     }
 
-    private void LoadCurrent(LogDirectory directory, TopicPartition partition, bool isTwice, Func<FoundLog, LogConfig?> configOf)
+    private void LoadCurrent(LogDirectory directory, TopicPartition partition, bool isDuplicate, Func<FoundLog, LogConfig?> configOf)
     {
         try
         {
-            FoundLog found = Found(directory, partition, isTwice);
+            FoundLog found = Found(directory, partition, isDuplicate);
             if (configOf(found) is { } config)
             {
                 OpenLog(directory, partition, found.TopicId, config, isFound: true);

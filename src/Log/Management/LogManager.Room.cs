@@ -10,7 +10,7 @@ namespace Compat.Log;
 /// </content>
 public sealed partial class LogManager
 {
-    private readonly ConcurrentDictionary<TopicPartition, LogDirectory> _withoutRoom = new();
+    private readonly ConcurrentDictionary<TopicPartition, LogDirectory> _awaitingSpace = new();
 
     /// <summary>Why a directory rejected a write for lack of space within the last <paramref name="window"/>; null if it rejected none.</summary>
     public string? RecentRefusal(LogDirectory directory, TimeSpan window) =>
@@ -18,14 +18,14 @@ public sealed partial class LogManager
 
     private void OpenLater(LogDirectory directory, TopicPartition partition, StorageFullException reason)
     {
-        _withoutRoom[partition] = directory;
+        _awaitingSpace[partition] = directory;
         LogMessages.LogWithoutRoom(_context.Logger, partition, directory.Path, reason.Message);
     }
 
     /// <summary>The partitions of a directory whose logs are still closed.</summary>
     private IEnumerable<TopicPartition> UnopenedIn(LogDirectory directory)
     {
-        foreach ((TopicPartition partition, LogDirectory each) in _withoutRoom)
+        foreach ((TopicPartition partition, LogDirectory each) in _awaitingSpace)
         {
             if (each == directory)
             {
@@ -37,7 +37,7 @@ public sealed partial class LogManager
     /// <summary>Deletes a log that was never opened.</summary>
     private bool DeleteUnopened(TopicPartition partition)
     {
-        if (!_withoutRoom.TryRemove(partition, out LogDirectory? directory))
+        if (!_awaitingSpace.TryRemove(partition, out LogDirectory? directory))
         {
             return false;
         }

@@ -6,7 +6,7 @@ namespace Compat.Log;
 public sealed partial class LogManager
 {
     /// <summary>With more unflushed logs than this, closing flushes the whole volume instead of each log.</summary>
-    private const int FewLogs = 100;
+    private const int MaxLogsFlushedSeparately = 100;
 
     // Short enough that closed segments are usually below the recovery point at a crash, and long enough to cover many with one write.
     private static readonly TimeSpan RecoveryPointDelay = TimeSpan.FromSeconds(1);
@@ -15,7 +15,7 @@ public sealed partial class LogManager
 
     private readonly List<ITimer> _timers = [];
     private int _isClosed;
-    private volatile bool _hasBegunToLoad;
+    private volatile bool _hasStartedLoading;
     private volatile bool _hasLoaded;
 
     /// <summary>Starts the background tasks: retention, checkpoints, producer expiration and compaction.</summary>
@@ -98,20 +98,20 @@ public sealed partial class LogManager
     private void Close(LogDirectory directory, long brokerEpoch)
     {
         List<PartitionLog> logs = [.. LogsIn(directory)];
-        if (!_hasBegunToLoad && logs.Count == 0)
+        if (!_hasStartedLoading && logs.Count == 0)
         {
             // Any crash recovery is still pending, and the checkpoints describe logs that are not open.
             directory.RestoreCleanShutdown(_options.FlushOnClose);
             return;
         }
 
-        bool flushEach = _options.FlushOnClose && (logs.Count(log => log.RecoveryPoint < log.LogEndOffset) <= FewLogs
+        bool flushEach = _options.FlushOnClose && (logs.Count(log => log.RecoveryPoint < log.LogEndOffset) <= MaxLogsFlushedSeparately
             || !_context.Storage.CanFlushVolume);
         bool isAllWritten = TryAll(logs, log => log.Close(flushEach));
         try
         {
             MaybeFlushVolume();
-            if (isAllWritten && _hasBegunToLoad == _hasLoaded && !UnopenedIn(directory).Any() && TryPutAllInPlace())
+            if (isAllWritten && _hasStartedLoading == _hasLoaded && !UnopenedIn(directory).Any() && TryPutAllInPlace())
             {
                 logs.ForEach(log => log.MarkFlushed());
                 WriteAllCheckpoints(directory);
@@ -165,7 +165,7 @@ public sealed partial class LogManager
     private void WriteAllCheckpoints(LogDirectory directory)
     {
         Array.ForEach(directory.Checkpoints, checkpoint => directory.Write(checkpoint, UnopenedIn(directory), LogsIn(directory), _options.FlushOnClose));
-        directory.Forgotten();
+        directory.OnCheckpointsWritten();
     }
 
     private void WatchDirectories()
@@ -219,7 +219,7 @@ public sealed partial class LogManager
     private void WriteCheckpoints(Func<LogDirectory, OffsetCheckpoint> checkpointOf, bool flush)
     {
         // The metadata log is already running, but the checkpoints must keep the entries of logs that are not open yet.
-        if (!_hasLoaded && (_hasBegunToLoad || _logs.IsEmpty))
+        if (!_hasLoaded && (_hasStartedLoading || _logs.IsEmpty))
         {
             return;
         }

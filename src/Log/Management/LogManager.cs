@@ -112,7 +112,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
                     directories.FirstOrDefault()?.Failure);
             }
 
-            directories.Where(directory => !directory.IsOnline).ToList().ForEach(directory => directory.TellFailure());
+            directories.Where(directory => !directory.IsOnline).ToList().ForEach(directory => directory.LogFailure());
             return new LogManager(context, options, directories, metadataDirectory);
         }
         catch
@@ -171,7 +171,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
 
         lock (_creationLock)
         {
-            return EnsureTopicId(_logs.GetValueOrDefault(partition) ?? OpenOrMake(partition, topicId, config, directoryId, isCopied), topicId);
+            return EnsureTopicId(_logs.GetValueOrDefault(partition) ?? OpenOrCreate(partition, topicId, config, directoryId, isCopied), topicId);
         }
     }
 
@@ -237,7 +237,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
             : throw new LogDirectoryException($"The log {log} belongs to the topic with the id {log.TopicId}, not {topicId}.");
     }
 
-    private PartitionLog OpenOrMake(TopicPartition partition, Uuid topicId, LogConfig config, Uuid directoryId, bool isCopied)
+    private PartitionLog OpenOrCreate(TopicPartition partition, Uuid topicId, LogConfig config, Uuid directoryId, bool isCopied)
     {
         FlushRemovals();
         while (true)
@@ -287,7 +287,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
                 directory.ThrowIfGone();
             }
 
-            if (isNew && directory.Remembers(partition))
+            if (isNew && directory.MayHaveCheckpointOf(partition))
             {
                 // A new log must not inherit the checkpointed offsets of a deleted log with the same name.
                 directory.Forget(partition);
@@ -309,7 +309,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
             });
             _directoryOf[partition] = directory;
             _logs[partition] = log;
-            _withoutRoom.TryRemove(partition, out _);
+            _awaitingSpace.TryRemove(partition, out _);
             if (!directory.IsOnline && _logs.TryRemove(partition, out _))
             {
                 // The directory failed before this log was registered, so TakeOffline did not close it.

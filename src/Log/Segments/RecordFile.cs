@@ -14,7 +14,7 @@ namespace Compat.Log.Segments;
 internal sealed class RecordFile(LogContext context, SegmentFiles files, int size)
 {
     /// <summary>The minimum number of bytes for which a writeback is started.</summary>
-    private const int StartedTogether = 4 << 20;
+    private const int MinWritebackBytes = 4 << 20;
 
     private static readonly TimeSpan NameCheckInterval = TimeSpan.FromMilliseconds(10);
 
@@ -115,7 +115,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         int end = Size;
         // Less than before: the file was truncated.
         int from = end < _flushStartedUpTo ? 0 : _flushStartedUpTo;
-        if (end - from >= StartedTogether)
+        if (end - from >= MinWritebackBytes)
         {
             using SharedFile file = Acquire();
             file.File.StartFlush(from, end - from);

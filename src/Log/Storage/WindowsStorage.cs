@@ -39,7 +39,7 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
     /// <inheritdoc/>
     public IStorageFile Open(string path, StorageOpenMode mode, long preallocationBytes = 0) =>
         // Access denied fails at once. Only a file that is in use is retried.
-        WhenFree(() => files.Open(WindowsPath.Of(path), mode, preallocationBytes), isDenialPassing: false);
+        RetryWhileInUse(() => files.Open(WindowsPath.Of(path), mode, preallocationBytes), retriesAccessDenied: false);
 
     /// <inheritdoc/>
     public bool FileExists(string path) => files.FileExists(WindowsPath.Of(path));
@@ -54,7 +54,7 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
     public IReadOnlyList<StorageEntry> List(string directory) => files.List(WindowsPath.Of(directory));
 
     /// <inheritdoc/>
-    public void Rename(string from, string to) => WhenFree(() => files.Rename(WindowsPath.Of(from), WindowsPath.Of(to)));
+    public void Rename(string from, string to) => RetryWhileInUse(() => files.Rename(WindowsPath.Of(from), WindowsPath.Of(to)));
 
     /// <inheritdoc/>
     public void MoveAside(string from, string to, string lastFile)
@@ -64,7 +64,7 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
             files.Rename(WindowsPath.Of(from), WindowsPath.Of(to));
             return;
         }
-        catch (Exception exception) when (IsInUse(exception, isDenialPassing: true))
+        catch (Exception exception) when (IsInUse(exception, retriesAccessDenied: true))
         {
             // Open files can be moved, but their directory cannot.
         }
@@ -92,7 +92,7 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
         // The rename frees the name while open handles stay valid. After a crash before the deletion, the next start removes files with this suffix.
         string aside = $"{path}.{Interlocked.Increment(ref _deletions)}.deleted";
         Rename(path, aside);
-        return WhenFree(() => files.DeleteFile(WindowsPath.Of(aside)));
+        return RetryWhileInUse(() => files.DeleteFile(WindowsPath.Of(aside)));
     }
 
     /// <inheritdoc/>
@@ -100,9 +100,9 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
     {
         try
         {
-            WhenFree(() => files.DeleteDirectory(WindowsPath.Of(path)), DeletionTimeout);
+            RetryWhileInUse(() => files.DeleteDirectory(WindowsPath.Of(path)), DeletionTimeout);
         }
-        catch (Exception exception) when (IsInUse(exception, isDenialPassing: true))
+        catch (Exception exception) when (IsInUse(exception, retriesAccessDenied: true))
         {
             // The directory stays until a later call, as it also does when its files are deleted but still open.
         }
@@ -136,10 +136,10 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
         return held;
     }
 
-    private static bool IsInUse(Exception exception, bool isDenialPassing) => exception is IOException or UnauthorizedAccessException
-        && (exception.HResult is SharingViolation or LockViolation || (isDenialPassing && exception.HResult == AccessDenied));
+    private static bool IsInUse(Exception exception, bool retriesAccessDenied) => exception is IOException or UnauthorizedAccessException
+        && (exception.HResult is SharingViolation or LockViolation || (retriesAccessDenied && exception.HResult == AccessDenied));
 
-    private void WhenFree(Action action, TimeSpan? timeout = null) => WhenFree(
+    private void RetryWhileInUse(Action action, TimeSpan? timeout = null) => RetryWhileInUse(
         () =>
         {
             action();
@@ -147,7 +147,7 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
         },
         timeout);
 
-    private T WhenFree<T>(Func<T> action, TimeSpan? timeout = null, bool isDenialPassing = true)
+    private T RetryWhileInUse<T>(Func<T> action, TimeSpan? timeout = null, bool retriesAccessDenied = true)
     {
         Pauses pauses = new(timeout ?? InUseTimeout);
         while (true)
@@ -157,7 +157,7 @@ public sealed class WindowsStorage(IStorage files, Action<TimeSpan> wait) : ISto
             {
                 return action();
             }
-            catch (Exception exception) when (IsInUse(exception, isDenialPassing) && pauses.TryNext(out pause))
+            catch (Exception exception) when (IsInUse(exception, retriesAccessDenied) && pauses.TryNext(out pause))
             {
                 // Another process has it open.
             }

@@ -17,12 +17,12 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
     /// After this many consecutive responses that leave a partition behind, it moves to a catch-up fetcher. A partition that has
     /// missed little, or has a burst of writes, catches up within a few.
     /// </summary>
-    private const int AnswersToKeepUp = 10;
+    private const int MaxResponsesBehind = 10;
 
     private FetchPosition _sent;
 
     // Consecutive responses that left the partition below the leader's high watermark.
-    private int _answersBehind;
+    private int _responsesBehind;
 
     public Partition Partition { get; } = partition;
 
@@ -58,7 +58,7 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
     private FetchPosition Position => new(Partition.Log.LogEndOffset, Partition.Log.LatestEpoch, Partition.Log.LogStartOffset);
 
     /// <summary>Whether it still belongs to a fetcher of this pace, judging by the responses.</summary>
-    public bool Keeps(FollowerPace pace) => pace == FollowerPace.InStep ? _answersBehind < AnswersToKeepUp : _answersBehind > 0;
+    public bool Keeps(FollowerPace pace) => pace == FollowerPace.InStep ? _responsesBehind < MaxResponsesBehind : _responsesBehind > 0;
 
     /// <summary>Records the leader's high watermark after a response has been appended.</summary>
     public void OnFetched(long leaderHighWatermark, FetchOutcome outcome)
@@ -67,7 +67,7 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
         outcome.Copied += end - _sent.Offset;
         outcome.Committed += LeaderHighWatermark < 0 ? 0 : leaderHighWatermark - LeaderHighWatermark;
         LeaderHighWatermark = leaderHighWatermark;
-        _answersBehind = end < leaderHighWatermark ? _answersBehind + 1 : 0;
+        _responsesBehind = end < leaderHighWatermark ? _responsesBehind + 1 : 0;
     }
 
     /// <summary>Builds the partition's entry of the next request.</summary>

@@ -88,7 +88,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
         lock (_lock)
         {
             EndPauses(nowMs);
-            HoldWhatIsNotDurable(nowMs);
+            PauseUnflushed(nowMs);
             if (_partitions.Count == _pausing.Count + _outOfRange.Count)
             {
                 RestartSession();
@@ -264,7 +264,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
                 }
                 break;
             case ErrorCode.KafkaStorageError when followed.Partition.Log.IsFailed || followed.Partition.Log.IsClosed:
-                LogGivenUp(followed.Partition.TopicPartition);
+                LogStopped(followed.Partition.TopicPartition);
                 Drop(followed);
                 break;
             default:
@@ -282,13 +282,13 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
             outcome.Misplaced.Add(followed);
         }
         options.Throttle?.CountFetched(followed.Partition, data.Records.Size);
-        if (followed.IsReady && IsHeld(followed))
+        if (followed.IsReady && IsThrottled(followed))
         {
             Rest(followed, nowMs + ThrottledMs);
         }
     }
 
-    private bool IsHeld(FollowedPartition followed) =>
+    private bool IsThrottled(FollowedPartition followed) =>
         options.Throttle?.HoldsFetch(followed.Partition, followed.LeaderHighWatermark) ?? false;
 
     private void Pause(FollowedPartition followed, ErrorCode code, long nowMs)
@@ -325,7 +325,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
     {
         foreach (FollowedPartition followed in _pausing.Where(each => each.ReadyAtMs <= nowMs).ToArray())
         {
-            if (IsHeld(followed))
+            if (IsThrottled(followed))
             {
                 followed.ReadyAtMs = nowMs + ThrottledMs;
                 continue;
@@ -340,7 +340,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
     /// The leader treats a fetch offset as confirmation that this replica has all earlier records, and acknowledges them to producers. With
     /// flush.messages, that must wait for records that were appended just before a crash, or whose flush failed on a full disk.
     /// </summary>
-    private void HoldWhatIsNotDurable(long nowMs)
+    private void PauseUnflushed(long nowMs)
     {
         IEnumerable<FollowedPartition> asked = _session.IsFull ? _partitions.Values : _moved;
         foreach (FollowedPartition followed in asked.Where(each => each.IsReady && !each.Partition.Log.MayAcknowledgeAll()).ToArray())
@@ -386,7 +386,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
     private partial void LogPaused(TopicPartition partition, ErrorCode code);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Stopped replicating {Partition}: its log directory is offline")]
-    private partial void LogGivenUp(TopicPartition partition);
+    private partial void LogStopped(TopicPartition partition);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Replicating {Partition} failed")]
     private partial void LogFailed(TopicPartition partition, Exception exception);

@@ -15,7 +15,7 @@ public sealed class FollowerFetchers : IPartitionListener, IAsyncDisposable
     private readonly Lock _lock = new();
     private readonly Dictionary<Partition, (LeaderFetcher Fetcher, int LeaderId, int LeaderEpoch)> _assigned = [];
     private readonly Dictionary<(int LeaderId, int Index, FollowerPace Pace), LeaderFetcher> _fetchers = [];
-    private readonly HashSet<LeaderFetcher> _withNews = [];
+    private readonly HashSet<LeaderFetcher> _changedFetchers = [];
     private readonly List<Task> _ending = [];
     private int _fetchersPerLeader;
     private bool _isStopped;
@@ -57,7 +57,7 @@ public sealed class FollowerFetchers : IPartitionListener, IAsyncDisposable
                 foreach ((Partition partition, var now) in _assigned.ToArray())
                 {
                     Release(partition);
-                    _withNews.Add(Assign(partition, now.LeaderId, now.LeaderEpoch, now.Fetcher.Pace));
+                    _changedFetchers.Add(Assign(partition, now.LeaderId, now.LeaderEpoch, now.Fetcher.Pace));
                 }
                 WakeChangedFetchers();
             }
@@ -85,7 +85,7 @@ public sealed class FollowerFetchers : IPartitionListener, IAsyncDisposable
             {
                 return;
             }
-            _withNews.Add(Assign(partition, leaderId, leaderEpoch, FollowerPace.InStep));
+            _changedFetchers.Add(Assign(partition, leaderId, leaderEpoch, FollowerPace.InStep));
         }
     }
 
@@ -169,11 +169,11 @@ public sealed class FollowerFetchers : IPartitionListener, IAsyncDisposable
     /// <summary>Runs once per image, not for each partition.</summary>
     private void WakeChangedFetchers()
     {
-        foreach (LeaderFetcher fetcher in _withNews)
+        foreach (LeaderFetcher fetcher in _changedFetchers)
         {
             fetcher.WakeUp();
         }
-        _withNews.Clear();
+        _changedFetchers.Clear();
         EndIdle();
     }
 

@@ -130,7 +130,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
             // Without this loop no partition of the leader is replicated, so it continues after any exception.
             LogFailed(_leaderId, e);
             Partitions.OnFailure();
-            await RestAsync(cancellation, Options.PauseMs(_failures++)).ConfigureAwait(false);
+            await PauseAsync(cancellation, Options.PauseMs(_failures++)).ConfigureAwait(false);
         }
     }
 
@@ -141,7 +141,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
         _wakeUp.Wait(0, cancellation);
         if (Partitions.NextRequest(NowMs) is not { } request)
         {
-            await RestAsync(cancellation).ConfigureAwait(false);
+            await PauseAsync(cancellation).ConfigureAwait(false);
             return;
         }
         long askedAtMs = NowMs;
@@ -158,7 +158,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
         }
         Partitions.OnFailure();
         NoteUnreachable(answer.Reason!);
-        await RestAsync(cancellation, Options.PauseMs(_failures++)).ConfigureAwait(false);
+        await PauseAsync(cancellation, Options.PauseMs(_failures++)).ConfigureAwait(false);
     }
 
     private async ValueTask TakeAsync(FetchResponse response, CancellationToken cancellation)
@@ -172,7 +172,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
         }
         if (Pace == FollowerPace.Behind && _pauses.MsAfter(_environment.Time.GetElapsedTime(started), outcome) is > 0 and long pauseMs)
         {
-            await RestAsync(cancellation, pauseMs).ConfigureAwait(false);
+            await PauseAsync(cancellation, pauseMs).ConfigureAwait(false);
         }
     }
 
@@ -274,7 +274,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
     }
 
     /// <summary>Waits until a partition is set, a pause ends, or a time has passed.</summary>
-    private async Task RestAsync(CancellationToken cancellation, long longestMs = Timeout.Infinite)
+    private async Task PauseAsync(CancellationToken cancellation, long longestMs = Timeout.Infinite)
     {
         long? pauseMs = Partitions.NextReadyMs is { } readyMs ? Math.Max(0, readyMs - NowMs) : null;
         long restMs = longestMs == Timeout.Infinite ? pauseMs ?? Timeout.Infinite : Math.Min(longestMs, pauseMs ?? longestMs);

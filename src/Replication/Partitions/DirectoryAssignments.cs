@@ -28,13 +28,13 @@ public sealed class DirectoryAssignments(
     private static readonly Backoff Retries = Backoff.FromMilliseconds(100, 10_000);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<(Uuid TopicId, int Partition), Assignment> _untold = [];
+    private readonly Dictionary<(Uuid TopicId, int Partition), Assignment> _unreported = [];
 
     // Replicas whose logs are opened once there is disk space.
     private readonly HashSet<(Uuid TopicId, int Partition)> _unopened = [];
     private readonly CancellationTokenSource _stopping = new();
     private bool _isStarted;
-    private bool _isTelling;
+    private bool _isReporting;
 
     /// <summary>The number of replicas that are not reported yet.</summary>
     public int UnreportedCount
@@ -43,7 +43,7 @@ public sealed class DirectoryAssignments(
         {
             lock (_lock)
             {
-                return _untold.Count;
+                return _unreported.Count;
             }
         }
     }
@@ -92,7 +92,7 @@ public sealed class DirectoryAssignments(
     {
         lock (_lock)
         {
-            _untold[(topicId, partition.Partition)] = new Assignment(partition, directoryId);
+            _unreported[(topicId, partition.Partition)] = new Assignment(partition, directoryId);
         }
         MaybeTell();
     }
@@ -117,7 +117,7 @@ public sealed class DirectoryAssignments(
         }
     }
 
-    private void Compare(string topic, Uuid topicId, int index, Uuid told)
+    private void Compare(string topic, Uuid topicId, int index, Uuid assigned)
     {
         var partition = new TopicPartition(topic, index);
         lock (_lock)
@@ -128,14 +128,14 @@ public sealed class DirectoryAssignments(
             {
                 _unopened.Add((topicId, index));
             }
-            else if (directory.DirectoryId == told)
+            else if (directory.DirectoryId == assigned)
             {
-                _untold.Remove((topicId, index));
-                logs.Mover.ConfirmMove(partition, told);
+                _unreported.Remove((topicId, index));
+                logs.Mover.ConfirmMove(partition, assigned);
             }
             else
             {
-                _untold[(topicId, index)] = new Assignment(partition, directory.DirectoryId);
+                _unreported[(topicId, index)] = new Assignment(partition, directory.DirectoryId);
             }
             // A pending report stays even if its log has failed since, because the controller needs it to elect another leader.
         }
@@ -146,24 +146,24 @@ public sealed class DirectoryAssignments(
         CancellationToken stopping;
         lock (_lock)
         {
-            if (_isTelling || !_isStarted || _untold.Count == 0 || _stopping.IsCancellationRequested)
+            if (_isReporting || !_isStarted || _unreported.Count == 0 || _stopping.IsCancellationRequested)
             {
                 return;
             }
-            _isTelling = true;
+            _isReporting = true;
             stopping = _stopping.Token;
         }
-        _ = TellAsync(stopping);
+        _ = ReportAsync(stopping);
     }
 
-    private async Task TellAsync(CancellationToken cancellation)
+    private async Task ReportAsync(CancellationToken cancellation)
     {
         // Leaves the thread that publishes images, which must not block.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         int failures = 0;
         try
         {
-            while (NextToTell() is { Count: > 0 } next)
+            while (NextToReport() is { Count: > 0 } next)
             {
                 using PeerAnswer<AssignReplicasToDirsResponse> answer = await controller.SendAsync(PeerRequest.Of(Request(next), Timeout), cancellation)
                     .ConfigureAwait(false);
@@ -187,12 +187,12 @@ public sealed class DirectoryAssignments(
         }
     }
 
-    private List<(Uuid TopicId, Assignment Assignment)> NextToTell()
+    private List<(Uuid TopicId, Assignment Assignment)> NextToReport()
     {
         lock (_lock)
         {
-            _isTelling = _untold.Count > 0;
-            return [.. _untold.Limit(MaxPerRequest).Select(each => (each.Key.TopicId, each.Value))];
+            _isReporting = _unreported.Count > 0;
+            return [.. _unreported.Limit(MaxPerRequest).Select(each => (each.Key.TopicId, each.Value))];
         }
     }
 
@@ -206,16 +206,16 @@ public sealed class DirectoryAssignments(
     ];
 
     // A replica that the controller rejects is removed or about to be, which the metadata will show.
-    private void Forget(List<(Uuid TopicId, Assignment Assignment)> told, HashSet<(Uuid TopicId, int Partition)> refused)
+    private void Forget(List<(Uuid TopicId, Assignment Assignment)> assigned, HashSet<(Uuid TopicId, int Partition)> refused)
     {
         lock (_lock)
         {
-            foreach ((Uuid topicId, Assignment assignment) in told)
+            foreach ((Uuid topicId, Assignment assignment) in assigned)
             {
                 (Uuid, int Partition) replica = (topicId, assignment.Partition.Partition);
-                if (_untold.GetValueOrDefault(replica) == assignment)
+                if (_unreported.GetValueOrDefault(replica) == assignment)
                 {
-                    _untold.Remove(replica);
+                    _unreported.Remove(replica);
                     if (!refused.Contains(replica))
                     {
                         logs.Mover.ConfirmMove(assignment.Partition, assignment.DirectoryId);
@@ -230,7 +230,7 @@ public sealed class DirectoryAssignments(
     {
         lock (_lock)
         {
-            foreach (Assignment assignment in _untold.Values)
+            foreach (Assignment assignment in _unreported.Values)
             {
                 logs.Mover.ConfirmMove(assignment.Partition, assignment.DirectoryId);
             }

@@ -22,12 +22,12 @@ internal sealed class FollowerProgress(int brokerId, bool isInSync, long knownSi
     /// After this many responses with the same records, a follower is considered unable to store them. One or two may be lost
     /// with their connections. A follower with a full disk fetches five times within a third of a second.
     /// </summary>
-    private const int AnswersInVain = 5;
+    private const int MaxRepeatedResponses = 5;
 
     private long _lastFetchLeaderEndOffset = Unknown;
     private long _lastFetchTimeMs = Never;
     private long _lastConnectionId;
-    private int _answersInVain;
+    private int _repeatedResponses;
 
     public int BrokerId { get; } = brokerId;
 
@@ -51,7 +51,7 @@ internal sealed class FollowerProgress(int brokerId, bool isInSync, long knownSi
     public long LastCaughtUpMs { get; private set; } = isInSync ? knownSinceMs : Never;
 
     /// <summary>Whether it makes no progress although it is sent records: its disk is full, or the responses are lost.</summary>
-    public bool IsStuck => _answersInVain >= AnswersInVain;
+    public bool IsStuck => _repeatedResponses >= MaxRepeatedResponses;
 
     /// <summary>
     /// Records a fetch. The follower is caught up now if it fetches at the leader's log end. If it fetches at the log end of its
@@ -72,8 +72,8 @@ internal sealed class FollowerProgress(int brokerId, bool isInSync, long knownSi
         {
             LastCaughtUpMs = Math.Max(LastCaughtUpMs, _lastFetchTimeMs);
         }
-        _answersInVain = fetch.FetchOffset != LogEndOffset ? 0 : _answersInVain;
-        _answersInVain += fetch.HasRecords ? 1 : 0;
+        _repeatedResponses = fetch.FetchOffset != LogEndOffset ? 0 : _repeatedResponses;
+        _repeatedResponses += fetch.HasRecords ? 1 : 0;
         LogEndOffset = fetch.FetchOffset;
         LogStartOffset = fetch.LogStartOffset;
         BrokerEpoch = fetch.ReplicaEpoch;

@@ -174,14 +174,14 @@ public sealed partial class IsrKeeper(
     /// <summary>Passes the results to the partitions; true if some proposals must be sent again.</summary>
     private bool Conclude(IsrProposal[] proposals, AlterPartitionResponse? response)
     {
-        bool isAgain = false;
+        bool mustRetry = false;
         foreach (IsrProposal proposal in proposals)
         {
             IsrAnswer answer = response is null ? IsrAnswer.Refused(ErrorCode.NetworkException) : AnswerTo(proposal, response);
             if (proposal.Partition.OnIsrAnswer(proposal, answer))
             {
                 // Retries are not logged: without a controller, thousands of partitions each retry ten times a second.
-                isAgain = true;
+                mustRetry = true;
                 SendAgain(proposal);
             }
             else if (answer.ErrorCode != ErrorCode.None)
@@ -193,7 +193,7 @@ public sealed partial class IsrKeeper(
                 LogChanged(proposal.Partition.TopicPartition, string.Join(',', answer.Isr), answer.PartitionEpoch);
             }
         }
-        return isAgain;
+        return mustRetry;
     }
 
     private void SendAgain(IsrProposal proposal)

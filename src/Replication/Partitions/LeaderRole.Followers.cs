@@ -144,7 +144,7 @@ internal sealed partial class LeaderRole
     /// may be below records that the previous leader acknowledged.
     /// </summary>
     private bool MayJoin(FollowerProgress follower, PartitionLog log) =>
-        _hasSettled
+        _mayGrowIsr
         && !follower.IsStuck
         && follower.LogEndOffset >= log.HighWatermark
         && follower.LogEndOffset >= StartOffset

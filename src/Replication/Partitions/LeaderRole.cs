@@ -20,7 +20,7 @@ internal sealed partial class LeaderRole : PartitionRole
     private readonly RefusedBatches _refused = new();
     private volatile FollowerProgress[] _followers;
     private volatile IsrState _isr;
-    private bool _hasSettled = true;
+    private bool _mayGrowIsr = true;
 
     public LeaderRole(PartitionRegistration registration, PartitionEnvironment environment, long startOffset)
         : base(registration)
@@ -94,7 +94,7 @@ internal sealed partial class LeaderRole : PartitionRole
                 long since = _environment.SureSinceMs;
                 return Array.Exists(_followers, follower => follower.FollowedUntilMs >= since && _isr.Committed.Contains(follower.BrokerId))
                     || (_isr.Committed.Length == 1 && since != long.MaxValue
-                        && (Array.TrueForAll(_followers, follower => follower.FollowedUntilMs >= since || !MaySucceed(follower.BrokerId))
+                        && (Array.TrueForAll(_followers, follower => follower.FollowedUntilMs >= since || !CouldBeSuccessor(follower.BrokerId))
                             || _environment.IsMetadataCurrent));
             }
         }
@@ -104,7 +104,7 @@ internal sealed partial class LeaderRole : PartitionRole
     /// Whether a replica could succeed a leader that is alone in the ISR: it is an eligible leader replica (KIP-966), or it joined by a
     /// change whose response was lost. If the image lacks the latest change, the eligible replicas are unknown, so any replica could.
     /// </summary>
-    private bool MaySucceed(int brokerId) =>
+    private bool CouldBeSuccessor(int brokerId) =>
         _isr.PartitionEpoch != Registration.PartitionEpoch || _isr.MaximalContains(brokerId) || Registration.EligibleLeaderReplicas.Contains(brokerId);
 
     private bool IsCertain(in RecordBatchHeader outOfOrder)
@@ -149,7 +149,7 @@ internal sealed partial class LeaderRole : PartitionRole
                 }
                 _isr = new IsrState(registration.Isr, registration.PartitionEpoch);
             }
-            _hasSettled &= _followers.Length > 0;
+            _mayGrowIsr &= _followers.Length > 0;
             _followers = FollowersOf(registration, _followers);
             Registration = registration;
         }
@@ -163,7 +163,7 @@ internal sealed partial class LeaderRole : PartitionRole
     {
         lock (_lock)
         {
-            _hasSettled = true;
+            _mayGrowIsr = true;
         }
     }
 

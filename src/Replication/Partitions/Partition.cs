@@ -18,7 +18,7 @@ public sealed partial class Partition
     private readonly PartitionEnvironment _environment;
     private volatile PartitionRole _role;
     private volatile bool _isDeleted;
-    private int _workUnderWay;
+    private int _runningOperations;
 
     internal Partition(PartitionLog log, Uuid topicId, PartitionRegistration registration, PartitionEnvironment environment)
     {
@@ -277,7 +277,7 @@ public sealed partial class Partition
         // An append takes microseconds, so spinning is the cheapest wait.
         Interlocked.MemoryBarrier();
         var spin = default(SpinWait);
-        while (Volatile.Read(ref _workUnderWay) != 0)
+        while (Volatile.Read(ref _runningOperations) != 0)
         {
             spin.SpinOnce();
         }
@@ -291,9 +291,9 @@ public sealed partial class Partition
         public Work(Partition partition)
         {
             _partition = partition;
-            Interlocked.Increment(ref partition._workUnderWay);
+            Interlocked.Increment(ref partition._runningOperations);
         }
 
-        public void Dispose() => Interlocked.Decrement(ref _partition._workUnderWay);
+        public void Dispose() => Interlocked.Decrement(ref _partition._runningOperations);
     }
 }

@@ -14,9 +14,9 @@ public sealed partial class PartitionRegistry
     private const int RoomRetryMs = 1_000;
 
     // A repair reads the log first, which can be slow and blocks metadata updates. So the pause is a multiple of the last attempt's duration.
-    private const int PausesAnAttempt = 10;
+    private const int PauseFactor = 10;
 
-    private readonly HashSet<(Uuid TopicId, int Partition)> _withoutRoom = [];
+    private readonly HashSet<(Uuid TopicId, int Partition)> _awaitingSpace = [];
     private ITimer? _roomTimer;
     private long _lastAttemptMs;
     private MetadataImage _latest = MetadataImage.Empty;
@@ -34,7 +34,7 @@ public sealed partial class PartitionRegistry
 
     private void OpenLater(TopicPartition name, Uuid topicId, StorageFullException reason)
     {
-        if (_withoutRoom.Add((topicId, name.Partition)))
+        if (_awaitingSpace.Add((topicId, name.Partition)))
         {
             LogWithoutRoom(name, reason.Message);
         }
@@ -47,7 +47,7 @@ public sealed partial class PartitionRegistry
         {
             return;
         }
-        long pause = Math.Max(RoomRetryMs, _lastAttemptMs * PausesAnAttempt);
+        long pause = Math.Max(RoomRetryMs, _lastAttemptMs * PauseFactor);
         _roomTimer ??= _environment.Time.CreateTimer(_ => OpenWithoutRoom(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _roomTimer.Change(TimeSpan.FromMilliseconds(pause), Timeout.InfiniteTimeSpan);
     }
@@ -57,7 +57,7 @@ public sealed partial class PartitionRegistry
         lock (_gate)
         {
             long start = _environment.NowMs;
-            foreach ((Uuid topicId, int index) in _isDisposed ? [] : _withoutRoom.ToArray())
+            foreach ((Uuid topicId, int index) in _isDisposed ? [] : _awaitingSpace.ToArray())
             {
                 // The entries of a deleted topic have already been removed.
                 if (_latest.Topics.TryGet(topicId, out TopicImage? topic))
@@ -66,7 +66,7 @@ public sealed partial class PartitionRegistry
                 }
             }
             _lastAttemptMs = _environment.NowMs - start;
-            if (_withoutRoom.Count > 0)
+            if (_awaitingSpace.Count > 0)
             {
                 AwaitRoom();
             }
@@ -81,7 +81,7 @@ public sealed partial class PartitionRegistry
         {
             ApplyRegistration(name, topic.Id, registration, configOf(_latest, topic.Name));
         }
-        else if (_withoutRoom.Remove((topic.Id, index)))
+        else if (_awaitingSpace.Remove((topic.Id, index)))
         {
             DeleteLog(name);
         }
@@ -89,9 +89,9 @@ public sealed partial class PartitionRegistry
 
     private void DeleteWithoutRoom(TopicImage topic)
     {
-        for (int index = 0; _withoutRoom.Count > 0 && index < topic.Partitions.Length; index++)
+        for (int index = 0; _awaitingSpace.Count > 0 && index < topic.Partitions.Length; index++)
         {
-            if (_withoutRoom.Remove((topic.Id, index)))
+            if (_awaitingSpace.Remove((topic.Id, index)))
             {
                 DeleteLog(new TopicPartition(topic.Name, index));
             }

@@ -176,7 +176,7 @@ public sealed partial class PartitionRegistry(
         && (found.TopicId == Uuid.Zero || found.TopicId == topic.Id)
         && topic.Partition(found.TopicPartition.Partition) is { } partition
         && partition.Replicas.Contains(options.BrokerId)
-        && (found.DirectoryId == Uuid.Zero || partition.DirectoryOf(options.BrokerId) is var told && (DirectoryIds.IsReserved(told) || told == found.DirectoryId));
+        && (found.DirectoryId == Uuid.Zero || partition.DirectoryOf(options.BrokerId) is var assigned && (DirectoryIds.IsReserved(assigned) || assigned == found.DirectoryId));
 
     private void ApplyTopic(TopicDelta delta, MetadataImage image)
     {
@@ -234,7 +234,7 @@ public sealed partial class PartitionRegistry(
             TopicPartitions topic = _byId.GetOrAdd(topicId, static id => new TopicPartitions());
             topic.Set(name.Partition, partition);
             _byName[name.Topic] = topic;
-            _withoutRoom.Remove((topicId, name.Partition));
+            _awaitingSpace.Remove((topicId, name.Partition));
             Interlocked.Increment(ref _count);
             return partition;
         }
@@ -249,7 +249,7 @@ public sealed partial class PartitionRegistry(
         }
         catch (IOException e)
         {
-            _withoutRoom.Remove((topicId, name.Partition));
+            _awaitingSpace.Remove((topicId, name.Partition));
             // The other partitions keep serving. Until a restart, this one is treated as if another broker led it.
             LogNotOpened(name, e);
             return null;
