@@ -126,7 +126,7 @@ public sealed partial class PartitionLog
         if (firstOffset < _end.Offset)
         {
             return AppendResult.Failed(
-                ErrorCode.OffsetOutOfRange, $"The first offset {firstOffset} lies below the log end offset {_end.Offset}.", _logStartOffset);
+                ErrorCode.OffsetOutOfRange, $"The first offset {firstOffset} is below the log end offset {_end.Offset}.", _logStartOffset);
         }
 
         return Write(batches, firstOffset, appendTimeMs: -1, config);

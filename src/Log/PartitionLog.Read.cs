@@ -189,7 +189,7 @@ public sealed partial class PartitionLog
 
         if (batchSize == 0 && !isInTail)
         {
-            throw new LogDamagedException($"The offset {offset} lies in a damaged part of {segment}.");
+            throw new LogDamagedException($"The offset {offset} is in a damaged part of {segment}.");
         }
 
         int length = Math.Min(limit - position, minOneBatch ? Math.Max(maxBytes, batchSize) : maxBytes);

@@ -19,7 +19,7 @@ public sealed class SocketChannelDialer(SocketOptions options) : IChannelDialer,
             if (IsConnectedToItself(socket))
             {
                 socket.Dispose();
-                return new DialResult(null, "nobody listens");
+                return new DialResult(null, "nothing listens on that port");
             }
 
             var channel = new SocketChannel(socket, options, _senders);
@@ -29,7 +29,7 @@ public sealed class SocketChannelDialer(SocketOptions options) : IChannelDialer,
             }
 
             channel.Dispose();
-            return new DialResult(null, "the connection ended as soon as it was made");
+            return new DialResult(null, "the connection was closed immediately");
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException)
         {

@@ -74,7 +74,7 @@ internal sealed class Forwarder(QuorumController local, IControllerChannel contr
 
                 if (answer.IsAnswered && answer.Response.ErrorCode != ErrorCode.NotController)
                 {
-                    context.CloseConnection($"the controller cannot carry out its {TRequest.Key} v{context.ApiVersion}: {answer.Response.ErrorCode}");
+                    context.CloseConnection($"the controller cannot handle its {TRequest.Key} v{context.ApiVersion}: {answer.Response.ErrorCode}");
                     return null;
                 }
             }

@@ -30,7 +30,7 @@ internal sealed class PendingLogins(TimeProvider time)
             }
         }
 
-        oldest?.Close($"{Most} clients are logging in, and it is the one that takes longest");
+        oldest?.Close($"{Most} clients are logging in, which is the limit, and this login has taken the longest");
         return place;
     }
 

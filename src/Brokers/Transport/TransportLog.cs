@@ -12,7 +12,7 @@ internal static partial class TransportLog
     [LoggerMessage(2, LogLevel.Error, "The connection from {Client} failed and was closed.")]
     public static partial void ConnectionFailed(ILogger logger, IPEndPoint client, Exception exception);
 
-    [LoggerMessage(3, LogLevel.Error, "{Request} from {Client} failed; the connection is closed without an answer.")]
+    [LoggerMessage(3, LogLevel.Error, "{Request} from {Client} failed; the connection is closed without a response.")]
     public static partial void RequestFailed(ILogger logger, PendingRequest request, IPEndPoint client, Exception exception);
 
     [LoggerMessage(EventId = 4, Message = "Refused a connection from {Client} on {Listener}: {Limit} connections are allowed by {Setting}.")]
@@ -25,6 +25,6 @@ internal static partial class TransportLog
     public static partial void AddressThrottled(ILogger logger, LogLevel level, IPEndPoint client, string listener);
 
     [LoggerMessage(
-        6, LogLevel.Warning, "{Listener} has all connections that it may have: {Limit}, by {Setting}. New clients wait until others have left.")]
+        6, LogLevel.Warning, "{Listener} has reached {Limit} connections, the maximum set by {Setting}. New clients wait until a connection closes.")]
     public static partial void ConnectionsFull(ILogger logger, string listener, int limit, string setting);
 }

@@ -116,7 +116,7 @@ public sealed partial class LogManager
 
             if (claimed.Count > 1)
             {
-                throw new LogDirectoryException($"The log of {partition} is both in {claimed[0].Path} and in {claimed[1].Path}: move the one away that is out of date.");
+                throw new LogDirectoryException($"The log of {partition} is both in {claimed[0].Path} and in {claimed[1].Path}: move the outdated copy out of its log directory.");
             }
         }
 

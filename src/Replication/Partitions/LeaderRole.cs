@@ -45,7 +45,7 @@ internal sealed partial class LeaderRole : PartitionRole
         }
         if (!_refused.IsEmpty && _refused.ReasonToWait(batches.Span, _environment.NowMs) is not ErrorCode.None and var reason)
         {
-            return Failed(log, reason, "A batch before this one was refused, and is expected first.");
+            return Failed(log, reason, "An earlier batch of this producer was rejected and must be retried first.");
         }
         AppendResult result = AppendIfEnoughInSync(log, batches, requiredAcks, origin, transactionVersion);
         if (result.ErrorCode != ErrorCode.None || !_refused.IsEmpty)

@@ -213,7 +213,7 @@ public sealed partial class ProcessTests : IDisposable
             await client.ConnectAsync(IPAddress.Loopback, broker.Port, TestContext.Current.CancellationToken);
         }
 
-        await broker.UntilAsync(() => broker.Output.Any(line => line.Contains("256, by the limit of open files", StringComparison.Ordinal)), "warning");
+        await broker.UntilAsync(() => broker.Output.Any(line => line.Contains("256 connections, the maximum set by the limit of open files", StringComparison.Ordinal)), "warning");
 
         // A log still finds handles for its files.
         await CreateTopicAsync(first, "made-meanwhile");

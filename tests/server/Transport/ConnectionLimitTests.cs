@@ -57,7 +57,7 @@ public class ConnectionLimitTests
         Task<TestClient> third = ConnectAndAskAsync(clients);
         Task<TestClient> fourth = ConnectAndAskAsync(clients);
         await Eventually.True(() => _log.Lines.Count > 0);
-        Assert.Contains(isOfListener ? "listener.name.plaintext.max.connections" : "2, by max.connections", _log.Lines[0], StringComparison.Ordinal);
+        Assert.Contains(isOfListener ? "listener.name.plaintext.max.connections" : "2 connections, the maximum set by max.connections", _log.Lines[0], StringComparison.Ordinal);
         Assert.Equal(2, server.Connections.Count);
 
         first.Dispose();
