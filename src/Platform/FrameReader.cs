@@ -255,11 +255,7 @@ public sealed class FrameReader(IByteChannel channel, RequestMemory? memory = nu
         {
             _buffer = FrameBuffer.Rent(isSmall ? SharedReadBytes : Math.Min(_frameBytes, _provenBytes));
         }
-        else if (_end == _buffer.Capacity || (isShared && _start + _frameBytes > _buffer.Capacity))
-        {
-            Move(isSmall ? SharedReadBytes : GrownBytes(_end - _start));
-        }
-        else if (!isShared && _start > 0)
+        else if (_end == _buffer.Capacity || (isShared ? _start + _frameBytes > _buffer.Capacity : _start > 0))
         {
             Move(isSmall ? SharedReadBytes : GrownBytes(_end - _start));
         }

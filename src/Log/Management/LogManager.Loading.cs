@@ -47,7 +47,7 @@ public sealed partial class LogManager
 
         found.ForEach(each =>
         {
-            if (LogDirectoryName.TryParse(each.Name, out TopicPartition partition, out LogDirectoryKind kind) && kind == LogDirectoryKind.Current)
+            if (IsCurrentLog(each.Name, out TopicPartition partition))
             {
                 each.Directory.Found(partition, each.Name);
             }
@@ -99,7 +99,7 @@ public sealed partial class LogManager
         HashSet<string> duplicates = [];
         foreach (IGrouping<string, (LogDirectory Directory, string Name)> same in found.GroupBy(each => UsualName(each.Name)).Where(same => same.Drop(1).Any()))
         {
-            if (!LogDirectoryName.TryParse(same.Key, out TopicPartition partition, out LogDirectoryKind kind) || kind != LogDirectoryKind.Current)
+            if (!IsCurrentLog(same.Key, out TopicPartition partition))
             {
                 continue;
             }
@@ -124,12 +124,12 @@ public sealed partial class LogManager
     }
 
     /// <summary>Whether a directory has the log of the metadata quorum, which opens it itself.</summary>
-    private static bool IsOfQuorum(string name) =>
-        LogDirectoryName.TryParse(name, out TopicPartition partition, out LogDirectoryKind kind)
-        && kind == LogDirectoryKind.Current && partition.Topic == ClusterMetadataTopic;
+    private static bool IsOfQuorum(string name) => IsCurrentLog(name, out TopicPartition partition) && partition.Topic == ClusterMetadataTopic;
 
-    private static string UsualName(string name) =>
-        LogDirectoryName.TryParse(name, out TopicPartition partition, out LogDirectoryKind kind) && kind == LogDirectoryKind.Current ? LogDirectoryName.Of(partition) : name;
+    private static string UsualName(string name) => IsCurrentLog(name, out TopicPartition partition) ? LogDirectoryName.Of(partition) : name;
+
+    private static bool IsCurrentLog(string name, out TopicPartition partition) =>
+        LogDirectoryName.TryParse(name, out partition, out LogDirectoryKind kind) && kind == LogDirectoryKind.Current;
 
     private FoundLog Found(LogDirectory directory, TopicPartition partition, bool isDuplicate) => new(
         partition,
