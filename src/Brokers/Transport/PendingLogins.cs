@@ -25,8 +25,9 @@ internal sealed class PendingLogins(TimeProvider time)
             place = _oldestFirst.AddLast(connection);
             if (_oldestFirst.Count > Most)
             {
-                // It leaves the list when it has closed.
+                // Removed at once, or further logins would close the same connection again until it has ended.
                 oldest = _oldestFirst.First!.Value;
+                _oldestFirst.RemoveFirst();
             }
         }
 
@@ -39,7 +40,7 @@ internal sealed class PendingLogins(TimeProvider time)
     {
         lock (_lock)
         {
-            _oldestFirst.Remove(place);
+            place.List?.Remove(place);
         }
     }
 
