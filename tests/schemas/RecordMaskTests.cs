@@ -120,6 +120,24 @@ public sealed class RecordMaskTests : ISchemaLookup
         Assert.Equal(WireFormat.WithPrefix(1, "\n\u0003Xxx"u8), Mask(MaskType.Mask, "e_mail", WireFormat.WithPrefix(1, "\n\u0003Ann"u8)));
     }
 
+    [Theory]
+    [InlineData(MaskType.Mask, "\"string\"", "\"Ann\"", "\"Xxx\"")]
+    [InlineData(MaskType.Mask, """["null","string"]""", """{"string":"Ann"}""", """{"string":"Xxx"}""")]
+    [InlineData(MaskType.Remove, """["null","long"]""", """{"long":7}""", "null")]
+    [InlineData(MaskType.Mask, """{"type":"fixed","name":"F","size":1}""", "\"A\"", "\"\\u0000\"")]
+    [InlineData(MaskType.Mask, """["string",{"type":"map","values":"string"}]""", """{"map":{"email":"Ann","a":"b"}}""", """{"map":{"email":"Xxx","a":"b"}}""")]
+    public void An_Avro_value_without_fields_is_masked_whole(MaskType type, string schema, string value, string expected) =>
+        Assert.Equal(expected, Decode(Mask(type, "email", Encode(SchemaType.Avro, schema, value))));
+
+    [Fact]
+    public void A_map_entry_that_is_encoded_as_a_group_is_masked_by_its_key()
+    {
+        Encode(SchemaType.Protobuf, Protobuf, ProtobufOrder);
+        byte[] entry = [0x0B, 0x0A, 1, (byte)'k', 0x12, 3, 0x1A, 1, (byte)'A', 0x0C];
+
+        Assert.Contains("\"more\":{\"k\":\"X\"}", Decode(Mask(MaskType.Mask, "k", WireFormat.WithPrefix(1, [2, 2, 0x32, (byte)entry.Length, .. entry]))));
+    }
+
     [Fact]
     public void Billions_of_empty_items_are_masked_whole()
     {

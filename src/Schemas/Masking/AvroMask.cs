@@ -24,8 +24,10 @@ internal sealed class AvroMask(MaskSet rules, byte[] data)
             return rules.Apply(rules.Whole(), data).ToArray();
         }
 
-        // A single value has no field that a rule could name.
-        Copy(root, root.IsPrimitive ? rules.Whole() : selection, 0);
+        // A single value has no field that a rule could name. Kafka Connect writes an optional one as a union.
+        AvroType value = root.Kind == AvroKind.Union ? ReadBranch(root) : root;
+        _position = 0;
+        Copy(root, value.Kind is AvroKind.Record or AvroKind.Array or AvroKind.Map ? selection : rules.Whole(), 0);
         return _position == data.Length ? _output.Written.ToArray() : throw Mismatch();
     }
 
@@ -82,9 +84,9 @@ internal sealed class AvroMask(MaskSet rules, byte[] data)
     private void CopyUnion(AvroType union, ulong selection, int depth)
     {
         int start = _output.Length;
-        long branch = ReadLong();
-        WriteLong(branch);
-        Copy(branch >= 0 && branch < union.Branches.Length ? union.Branches[branch] : throw Mismatch(), selection, depth + 1);
+        AvroType branch = ReadBranch(union);
+        WriteLong(union.PositionOf(branch.FullName));
+        Copy(branch, selection, depth + 1);
         if (rules.Removes(selection) && union.PositionOf("null") is >= 0 and var none)
         {
             _output.Length = start;
@@ -117,6 +119,8 @@ internal sealed class AvroMask(MaskSet rules, byte[] data)
 
         WriteLong(0);
     }
+
+    private AvroType ReadBranch(AvroType union) => ReadLong() is >= 0 and var position && position < union.Branches.Length ? union.Branches[position] : throw Mismatch();
 
     // A negative count is followed by the block's size in bytes.
     private long ReadCount()

@@ -87,7 +87,7 @@ internal sealed class ProtobufMask(MaskSet rules, FileSet files, byte[] data)
 
     private void CopyField(Field field, ProtoReader value, ulong selection, int depth)
     {
-        if (value.Type == WireType.Delimited && field.MapEntry is { } entry)
+        if (value.Type is WireType.Delimited or WireType.StartGroup && field.MapEntry is { } entry)
         {
             CopyEntry(entry, value, selection, depth);
         }

@@ -21,7 +21,7 @@ internal sealed record RecordKey(string Type, string Subject, int Version = 0)
     /// </summary>
     public const string Noop = "NOOP";
 
-    /// <summary>Reads a key in any form that a registry has written. Returns null if it has no type.</summary>
+    /// <summary>Reads a key in any form that a registry has written. Returns null if it has no type, or if a CONTEXT key names no context.</summary>
     public static RecordKey? Read(ReadOnlySpan<byte> key)
     {
         string? type = null;
@@ -49,7 +49,8 @@ internal sealed record RecordKey(string Type, string Subject, int Version = 0)
             }
         }
 
-        return type is null ? null : new(type, SubjectNames.Normalize(subject), type == Schema ? version : 0);
+        subject = SubjectNames.Normalize(subject);
+        return type is null || (type == Context && !SubjectNames.IsContext(subject)) ? null : new(type, subject, type == Schema ? version : 0);
     }
 
     /// <summary>Writes the form that Confluent's registry writes today.</summary>

@@ -108,7 +108,7 @@ public sealed partial class RegistryState
                 _modes.Add(key.Subject, mode);
                 StoredBytes += SmallRecordBytes + key.Subject.Length;
                 return true;
-            case RecordKey.Context when key.Subject != "" && SubjectNames.IsContext(key.Subject):
+            case RecordKey.Context when key.Subject != "":
                 StoredBytes += _listedContexts.Add(SubjectNames.NameOfContext(key.Subject)) ? SmallRecordBytes + key.Subject.Length : 0;
                 return true;
             case RecordKey.DeleteSubject when value.Number("version") is int highest:

@@ -19,11 +19,13 @@ public static class SubjectNames
     /// <summary>The one spelling of a name: <c>:.:a</c> becomes <c>a</c>, and <c>:.east</c> becomes <c>:.east:</c>.</summary>
     public static string Normalize(string name)
     {
-        while (name.StartsWith(":.:", StringComparison.Ordinal))
+        int start = 0;
+        while (name.AsSpan(start).StartsWith(":.:"))
         {
-            name = name[3..];
+            start += 3;
         }
 
+        name = name[start..];
         return name == ":." ? "" : IsQualified(name) && name.IndexOf(':', 2) < 0 ? name + ":" : name;
     }
 

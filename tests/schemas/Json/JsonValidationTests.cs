@@ -114,6 +114,21 @@ public class JsonValidationTests
     public void The_payload_is_the_compact_value() => Assert.Equal(Expand(@"{'b':[1e3,0.50],'a':'é<\n'}"), Schema("{}").Encode(@"{ 'b': [1e3, 0.50], 'a': '\u00e9<\n' }"));
 
     [Fact]
+    public void A_comment_in_a_pattern_is_ignored()
+    {
+        ParsedSchema schema = Schema("{'pattern':'^a(?#e.g. a)$'}");
+
+        Assert.Null(schema.Objection("'a'"));
+        Assert.Contains("must match", schema.Objection("'b'"));
+    }
+
+    [Fact]
+    public void A_class_that_ends_elsewhere_in_each_dialect_gives_a_reason() => Assert.Contains("cannot be evaluated", Schema("{'pattern':'[].]'}").Objection("'a'"));
+
+    [Fact]
+    public void An_incomplete_escape_in_a_pattern_is_refused() => Assert.Contains("invalid regular expression", Refusal(@"{'pattern':'\\uD800\\uDC\u0000\u0000'}"));
+
+    [Fact]
     public void Half_of_a_surrogate_pair_is_refused() => Assert.Contains("not valid Unicode", Schema("{}").Objection(@"{'\ud83d':1}"));
 
     [Fact]

@@ -121,6 +121,15 @@ public class ProtobufLimitTests
         Damaged(Convert.FromBase64String(Parse(Library).TextAs("serialized")), Gen.Byte).Sample(damaged => CheckForms(Convert.ToBase64String(damaged)), iter: 2000, threads: 1);
 
     [Fact]
+    public void The_name_of_a_oneof_is_limited()
+    {
+        static ParsedSchema Named(int length) => Three($"message A {{ oneof {new string('o', length)} {{ int32 a = 1; }} }}");
+
+        Assert.Equal("A", Named(2048).Name);
+        Assert.Contains("limit of 2048 characters", Refusal(() => Named(2049)));
+    }
+
+    [Fact]
     public void A_damaged_payload_is_refused_or_gives_JSON_that_can_be_encoded()
     {
         var schema = Three("""

@@ -11,6 +11,10 @@ public class ProtobufValueTests
 {
     private static ParsedSchema One(string field) => Three($"message A {{ {field} v = 1; }} enum E {{ Z = 0; Y = 1; }}");
 
+    [Fact]
+    public void An_imported_enum_name_that_ends_in_a_digit_is_a_string() => Assert.Equal(
+        """{"v":["EU-WEST-1",7]}""", Stored("syntax = \"proto3\"; message A { repeated E v = 1; } enum E { EU-WEST-1 = 0; }").ToJson([0, 8, 0, 8, 7]));
+
     private static byte[] Payload(string hex) => Convert.FromHexString("00" + hex);
 
     [Theory]

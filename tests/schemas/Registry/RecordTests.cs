@@ -122,6 +122,29 @@ public class RecordTests
         Assert.NotEmpty(registry.Run(call => call.ListSchemas(":*:", Deleted.Included, false, withAliases: true, "", All)));
     }
 
+    [Theory]
+    [InlineData("""{"keytype":"CONTEXT","subject":"a"}""")]
+    [InlineData("""{"keytype":"CONTEXT","subject":"(.east)"}""")]
+    public void A_context_key_that_names_no_context_is_skipped(string key)
+    {
+        var registry = new MemoryRegistry();
+        registry.Register(":.east:a", "\"int\"");
+
+        Assert.False(registry.State.Apply(Encoding.UTF8.GetBytes(key), "{}"u8, isTombstone: false, 0));
+        Assert.False(registry.State.Apply(Encoding.UTF8.GetBytes(key), [], isTombstone: true, 0));
+        Assert.Equal([".", ".east"], registry.State.ContextNames);
+    }
+
+    [Fact]
+    public void A_name_that_repeats_the_default_context_is_copied_once()
+    {
+        string name = string.Concat(Enumerable.Repeat(":.:", 5000)) + "a";
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        Assert.Equal("a", SubjectNames.Normalize(name));
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1 << 20);
+    }
+
     [Fact]
     public void Md5_agrees_with_the_runtime_at_every_length_of_the_last_block()
     {

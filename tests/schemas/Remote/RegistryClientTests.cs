@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using System.Text.Json.Nodes;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Remote;
@@ -173,6 +174,40 @@ public sealed class RegistryClientTests
                 ["references"] = new JsonArray([.. used.Select(name => new JsonObject { ["name"] = name, ["subject"] = name, ["version"] = 1 })]),
             }.ToJsonString();
         }
+    }
+
+    [Fact]
+    public void A_request_has_only_the_members_that_are_set()
+    {
+        var plain = new RemoteSchema(SchemaType.Avro, "\"int\"");
+        RemoteSchema full = plain with { Type = SchemaType.Json, References = [new("n", "é", -1)], Metadata = """{"a":1}""", RuleSet = "{}" };
+
+        Assert.True(JsonNode.DeepEquals(JsonNode.Parse("""{"schema":"\"int\""}"""), JsonNode.Parse(plain.ToRequest())));
+        Assert.True(JsonNode.DeepEquals(
+            JsonNode.Parse("""{"schema":"\"int\"","schemaType":"JSON","references":[{"name":"n","subject":"é","version":-1}],"metadata":{"a":1},"ruleSet":{}}"""),
+            JsonNode.Parse(full.ToRequest())));
+    }
+
+    [Fact]
+    public void An_export_has_the_context_the_references_and_the_metadata()
+    {
+        using var registry = new ScriptedRegistry(path => (200, path.Split('?')[0] switch
+        {
+            "/schemas/ids/2" => """{"schemaType":"JSON","schema":"{}","references":[{"name":"n","subject":"b","version":3}],"metadata":{"properties":{"k":"v"}}}""",
+            "/schemas/ids/2/versions" => """[{"subject":":.shop:a","version":4}]""",
+            _ => """{"schemaType":"PROTOBUF","schema":"x","id":1,"version":3}""",
+        }));
+        using RegistryClient client = Connect(registry.Url);
+        var export = new SchemaExport(client);
+
+        Assert.True(export.Add(new SchemaId(2), "t-value"));
+        Assert.Equal(
+            [
+                """{"tenant":"default","context":".shop"}""",
+                """{"subject":":.shop:b","version":3,"id":1,"schemaType":"PROTOBUF","schema":"x","deleted":false}""",
+                """{"subject":":.shop:a","version":4,"id":2,"schemaType":"JSON","references":[{"name":"n","subject":"b","version":3}],"metadata":{"properties":{"k":"v"}},"schema":"{}","deleted":false}""",
+            ],
+            export.Records().ConvertAll(record => Encoding.UTF8.GetString(record.Value!)));
     }
 
     [Fact]

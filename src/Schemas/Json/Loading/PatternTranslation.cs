@@ -36,6 +36,12 @@ internal sealed class PatternTranslation
             {
                 ReadClass();
             }
+            else if (Skip("(?#"))
+            {
+                // A comment ends at the first parenthesis, so its text must not be translated into groups.
+                _result.Append("(?#");
+                _position += Rest.IndexOf(')') is >= 0 and var end ? end : Rest.Length;
+            }
             else if (Skip(@"\Q"))
             {
                 while (_position < text.Length && !Skip(@"\E"))
@@ -139,7 +145,8 @@ internal sealed class PatternTranslation
 
     private int ReadHex(int before, int digits, int after)
     {
-        if (digits <= 0 || Rest.Length < before + digits
+        // TryParse ignores NUL characters at the end.
+        if (digits <= 0 || Rest.Length < before + digits || Rest[before + digits - 1] == '\0'
             || !int.TryParse(Rest.Slice(before, digits), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out int code) || code is < 0 or > 0x10FFFF)
         {
             return -1;

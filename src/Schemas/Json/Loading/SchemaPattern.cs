@@ -65,6 +65,11 @@ internal sealed class SchemaPattern(string text)
                 _startsLinear = false;
                 budget.Spend(TimeoutsMs[attempt] * StepsPerMillisecond);
             }
+            catch (RegexParseException)
+            {
+                // The translation ends a class at a leading bracket, as ECMA-262 does, but .NET does not.
+                throw new SchemaException($"The pattern {SchemaJson.Quote(text)} cannot be evaluated. Escape each bracket that stands for itself.");
+            }
             catch (NotSupportedException)
             {
                 // The linear engine refuses this pattern, so both of its attempts are over.

@@ -99,6 +99,13 @@ internal sealed class ProtoValidator
     {
         CheckMembers(message);
         CheckNumbers(message);
+
+        // A comparison repeats the name for each field of the oneof.
+        if (message.Oneofs.Find(static oneof => oneof.Name.Length > Scope.MaxNameLength) is { } named)
+        {
+            throw new SchemaException($"The name of the oneof {Excerpt.Of(named.Name)} is longer than the limit of {Scope.MaxNameLength} characters. Use a shorter name.");
+        }
+
         if (!message.IsMapEntry && message.Flag("map_entry") == true)
         {
             throw new SchemaException($"{message.FullName} has the option map_entry, but not just a key = 1 and a value = 2. Write the field as map<key, value> instead.");

@@ -35,7 +35,7 @@ internal static class Scalars
         {
             json.WriteNullValue();
         }
-        else if (field.Kind.Is64Bit() || (field.Kind != FieldKind.Bool && (char.IsAsciiLetter(text[^1]) || Literals.IsName(text))))
+        else if (field.Kind.Is64Bit() || (field.Type is EnumType type ? type.Find((int)bits) != null : field.Kind != FieldKind.Bool && JavaNumber.IsWord(text)))
         {
             json.WriteStringValue(text);
         }
