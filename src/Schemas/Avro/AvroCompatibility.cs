@@ -56,7 +56,7 @@ internal sealed class AvroCompatibility
         if (writer.Kind == AvroKind.Union)
         {
             AvroProblem? first = null;
-            for (int i = 0; i < writer.Branches.Length && GoesOn(first); i++)
+            for (int i = 0; i < writer.Branches.Length && ShouldContinue(first); i++)
             {
                 AvroProblem? problem = Compare(reader, writer.Branches[i], new AvroPlace(place, $"/{i}"));
                 first ??= problem;
@@ -92,7 +92,7 @@ internal sealed class AvroCompatibility
         Outcome outcome = outcomes[writer] = new Outcome { IsReported = !_isTrial };
         AvroProblem? first = reader.Name == writer.Name || Array.IndexOf(reader.Aliases, writer.FullName) >= 0 ? null : Found(AvroFault.Name, reader, writer, place);
         bool isRenamed = first is not null && !_isTrial && _renamed.TryAdd(writer, reader);
-        for (int i = 0; i < reader.Fields.Length && GoesOn(first); i++)
+        for (int i = 0; i < reader.Fields.Length && ShouldContinue(first); i++)
         {
             AvroProblem? problem = CompareField(reader, i, writer, place);
             first ??= problem;
@@ -193,7 +193,7 @@ internal sealed class AvroCompatibility
         return index;
     }
 
-    private bool GoesOn(AvroProblem? first) => !IsFull && !(_isTrial && first is not null);
+    private bool ShouldContinue(AvroProblem? first) => !IsFull && !(_isTrial && first is not null);
 
     private AvroProblem Found(AvroFault fault, AvroType reader, AvroType writer, AvroPlace place, AvroProblem? cause = null)
     {

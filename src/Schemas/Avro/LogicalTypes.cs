@@ -5,11 +5,14 @@ namespace Compat.Schemas.Avro;
 /// <summary>Recognizes valid logical types. Only the order of a normalized text depends on them; invalid ones are plain properties.</summary>
 internal static class LogicalTypes
 {
+    /// <summary>The declared logical type, whether it is valid or not.</summary>
+    public static string? NameOf(AvroType type) => Property(type, "logicalType")?.Text;
+
     /// <summary>The names of the properties that describe a type's logical type, in their normalized order.</summary>
     public static string[] PropertiesOf(AvroType type)
     {
         AvroKind kind = type.Kind;
-        string? name = Property(type, "logicalType")?.Text;
+        string? name = NameOf(type);
         if (name == "decimal")
         {
             int precision = Property(type, "precision")?.AsCount() ?? 0;

@@ -39,7 +39,7 @@ public sealed class PayloadText : ISchemaLookup
     /// <summary>Why the last record with an <see cref="Id"/> could not be decoded.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>Announces another record.</summary>
+    /// <summary>Discards the decoded text. Call it before each record.</summary>
     public void Reset() => _isCurrent = false;
 
     /// <summary>The text, which is valid until the next <see cref="Reset"/>.</summary>
@@ -63,8 +63,7 @@ public sealed class PayloadText : ISchemaLookup
 
     private void Decode(in Record record, ReadOnlySpan<byte> bytes)
     {
-        // Registries count from 1, while small binary numbers begin with zeros.
-        if (WireFormat.Read(bytes[..Math.Min(bytes.Length, 32)], record.Headers, _isKey, out _) is not { } id || id is { Guid: null, Number: <= 0 })
+        if (WireFormat.Read(bytes[..Math.Min(bytes.Length, 32)], record.Headers, _isKey, out _) is not { IsPlausible: true } id)
         {
             return;
         }
@@ -122,7 +121,7 @@ public sealed class RecordText(ISchemaLookup schemas, string topic)
     /// <summary>The value.</summary>
     public PayloadText Value { get; } = new(schemas, topic, isKey: false);
 
-    /// <summary>Announces another record.</summary>
+    /// <summary>Discards the decoded text. Call it before each record.</summary>
     public void Reset()
     {
         Key.Reset();

@@ -33,8 +33,6 @@ internal sealed class AvroMask(MaskSet rules, byte[] data)
 
     private static SchemaException Mismatch() => new("The data does not fit its Avro schema.");
 
-    private static string? LogicalTypeOf(AvroType type) => Array.Find(type.Properties, property => property.Name == "logicalType")?.Text;
-
     private void Copy(AvroType type, ulong selection, int depth)
     {
         if (depth > SchemaLimits.MaxDepth || --_stepsLeft < 0)
@@ -46,7 +44,7 @@ internal sealed class AvroMask(MaskSet rules, byte[] data)
         {
             case AvroKind.Int or AvroKind.Long or AvroKind.Enum:
                 long number = ReadLong();
-                WriteLong(selection != 0 && (type.Kind == AvroKind.Enum || LogicalTypeOf(type) is not null) ? 0 : rules.Apply(selection, number));
+                WriteLong(selection != 0 && (type.Kind == AvroKind.Enum || LogicalTypes.NameOf(type) is not null) ? 0 : rules.Apply(selection, number));
                 break;
             case AvroKind.Boolean or AvroKind.Float or AvroKind.Double or AvroKind.Fixed:
                 ReadOnlySpan<byte> bytes = Take(type.Kind switch { AvroKind.Boolean => 1, AvroKind.Float => 4, AvroKind.Double => 8, _ => type.Size });
@@ -74,7 +72,7 @@ internal sealed class AvroMask(MaskSet rules, byte[] data)
 
     private ReadOnlySpan<byte> MaskText(AvroType type, ulong selection, ReadOnlySpan<byte> text) => selection == 0
         ? JsonMask.TryApply(rules, 0, text, out byte[]? masked) && masked is not null ? masked : text
-        : LogicalTypeOf(type) switch
+        : LogicalTypes.NameOf(type) switch
         {
             "decimal" => "\0"u8,
             "uuid" when !rules.OnlyHashes(selection) => "00000000-0000-0000-0000-000000000000"u8,

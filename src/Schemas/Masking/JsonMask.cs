@@ -37,7 +37,7 @@ internal sealed class JsonMask
             reader.Read();
             mask.Copy(ref reader, selection);
 
-            // This refuses anything behind the value.
+            // This refuses trailing text.
             reader.Read();
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)

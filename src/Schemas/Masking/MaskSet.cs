@@ -3,7 +3,7 @@ using System.Text;
 namespace Compat.Schemas.Masking;
 
 /// <summary>
-/// The rules for the keys, the values or the headers of one topic, and the path of the field at hand. A selection has one bit for each rule.
+/// The rules for the keys, the values or the headers of one topic, and the path of the current field. A selection has one bit for each rule.
 /// A rule that selects a field also selects everything in it, and the rules of a selection apply in their order.
 /// </summary>
 public sealed class MaskSet(Pseudonyms pseudonyms)

@@ -83,7 +83,7 @@ public sealed class RecordMask(string topic, ISchemaLookup schemas, Pseudonyms p
             return json ?? data.ToArray();
         }
 
-        if (WireFormat.Read(data, headers, isKey, out ReadOnlySpan<byte> payload) is { } id && id is not { Guid: null, Number: <= 0 } && MaskWithSchema(rules, id, payload, isKey) is { } masked)
+        if (WireFormat.Read(data, headers, isKey, out ReadOnlySpan<byte> payload) is { IsPlausible: true } id && MaskWithSchema(rules, id, payload, isKey) is { } masked)
         {
             // The id precedes the payload, or it is in a header together with Protobuf's message index.
             int prefix = data.Length - payload.Length;

@@ -25,4 +25,7 @@ public static class SchemaParser
         "PROTOBUF" => SchemaType.Protobuf,
         _ => null,
     };
+
+    /// <summary>The API's <c>schemaType</c> of a language.</summary>
+    public static string NameOf(SchemaType type) => type switch { SchemaType.Avro => "AVRO", SchemaType.Json => "JSON", _ => "PROTOBUF" };
 }

@@ -124,7 +124,7 @@ internal sealed class ProtobufCompatibility
             throw new SchemaException($"The comparison passes the limit of {MaxComparedFields} fields. Use fewer imported messages of the same name.");
         }
 
-        // A oneof may go as a whole: its name and all of its fields.
+        // A oneof may be removed as a whole: its name and all of its fields.
         var surviving = new HashSet<string>();
         foreach (var oneof in pair.Reader.Oneofs)
         {

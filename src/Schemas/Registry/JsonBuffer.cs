@@ -13,7 +13,7 @@ public sealed class JsonBuffer
     /// <summary>What was written since the last <see cref="Clear"/>.</summary>
     public ReadOnlyMemory<byte> Written => _bytes.WrittenMemory;
 
-    /// <summary>Forgets the bytes. The document goes on where it was.</summary>
+    /// <summary>Discards the written bytes. Later writes continue the same document.</summary>
     public void Clear() => _bytes.ResetWrittenCount();
 
     /// <summary>Begins an object or a list.</summary>

@@ -53,6 +53,11 @@ internal sealed record RecordKey(string Type, string Subject, int Version = 0)
         return type is null || (type == Context && !SubjectNames.IsContext(subject)) ? null : new(type, subject, type == Schema ? version : 0);
     }
 
+    /// <summary>The value of a context's CONTEXT record.</summary>
+    public static byte[] ContextValue(string prefix) => new JsonBuffer().Open('{').Member("tenant", "default").Member("context", SubjectNames.NameOfContext(prefix)).Close('}').Take();
+
+    public byte[] ToBytes() => Write(new()).Take();
+
     /// <summary>Writes the form that Confluent's registry writes today.</summary>
     public JsonBuffer Write(JsonBuffer json)
     {

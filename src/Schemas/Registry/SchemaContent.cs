@@ -52,7 +52,7 @@ public sealed class SchemaContent
     /// <summary>Computed at the first use, which for stored content is under the store's lock.</summary>
     internal Uuid Guid => _guid == default ? _guid = ComputeGuid() : _guid;
 
-    /// <summary>A hash that equivalent schemas share, or 0 while nobody has parsed this one. It spares parsing a subject's versions for each request.</summary>
+    /// <summary>A hash that equivalent schemas share, or 0 until this one is parsed. It avoids parsing a subject's versions for each request.</summary>
     internal int Fingerprint { get; set; }
 
     /// <summary>Equal GUIDs are not enough: the GUID leaves out the type, and joins the parts without separators.</summary>

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Compat.Schemas.Registry;
 using Compat.Schemas.Serdes;
 
 namespace Compat.Schemas.Remote;
@@ -45,7 +46,7 @@ public sealed class RegistryClient(IRegistryConnection connection) : IDisposable
     {
         using JsonDocument json = connection.Send($"/schemas/guids/{Uri.EscapeDataString(guid)}/ids");
         JsonElement first = json.RootElement.ValueKind == JsonValueKind.Array && json.RootElement.GetArrayLength() > 0 ? json.RootElement[0] : default;
-        context = RemoteSchema.TextOf(first, "context") is { } name and not "." ? $":{name}:" : "";
+        context = SubjectNames.PrefixOf(RemoteSchema.TextOf(first, "context") ?? ".");
         return RemoteSchema.NumberOf(first, "id");
     }
 

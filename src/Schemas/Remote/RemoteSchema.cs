@@ -1,7 +1,8 @@
-using System.Buffers;
+using System.Text;
 using System.Text.Json;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Parsing;
+using Compat.Schemas.Registry;
 
 namespace Compat.Schemas.Remote;
 
@@ -83,47 +84,15 @@ public sealed record RemoteSchema(SchemaType Type, string Text)
     /// <summary>The body of a registration or a lookup.</summary>
     internal byte[] ToRequest()
     {
-        var buffer = new ArrayBufferWriter<byte>();
-        using var json = new Utf8JsonWriter(buffer);
-        json.WriteStartObject();
-        json.WriteString("schema"u8, Text);
-
         // The oldest registries refuse members that they do not know.
-        if (Type != SchemaType.Avro)
-        {
-            json.WriteString("schemaType"u8, Type == SchemaType.Json ? "JSON" : "PROTOBUF");
-        }
-
-        if (References.Count > 0)
-        {
-            json.WriteStartArray("references"u8);
-            foreach (RemoteReference reference in References)
-            {
-                json.WriteStartObject();
-                json.WriteString("name"u8, reference.Name);
-                json.WriteString("subject"u8, reference.Subject);
-                json.WriteNumber("version"u8, reference.Version);
-                json.WriteEndObject();
-            }
-
-            json.WriteEndArray();
-        }
-
-        WriteIfSet(json, "metadata"u8, Metadata);
-        WriteIfSet(json, "ruleSet"u8, RuleSet);
-        json.WriteEndObject();
-        json.Flush();
-        return buffer.WrittenSpan.ToArray();
+        JsonBuffer json = new JsonBuffer().Open('{').Name("schema").Value(Text).Member("schemaType", Type == SchemaType.Avro ? null : SchemaParser.NameOf(Type));
+        SchemaReference.Write(json, StoredReferences());
+        return json.RawMember("metadata", Utf8Of(Metadata)).RawMember("ruleSet", Utf8Of(RuleSet)).Close('}').Take();
     }
 
-    private static void WriteIfSet(Utf8JsonWriter json, ReadOnlySpan<byte> name, string? value)
-    {
-        if (value is not null)
-        {
-            json.WritePropertyName(name);
-            json.WriteRawValue(value);
-        }
-    }
+    internal SchemaReference[] StoredReferences() => [.. References.Select(reference => new SchemaReference(reference.Name, reference.Subject, reference.Version))];
+
+    private static byte[]? Utf8Of(string? json) => json is null ? null : Encoding.UTF8.GetBytes(json);
 
     private static bool Has(JsonElement json, string name, JsonValueKind kind, out JsonElement value)
     {

@@ -1,5 +1,6 @@
 using Compat.Schemas.Formats;
 using Compat.Schemas.Parsing;
+using Compat.Schemas.Registry;
 using Compat.Schemas.Serdes;
 
 namespace Compat.Schemas.Remote;
@@ -47,9 +48,6 @@ public sealed class RemoteSchemas(RegistryClient client, TimeProvider time) : IS
     /// <exception cref="RegistryClientException">The registry cannot be asked, or refuses to answer.</exception>
     public ParsedSchema Parse(RemoteSchema schema) => Parse(schema, out _);
 
-    private static string InContextOf(string? referrer, string subject) =>
-        referrer is [':', '.', ..] && subject is not [':', '.', ..] ? referrer[..(referrer.IndexOf(':', 1) + 1)] + subject : subject;
-
     private bool IsOver(Entry failure) => time.GetElapsedTime(failure.FailedAt).TotalSeconds >= SecondsOfFailure;
 
     private Entry Fetch(SchemaId id, string subject)
@@ -90,7 +88,7 @@ public sealed class RemoteSchemas(RegistryClient client, TimeProvider time) : IS
             }
             else if (last.Schema.References[last.Next++] is var reference && names.Add(reference.Name))
             {
-                path.Add(new Visit(reference.Name, Referenced(InContextOf(last.Schema.Subject, reference.Subject), reference)));
+                path.Add(new Visit(reference.Name, Referenced(SubjectNames.Resolve(last.Schema.Subject ?? "", reference.Subject), reference)));
                 characters += path[^1].Schema.Text.Length;
                 if (names.Count > MaxReferences || characters > MaxCharacters)
                 {

@@ -1,6 +1,6 @@
 using System.Text;
-using System.Text.Json;
 using Compat.Schemas.Formats;
+using Compat.Schemas.Parsing;
 using Compat.Schemas.Registry;
 using Compat.Schemas.Serdes;
 
@@ -60,11 +60,10 @@ public sealed class SchemaExport(RegistryClient client)
         {
             if (SubjectNames.ContextOf(schema.Subject!) is var context && contexts.Add(context))
             {
-                byte[] value = new JsonBuffer().Open('{').Member("tenant", "default").Member("context", SubjectNames.NameOfContext(context)).Close('}').Take();
-                records.Add(new(new RecordKey(RecordKey.Context, context).Write(new JsonBuffer()).Take(), value));
+                records.Add(new(new RecordKey(RecordKey.Context, context).ToBytes(), RecordKey.ContextValue(context)));
             }
 
-            byte[] key = new RecordKey(RecordKey.Schema, schema.Subject!, schema.Version).Write(new JsonBuffer()).Take();
+            byte[] key = new RecordKey(RecordKey.Schema, schema.Subject!, schema.Version).ToBytes();
             records.Add(new(key, new SchemaVersion(schema.Subject!, schema.Version, schema.Id, ContentOf(schema)).Write(isDeleted: false)));
         }
 
@@ -72,17 +71,11 @@ public sealed class SchemaExport(RegistryClient client)
     }
 
     private static SchemaContent ContentOf(RemoteSchema schema) => new(
-        schema.Type switch { SchemaType.Avro => "AVRO", SchemaType.Json => "JSON", _ => "PROTOBUF" },
+        SchemaParser.NameOf(schema.Type),
         Encoding.UTF8.GetBytes(schema.Text),
-        [.. schema.References.Select(reference => new SchemaReference(reference.Name, reference.Subject, reference.Version))],
-        schema.Metadata is null ? null : SchemaMetadata.Read(Parse(schema.Metadata)),
-        schema.RuleSet is null ? null : new RuleSet(Parse(schema.RuleSet)));
-
-    private static JsonElement Parse(string json)
-    {
-        var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(json));
-        return JsonElement.ParseValue(ref reader);
-    }
+        schema.StoredReferences(),
+        schema.Metadata is null ? null : SchemaMetadata.Read(SchemaJson.Parse(schema.Metadata, "The metadata")),
+        schema.RuleSet is null ? null : new RuleSet(SchemaJson.Parse(schema.RuleSet, "The rule set")));
 
     private void Keep(RemoteSchema schema, List<RemoteSchema> open)
     {

@@ -13,11 +13,11 @@ public sealed class LogStore(ISchemaTopic topic, TimeProvider time) : IRegistryS
     /// <summary>A decision is repeated if a client writes to the topic while it runs.</summary>
     private const int MaxAttempts = 100;
 
-    /// <summary>Most turns take microseconds. An asynchronous wait would pass each of them to another thread.</summary>
+    /// <summary>Most callers hold the lock for microseconds. An asynchronous wait would move each of them to another thread.</summary>
     private const int BlockingWaitMs = 1;
 
     // After that, waiting callers hold no thread, because a replay can take a second. The connection limit bounds their number.
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly SemaphoreSlim _lock = new(1);
     private volatile Replay? _replay;
 
     /// <inheritdoc/>
@@ -35,9 +35,9 @@ public sealed class LogStore(ISchemaTopic topic, TimeProvider time) : IRegistryS
         {
             ISchemaLog? log = null;
             long seen = 0;
-            if (!_turn.Wait(BlockingWaitMs, CancellationToken.None))
+            if (!_lock.Wait(BlockingWaitMs, CancellationToken.None))
             {
-                await _turn.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+                await _lock.WaitAsync(CancellationToken.None).ConfigureAwait(false);
             }
 
             try
@@ -55,7 +55,7 @@ public sealed class LogStore(ISchemaTopic topic, TimeProvider time) : IRegistryS
             }
             finally
             {
-                _turn.Release();
+                _lock.Release();
 
                 // A refusal also reveals what the delegate has seen.
                 await (log?.WaitUntilCommittedAsync(seen, cancellation) ?? ValueTask.CompletedTask).ConfigureAwait(false);

@@ -17,7 +17,7 @@ internal sealed partial class Validator
         JsonValueKind.Null => type == "null",
 
         // Draft 4 goes by the spelling, so 1.0 is no integer there.
-        JsonValueKind.Number => type == "number" || (type == "integer" && (draft == Draft.V4 ? value.Text.AsSpan().IndexOfAny(".eE") < 0 : value.Number!.IsInteger)),
+        JsonValueKind.Number => type == "number" || (type == "integer" && (draft == Draft.V4 ? value.IsInteger : value.Number!.IsInteger)),
         _ => type == "boolean",
     };
 

@@ -15,6 +15,18 @@ internal class Element
     /// <summary>A stable sort by number and name. All kinds of elements share it, because each sorted type enlarges the native binary.</summary>
     public static IEnumerable<Element> Sorted(IEnumerable<Element> elements) => elements.Order(new ByNumberAndName());
 
+    public static List<T> SortedList<T>(List<T> elements)
+        where T : Element
+    {
+        var sorted = new List<T>(elements.Count);
+        foreach (T element in Sorted(elements))
+        {
+            sorted.Add(element);
+        }
+
+        return sorted;
+    }
+
     public void Add(ProtoOption option) => (_options ??= []).Add(option);
 
     public void SetOptions(List<ProtoOption> options) => _options = options;

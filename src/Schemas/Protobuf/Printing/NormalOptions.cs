@@ -15,7 +15,7 @@ internal static class NormalOptions
         }
 
         var normal = new List<ProtoOption>();
-        foreach (var group in ProtoOption.ByName(Sorted(qualified)))
+        foreach (var group in ProtoOption.ByName(Element.SortedList(qualified)))
         {
             var extension = group[0].IsCustom ? scope.FindExtension("." + group[0].Name) : null;
             foreach (var option in extension is { IsRepeated: false } ? [Merge(group, extension)] : group)
@@ -105,18 +105,7 @@ internal static class NormalOptions
             IsCustom = value.IsCustom,
             Kind = value.Kind,
             Text = value.Kind == OptionKind.Number ? NormalNumber.Of(value.Text) : value.Text,
-            Items = value.Kind == OptionKind.Message ? Sorted(items) : items,
+            Items = value.Kind == OptionKind.Message ? Element.SortedList(items) : items,
         };
-    }
-
-    private static List<ProtoOption> Sorted(List<ProtoOption> options)
-    {
-        var sorted = new List<ProtoOption>(options.Count);
-        foreach (ProtoOption option in Element.Sorted(options))
-        {
-            sorted.Add(option);
-        }
-
-        return sorted;
     }
 }

@@ -57,12 +57,6 @@ internal static class Normalization
             }
         }
 
-        var sorted = new List<RangeList>();
-        foreach (RangeList list in Element.Sorted(single))
-        {
-            sorted.Add(list);
-        }
-
-        return sorted;
+        return Element.SortedList(single);
     }
 }

@@ -20,7 +20,7 @@ public static class Registration
         SchemaContent content = request.Content.With(request.Content.Metadata, ruleSet: null);
 
         // A known schema gets its id in every mode. With metadata from the config, the request is not complete yet.
-        var known = new SchemaMatch(call, subject, VersionsThatAnswer(subject, request));
+        var known = new SchemaMatch(call, subject, ReusableVersions(subject, request));
         SchemaContent? searched = config.DefaultMetadata is null && config.OverrideMetadata is null ? content : null;
         if (searched is not null && known.Find(name, searched, normalize) is { } found)
         {
@@ -99,7 +99,7 @@ public static class Registration
     }
 
     /// <summary>The versions that make a registration unnecessary if they have its schema. A request for a certain version must also have that version's id.</summary>
-    private static Predicate<SchemaVersion> VersionsThatAnswer(Subject? subject, SchemaRequest request)
+    private static Predicate<SchemaVersion> ReusableVersions(Subject? subject, SchemaRequest request)
     {
         int number = request.Version == -1 ? subject?.Latest?.Number ?? -1 : request.Version;
         bool takesAnyId = request.Id < 0 && request.Version is 0 or -1;
@@ -154,13 +154,13 @@ public static class Registration
     private static FoundSchema Store(RegistryCall call, Subject? subject, SchemaVersion version)
     {
         call.RefuseIfFull();
-        string prefix = SubjectNames.ContextOf(version.Subject), context = SubjectNames.NameOfContext(prefix);
-        if (!call.State.ContextNames.Contains(context))
+        string prefix = SubjectNames.ContextOf(version.Subject);
+        if (!call.State.ContextNames.Contains(SubjectNames.NameOfContext(prefix)))
         {
-            call.Put(new(RecordKey.Context, prefix), new JsonBuffer().Open('{').Member("tenant", "default").Member("context", context).Close('}').Take());
+            call.Put(new(RecordKey.Context, prefix), RecordKey.ContextValue(prefix));
         }
 
-        // A soft-deleted version that returns under a new number goes for good. The new record keeps its id.
+        // A soft-deleted version is deleted permanently when its schema is registered again. The new record keeps its id.
         for (int i = subject?.LiveCount < subject?.Versions.Count ? subject!.Versions.Count - 1 : -1; i >= 0; i--)
         {
             if (subject!.Versions[i] is { IsDeleted: true } old && old.Id == version.Id && old.Number < version.Number && !call.State.ReferrersOf(old).Any())

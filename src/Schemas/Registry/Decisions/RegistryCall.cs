@@ -88,7 +88,7 @@ public sealed class RegistryCall
 
     internal void Put(RecordKey key, byte[] value)
     {
-        byte[] keyBytes = key.Write(new()).Take();
+        byte[] keyBytes = key.ToBytes();
         if (keyBytes.Length + value.Length > Options.MaxRecordBytes)
         {
             throw Errors.TooLarge(key.Type == RecordKey.Config ? "config" : "schema", Options.MaxRecordBytes);
@@ -105,7 +105,7 @@ public sealed class RegistryCall
             _records.Add(new(form, null));
         }
 
-        _records.Add(new(key.Write(new()).Take(), null));
+        _records.Add(new(key.ToBytes(), null));
     }
 
     internal void Erase(SchemaVersion version)
@@ -114,7 +114,7 @@ public sealed class RegistryCall
         Erase(new RecordKey(RecordKey.Schema, version.Subject, version.Number));
     }
 
-    /// <summary>Call this before a version's record goes. If it has the highest id, compaction would otherwise free that id for another schema.</summary>
+    /// <summary>Call this before a version's record is deleted or replaced. If it has the highest id, compaction would otherwise free that id for another schema.</summary>
     internal void KeepId(SchemaVersion version)
     {
         SchemaContext context = State.FindSubject(version.Subject)!.Context;
