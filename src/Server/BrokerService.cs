@@ -220,7 +220,7 @@ internal sealed partial class BrokerService : IHostedService
     [LoggerMessage(7, LogLevel.Warning, "{Line}")]
     private partial void LogWarning(string line);
 
-    [LoggerMessage(3, LogLevel.Critical, "The broker cannot go on and stops")]
+    [LoggerMessage(3, LogLevel.Critical, "The broker stops after a fatal error")]
     private partial void LogFatal(Exception exception);
 
     [LoggerMessage(4, LogLevel.Information, "Stopped")]

@@ -30,7 +30,7 @@ internal sealed class ControlChannel(Socket socket) : NetworkStream(socket, owns
             int length = BinaryPrimitives.ReadInt32BigEndian(buffer);
             if (length < 0 ? ~length > buffer.Length : file is null)
             {
-                throw new IOException("The other side of the control socket has sent something unexpected.");
+                throw new IOException("The control socket received a malformed message.");
             }
 
             if (length < 0)

@@ -68,7 +68,7 @@ internal sealed class LineWriter(TextWriter output) : IDisposable
             if (_leftOut > 0 && _waiting.Count < MaxWaiting)
             {
                 (long count, _leftOut) = (_leftOut, 0);
-                _waiting.Enqueue(string.Create(CultureInfo.InvariantCulture, $"({count} lines are missing here, because nothing took them)"));
+                _waiting.Enqueue(string.Create(CultureInfo.InvariantCulture, $"({count} lines are missing here, because the output was blocked)"));
             }
 
             if (_waiting.TryDequeue(out string? line))

@@ -91,7 +91,7 @@ internal sealed class SecureStart
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new IOException($"--secure cannot keep its certificates in {Path.GetDirectoryName(Authority.ServerFile)}: {e.Message}", e);
+            throw new IOException($"--secure cannot store its certificates in {Path.GetDirectoryName(Authority.ServerFile)}: {e.Message}", e);
         }
     }
 

@@ -34,7 +34,7 @@ public sealed partial class TestKafka
     {
         if (moment.Kafka != this)
         {
-            throw new ArgumentException("The moment is of another Kafka.", nameof(moment));
+            throw new ArgumentException("The snapshot belongs to another TestKafka.", nameof(moment));
         }
 
         await Task.WhenAll(Brokers.Select(broker => broker.KillAsync()));
@@ -53,7 +53,7 @@ public sealed partial class TestKafka
     {
         if (_options.DataDirectory is not null)
         {
-            throw new InvalidOperationException($"Moments are kept of data in memory only, and {nameof(TestKafkaOptions.DataDirectory)} is set.");
+            throw new InvalidOperationException($"Snapshots need data in memory, but {nameof(TestKafkaOptions.DataDirectory)} is set.");
         }
     }
 }

@@ -54,7 +54,7 @@ public sealed partial class TestKafka
     {
         PartitionRegistration registration = Registration(topic, partition);
         return registration.Leader == PartitionRegistration.NoLeader
-            ? throw new InvalidOperationException($"Nobody leads {topic}-{partition}.")
+            ? throw new InvalidOperationException($"{topic}-{partition} has no leader.")
             : Broker(registration.Leader);
     }
 

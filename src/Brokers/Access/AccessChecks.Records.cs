@@ -44,7 +44,7 @@ internal sealed partial class AccessChecks
                 // A producer with acks=0 reads no response, so closing the connection is the only way to report the error.
                 rights.Context.CloseConnection(refused.Errors.All(error => error == ErrorCode.UnknownTopicId)
                     ? "it produced with acks=0 to a topic that is not known here"
-                    : "it may not write to a topic, and waits for no answer that could say so");
+                    : "it may not write to a topic, and acks=0 has no response for the error");
                 return null;
             }
 

@@ -40,7 +40,7 @@ internal sealed partial class AccessChecks
         return _byKey.TryGetValue(handler.Key, out Func<ApiHandler, ApiHandler>? guard) ? guard(handler)
             : needed.IsEmpty ? handler
             : needed.All(permission => permission.Resource == AclResourceType.Cluster) ? GuardByCluster(handler)
-            : throw new InvalidOperationException($"{handler.Key} needs rights, and {nameof(AccessChecks)} has no check for it.");
+            : throw new InvalidOperationException($"{handler.Key} needs permissions, and {nameof(AccessChecks)} has no check for it.");
     }
 
     /// <summary>Removes the denied entries from a list and returns them. It takes one pass, because a small request can name a million topics.</summary>

@@ -91,7 +91,7 @@ public sealed partial class DynamicBrokerConfig(BrokerConfig initial, ILogger<Dy
     [LoggerMessage(Level = LogLevel.Warning, Message = "Dynamic configuration {Name} is ignored: {Problem}")]
     private partial void LogUnusable(string name, string problem);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "{Name} has the value that the cluster sets for all brokers, not the one that this broker was started with")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "{Name} has a cluster-wide dynamic value, which overrides this broker's startup value")]
     private partial void LogOverridden(string name);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Ignoring a change of the dynamic configuration: {Problem}")]

@@ -96,7 +96,7 @@ public sealed class Fault
     {
         if (probability is not (> 0 and <= 1))
         {
-            throw new ArgumentOutOfRangeException(nameof(probability), probability, "A probability is above 0 and up to 1.");
+            throw new ArgumentOutOfRangeException(nameof(probability), probability, "The probability must be above 0 and at most 1.");
         }
 
         lock (_lock)

@@ -28,12 +28,12 @@ public sealed class FaultList
     {
         if (fault.Effect == FaultEffect.Answer && !fault.IsForRegistry && !ErrorAnswers.Exist(fault.Api))
         {
-            throw new ArgumentException($"an answer with an error is possible for these APIs: {string.Join(", ", ErrorAnswers.Apis)}");
+            throw new ArgumentException($"error responses are supported only for these APIs: {string.Join(", ", ErrorAnswers.Apis)}");
         }
 
         if (fault.Partitions is not null && !(fault.Effect == FaultEffect.Answer && PartitionErrors.Exist(fault.Api)))
         {
-            throw new ArgumentException($"single partitions can be answered with an error for these APIs: {string.Join(", ", PartitionErrors.Apis)}");
+            throw new ArgumentException($"errors for single partitions are supported only for these APIs: {string.Join(", ", PartitionErrors.Apis)}");
         }
     }
 

@@ -24,7 +24,7 @@ internal class FaultyRequest(Fault fault, ApiHandler handler, object request, Ti
     public object Request => request;
 
     /// <summary>The logged reason for closing the connection.</summary>
-    protected string Reason => $"a fault was asked for: {fault.Effect} of {handler.Key}";
+    protected string Reason => $"a fault was injected: {fault.Effect} of {handler.Key}";
 
     /// <inheritdoc/>
     internal override bool WaitsForOthers => fault.Effect is FaultEffect.Delay or FaultEffect.Drop or FaultEffect.Hold || handler.WaitsForOthers;

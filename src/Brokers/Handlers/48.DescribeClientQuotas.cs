@@ -36,7 +36,7 @@ internal sealed class DescribeClientQuotasHandler(Func<MetadataImage> image)
                 !types.Add(component.EntityType) ? $"The entity type {component.EntityType} is in the filter twice."
                 : component.MatchType is < Exact or > Any ? $"The match type {component.MatchType} does not exist."
                 : component.MatchType == Exact && component.Match is null ? "An exact match needs a name."
-                : component.MatchType != Exact && component.Match is not null ? "Only an exact match has a name."
+                : component.MatchType != Exact && component.Match is not null ? "Only an exact match may have a name."
                 : null;
             if (problem is not null)
             {

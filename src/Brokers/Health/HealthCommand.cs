@@ -28,7 +28,7 @@ public static class HealthCommand
         IReadOnlyList<ListenerEndpoint> listeners = config.Node.IsBroker ? config.Listeners.Listeners : config.Listeners.ControllerListeners;
         ListenerEndpoint[] known = [.. listeners.Where(listener => listener.Port != 0)];
         return known.Length == 0
-            ? $"{listeners[0]} takes any free port; set metrics.port to check this broker"
+            ? $"{listeners[0]} uses a random port; set metrics.port to check this broker"
             : await ListenersCheck.RunAsync(known, config.Node.IsBroker, cancellation);
     }
 

@@ -79,7 +79,7 @@ internal sealed class AdvertisedAddresses
             ?? (!_config.Quorum.HasOthers || controllers.All(IsLoopback)
                 ? Localhost
                 : throw new BrokerStartException(
-                    "advertised.listeners has to be set: a listener has no host, and the other nodes cannot use the name of this machine, because it has no address"));
+                    "advertised.listeners has to be set: a listener has no host, and this machine's name does not resolve to an address for the other nodes"));
     }
 
     private static bool IsLoopback(string host) =>

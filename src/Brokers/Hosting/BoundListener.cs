@@ -65,9 +65,9 @@ internal sealed record BoundListener(ListenerEndpoint Endpoint, IReadOnlyList<IC
         SocketError.AddressAlreadyInUse => $"port {endpoint.Port} is in use",
         // Hyper-V, which Docker Desktop and WSL 2 use, reserves whole port ranges at each boot.
         SocketError.AccessDenied when OperatingSystem.IsWindows() =>
-            $"Windows keeps port {endpoint.Port} for something else: see netsh interface ipv4 show excludedportrange protocol=tcp",
+            $"Windows has reserved port {endpoint.Port}: see netsh interface ipv4 show excludedportrange protocol=tcp",
         SocketError.AccessDenied => $"port {endpoint.Port} needs privileges that this process does not have",
-        SocketError.AddressNotAvailable => "the address is not one of this machine",
+        SocketError.AddressNotAvailable => "the address does not belong to this machine",
         _ => e.Message,
     };
 }

@@ -29,8 +29,8 @@ internal static class ClusterIds
         configured ??= options.NewClusterId;
         if (configured is null && options.Config.Quorum.HasOthers)
         {
-            throw new BrokerStartException("cluster.id (CLUSTER_ID) has to be set to the same value on every node of the cluster: only a node without others can choose one itself, and "
-                + $"there is no {MetaProperties.FileName} in {string.Join(", ", options.Config.Storage.LogDirs)} that says it");
+            throw new BrokerStartException("cluster.id (CLUSTER_ID) has to be set to the same value on every node of the cluster: only a standalone node generates one, and "
+                + $"there is no {MetaProperties.FileName} in {string.Join(", ", options.Config.Storage.LogDirs)}");
         }
 
         return configured ?? Uuid.Create(options.CreateRandom()).ToString();

@@ -64,7 +64,7 @@ public static class DataLayout
         string[] ids = [.. others.OrderBy(id => id.PadLeft(10), StringComparer.Ordinal)];
         string found = $"The data directory {root} has data of "
             + (isOfOneBroker ? "a single broker (started without --brokers)" : $"the brokers {string.Join(", ", ids)} of a start with --brokers");
-        const string Advice = "To take it along, run compat save FILE with the earlier options, and start with --from FILE and another log.dirs";
+        const string Advice = "To migrate it, run compat save FILE with the earlier options, and start with --from FILE and another log.dirs";
         if (hasOwnData)
         {
             return $"{found}, which do not run now, so partitions may be offline. {Advice}";

@@ -40,7 +40,7 @@ public sealed class LocalCluster
         _brokers = brokers;
         if (_first.Quorum.Voters.Count > 0 || _first.Quorum.BootstrapServers.Count > 0)
         {
-            throw new BrokerStartException("--brokers makes a cluster of its own, so controller.quorum.voters and controller.quorum.bootstrap.servers must not be set");
+            throw new BrokerStartException("--brokers creates its own quorum, so controller.quorum.voters and controller.quorum.bootstrap.servers must not be set");
         }
 
         _controllerPorts = ControllerPorts(random);

@@ -47,7 +47,7 @@ internal static class MonitoredParts
         [
             new("metadata", _ => new(
                 isBroker && !parts.Image.Cluster.IsActive(parts.NodeId) ? "the broker is not registered, or fenced"
-                : !parts.Quorum.Leader.HasLeader ? "no controller decides"
+                : !parts.Quorum.Leader.HasLeader ? "no controller is active"
                 : null)),
             new("log directories", _ => new(directories.Run())),
             .. isBroker ? [new("listeners", cancellation => ListenersCheck.RunAsync(listeners, isBroker, cancellation))] : Array.Empty<HealthCheck>(),

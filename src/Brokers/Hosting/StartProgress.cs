@@ -49,7 +49,7 @@ internal sealed partial class StartProgress(BrokerParts parts, IChannelDialer di
             return await DescribeControllersAsync(cancellation);
         }
 
-        return parts.Quorum.IsListenerBusy ? "the logs to be opened" : $"controller {leader.LeaderId} to let this broker in";
+        return parts.Quorum.IsListenerBusy ? "the logs to be opened" : $"controller {leader.LeaderId} to unfence this broker";
     }
 
     private async Task<string> DescribeControllersAsync(CancellationToken cancellation)

@@ -25,7 +25,7 @@ internal sealed partial class PrincipalRules
             Match match = OneRule().Match(text, position);
             if (!match.Success)
             {
-                throw new StoreException($"ssl.principal.mapping.rules: {text[position..]} is no rule; one is DEFAULT or RULE:pattern/replacement/[LU]");
+                throw new StoreException($"ssl.principal.mapping.rules: {text[position..]} is not a rule; write DEFAULT or RULE:pattern/replacement/[LU]");
             }
 
             if (match.Groups["rule"].Success)

@@ -36,7 +36,7 @@ internal sealed class SaslConversation(SaslServer server, Principal? former)
             return new SaslHandshakeResponse { Mechanisms = server.Names };
         }
 
-        Refusal = $"it wants a SASL mechanism that is not one of {string.Join(", ", server.Names)}";
+        Refusal = $"it requested a SASL mechanism other than {string.Join(", ", server.Names)}";
         await server.HoldBackAsync();
         return new SaslHandshakeResponse { ErrorCode = ErrorCode.UnsupportedSaslMechanism, Mechanisms = server.Names };
     }

@@ -35,7 +35,7 @@ internal sealed class SaslLogin(Func<SaslServer> server, VersionsAnswer versions
             }
             catch (WireFormatException e)
             {
-                connection.Close($"what it sent before it was logged in cannot be read: {e.Message}");
+                connection.Close($"it sent a malformed request before authentication: {e.Message}");
                 return false;
             }
             finally

@@ -18,9 +18,9 @@ internal sealed class SaslSession(Func<SaslServer> server, Principal principal, 
 
     /// <inheritdoc/>
     public string? Refuse(ApiKey key) =>
-        _renewal is not null && key != ApiKey.SaslAuthenticate ? $"it sent {key} before it was authenticated again"
+        _renewal is not null && key != ApiKey.SaslAuthenticate ? $"it sent {key} during reauthentication"
         : key is ApiKey.SaslHandshake or ApiKey.SaslAuthenticate || !IsOver ? null
-        : "its login has ended (connections.max.reauth.ms, or the end of its token), and it did not authenticate again";
+        : "its session or token has expired (connections.max.reauth.ms), and it did not reauthenticate";
 
     private bool IsOver => (_lifetime is { } most && server().Time.GetElapsedTime(_since) > most) || (_tokenId is not null && !server().IsToken(_tokenId));
 

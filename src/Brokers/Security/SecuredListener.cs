@@ -99,7 +99,7 @@ internal sealed class SecuredListener
     private OwnLogin LoginOf(string mechanism, SaslConfig sasl, JaasEntry? module) =>
         mechanism == OAuthConfig.Mechanism ? new OwnLogin(OAuth.TokensOf(sasl.OAuth!, module))
         : module?.Own is var (user, password) ? new OwnLogin(mechanism, user, password)
-        : throw new FormatException($"{mechanism}, by which nodes log in at each other, needs a username and a password among its options");
+        : throw new FormatException($"{mechanism} is the mechanism between nodes, so its login module needs a username and a password");
 
     private ISaslMechanism MechanismOf(string name, SaslConfig sasl, LoginModules modules, OwnLogin? own, List<ScramUsers> scram)
     {

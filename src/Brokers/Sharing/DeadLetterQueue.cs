@@ -286,9 +286,9 @@ internal sealed partial class DeadLetterQueue(
         return answer.IsAnswered ? answer.Response.Responses[0].PartitionResponses[0].ErrorCode : ErrorCode.NetworkException;
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Share group {Group} has given up {Partition} offset {Offset}, and it cannot be written to {Topic}: {Problem}. It is kept and tried again.")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Share group {Group} cannot write the dead letter for {Partition} offset {Offset} to {Topic}: {Problem}. The write will be retried.")]
     private partial void LogKept(string group, TopicPartition partition, long offset, string topic, string problem);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Share group {Group} has given up {Partition} offset {Offset}, which is too large for {Topic}: its dead letter says where it is and does not contain it.")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Share group {Group} cannot copy {Partition} offset {Offset}, which is too large for {Topic}. Its dead letter has only the record's position.")]
     private partial void LogTooLarge(string group, TopicPartition partition, long offset, string topic);
 }

@@ -109,5 +109,5 @@ internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
         return taken;
     }
 
-    private static WireFormatException Wrong() => new("The telemetry is no message of OpenTelemetry.");
+    private static WireFormatException Wrong() => new("The telemetry is not a valid OpenTelemetry message.");
 }

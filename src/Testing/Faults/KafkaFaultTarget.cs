@@ -115,7 +115,7 @@ public sealed class KafkaFaultTarget
         ErrorCode number = Number(error);
         return partitions.Length > 0 && Array.TrueForAll(partitions, partition => partition >= 0)
             ? Add(FaultEffect.Answer, error: number, partitions: [.. partitions])
-            : throw new ArgumentException("A fault for single partitions names at least one, and the first is 0.", nameof(partitions));
+            : throw new ArgumentException("Name at least one partition. Partition numbers start at 0.", nameof(partitions));
     }
 
     /// <summary>Processes the request after a delay on <see cref="TestKafka.Clock"/>. Later requests on its connection wait.</summary>
@@ -161,7 +161,7 @@ public sealed class KafkaFaultTarget
         int number = Convert.ToInt32(error, CultureInfo.InvariantCulture);
         return number is >= short.MinValue and <= short.MaxValue and not 0 && Enum.IsDefined((ErrorCode)number)
             ? (ErrorCode)number
-            : throw new ArgumentException($"{error} ({number}) is no error that a Kafka broker answers with.", nameof(error));
+            : throw new ArgumentException($"{error} ({number}) is not an error code of Kafka brokers.", nameof(error));
     }
 
     // It returns a copy, so that a test can reuse a target.

@@ -88,7 +88,7 @@ public sealed class KafkaGroup
         if (!await patience.UntilAsync(async () => (state = await TryReadAsync()) is not null && await isOver(state)))
         {
             throw new KafkaAssertionException(
-                $"{wish()} {patience}.\n{state?.ToString() ?? "No broker knows its offsets at present.\n"}{Report.Requests(_kafka.Traffic, request => request.Group == Name)}");
+                $"{wish()} {patience}.\n{state?.ToString() ?? "No running broker has loaded its offsets.\n"}{Report.Requests(_kafka.Traffic, request => request.Group == Name)}");
         }
     }
 

@@ -154,7 +154,7 @@ public sealed partial class KafkaTopic
     private static byte[]? BytesOf(string? text) => text is null ? null : Encoding.UTF8.GetBytes(text);
 
     private static RecordHeader HeaderOf(KeyValuePair<string, string?> header) =>
-        new(header.Key ?? throw new ArgumentException("A header has a key.", "headers"), ProducerRecord.BytesOf(BytesOf(header.Value)));
+        new(header.Key ?? throw new ArgumentException("A header's key must not be null.", "headers"), ProducerRecord.BytesOf(BytesOf(header.Value)));
 
     private string OpenTransactions => _kafka.LogsOf(Name) is { } logs && logs.Any(log => log.LastStableOffset < log.HighWatermark)
         ? "It has records of a transaction that has neither been committed nor aborted.\n" : "";

@@ -36,7 +36,7 @@ public class DynamicBrokerConfigTests
             TestMetadata.Change(TestMetadata.Image(), ConfigResource.BrokerDefault, ("min.insync.replicas", "1"), ("max.connections", "10")), dynamic);
         TestMetadata.Publish(TestMetadata.Change(image, Own, ("max.connections", "5")), dynamic);
 
-        Assert.StartsWith("min.insync.replicas has the value that the cluster sets", Assert.Single(log.Lines), StringComparison.Ordinal);
+        Assert.StartsWith("min.insync.replicas has a cluster-wide dynamic value", Assert.Single(log.Lines), StringComparison.Ordinal);
         Assert.Equal(1, dynamic.Current.Topics.Log.MinInsyncReplicas);
     }
 

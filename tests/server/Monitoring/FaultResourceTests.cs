@@ -68,7 +68,7 @@ public class FaultResourceTests
     [InlineData("""{"api":"Prodcue","drop":true}""", "Prodcue is not the name of an API")]
     [InlineData("""{"api":"0","drop":true}""", "0 is not the name of an API")]
     [InlineData("""{"api":"Produce","answer":"NOT_LEADER"}""", "NOT_LEADER is not one of Kafka's errors")]
-    [InlineData("""{"api":"Metadata","answer":"UNKNOWN_SERVER_ERROR"}""", "an answer with an error is possible for these APIs: Produce")]
+    [InlineData("""{"api":"Metadata","answer":"UNKNOWN_SERVER_ERROR"}""", "error responses are supported only for these APIs: Produce")]
     [InlineData("""{"drop":true,"close":true}""", "only one of answer, delayMs")]
     [InlineData("""{"drop":false}""", "drop can only be true")]
     [InlineData("""{"drop":true,"tims":1}""", "tims is not known")]

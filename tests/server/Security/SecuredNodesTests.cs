@@ -24,7 +24,7 @@ public sealed class SecuredNodesTests : IDisposable
     public void A_listener_with_logins_says_that_nobody_chose_a_mechanism()
     {
         ConfigException refusal = Assert.Throws<ConfigException>(() => TestConfig.Load("listeners=SASL_PLAINTEXT://:9092", "inter.broker.listener.name=SASL_PLAINTEXT"));
-        Assert.StartsWith("sasl.enabled.mechanisms has to be set: listener SASL_PLAINTEXT uses SASL, for which there are PLAIN,", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith("sasl.enabled.mechanisms has to be set: listener SASL_PLAINTEXT uses SASL, and the supported mechanisms are PLAIN,", refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory]

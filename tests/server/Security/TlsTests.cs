@@ -177,12 +177,12 @@ public class TlsTests
     [InlineData("openssl pkcs8 -topk8", "store=PEM", "ssl.keystore.location=old-encryption.pem")]
     [InlineData("it is neither a PKCS12 nor a JKS store", "ssl.keystore.location=store.jceks")]
     [InlineData("which is not known", "store=PEM", "ssl.cipher.suites=TLS_NONE")]
-    [InlineData("is no rule", "store=PEM", "ssl.principal.mapping.rules=RULE:x")]
+    [InlineData("is not a rule", "store=PEM", "ssl.principal.mapping.rules=RULE:x")]
     public async Task A_broker_that_cannot_protect_its_listener_does_not_start(string expected, params string[] settings)
     {
         string[] all = [.. settings.SelectMany(setting => setting.StartsWith("store=", StringComparison.Ordinal) ? TestStores.KeyStore(setting[6..]) : [TestStores.Locate(setting)])];
         BrokerStartException refusal = await Assert.ThrowsAsync<BrokerStartException>(() => BrokerFixture.StartAsync([.. Listener, .. all]));
-        Assert.StartsWith("listener SSL uses SSL, which cannot be had: ", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith("listener SSL uses SSL, which cannot be set up: ", refusal.Message, StringComparison.Ordinal);
         if (expected != "PKCS12")
         {
             Assert.Contains(expected, refusal.Message, StringComparison.Ordinal);

@@ -166,7 +166,7 @@ public class ShareGroupTests
         DeadLetterQueue letters = broker.Parts.Sharing.DeadLetters;
         await Eventually.True(() => letters.Failures >= 3, broker.Time, TimeSpan.FromSeconds(1));
         Assert.Equal(0, letters.Written);
-        Assert.Single(broker.Loggers.Lines, line => line.Text.Contains("It is kept and tried again", StringComparison.Ordinal));
+        Assert.Single(broker.Loggers.Lines, line => line.Text.Contains("The write will be retried", StringComparison.Ordinal));
         broker.Faults.Heal();
         await Eventually.True(() => letters.Written > 0, broker.Time, TimeSpan.FromSeconds(1));
         FetchResponse written = await client.AskAsync<FetchRequest, FetchResponse>(

@@ -66,7 +66,7 @@ internal sealed class ListenerParser(string setting, IReadOnlyDictionary<string,
             {
                 throw Refuse(
                     string.Join(',', entries),
-                    $"Each listener must have a different port, unless one is an IPv4 and the other an IPv6 address; {samePort.Key} is there {samePort.Count()} times");
+                    $"Each listener must have a different port, unless one is an IPv4 and the other an IPv6 address; {samePort.Key} appears {samePort.Count()} times");
             }
         }
     }

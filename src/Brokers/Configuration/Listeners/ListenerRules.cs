@@ -63,14 +63,14 @@ internal static class ListenerRules
         IEnumerable<ListenerEndpoint> advertised = config.Advertised.Values.Concat(config.AdvertisedControllers.Values);
         if (advertised.FirstOrDefault(IsMetaAddress) is { } endpoint)
         {
-            throw new ConfigException("advertised.listeners", endpoint.ToString(), "clients need an address they can connect to, not one that stands for every address");
+            throw new ConfigException("advertised.listeners", endpoint.ToString(), "clients need an address they can connect to, not a wildcard address");
         }
 
         // A standalone broker advertises the address that each client connected to. A broker in a cluster needs a fixed one.
         if (hasOthers && config.Advertised.Count == 0 && config.Listeners.FirstOrDefault(IsMetaAddress) is { } bound)
         {
             throw new ConfigException("listeners", bound.ToString(),
-                "the other nodes and their clients cannot connect to an address that stands for every address: set advertised.listeners, or leave the host out for this machine's name");
+                "the other nodes and their clients cannot connect to a wildcard address: set advertised.listeners, or omit the host to advertise this machine's name");
         }
     }
 

@@ -60,7 +60,7 @@ public sealed class QuorumConfig
         if (!node.IsController && BootstrapServers.Count == 0 && Voters.Count == 0)
         {
             throw new ConfigException("process.roles", "broker",
-                "a node that is no controller needs controller.quorum.voters or controller.quorum.bootstrap.servers to find one");
+                "a node without the controller role needs controller.quorum.voters or controller.quorum.bootstrap.servers to find one");
         }
     }
 }

@@ -74,7 +74,7 @@ internal sealed class SaslConfig(SettingReader read, SettingReader broker)
         bool isSet = values.IsSet(MechanismsSetting) || values.IsSetForListener(listener, MechanismsSetting);
         if (isServed && (!isSet || enabled.Count == 0 || enabled.Except(Mechanisms).Any()))
         {
-            string offered = $"listener {listener} uses SASL, for which there are {string.Join(", ", Mechanisms)}";
+            string offered = $"listener {listener} uses SASL, and the supported mechanisms are {string.Join(", ", Mechanisms)}";
             throw isSet
                 ? new ConfigException(MechanismsSetting, string.Join(',', enabled), offered)
                 : new ConfigException($"{MechanismsSetting} has to be set: {offered}") { Name = MechanismsSetting };

@@ -72,7 +72,7 @@ internal sealed class SecurityConfig(SettingReader read)
         // GSSAPI is the default, so it is usually an oversight. It must therefore be enabled explicitly.
         return (mechanism == KerberosIdentity.Mechanism ? enabled : SaslConfig.Mechanisms).Contains(mechanism)
             ? mechanism
-            : throw new ConfigException(setting, mechanism, $"nodes log in at each other by {string.Join(", ", SaslConfig.Mechanisms)}, if sasl.enabled.mechanisms has it");
+            : throw new ConfigException(setting, mechanism, $"nodes authenticate to each other with one of {string.Join(", ", SaslConfig.Mechanisms)}; GSSAPI must also be in sasl.enabled.mechanisms");
     }
 }
 

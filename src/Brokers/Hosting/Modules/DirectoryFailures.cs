@@ -42,7 +42,7 @@ internal sealed class DirectoryFailures(NodeContext node, LogManager logs, Broke
         if (!lifecycle.HasReported(failed.DirectoryId))
         {
             node.Fail(new IOException(
-                $"No controller could be told within {patience.TotalSeconds} s that the log directory {failed.Path} has failed (log.dir.failure.timeout.ms)."));
+                $"The failure of the log directory {failed.Path} could not be reported to a controller within {patience.TotalSeconds} s (log.dir.failure.timeout.ms)."));
         }
     }
 }

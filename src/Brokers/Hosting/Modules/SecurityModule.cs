@@ -51,7 +51,7 @@ internal sealed partial class SecurityModule
             }
             catch (Exception e) when (e is StoreException or FormatException or IOException)
             {
-                throw new BrokerStartException($"listener {name} uses {SecurityProtocols.NameOf(listener.Protocol)}, which cannot be had: {e.Message}", e);
+                throw new BrokerStartException($"listener {name} uses {SecurityProtocols.NameOf(listener.Protocol)}, which cannot be set up: {e.Message}", e);
             }
         }
     }
@@ -144,7 +144,7 @@ internal sealed partial class SecurityModule
     public SecuredListener? Find(string listenerName) => _listeners.GetValueOrDefault(
         _options.Config.Quorum.IsDiscovered && listenerName == DiscoveredQuorum.ListenerName ? _options.Config.Listeners.InterBrokerListenerName : listenerName);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Listener} takes tokens without a signature, so any client can claim any name, because sasl.oauthbearer.jwks.endpoint.url is not set")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Listener} accepts tokens without a signature, so any client can claim any name, because sasl.oauthbearer.jwks.endpoint.url is not set")]
     private partial void LogUnsecuredTokens(string listener);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Listener} prefers the login modules of {File} to those of {Setting}, which Apache Kafka ignores because it names no mechanism")]
@@ -153,6 +153,6 @@ internal sealed partial class SecurityModule
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Listener} refuses Kerberos logins until this is fixed: {Problem}")]
     private partial void LogNoKerberos(string listener, string problem);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "{Listener} lets the same users in as before, because the new settings cannot be used: {Problem}")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "{Listener} keeps its previous security settings, because the new settings cannot be used: {Problem}")]
     private partial void LogNotApplied(string listener, string problem);
 }

@@ -103,7 +103,7 @@ public class OAuthLoginTests
     public async Task Without_keys_anybody_is_let_in_and_the_log_warns()
     {
         await using BrokerFixture broker = await SaslBroker.StartAsync("sasl.enabled.mechanisms=OAUTHBEARER", "sasl.jaas.config=OAuthBearerLoginModule required;");
-        Assert.Single(broker.Loggers.Lines, line => line.Text.Contains("takes tokens without a signature", StringComparison.Ordinal));
+        Assert.Single(broker.Loggers.Lines, line => line.Text.Contains("accepts tokens without a signature", StringComparison.Ordinal));
         string token = TestSigningKey.Rsa("k").Sign(IdentityProvider.Claims("alice", DateTimeOffset.UtcNow, TimeSpan.FromHours(1)), new { alg = "none" }, _ => []);
         Assert.InRange(await LifetimeAsync(broker, token), 3_500_000, 3_600_000);
     }
