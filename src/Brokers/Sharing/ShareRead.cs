@@ -7,7 +7,7 @@ namespace Compat.Brokers.Sharing;
 /// <summary>The result of one pass over the partitions of a ShareFetch. The records stay in their files until the response is encoded.</summary>
 internal sealed class ShareRead : IDisposable
 {
-    private readonly List<(Partition Partition, LogReadResult Read)> _open = [];
+    private readonly List<(Partition Partition, LogReadResult Read, int SentBytes)> _open = [];
 
     /// <summary>The results, in the order of the targets. A partition without records or an error is omitted.</summary>
     public List<(ShareTarget Target, PartitionData Data)> Results { get; } = [];
@@ -32,23 +32,23 @@ internal sealed class ShareRead : IDisposable
     public void Add(ShareTarget target, PartitionData data, Partition partition, in LogReadResult read)
     {
         Results.Add((target, data));
-        _open.Add((partition, read));
+        _open.Add((partition, read, data.Records.Size));
         Bytes += data.Records.Size;
         Records += data.AcquiredRecords.Sum(acquired => acquired.LastOffset - acquired.FirstOffset + 1);
     }
 
-    /// <summary>Adds the bytes of the response to each partition's counters.</summary>
+    /// <summary>Adds the bytes of the response to each partition's counters. A read may cover many more batches than the member acquired.</summary>
     public void CountBytesOut()
     {
-        foreach ((Partition partition, LogReadResult read) in _open)
+        foreach ((Partition partition, _, int sentBytes) in _open)
         {
-            partition.Counters.CountBytesOut(read.Records.Size);
+            partition.Counters.CountBytesOut(sentBytes);
         }
     }
 
     public void Dispose()
     {
-        foreach ((_, LogReadResult read) in _open)
+        foreach ((_, LogReadResult read, _) in _open)
         {
             read.Dispose();
         }

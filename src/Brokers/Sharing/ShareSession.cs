@@ -41,12 +41,13 @@ internal sealed class ShareSession(string groupId, string memberId, object? gran
     {
         List<ShareTarget> added = [.. named.Where(_known.Add)];
         _targets.AddRange(added);
-        foreach (ShareTarget target in forgotten.Where(_known.Remove))
+        _known.ExceptWith(forgotten);
+        if (_known.Count < _targets.Count)
         {
-            _targets.Remove(target);
+            _targets.RemoveAll(target => !_known.Contains(target));
+            added.RemoveAll(target => !_known.Contains(target));
         }
 
-        added.RemoveAll(target => !_known.Contains(target));
         return added;
     }
 
