@@ -2,6 +2,7 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Resources;
 using Compat.Brokers.Platform;
 using Compat.Brokers.Requests;
+using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -35,15 +36,16 @@ internal sealed class IncrementalAlterConfigsHandler(
 
     public override async ValueTask<IncrementalAlterConfigsResponse?> HandleAsync(IncrementalAlterConfigsRequest request, RequestContext context)
     {
+        HashSet<ConfigResource> duplicates = Duplicates.Of(request.Resources.Select(ResourceOf));
         List<IncrementalAlterConfigsResponse.AlterConfigsResourceResponse>? responses = await SplitRequest.AnswerAsync(
             request.Resources,
-            resource => AnswerHere(resource, request),
+            resource => AnswerHere(resource, duplicates, request.ValidateOnly),
             async others => (await controller.HandleAsync(new() { ValidateOnly = request.ValidateOnly, Resources = others }, context))?.Responses);
         return responses is null ? null : new IncrementalAlterConfigsResponse { Responses = responses };
     }
 
     private IncrementalAlterConfigsResponse.AlterConfigsResourceResponse? AnswerHere(
-        IncrementalAlterConfigsRequest.AlterConfigsResource resource, IncrementalAlterConfigsRequest request)
+        IncrementalAlterConfigsRequest.AlterConfigsResource resource, HashSet<ConfigResource> duplicates, bool validateOnly)
     {
         ConfigProblem? problem = ProblemWithBroker(resource) ?? Listeners?.Check(resource);
         if (problem is null && !IsLogger(resource))
@@ -51,10 +53,9 @@ internal sealed class IncrementalAlterConfigsHandler(
             return null;
         }
 
-        bool isTwice = request.Resources.Count(other => (other.ResourceType, other.ResourceName) == (resource.ResourceType, resource.ResourceName)) > 1;
-        problem = isTwice
+        problem = duplicates.Contains(ResourceOf(resource))
             ? ConfigProblem.Request("Each resource must appear at most once.")
-            : problem ?? _loggers.Apply(resource, request.ValidateOnly);
+            : problem ?? _loggers.Apply(resource, validateOnly);
         return new()
         {
             ErrorCode = problem?.Code ?? ErrorCode.None,
@@ -69,6 +70,9 @@ internal sealed class IncrementalAlterConfigsHandler(
             ? ConfigValidator.CheckBrokerName(resource.ResourceName, id) ?? CordonedDirectories.CheckChange(
                 LogDirs, resource.Configs.Where(config => config.ConfigOperation is Set or Append).Select(config => (config.Name, config.Value)))
             : null;
+
+    private static ConfigResource ResourceOf(IncrementalAlterConfigsRequest.AlterConfigsResource resource) =>
+        new((ConfigResourceType)resource.ResourceType, resource.ResourceName);
 
     private static bool IsLogger(IncrementalAlterConfigsRequest.AlterConfigsResource resource) =>
         resource.ResourceType == (sbyte)ConfigResourceType.BrokerLogger;
