@@ -58,8 +58,16 @@ internal static class RedriveArguments
         };
     }
 
-    private static Dictionary<string, string> ReadSettings(string file) =>
-        PropertiesText.Parse(SavedText.Decode(HostMachine.ReadConfigFile(file)), file).ToDictionary(setting => setting.Name, setting => setting.Value);
+    private static Dictionary<string, string> ReadSettings(string file)
+    {
+        Dictionary<string, string> settings = [];
+        foreach (ConfigAssignment setting in PropertiesText.Parse(SavedText.Decode(HostMachine.ReadFile("--command-config", file)), file))
+        {
+            settings[setting.Name] = setting.Value;
+        }
+
+        return settings;
+    }
 
     private static (string Host, int Port) ParseServer(string value)
     {
