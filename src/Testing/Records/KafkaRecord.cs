@@ -17,7 +17,7 @@ public sealed class KafkaRecord
         Topic = topic;
         Partition = partition;
         Offset = record.Offset;
-        Timestamp = DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(record.Timestamp, 0));
+        Timestamp = DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(record.Timestamp, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
         _key = record.IsKeyNull ? null : record.Key.ToArray();
         _value = record.IsValueNull ? null : record.Value.ToArray();
         var headers = new List<KeyValuePair<string, string?>>();
