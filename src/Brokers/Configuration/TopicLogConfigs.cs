@@ -28,7 +28,7 @@ public sealed partial class TopicLogConfigs(DynamicBrokerConfig broker, ILogger<
             }
         }
 
-        return new LogConfig(broker.Current.Values.ForTopic(own));
+        return broker.Current.OfTopic(own);
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Configuration {Name} of topic {Topic} is ignored: {Problem}")]

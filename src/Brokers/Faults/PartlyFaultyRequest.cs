@@ -1,6 +1,5 @@
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
-using Compat.Wire;
 
 namespace Compat.Brokers.Faults;
 
@@ -13,8 +12,6 @@ namespace Compat.Brokers.Faults;
 internal sealed class PartlyFaultyRequest(Fault fault, ApiHandler handler, object failed, object rest, TimeProvider time)
     : FaultyRequest(fault, handler, rest, time)
 {
-    private readonly ErrorCode _error = fault.Error;
-
     /// <inheritdoc/>
     public override void Start(RequestContext context, Action carryOut) => Handler.StartDecoded(Request, context);
 
@@ -22,7 +19,7 @@ internal sealed class PartlyFaultyRequest(Fault fault, ApiHandler handler, objec
     internal override void Encode(PendingRequest request, ResponseWriter output)
     {
         var context = (RequestContext)request;
-        if (ErrorAnswers.To(failed, context.ApiVersion, _error) is not { } errors)
+        if (ErrorAnswers.To(failed, context.ApiVersion, Fault.Error) is not { } errors)
         {
             // A producer with acks=0 learns of an error only when its connection closes.
             context.CloseConnection(Reason);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Resources;
+using Compat.Brokers.Configuration.Sources;
 using Compat.Platform.Settings;
 using Compat.Replication.Metadata;
 using Compat.Wire.Messages;
@@ -15,7 +16,6 @@ namespace Compat.Brokers.Handlers;
 /// <param name="findProblem">Why a listener could not use the changed settings, or null.</param>
 internal sealed class ListenerChangeCheck(DynamicBrokerConfig settings, Func<BrokerConfig, string, string?> findProblem)
 {
-    private const string Prefix = "listener.name.";
     private const sbyte Set = 0;
     private const sbyte Append = 2;
     private const sbyte Subtract = 3;
@@ -77,7 +77,7 @@ internal sealed class ListenerChangeCheck(DynamicBrokerConfig settings, Func<Bro
 
     private static bool Protects(string name, string listener) =>
         (name.Contains("ssl.", StringComparison.Ordinal) || name.Contains("sasl.", StringComparison.Ordinal))
-        && (!name.StartsWith(Prefix, StringComparison.Ordinal) || name.StartsWith($"{Prefix}{listener}.", StringComparison.OrdinalIgnoreCase));
+        && (!name.StartsWith(SettingNames.ListenerPrefix, StringComparison.Ordinal) || name.StartsWith($"{SettingNames.ListenerPrefix}{listener}.", StringComparison.OrdinalIgnoreCase));
 
     private ConfigProblem? Check(BrokerConfig current, Dictionary<string, string> values, string[] changedNames)
     {

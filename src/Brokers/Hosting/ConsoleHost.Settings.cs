@@ -34,7 +34,7 @@ public sealed partial class ConsoleHost
     public int ControllerId => _parts.Quorum.Leader.LeaderId;
 
     /// <summary>The effective settings of a topic.</summary>
-    public LogConfig LogConfigOf(string topic) => Image.Configs.Of(ConfigResource.Topic(topic)) is { Count: > 0 } own ? new LogConfig(Config.Values.ForTopic(own)) : Config.Topics.Log;
+    public LogConfig LogConfigOf(string topic) => Image.Configs.Of(ConfigResource.Topic(topic)) is { Count: > 0 } own ? Config.OfTopic(own) : Config.Topics.Log;
 
     /// <summary>A topic's settings by name.</summary>
     public List<DescribedSetting> DescribeTopicSettings(string topic)

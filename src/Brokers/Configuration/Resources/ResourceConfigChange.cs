@@ -18,7 +18,7 @@ public static class ResourceConfigChange
     /// <summary>The problem with the settings of a topic, or null.</summary>
     public static ConfigProblem? CheckTopic(IReadOnlyDictionary<string, string> values, BrokerConfig broker)
     {
-        var config = new LogConfig(broker.Values.ForTopic(values));
+        LogConfig config = broker.OfTopic(values);
         return CheckEach(TopicConfigs.Catalog, values, name => ConfigProblem.Config($"Unknown topic config name: {name}"))
             ?? Refuse(config.MinCompactionLagMs > config.MaxCompactionLagMs,
                 $"min.compaction.lag.ms ({config.MinCompactionLagMs}) is greater than max.compaction.lag.ms ({config.MaxCompactionLagMs})")
