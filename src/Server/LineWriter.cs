@@ -17,7 +17,7 @@ internal sealed class LineWriter(TextWriter output) : IDisposable
     private readonly Queue<string> _waiting = new();
     private readonly Lock _lock = new();
     private readonly ManualResetEventSlim _isIdle = new(initialState: true);
-    private long _leftOut;
+    private long _dropped;
 
     /// <summary>Queues a line. Lines are written in order.</summary>
     public void Write(string line)
@@ -26,7 +26,7 @@ internal sealed class LineWriter(TextWriter output) : IDisposable
         {
             if (_waiting.Count == MaxWaiting)
             {
-                _leftOut++;
+                _dropped++;
                 return;
             }
 
@@ -65,9 +65,9 @@ internal sealed class LineWriter(TextWriter output) : IDisposable
     {
         lock (_lock)
         {
-            if (_leftOut > 0 && _waiting.Count < MaxWaiting)
+            if (_dropped > 0 && _waiting.Count < MaxWaiting)
             {
-                (long count, _leftOut) = (_leftOut, 0);
+                (long count, _dropped) = (_dropped, 0);
                 _waiting.Enqueue(string.Create(CultureInfo.InvariantCulture, $"({count} lines are missing here, because the output was blocked)"));
             }
 

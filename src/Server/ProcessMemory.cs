@@ -7,7 +7,7 @@ namespace Compat.Server;
 internal static partial class ProcessMemory
 {
     // M_ARENA_MAX.
-    private const int MostArenas = -8;
+    private const int ArenaMaxOption = -8;
 
     /// <summary>Call this before the process has many threads.</summary>
     public static void KeepFlat()
@@ -36,7 +36,7 @@ internal static partial class ProcessMemory
     {
         try
         {
-            _ = SetHeapOption(MostArenas, 1);
+            _ = SetHeapOption(ArenaMaxOption, 1);
         }
         catch (EntryPointNotFoundException)
         {

@@ -164,15 +164,15 @@ public sealed class KafkaBroker
     internal IDisposable HoldDisk() => _process?.HoldDisk() ?? NothingHeld.Instance;
 
     /// <summary>Stops it permanently, when its cluster is disposed.</summary>
-    /// <param name="isForgotten">Whether its data is discarded.</param>
-    internal async Task EndAsync(bool isForgotten)
+    /// <param name="discardsData">Whether its data is discarded.</param>
+    internal async Task EndAsync(bool discardsData)
     {
-        await EndProcessAsync(process => isForgotten ? process.DropAsync() : process.StopAsync(isWholeCluster: true), isForGood: true);
+        await EndProcessAsync(process => discardsData ? process.DropAsync() : process.StopAsync(isWholeCluster: true), isPermanent: true);
         _registry.Dispose();
         _machine.Dispose();
     }
 
-    private async Task EndProcessAsync(Func<BrokerProcess, Task> end, bool isForGood = false)
+    private async Task EndProcessAsync(Func<BrokerProcess, Task> end, bool isPermanent = false)
     {
         // This queues first, so that a start that is requested later runs afterwards and is not cancelled.
         Task<IDisposable> turn = BeginChangeAsync(CancellationToken.None);
@@ -181,7 +181,7 @@ public sealed class KafkaBroker
         await _ending.CancelAsync();
         using IDisposable change = await turn;
         _ending = new CancellationTokenSource();
-        _isOver |= isForGood;
+        _isOver |= isPermanent;
         if (Interlocked.Exchange(ref _process, null) is { } process)
         {
             await end(process);

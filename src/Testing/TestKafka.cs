@@ -16,7 +16,7 @@ namespace Compat.Testing;
 /// </summary>
 public sealed partial class TestKafka : IAsyncDisposable
 {
-    private const int LeastThreads = 256;
+    private const int MinThreads = 256;
 
     private readonly TestKafkaOptions _options;
     private readonly RegistryEndpoint _registry;
@@ -136,7 +136,7 @@ public sealed partial class TestKafka : IAsyncDisposable
         _registry.Dispose();
         await _disposing.CancelAsync();
         await Client.DisposeAsync();
-        await Task.WhenAll(Brokers.Select(broker => broker.EndAsync(isForgotten: _options.DataDirectory is null)));
+        await Task.WhenAll(Brokers.Select(broker => broker.EndAsync(discardsData: _options.DataDirectory is null)));
         Faults.Unfinished.ThrowIfAny();
     }
 
@@ -149,9 +149,9 @@ public sealed partial class TestKafka : IAsyncDisposable
     private static void ProvideThreads()
     {
         ThreadPool.GetMinThreads(out int workers, out int completions);
-        if (workers < LeastThreads)
+        if (workers < MinThreads)
         {
-            ThreadPool.SetMinThreads(LeastThreads, completions);
+            ThreadPool.SetMinThreads(MinThreads, completions);
         }
     }
 

@@ -6,7 +6,7 @@ namespace Compat.Brokers.Access;
 /// <content>Consumer, share and streams groups. Their heartbeats and descriptions name topics, so they also need permission to describe those.</content>
 internal sealed partial class AccessChecks
 {
-    private const string HidesTopics = "The group has described topic(s) that the client is not authorized to describe.";
+    private const string HiddenTopicsMessage = "The group has described topic(s) that the client is not authorized to describe.";
 
     private static bool MayDescribeAll(Rights rights, IEnumerable<string> topics) => topics.All(topic => rights.MayToTopic(AclOperation.Describe, topic));
 
@@ -43,21 +43,21 @@ internal sealed partial class AccessChecks
             {
                 response.Groups.ForEach(group => group.AuthorizedOperations = rights.Limit(group.AuthorizedOperations, AclResourceType.Group, group.GroupId));
                 response.Groups = response.Groups.ConvertAll(group =>
-                    MayDescribeAll(rights, TopicsOf(group)) ? group : new() { GroupId = group.GroupId, ErrorCode = OfTopic, ErrorMessage = HidesTopics });
+                    MayDescribeAll(rights, TopicsOf(group)) ? group : new() { GroupId = group.GroupId, ErrorCode = OfTopic, ErrorMessage = HiddenTopicsMessage });
             }));
         Add<ShareGroupDescribeRequest, ShareGroupDescribeResponse>((request, rights, handler) =>
             SplitAsync(request, rights, handler, request.GroupIds, group => rights.CheckGroup(AclOperation.Describe, group), response =>
             {
                 response.Groups.ForEach(group => group.AuthorizedOperations = rights.Limit(group.AuthorizedOperations, AclResourceType.Group, group.GroupId));
                 response.Groups = response.Groups.ConvertAll(group =>
-                    MayDescribeAll(rights, TopicsOf(group)) ? group : new() { GroupId = group.GroupId, ErrorCode = OfTopic, ErrorMessage = HidesTopics });
+                    MayDescribeAll(rights, TopicsOf(group)) ? group : new() { GroupId = group.GroupId, ErrorCode = OfTopic, ErrorMessage = HiddenTopicsMessage });
             }));
         Add<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>((request, rights, handler) =>
             SplitAsync(request, rights, handler, request.GroupIds, group => rights.CheckGroup(AclOperation.Describe, group), response =>
             {
                 response.Groups.ForEach(group => group.AuthorizedOperations = rights.Limit(group.AuthorizedOperations, AclResourceType.Group, group.GroupId));
                 response.Groups = response.Groups.ConvertAll(group =>
-                    MayDescribeAll(rights, TopicsOf(group)) ? group : new() { GroupId = group.GroupId, ErrorCode = OfTopic, ErrorMessage = HidesTopics });
+                    MayDescribeAll(rights, TopicsOf(group)) ? group : new() { GroupId = group.GroupId, ErrorCode = OfTopic, ErrorMessage = HiddenTopicsMessage });
             }));
     }
 }

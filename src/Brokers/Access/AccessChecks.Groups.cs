@@ -35,7 +35,7 @@ internal sealed partial class AccessChecks
         Add<DeleteGroupsRequest, DeleteGroupsResponse>((request, rights, handler) =>
             SplitAsync(request, rights, handler, request.GroupsNames, group => rights.CheckGroup(AclOperation.Delete, group)));
         Add<OffsetCommitRequest, OffsetCommitResponse>((request, rights, handler) => rights.May(AclOperation.Read, AclResourceType.Group, request.GroupId)
-            ? SplitAsync(request, rights, handler, request.Topics, topic => rights.FindRefusal(AclOperation.Read, topic.Name, topic.TopicId))
+            ? SplitAsync(request, rights, handler, request.Topics, topic => rights.CheckTopicByNameOrId(AclOperation.Read, topic.Name, topic.TopicId))
             : Deny(request, rights, OfGroup));
         Add<OffsetDeleteRequest, OffsetDeleteResponse>((request, rights, handler) =>
             rights.May(AclOperation.Delete, AclResourceType.Group, request.GroupId) ? DeleteOffsetsAsync(request, rights, handler) : Deny(request, rights, OfGroup));
@@ -85,7 +85,7 @@ internal sealed partial class AccessChecks
             ErrorCode error = rights.CheckGroup(AclOperation.Describe, group.GroupId);
             if (error == ErrorCode.None && group.Topics is not null)
             {
-                denied[group.GroupId] = TakeOut(group.Topics, topic => rights.FindRefusal(AclOperation.Describe, topic.Name, topic.TopicId));
+                denied[group.GroupId] = TakeOut(group.Topics, topic => rights.CheckTopicByNameOrId(AclOperation.Describe, topic.Name, topic.TopicId));
             }
 
             return error;

@@ -7,7 +7,7 @@ namespace Compat.Brokers.Access;
 /// <content>Topics. A topic that the client may not see is denied whether it exists or not, and is omitted from lists.</content>
 internal sealed partial class AccessChecks
 {
-    private const short FirstWithChoiceOfCreation = 4;
+    private const short FirstWithAllowAutoCreation = 4;
     private const short FirstWithoutName = 12;
 
     private void AddTopics()
@@ -57,7 +57,7 @@ internal sealed partial class AccessChecks
     private static async ValueTask<MetadataResponse?> DescribeAsync(MetadataRequest request, Rights rights, ApiHandler<MetadataRequest, MetadataResponse> handler)
     {
         bool asksForAll = request.Topics is null || (rights.Context.ApiVersion == 0 && request.Topics.Count == 0);
-        bool creates = rights.CreatesTopics && (rights.Context.ApiVersion < FirstWithChoiceOfCreation || request.AllowAutoTopicCreation);
+        bool creates = rights.CreatesTopics && (rights.Context.ApiVersion < FirstWithAllowAutoCreation || request.AllowAutoTopicCreation);
         var denied = TakeOut(request.Topics ?? [], topic => MayAskFor(topic) ? ErrorCode.None : OfTopic);
         MetadataResponse response = (await handler.HandleAsync(request, rights.Context))!;
         if (!asksForAll && request.Topics!.Count == 0)

@@ -7,7 +7,7 @@ namespace Compat.Brokers.Access;
 /// <content>Idempotent producers and transactions.</content>
 internal sealed partial class AccessChecks
 {
-    private const short FirstAddPartitionsOfNodes = 4;
+    private const short FirstAddPartitionsForBrokers = 4;
 
     private static bool MayTransact(Rights rights, string id) => rights.May(AclOperation.Write, AclResourceType.TransactionalId, id);
 
@@ -20,13 +20,13 @@ internal sealed partial class AccessChecks
             ? rights.Check(AclOperation.Write, AclResourceType.TransactionalId, id)
             : rights.MayToAny(AclOperation.Write, AclResourceType.Topic) || rights.MayToCluster(AclOperation.IdempotentWrite) ? ErrorCode.None : OfCluster);
         Add<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>((request, rights, handler) =>
-            rights.Context.ApiVersion < FirstAddPartitionsOfNodes ? AddPartitions(request, rights, handler)
+            rights.Context.ApiVersion < FirstAddPartitionsForBrokers ? AddPartitions(request, rights, handler)
             : rights.MayToCluster(AclOperation.ClusterAction) ? handler.HandleAsync(request, rights.Context)
             : Deny(request, rights, OfCluster));
         Add<TxnOffsetCommitRequest, TxnOffsetCommitResponse>((request, rights, handler) =>
             !MayTransact(rights, request.TransactionalId) ? Deny(request, rights, OfTransaction)
             : !rights.May(AclOperation.Read, AclResourceType.Group, request.GroupId) ? Deny(request, rights, OfGroup)
-            : SplitAsync(request, rights, handler, request.Topics, topic => rights.FindRefusal(AclOperation.Read, topic.Name, topic.TopicId)));
+            : SplitAsync(request, rights, handler, request.Topics, topic => rights.CheckTopicByNameOrId(AclOperation.Read, topic.Name, topic.TopicId)));
         Add<DescribeTransactionsRequest, DescribeTransactionsResponse>((request, rights, handler) =>
             SplitAsync(request, rights, handler, request.TransactionalIds, id => rights.Check(AclOperation.Describe, AclResourceType.TransactionalId, id), response =>
                 response.TransactionStates.ForEach(state => state.Topics.RemoveAll(topic => !rights.Sees(AclOperation.Describe, AclResourceType.Topic, topic.Topic)))));

@@ -26,16 +26,16 @@ internal sealed partial class AccessControl(Authorizer authorizer, Func<Metadata
     public bool CreatesTopics => createsTopics;
 
     /// <summary>Logs a denial, within the limits of <see cref="WarningLimiter"/> for each user at an address.</summary>
-    public void NoteRefusal(RequestContext context, AclOperation operation, AclResourceType type, string name)
+    public void LogDenial(RequestContext context, AclOperation operation, AclResourceType type, string name)
     {
         IPAddress address = context.Connection.RemoteEndPoint.Address;
         Principal principal = context.Connection.Principal;
         name = name.Length > Authorizer.LongestName ? $"{name[..Authorizer.LongestName]}..." : name;
         context.DeniedOperation = context.Denials == 0 ? operation : context.DeniedOperation;
         LogLevel level = context.Denials++ < WarningsPerRequest ? _warnings.LevelOf(address, $"{operation} {type} {name}", principal) : LogLevel.Debug;
-        LogRefusal(level, principal, address, operation, type, name, context.ApiKey);
+        WriteDenial(level, principal, address, operation, type, name, context.ApiKey);
     }
 
     [LoggerMessage(Message = "{Principal} at {Address} lacks the right {Operation} on {Type} {Name}, which {Api} needs")]
-    private partial void LogRefusal(LogLevel level, Principal principal, IPAddress address, AclOperation operation, AclResourceType type, string name, ApiKey api);
+    private partial void WriteDenial(LogLevel level, Principal principal, IPAddress address, AclOperation operation, AclResourceType type, string name, ApiKey api);
 }

@@ -40,7 +40,7 @@ internal readonly struct Rights(AccessControl control, RequestContext context)
         bool isAllowed = Sees(operation, type, name);
         if (!isAllowed)
         {
-            control.NoteRefusal(context, operation, type, name);
+            control.LogDenial(context, operation, type, name);
         }
 
         return isAllowed;
@@ -68,7 +68,7 @@ internal readonly struct Rights(AccessControl control, RequestContext context)
     /// The error for an operation on a topic given by name or id, or None if it is allowed. An unknown id is rejected too,
     /// because the topic could appear between this check and the handler.
     /// </summary>
-    public ErrorCode FindRefusal(AclOperation operation, string? name, Uuid id) =>
+    public ErrorCode CheckTopicByNameOrId(AclOperation operation, string? name, Uuid id) =>
         (id != Uuid.Zero || NamesTopicsById) && !control.Image.Topics.TryGet(id, out _) ? ErrorCode.UnknownTopicId
         : MayToTopic(operation, name, id) ? ErrorCode.None : ErrorCode.TopicAuthorizationFailed;
 

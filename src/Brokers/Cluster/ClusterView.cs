@@ -38,7 +38,7 @@ internal sealed class ClusterView(string clusterId, Func<MetadataImage> image, N
 internal sealed class PartitionView(MetadataImage image, ClusterView cluster, ConnectionInfo connection)
 {
     private readonly Dictionary<int, bool> _isReachable = [];
-    private readonly List<int> _nobody = [];
+    private readonly List<int> _empty = [];
     private ImmutableArray<int> _lastShared;
     private List<int> _lastList = [];
 
@@ -59,10 +59,10 @@ internal sealed class PartitionView(MetadataImage image, ClusterView cluster, Co
 
     /// <summary>The error for a partition without a reachable leader, or None.</summary>
     /// <param name="partition">The partition.</param>
-    /// <param name="saysListenerNotFound">Whether the client supports LISTENER_NOT_FOUND (Metadata v6 and later).</param>
-    public ErrorCode LeaderError(PartitionRegistration partition, bool saysListenerNotFound) =>
+    /// <param name="supportsListenerNotFound">Whether the client supports LISTENER_NOT_FOUND (Metadata v6 and later).</param>
+    public ErrorCode LeaderError(PartitionRegistration partition, bool supportsListenerNotFound) =>
         IsReachable(partition.Leader) ? ErrorCode.None
-        : saysListenerNotFound && image.Cluster.Brokers.ContainsKey(partition.Leader) ? ErrorCode.ListenerNotFound
+        : supportsListenerNotFound && image.Cluster.Brokers.ContainsKey(partition.Leader) ? ErrorCode.ListenerNotFound
         : ErrorCode.LeaderNotAvailable;
 
     /// <summary>The brokers as a shared list, which the caller must not modify.</summary>
@@ -70,7 +70,7 @@ internal sealed class PartitionView(MetadataImage image, ClusterView cluster, Co
     {
         if (brokers.IsEmpty)
         {
-            return _nobody;
+            return _empty;
         }
 
         if (_lastShared.IsDefault || !_lastShared.AsSpan().SequenceEqual(brokers.AsSpan()))
@@ -93,7 +93,7 @@ internal sealed class PartitionView(MetadataImage image, ClusterView cluster, Co
             }
         }
 
-        return offline ?? _nobody;
+        return offline ?? _empty;
     }
 
     private bool IsOffline(PartitionRegistration partition, int replica) =>

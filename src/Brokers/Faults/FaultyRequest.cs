@@ -46,10 +46,10 @@ internal class FaultyRequest(Fault fault, ApiHandler handler, object request, Ti
                 context.ConnectionClosed.Register(() => context.Complete(null));
                 break;
             case FaultEffect.Delay:
-                _ = CarryOutAfterAsync(Task.Delay(fault.Delay, time, context.ConnectionClosed), context, carryOut);
+                _ = ProcessAfterAsync(Task.Delay(fault.Delay, time, context.ConnectionClosed), context, carryOut);
                 break;
             case FaultEffect.Hold:
-                _ = CarryOutAfterAsync(fault.Released.WaitAsync(context.ConnectionClosed), context, carryOut);
+                _ = ProcessAfterAsync(fault.Released.WaitAsync(context.ConnectionClosed), context, carryOut);
                 break;
             default:
                 carryOut();
@@ -71,11 +71,11 @@ internal class FaultyRequest(Fault fault, ApiHandler handler, object request, Ti
         context.CloseConnection(Reason);
         if (fault.Effect == FaultEffect.CutAnswer)
         {
-            WriteBeginning(context, output);
+            WritePrefix(context, output);
         }
     }
 
-    private void WriteBeginning(RequestContext context, ResponseWriter output)
+    private void WritePrefix(RequestContext context, ResponseWriter output)
     {
         var answer = new ArrayBufferWriter<byte>();
         answer.Advance(answer.GetSpan(sizeof(int))[..sizeof(int)].Length);
@@ -85,7 +85,7 @@ internal class FaultyRequest(Fault fault, ApiHandler handler, object request, Ti
         output.Write(bytes.AsSpan(0, Math.Min(fault.AnswerBytes, bytes.Length - 1)));
     }
 
-    private static async Task CarryOutAfterAsync(Task wait, RequestContext context, Action carryOut)
+    private static async Task ProcessAfterAsync(Task wait, RequestContext context, Action carryOut)
     {
         await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (wait.IsCompletedSuccessfully)

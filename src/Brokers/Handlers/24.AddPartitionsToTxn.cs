@@ -25,7 +25,7 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator transacti
     /// The longest wait of a broker's request for the previous transaction to end. A broker batches all its producers in one
     /// request, and one stuck transaction must not block the others.
     /// </summary>
-    private const int MaxWaitOfBrokersMs = 10;
+    private const int MaxBrokerWaitMs = 10;
 
     public override async ValueTask<AddPartitionsToTxnResponse?> HandleAsync(AddPartitionsToTxnRequest request, RequestContext context)
     {
@@ -71,7 +71,7 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator transacti
             transactionalId, producerId, producerEpoch, partitions, context.ApiVersion >= EpochBumpVersion ? EpochBumpProtocol : (short)0);
         if (!isFromClient)
         {
-            request = request with { MaxWaitMs = MaxWaitOfBrokersMs };
+            request = request with { MaxWaitMs = MaxBrokerWaitMs };
         }
 
         PartitionsAnswer answer = isVerifyOnly ? await transactions.VerifyPartitionsAsync(request) : await transactions.AddPartitionsAsync(request);

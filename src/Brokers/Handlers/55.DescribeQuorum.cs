@@ -17,9 +17,9 @@ internal sealed class DescribeQuorumHandler(IMetadataQuorum quorum)
 
     public override ValueTask<DescribeQuorumResponse?> HandleAsync(DescribeQuorumRequest request, RequestContext context)
     {
-        bool isTheOne = request.Topics is [{ TopicName: TopicName.ClusterMetadata, Partitions: [{ PartitionIndex: 0 }] }];
+        bool isMetadataPartition = request.Topics is [{ TopicName: TopicName.ClusterMetadata, Partitions: [{ PartitionIndex: 0 }] }];
         const ErrorCode unknown = ErrorCode.UnknownTopicOrPartition;
-        return new(isTheOne ? Describe(DescribeQuorum(), quorum.NodeId, context.ApiVersion) : request.AddErrors(new(), unknown, unknown.Message()));
+        return new(isMetadataPartition ? Describe(DescribeQuorum(), quorum.NodeId, context.ApiVersion) : request.AddErrors(new(), unknown, unknown.Message()));
     }
 
     /// <summary>A static quorum knows its voters by node id alone. Operators recognise it by the missing directory ids.</summary>

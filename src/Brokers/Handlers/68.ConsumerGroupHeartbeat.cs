@@ -16,7 +16,7 @@ internal sealed class ConsumerGroupHeartbeatHandler(GroupCoordinator groups, Gro
 {
     public override ValueTask<ConsumerGroupHeartbeatResponse?> HandleAsync(ConsumerGroupHeartbeatRequest request, RequestContext context)
     {
-        if (protocol.Obstacle is not { } obstacle)
+        if (protocol.DisabledReason is not { } obstacle)
         {
             return groups.ConsumerHeartbeatAsync(request, context.ForGroups())!;
         }

@@ -17,11 +17,11 @@ internal sealed class StreamsGroupHeartbeatHandler(
     GroupCoordinator groups, GroupProtocolSwitch protocol, AutoTopicCreator topics, UnsupportedFeatures unsupported)
     : ApiHandler<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>(StreamsGroupHeartbeatRequest.UpToV1)
 {
-    private const int MostFailuresTold = 3;
+    private const int MaxReportedFailures = 3;
 
     public override async ValueTask<StreamsGroupHeartbeatResponse?> HandleAsync(StreamsGroupHeartbeatRequest request, RequestContext context)
     {
-        if (protocol.Obstacle is { } obstacle)
+        if (protocol.DisabledReason is { } obstacle)
         {
             unsupported.Report(UnsupportedFeatures.StreamsGroups, context);
             return request.ErrorResponse(
@@ -48,7 +48,7 @@ internal sealed class StreamsGroupHeartbeatHandler(
             return request.MemberEpoch == 0 ? (await groups.StreamsHeartbeatAsync(request, context.ForGroups())).Response : heartbeat.Response;
         }
 
-        IEnumerable<string> told = failures.Limit(MostFailuresTold).Select(failure => $"{failure.Key} ({failure.Value})");
+        IEnumerable<string> told = failures.Limit(MaxReportedFailures).Select(failure => $"{failure.Key} ({failure.Value})");
         return WithDetail(heartbeat.Response, $"Creation failed: {string.Join(", ", told)}");
     }
 

@@ -35,7 +35,7 @@ internal static class CoordinatorApis
         StreamsGroupTopologyDescriptionUpdateRequest.UpToV0.Serve((request, context) => new(request.ErrorResponse(
             context.ApiVersion,
             ErrorCode.UnsupportedVersion,
-            streams.Obstacle is null ? "The broker has no streams group topology description plugin configured." : null))),
+            streams.DisabledReason is null ? "The broker has no streams group topology description plugin configured." : null))),
     ];
 
     /// <summary>Creates the handlers for transactions, in the order of their keys.</summary>

@@ -29,7 +29,7 @@ internal static class GroupDescriptionApis
         // v1 distinguishes members of the classic protocol (KIP-848).
         ConsumerGroupDescribeRequest.UpToV1.Serve(async (request, context) =>
         {
-            ConsumerGroupDescribeResponse response = consumer.Obstacle is null
+            ConsumerGroupDescribeResponse response = consumer.DisabledReason is null
                 ? new() { Groups = await groups.DescribeConsumerGroupsAsync(request.GroupIds) }
                 : request.ErrorResponse(context.ApiVersion, ErrorCode.UnsupportedVersion);
             response.Groups.ForEach(group => group.AuthorizedOperations = Operations(request.IncludeAuthorizedOperations, group.ErrorCode));
@@ -47,7 +47,7 @@ internal static class GroupDescriptionApis
         // v1 can ask for a description of the topology. Kafka stores that through a plugin, and this broker has none.
         StreamsGroupDescribeRequest.UpToV1.Serve(async (request, context) =>
         {
-            StreamsGroupDescribeResponse response = streams.Obstacle is null
+            StreamsGroupDescribeResponse response = streams.DisabledReason is null
                 ? new() { Groups = await groups.DescribeStreamsGroupsAsync(request.GroupIds) }
                 : request.ErrorResponse(context.ApiVersion, ErrorCode.UnsupportedVersion);
             foreach (StreamsGroupDescribeResponse.DescribedGroup group in response.Groups.Where(group => group.ErrorCode == ErrorCode.None))

@@ -12,7 +12,7 @@ internal sealed class GroupProtocolSwitch(string protocol, bool isConfigured, st
     private const short FirstLevel = 1;
 
     /// <summary>Why it is disabled and how to enable it; null if it is enabled.</summary>
-    public string? Obstacle =>
+    public string? DisabledReason =>
         !isConfigured ? $"group.coordinator.rebalance.protocols does not name {protocol}"
         : image().Features.LevelOf(feature) < FirstLevel
             ? $"{feature} is 0 in this cluster, and kafka-features upgrade --feature {feature}={FirstLevel} raises it"

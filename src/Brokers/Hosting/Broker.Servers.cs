@@ -17,7 +17,7 @@ namespace Compat.Brokers.Hosting;
 public sealed partial class Broker
 {
     /// <summary>The memory limit for all large requests, unless queued.max.request.bytes is set.</summary>
-    private const long MostRequestMemoryBytes = 256 * 1024 * 1024;
+    private const long MaxRequestMemoryBytes = 256 * 1024 * 1024;
 
     private void CreateClientServer(BrokerParts parts, ApiHandlers handlers)
     {
@@ -97,5 +97,5 @@ public sealed partial class Broker
     }
 
     private static ConnectionLimits LimitsOf(BrokerConfig config) =>
-        config.Connections with { MaxBytesOfRequests = config.Connections.MaxBytesOfRequests ?? Math.Min(HostMachine.MemoryBytes / 4, MostRequestMemoryBytes) };
+        config.Connections with { MaxBytesOfRequests = config.Connections.MaxBytesOfRequests ?? Math.Min(HostMachine.MemoryBytes / 4, MaxRequestMemoryBytes) };
 }

@@ -21,8 +21,8 @@ namespace Compat.Brokers.Hosting;
 /// <summary>One broker, from its listeners to its logs. A process can run any number of them, each with its own ports and directories.</summary>
 public sealed partial class Broker : IAsyncDisposable
 {
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan HandOverPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan HandOverTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ILogger _logger;
     private BrokerOptions _options;
@@ -255,7 +255,7 @@ public sealed partial class Broker : IAsyncDisposable
                 await HandOverAsync();
             }
 
-            await server.StopAsync(StopPatience);
+            await server.StopAsync(StopTimeout);
             await server.DisposeAsync();
             if (!hasSuccessors && !isWholeCluster)
             {
@@ -265,7 +265,7 @@ public sealed partial class Broker : IAsyncDisposable
 
         if (Interlocked.Exchange(ref _controllerServer, null) is ConnectionServer controllerServer)
         {
-            await controllerServer.StopAsync(StopPatience);
+            await controllerServer.StopAsync(StopTimeout);
             await controllerServer.DisposeAsync();
         }
 
@@ -291,9 +291,9 @@ public sealed partial class Broker : IAsyncDisposable
 
     private async Task HandOverAsync()
     {
-        if (Config is { Node.IsBroker: true, Brokers.HandsOver: true } && _parts is { Fatal.IsCompleted: false } parts)
+        if (Config is { Node.IsBroker: true, Brokers.IsControlledShutdownEnabled: true } && _parts is { Fatal.IsCompleted: false } parts)
         {
-            await parts.Lifecycle.ShutDownAsync(HandOverPatience);
+            await parts.Lifecycle.ShutDownAsync(HandOverTimeout);
         }
     }
 

@@ -24,7 +24,7 @@ public sealed class LocalCluster
     /// <summary>The maximum number of brokers in one process.</summary>
     public const int MaxBrokers = 32;
 
-    private const int MostVoters = 3;
+    private const int MaxVoters = 3;
 
     private readonly ConfigInputs _inputs;
     private readonly BrokerConfig _first;
@@ -46,14 +46,14 @@ public sealed class LocalCluster
         _controllerPorts = ControllerPorts(random);
     }
 
-    private int Voters => _brokers < MostVoters ? 1 : MostVoters;
+    private int Voters => _brokers < MaxVoters ? 1 : MaxVoters;
 
     private string ControllerName => _first.Quorum.ListenerName;
 
-    private string ControllerHost => HereIfAnywhere(_first.Listeners.ControllerListeners.Concat(_first.Listeners.Listeners).First()).Host!;
+    private string ControllerHost => LocalhostIfWildcard(_first.Listeners.ControllerListeners.Concat(_first.Listeners.Listeners).First()).Host!;
 
     private IEnumerable<ListenerEndpoint> Advertised =>
-        (_first.Listeners.Advertised.Count > 0 ? _first.Listeners.Advertised.Values : _first.Listeners.Listeners).Select(HereIfAnywhere);
+        (_first.Listeners.Advertised.Count > 0 ? _first.Listeners.Advertised.Values : _first.Listeners.Listeners).Select(LocalhostIfWildcard);
 
     /// <summary>The configuration of each broker.</summary>
     /// <param name="inputs">The common settings.</param>
@@ -65,7 +65,7 @@ public sealed class LocalCluster
     public static IReadOnlyList<BrokerConfig> Configure(ConfigInputs inputs, int brokers, IStorage storage, Random random, IReadOnlyList<string>? racks = null)
     {
         var cluster = new LocalCluster(inputs, brokers, random, racks ?? []);
-        string clusterId = cluster._first.Node.ClusterId ?? cluster.RememberedId(storage) ?? Uuid.Create(random).ToString();
+        string clusterId = cluster._first.Node.ClusterId ?? cluster.FindStoredClusterId(storage) ?? Uuid.Create(random).ToString();
         return [.. Enumerable.Range(0, brokers).Select(index => cluster.Of(index, clusterId))];
     }
 
@@ -130,7 +130,7 @@ public sealed class LocalCluster
     /// All brokers are on this machine, so localhost reaches a wildcard listener regardless of the host name. A container's name
     /// would resolve only inside its network.
     /// </summary>
-    private static ListenerEndpoint HereIfAnywhere(ListenerEndpoint listener) => listener.IsEveryAddress ? listener with { Host = "localhost" } : listener;
+    private static ListenerEndpoint LocalhostIfWildcard(ListenerEndpoint listener) => listener.IsEveryAddress ? listener with { Host = "localhost" } : listener;
 
     private ListenerEndpoint Controller(int index)
     {
@@ -148,7 +148,7 @@ public sealed class LocalCluster
     }
 
     /// <summary>The cluster id stored in any broker's directories.</summary>
-    private string? RememberedId(IStorage storage) => Enumerable.Range(0, _brokers)
+    private string? FindStoredClusterId(IStorage storage) => Enumerable.Range(0, _brokers)
         .SelectMany(index => _first.Storage.LogDirs.Select(directory => DirectoryOf(directory, index)))
         .Select(directory => MetaProperties.Read(storage, directory)?.ClusterId)
         .FirstOrDefault(id => id is not null);

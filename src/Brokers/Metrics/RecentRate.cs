@@ -9,7 +9,7 @@ internal sealed class RecentRate
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
 
     // This limits the window to 60 samples, however often it is scraped.
-    private static readonly TimeSpan LeastDistance = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MinSampleInterval = TimeSpan.FromSeconds(1);
 
     private readonly TimeProvider _time;
     private readonly Queue<(long At, double Total)> _samples = new();
@@ -36,7 +36,7 @@ internal sealed class RecentRate
             }
 
             (long at, double oldest) = _samples.Peek();
-            if (_time.GetElapsedTime(_lastAt, now) >= LeastDistance)
+            if (_time.GetElapsedTime(_lastAt, now) >= MinSampleInterval)
             {
                 _samples.Enqueue((now, total));
                 _lastAt = now;

@@ -12,16 +12,16 @@ internal sealed class ClientRate(int samples, TimeSpan sample) : IQuotaMeter
     public static readonly TimeSpan LongestWait = TimeSpan.FromHours(1);
 
     // Clients abandon a connection that is throttled for longer, and the user's next client should not inherit that debt.
-    private static readonly TimeSpan LongestDebt = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan MaxDebt = TimeSpan.FromMinutes(5);
 
     private readonly Lock _lock = new();
     private readonly Queue<Sample> _before = [];
-    private readonly TimeSpan _atOnce = sample * Math.Max(1, samples - 1);
+    private readonly TimeSpan _burst = sample * Math.Max(1, samples - 1);
     private Sample _newest = Sample.None;
     private double _total;
 
     // The debt and the allowed rate at the last count.
-    private double _owed;
+    private double _debt;
     private double _perSecond;
     private TimeSpan _countedAt;
 
@@ -36,14 +36,14 @@ internal sealed class ClientRate(int samples, TimeSpan sample) : IQuotaMeter
         {
             Add(now, amount);
             PayUntil(now, perSecond);
-            _owed += amount;
-            double wait = (_owed / perSecond) - _atOnce.TotalSeconds;
+            _debt += amount;
+            double wait = (_debt / perSecond) - _burst.TotalSeconds;
             TimeSpan result = wait <= 0 ? TimeSpan.Zero : wait >= longestWait.TotalSeconds ? longestWait : TimeSpan.FromSeconds(wait);
             _newest.WaitMs += result.TotalMilliseconds;
 
             // With short waits, many clients could otherwise build up a debt that lasts long after they have left.
-            double longestDebt = Math.Min(LongestDebt.TotalSeconds, longestWait.TotalSeconds * samples);
-            _owed = Math.Min(_owed, (longestDebt + _atOnce.TotalSeconds) * perSecond);
+            double longestDebt = Math.Min(MaxDebt.TotalSeconds, longestWait.TotalSeconds * samples);
+            _debt = Math.Min(_debt, (longestDebt + _burst.TotalSeconds) * perSecond);
             return result;
         }
     }
@@ -65,7 +65,7 @@ internal sealed class ClientRate(int samples, TimeSpan sample) : IQuotaMeter
         {
             _newest.Amount -= amount;
             _total -= amount;
-            _owed -= amount;
+            _debt -= amount;
         }
     }
 
@@ -75,7 +75,7 @@ internal sealed class ClientRate(int samples, TimeSpan sample) : IQuotaMeter
         lock (_lock)
         {
             Forget(now);
-            return _newest.Start == Sample.None.Start && _owed <= (now - _countedAt).TotalSeconds * _perSecond;
+            return _newest.Start == Sample.None.Start && _debt <= (now - _countedAt).TotalSeconds * _perSecond;
         }
     }
 
@@ -98,11 +98,11 @@ internal sealed class ClientRate(int samples, TimeSpan sample) : IQuotaMeter
 
     private void PayUntil(TimeSpan now, double perSecond)
     {
-        _owed = Math.Max(0, _owed - ((now - _countedAt).TotalSeconds * _perSecond));
+        _debt = Math.Max(0, _debt - ((now - _countedAt).TotalSeconds * _perSecond));
         if (perSecond < _perSecond)
         {
             // Usage that a higher quota allowed must not throttle the client for longer under a lower one.
-            _owed *= perSecond / _perSecond;
+            _debt *= perSecond / _perSecond;
         }
 
         (_countedAt, _perSecond) = (now, perSecond);

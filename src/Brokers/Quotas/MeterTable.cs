@@ -8,8 +8,8 @@ namespace Compat.Brokers.Quotas;
 /// </summary>
 /// <param name="create">Creates a meter.</param>
 /// <param name="time">The clock.</param>
-/// <param name="lookAgain">How often a full table is searched for idle meters.</param>
-internal sealed class MeterTable<TKey, TMeter>(Func<TMeter> create, TimeProvider time, TimeSpan lookAgain)
+/// <param name="sweepInterval">How often a full table is searched for idle meters.</param>
+internal sealed class MeterTable<TKey, TMeter>(Func<TMeter> create, TimeProvider time, TimeSpan sweepInterval)
     where TKey : notnull
     where TMeter : IQuotaMeter
 {
@@ -17,7 +17,7 @@ internal sealed class MeterTable<TKey, TMeter>(Func<TMeter> create, TimeProvider
     public const int MostMeters = 10_000;
 
     private readonly ConcurrentDictionary<TKey, TMeter> _meters = new();
-    private long _lookedForIdleAt = -TimeSpan.TicksPerDay;
+    private long _sweptAt = -TimeSpan.TicksPerDay;
 
     /// <summary>All meters.</summary>
     public IEnumerable<KeyValuePair<TKey, TMeter>> All => _meters;
@@ -35,8 +35,8 @@ internal sealed class MeterTable<TKey, TMeter>(Func<TMeter> create, TimeProvider
 
         // The scan runs at most once per sample, because every request without a meter reaches this point.
         TimeSpan now = time.GetElapsedTime(0);
-        long lookedAt = Interlocked.Read(ref _lookedForIdleAt);
-        if (now.Ticks < lookedAt + lookAgain.Ticks || Interlocked.CompareExchange(ref _lookedForIdleAt, now.Ticks, lookedAt) != lookedAt)
+        long lookedAt = Interlocked.Read(ref _sweptAt);
+        if (now.Ticks < lookedAt + sweepInterval.Ticks || Interlocked.CompareExchange(ref _sweptAt, now.Ticks, lookedAt) != lookedAt)
         {
             return false;
         }

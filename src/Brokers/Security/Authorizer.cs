@@ -17,14 +17,14 @@ namespace Compat.Brokers.Security;
 internal sealed class Authorizer(Func<MetadataImage> image, AuthorizerConfig config)
 {
     /// <summary>The maximum number of cached decisions. A full cache is cleared.</summary>
-    internal const int MostDecisions = 100_000;
+    internal const int MaxDecisions = 100_000;
 
     /// <summary>The longest name whose decisions are cached. Topic names are shorter, and other names are unbounded.</summary>
     internal const int LongestName = 255;
 
     // No resource has such a name.
     private const string Unnamed = "\0";
-    private const string Everybody = "User:*";
+    private const string AnyUser = "User:*";
     private const string AnyHost = "*";
     private const sbyte All = 2;
     private const sbyte Allow = 3;
@@ -48,7 +48,7 @@ internal sealed class Authorizer(Func<MetadataImage> image, AuthorizerConfig con
         }
 
         Memory memory = _memory;
-        if (!ReferenceEquals(memory.Rules, rules) || memory.Count > MostDecisions)
+        if (!ReferenceEquals(memory.Rules, rules) || memory.Count > MaxDecisions)
         {
             _memory = memory = new Memory(rules);
         }
@@ -107,7 +107,7 @@ internal sealed class Authorizer(Func<MetadataImage> image, AuthorizerConfig con
     }
 
     private static bool Concerns(AccessControlEntryRecord rule, Principal principal, IPAddress host, AclOperation operation) =>
-        (rule.Principal == Everybody || rule.Principal == principal.ToString())
+        (rule.Principal == AnyUser || rule.Principal == principal.ToString())
         && (rule.Host == AnyHost
             || (IPAddress.TryParse(rule.Host, out IPAddress? address) ? address.Equals(host) : IPNetwork.TryParse(rule.Host, out IPNetwork range) && range.Contains(host)))
         && (rule.Operation == All || rule.Operation == (sbyte)operation || (rule.PermissionType == Allow && Implies((AclOperation)rule.Operation, operation)));

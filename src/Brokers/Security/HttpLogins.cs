@@ -58,7 +58,7 @@ public sealed class HttpLogins
         }
 
         // The delay includes the check, so that its length does not show whether the user exists.
-        Task delay = server.HoldBackAsync();
+        Task delay = server.DelayRejectionAsync();
         SaslReply reply = default;
         if (ValueOf(authorization, "Bearer ") is { } token)
         {

@@ -37,7 +37,7 @@ internal sealed class SaslConversation(SaslServer server, Principal? former)
         }
 
         Refusal = $"it requested a SASL mechanism other than {string.Join(", ", server.Names)}";
-        await server.HoldBackAsync();
+        await server.DelayRejectionAsync();
         return new SaslHandshakeResponse { ErrorCode = ErrorCode.UnsupportedSaslMechanism, Mechanisms = server.Names };
     }
 
@@ -66,7 +66,7 @@ internal sealed class SaslConversation(SaslServer server, Principal? former)
         if (reply.Refusal is not null)
         {
             Refusal = Doubt ?? reply.Refusal;
-            await server.HoldBackAsync();
+            await server.DelayRejectionAsync();
         }
 
         return reply;

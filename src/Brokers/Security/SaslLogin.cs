@@ -154,7 +154,7 @@ internal sealed class SaslLogin(Func<SaslServer> server, VersionsAnswer versions
     {
         if (isKnown && _conversation is not null && header.Key is ApiKey.SaslHandshake or ApiKey.ApiVersions)
         {
-            await _server.HoldBackAsync();
+            await _server.DelayRejectionAsync();
             IWireMessage response = header.Key == ApiKey.SaslHandshake
                 ? new SaslHandshakeResponse { ErrorCode = ErrorCode.IllegalSaslState }
                 : new ApiVersionsResponse { ErrorCode = ErrorCode.IllegalSaslState };

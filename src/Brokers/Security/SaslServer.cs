@@ -25,7 +25,7 @@ internal sealed class SaslServer(SaslConfig config, IReadOnlyList<ISaslMechanism
     public bool IsToken(string tokenId) => isToken(tokenId);
 
     /// <summary>Delays a rejection, to slow down password guessing.</summary>
-    public Task HoldBackAsync() => Task.Delay(config.FailureDelay, time);
+    public Task DelayRejectionAsync() => Task.Delay(config.FailureDelay, time);
 
     /// <summary>
     /// The lifetime of a new session; null if it does not expire. Sessions of other nodes with a password never expire, because a

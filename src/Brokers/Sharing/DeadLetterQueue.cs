@@ -68,7 +68,7 @@ internal sealed partial class DeadLetterQueue(
         if (failure != _lastFailure)
         {
             _lastFailure = failure;
-            LogKept(partition.GroupId, new TopicPartition(source.Name, partition.Partition), offset, config.DeadLetterTopic, problem);
+            LogWriteFailed(partition.GroupId, new TopicPartition(source.Name, partition.Partition), offset, config.DeadLetterTopic, problem);
         }
 
         return false;
@@ -287,7 +287,7 @@ internal sealed partial class DeadLetterQueue(
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Share group {Group} cannot write the dead letter for {Partition} offset {Offset} to {Topic}: {Problem}. The write will be retried.")]
-    private partial void LogKept(string group, TopicPartition partition, long offset, string topic, string problem);
+    private partial void LogWriteFailed(string group, TopicPartition partition, long offset, string topic, string problem);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Share group {Group} cannot copy {Partition} offset {Offset}, which is too large for {Topic}. Its dead letter has only the record's position.")]
     private partial void LogTooLarge(string group, TopicPartition partition, long offset, string topic);

@@ -27,21 +27,21 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
     public const int MostSeriesOfClient = 2_000;
 
     /// <summary>The maximum decompressed size of a push, as a multiple of telemetry.max.bytes.</summary>
-    private const int MostGrowth = 10;
+    private const int MaxExpansion = 10;
 
     // A series is removed when this many consecutive pushes lack it.
-    private const int PushesToForget = 3;
+    private const int PushesUntilExpiry = 3;
 
     private static readonly sbyte[] Codecs =
         [(sbyte)CompressionType.Zstd, (sbyte)CompressionType.Lz4, (sbyte)CompressionType.Gzip, (sbyte)CompressionType.Snappy];
 
     // Kafka keeps clients for the same time, which is long enough for a scrape to see them.
-    private static readonly TimeSpan ShortestMemory = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan LookForSilent = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MinRetention = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan ExpiryCheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<Uuid, Client> _clients = [];
-    private TimeSpan _lookedAt;
+    private TimeSpan _checkedAt;
     private int _series;
 
     /// <summary>Whether the telemetry APIs are advertised. Without a subscription, clients should not call them.</summary>
@@ -56,7 +56,7 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
         lock (_lock)
         {
             Uuid id = request.ClientInstanceId == Uuid.Zero ? Uuid.Create(random) : request.ClientInstanceId;
-            TelemetryWish wish = subscriptions.For(id, context);
+            ClientSubscription wish = subscriptions.For(id, context);
             TimeSpan now = time.GetElapsedTime(0);
             if (wish.Metrics.Length == 0)
             {
@@ -64,7 +64,7 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
             }
             else if (FindOrAdd(id, wish, now) is not { } client)
             {
-                wish = wish with { Metrics = [], IntervalMs = Math.Max(wish.IntervalMs, (int)ShortestMemory.TotalMilliseconds) };
+                wish = wish with { Metrics = [], IntervalMs = Math.Max(wish.IntervalMs, (int)MinRetention.TotalMilliseconds) };
             }
             else if (!client.MaySubscribe(wish, now))
             {
@@ -96,7 +96,7 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
             return ErrorCode.InvalidRequest;
         }
 
-        TelemetryWish wish = subscriptions.For(id, context);
+        ClientSubscription wish = subscriptions.For(id, context);
         ErrorCode error;
         lock (_lock)
         {
@@ -125,7 +125,7 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
     {
         lock (_lock)
         {
-            ForgetSilent(time.GetElapsedTime(0));
+            RemoveExpired(time.GetElapsedTime(0));
             return (_clients.Count, [.. _clients.Values.SelectMany(client => client.Series).Select(series => new SeriesValue(series, series.Value))]);
         }
     }
@@ -136,7 +136,7 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
         try
         {
             var message = new ArrayBufferWriter<byte>();
-            Compression.Decompress((CompressionType)request.CompressionType, request.Metrics, message, (int)Math.Min(int.MaxValue, (long)maxBytes * MostGrowth));
+            Compression.Decompress((CompressionType)request.CompressionType, request.Metrics, message, (int)Math.Min(int.MaxValue, (long)maxBytes * MaxExpansion));
             (string, string)[] labels = [("client_instance_id", id.ToString()), ("client_id", context.ClientId ?? "")];
             foreach (OtlpPoint point in OtlpReader.Read(message.WrittenSpan))
             {
@@ -167,11 +167,11 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
         return ErrorCode.None;
     }
 
-    private Client? FindOrAdd(Uuid id, TelemetryWish wish, TimeSpan now)
+    private Client? FindOrAdd(Uuid id, ClientSubscription wish, TimeSpan now)
     {
         if (!_clients.TryGetValue(id, out Client? client))
         {
-            ForgetSilent(now);
+            RemoveExpired(now);
             if (_clients.Count >= MostClients)
             {
                 return null;
@@ -180,15 +180,15 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
             _clients[id] = client = new Client(wish);
         }
 
-        client.Until = now + (client.IsTerminated ? ShortestMemory : TimeSpan.FromMilliseconds(Math.Max(ShortestMemory.TotalMilliseconds, 3.0 * wish.IntervalMs)));
+        client.Until = now + (client.IsTerminated ? MinRetention : TimeSpan.FromMilliseconds(Math.Max(MinRetention.TotalMilliseconds, 3.0 * wish.IntervalMs)));
         return client;
     }
 
-    private void ForgetSilent(TimeSpan now)
+    private void RemoveExpired(TimeSpan now)
     {
-        if (now - _lookedAt >= LookForSilent)
+        if (now - _checkedAt >= ExpiryCheckInterval)
         {
-            _lookedAt = now;
+            _checkedAt = now;
             foreach (Uuid id in _clients.Where(pair => pair.Value.Until <= now).Select(pair => pair.Key).ToArray())
             {
                 Forget(id);
@@ -205,9 +205,9 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
     }
 
     /// <summary>A client with a subscription.</summary>
-    private sealed class Client(TelemetryWish wish)
+    private sealed class Client(ClientSubscription wish)
     {
-        private TelemetryWish _wish = wish;
+        private ClientSubscription _wish = wish;
         private TimeSpan? _subscribedAt;
         private TimeSpan? _pushedAt;
         private ErrorCode _lastError;
@@ -222,7 +222,7 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
         public HashSet<TelemetrySeries> Series { get; } = [];
 
         /// <summary>Allows one request per push interval, and an earlier one if the subscription changed or an error requires it.</summary>
-        public bool MaySubscribe(TelemetryWish wish, TimeSpan now)
+        public bool MaySubscribe(ClientSubscription wish, TimeSpan now)
         {
             bool isEarly = IsWithin(_subscribedAt, now) || IsWithin(_pushedAt, now);
             if (isEarly && wish.SubscriptionId == _wish.SubscriptionId && _lastError is not (ErrorCode.UnknownSubscriptionId or ErrorCode.UnsupportedCompressionType))
@@ -235,7 +235,7 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
         }
 
         /// <summary>The first push after subscribing may be early, because clients add jitter. The terminating push may be early too.</summary>
-        public ErrorCode MayPush(TelemetryWish wish, bool isLast, TimeSpan now)
+        public ErrorCode MayPush(ClientSubscription wish, bool isLast, TimeSpan now)
         {
             if (IsTerminated)
             {
@@ -277,7 +277,7 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
                 known.LastPush = _pushes;
             }
 
-            Series.RemoveWhere(old => old.LastPush <= _pushes - PushesToForget);
+            Series.RemoveWhere(old => old.LastPush <= _pushes - PushesUntilExpiry);
             return dropped;
         }
 

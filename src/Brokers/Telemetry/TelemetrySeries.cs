@@ -12,7 +12,7 @@ internal sealed class TelemetrySeries(string family, (string Name, string Value)
     public const string Prefix = "kafka_client_";
 
     /// <summary>The maximum length of a series' name and labels together. A longer series is dropped.</summary>
-    public const int MostCharacters = 1_000;
+    public const int MaxCharacters = 1_000;
 
     private const string Kafka = "org.apache.kafka.";
 
@@ -25,7 +25,7 @@ internal sealed class TelemetrySeries(string family, (string Name, string Value)
     public double Value { get; set; }
 
     /// <summary>Whether its name and labels exceed the limit.</summary>
-    public bool IsTooLong => family.Length + labels.Sum(label => label.Name.Length + label.Value.Length) > MostCharacters;
+    public bool IsTooLong => family.Length + labels.Sum(label => label.Name.Length + label.Value.Length) > MaxCharacters;
 
     /// <summary>The number of the last push that included it.</summary>
     public int LastPush { get; set; }

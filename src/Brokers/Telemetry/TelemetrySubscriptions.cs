@@ -19,7 +19,7 @@ internal sealed class TelemetrySubscriptions(Func<MetadataImage> image)
     public bool Any => Current().Length > 0;
 
     /// <summary>The metrics and interval for a client. Every broker computes the same result.</summary>
-    public TelemetryWish For(Uuid clientInstanceId, RequestContext context)
+    public ClientSubscription For(Uuid clientInstanceId, RequestContext context)
     {
         var metrics = new SortedSet<string>(StringComparer.Ordinal);
         int interval = ClientMetricsConfig.DefaultIntervalMs;
@@ -32,7 +32,7 @@ internal sealed class TelemetrySubscriptions(Func<MetadataImage> image)
         string[] wanted = metrics.Contains("*") ? ["*"] : [.. metrics];
         uint crc = Crc32C.Compute(Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{string.Join(',', wanted)} {interval}")));
         ulong id = clientInstanceId.High ^ clientInstanceId.Low;
-        return new TelemetryWish((int)(crc ^ (uint)id ^ (uint)(id >> 32)), wanted, interval);
+        return new ClientSubscription((int)(crc ^ (uint)id ^ (uint)(id >> 32)), wanted, interval);
     }
 
     private Subscription[] Current()
@@ -85,4 +85,4 @@ internal sealed class TelemetrySubscriptions(Func<MetadataImage> image)
 /// <param name="SubscriptionId">Changes whenever the metrics or the interval change.</param>
 /// <param name="Metrics">Name prefixes; * selects all metrics, and an empty list none.</param>
 /// <param name="IntervalMs">The time between two pushes.</param>
-internal sealed record TelemetryWish(int SubscriptionId, string[] Metrics, int IntervalMs);
+internal sealed record ClientSubscription(int SubscriptionId, string[] Metrics, int IntervalMs);

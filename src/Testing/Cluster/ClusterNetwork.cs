@@ -12,13 +12,13 @@ internal sealed class ClusterNetwork : IChannelDialer
     /// <summary>The port of the first controller. No operating system assigns such low numbers as free ports.</summary>
     public const int FirstPortOfControllers = 1;
 
-    private const int MostControllers = 32;
+    private const int MaxControllers = 32;
 
     private readonly ConcurrentDictionary<int, ProcessListener> _listeners = new();
     private readonly ConcurrentDictionary<ProcessNetwork, byte> _processes = new();
 
     /// <summary>Whether only brokers connect to a port.</summary>
-    public static bool IsOfControllers(int port) => port is >= FirstPortOfControllers and < FirstPortOfControllers + MostControllers;
+    public static bool IsOfControllers(int port) => port is >= FirstPortOfControllers and < FirstPortOfControllers + MaxControllers;
 
     public void Join(ProcessNetwork process) => _processes[process] = 0;
 

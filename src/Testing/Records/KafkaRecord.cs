@@ -7,7 +7,7 @@ namespace Compat.Testing;
 /// <summary>A record of a topic.</summary>
 public sealed class KafkaRecord
 {
-    private const int MostText = 200;
+    private const int MaxTextLength = 200;
 
     private readonly byte[]? _key;
     private readonly byte[]? _value;
@@ -67,7 +67,7 @@ public sealed class KafkaRecord
     internal static string Show(KeyValuePair<string, string?> header) => $"{header.Key}={header.Value ?? "null"}";
 
     internal static string Show(string? text) =>
-        text is null ? "null" : $"\"{(text.Length > MostText ? string.Concat(text.AsSpan(0, MostText), "...") : text)}\"";
+        text is null ? "null" : $"\"{(text.Length > MaxTextLength ? string.Concat(text.AsSpan(0, MaxTextLength), "...") : text)}\"";
 
     // Without the type, a null array would convert to empty memory.
     private static ReadOnlyMemory<byte>? MemoryOf(byte[]? bytes) => bytes is null ? default(ReadOnlyMemory<byte>?) : bytes;
@@ -76,7 +76,7 @@ public sealed class KafkaRecord
 
     // Binary data is more readable in hex than as replacement characters.
     private static string Show(byte[]? bytes) => bytes is null || !IsBinary(bytes) ? Show(TextOf(bytes))
-        : $"{bytes.Length} bytes {Convert.ToHexStringLower(bytes.AsSpan(0, Math.Min(bytes.Length, MostText / 4)))}";
+        : $"{bytes.Length} bytes {Convert.ToHexStringLower(bytes.AsSpan(0, Math.Min(bytes.Length, MaxTextLength / 4)))}";
 
     private static bool IsBinary(byte[] bytes) => TextOf(bytes)!.Any(letter => letter == '\uFFFD' || (char.IsControl(letter) && !char.IsWhiteSpace(letter)));
 }

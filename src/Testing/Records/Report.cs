@@ -7,7 +7,7 @@ namespace Compat.Testing.Records;
 /// <summary>Builds the messages of failed assertions.</summary>
 internal static class Report
 {
-    private const int MostLines = 10;
+    private const int MaxLines = 10;
 
     /// <summary>A number of things, in words.</summary>
     public static string Count(int count, string what) => count == 1 ? $"1 {what}" : $"{count} {what}s";
@@ -37,21 +37,21 @@ internal static class Report
 
     /// <summary>The last requests of all clients.</summary>
     public static string Requests(IReadOnlyList<KafkaRequest> traffic, string whose = "of clients") =>
-        traffic.Count == 0 ? "No client has sent a request.\n" : $"The last requests {whose}:\n{Lines(traffic.TakeLast(MostLines))}";
+        traffic.Count == 0 ? "No client has sent a request.\n" : $"The last requests {whose}:\n{Lines(traffic.TakeLast(MaxLines))}";
 
     // The other topics are listed, because a similar name reveals a typo.
     private static string Others(TopicsImage topics)
     {
-        string[] others = [.. topics.ByName.Keys.Where(topic => !topic.StartsWith("__", StringComparison.Ordinal)).Order(StringComparer.Ordinal).Limit(MostLines)];
+        string[] others = [.. topics.ByName.Keys.Where(topic => !topic.StartsWith("__", StringComparison.Ordinal)).Order(StringComparer.Ordinal).Limit(MaxLines)];
         return others.Length == 0 ? "" : $", but {string.Join(", ", others)}";
     }
 
-    private static string Some(int count) => count > MostLines ? $"; the nearest {MostLines} are" : "";
+    private static string Some(int count) => count > MaxLines ? $"; the nearest {MaxLines} are" : "";
 
     private static string Lines<T>(IEnumerable<T> items)
     {
         var text = new StringBuilder();
-        foreach (T item in items.Limit(MostLines))
+        foreach (T item in items.Limit(MaxLines))
         {
             text.Append("  ").Append(item).Append('\n');
         }

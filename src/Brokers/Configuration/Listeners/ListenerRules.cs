@@ -61,20 +61,20 @@ internal static class ListenerRules
     public static void CheckHosts(ListenerConfig config, bool hasOthers)
     {
         IEnumerable<ListenerEndpoint> advertised = config.Advertised.Values.Concat(config.AdvertisedControllers.Values);
-        if (advertised.FirstOrDefault(IsMetaAddress) is { } endpoint)
+        if (advertised.FirstOrDefault(IsWildcard) is { } endpoint)
         {
             throw new ConfigException("advertised.listeners", endpoint.ToString(), "clients need an address they can connect to, not a wildcard address");
         }
 
         // A standalone broker advertises the address that each client connected to. A broker in a cluster needs a fixed one.
-        if (hasOthers && config.Advertised.Count == 0 && config.Listeners.FirstOrDefault(IsMetaAddress) is { } bound)
+        if (hasOthers && config.Advertised.Count == 0 && config.Listeners.FirstOrDefault(IsWildcard) is { } bound)
         {
             throw new ConfigException("listeners", bound.ToString(),
                 "the other nodes and their clients cannot connect to a wildcard address: set advertised.listeners, or omit the host to advertise this machine's name");
         }
     }
 
-    private static bool IsMetaAddress(ListenerEndpoint endpoint) => endpoint is { Host: not null, IsEveryAddress: true };
+    private static bool IsWildcard(ListenerEndpoint endpoint) => endpoint is { Host: not null, IsEveryAddress: true };
 
     private static void CheckAdvertised(ListenerConfig config)
     {

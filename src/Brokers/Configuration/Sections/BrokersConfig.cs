@@ -12,7 +12,7 @@ public sealed class BrokersConfig(SettingReader read)
     public TimeSpan RequestTimeout { get; } = Milliseconds(read.Int("request.timeout.ms", 30_000, null,
         "Timeout in milliseconds for a request forwarded to the controller."));
 
-    public bool HandsOver { get; } = read.Bool("controlled.shutdown.enable", true,
+    public bool IsControlledShutdownEnabled { get; } = read.Bool("controlled.shutdown.enable", true,
         "Whether a broker transfers partition leadership before it stops. If false, leadership moves only after the controller detects that the broker is down.");
 
     public TimeSpan LogDirFailureTimeout { get; } = Milliseconds(read.Long("log.dir.failure.timeout.ms", 30_000, AtLeast(1),
