@@ -6,6 +6,14 @@ namespace Compat.Client.Tests;
 public class RedriveProgressTests
 {
     [Fact]
+    public void A_dead_letter_with_nanoseconds_as_its_timestamp_is_listed()
+    {
+        var letter = new DeadLetter(1, 9, new TopicPartition("orders", 0), 4, "g", 2, "Rejected.", new StoredRecord(0, 1_700_000_000_000_000_000, null, null, []));
+
+        Assert.Equal("dlq-1 offset 9: orders-0 offset 4, group g, timestamp 1700000000000000000, 2 deliveries: Rejected.", letter.Describe("dlq"));
+    }
+
+    [Fact]
     public void Stored_progress_is_read_again_unless_the_topic_was_recreated()
     {
         var record = new StoredRecord(0, 0, null, null, []);

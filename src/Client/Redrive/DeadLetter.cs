@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Compat.Client.Lines;
 using Compat.Platform;
 using Compat.Wire;
 
@@ -21,6 +22,9 @@ public sealed record DeadLetter(
 
     /// <summary>Whether it has a copy of the record, and not only its location.</summary>
     public bool HasRecord => Record.Key is not null || Record.Value is not null || Record.Headers.Count > 0;
+
+    // A producer may have sent nanoseconds, which are no date.
+    private string Time => new TimeText(0).Format(Math.Max(0, Record.Timestamp)) ?? string.Create(CultureInfo.InvariantCulture, $"timestamp {Record.Timestamp}");
 
     /// <summary>Parses a dead letter; null if the record is not one.</summary>
     public static DeadLetter? TryRead(int partition, StoredRecord record)
@@ -61,5 +65,5 @@ public sealed record DeadLetter(
     /// <summary>A line for the user.</summary>
     public string Describe(string topic) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{topic}-{Partition} offset {Offset}: {Source} offset {SourceOffset}, group {Group}, {DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(0, Record.Timestamp)):yyyy-MM-ddTHH:mm:ss.fffZ}, {Deliveries} deliveries: {Reason}");
+        $"{topic}-{Partition} offset {Offset}: {Source} offset {SourceOffset}, group {Group}, {Time}, {Deliveries} deliveries: {Reason}");
 }
