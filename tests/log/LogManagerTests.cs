@@ -277,6 +277,10 @@ public class LogManagerTests
 
         Assert.Equal(3, _storage.List("/a").Count(entry => entry.IsDirectory));
         Assert.Equal(3, _storage.List("/b").Count(entry => entry.IsDirectory));
+
+        manager.Delete(new TopicPartition("t", 1));
+        manager.GetOrCreate(new TopicPartition("u", 0), Id, LogConfig.Default);
+        Assert.Same(manager.Directories[1], manager.DirectoryOf(new TopicPartition("u", 0)));
     }
 
     [Fact]

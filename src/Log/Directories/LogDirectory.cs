@@ -41,6 +41,9 @@ public sealed partial class LogDirectory : IDisposable
     /// <summary>Whether it takes no new logs (KIP-1066).</summary>
     public bool IsCordoned { get; internal set; }
 
+    /// <summary>The number of open logs in it.</summary>
+    internal int LogCount { get; set; }
+
     /// <summary>Why it is offline, or null.</summary>
     public Exception? Failure => _failure;
 

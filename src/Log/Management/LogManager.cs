@@ -185,7 +185,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
     {
         lock (_creationLock)
         {
-            if (!_logs.TryRemove(partition, out PartitionLog? log) || !_directoryOf.TryRemove(partition, out LogDirectory? directory))
+            if (!_logs.TryRemove(partition, out PartitionLog? log) || SetDirectory(partition, null) is not { } directory)
             {
                 return DeleteUnopened(partition);
             }
@@ -210,7 +210,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
         }
     }
 
-    void ILogPlaces.SetDirectory(TopicPartition partition, LogDirectory directory) => _directoryOf[partition] = directory;
+    void ILogPlaces.SetDirectory(TopicPartition partition, LogDirectory directory) => SetDirectory(partition, directory);
 
     void ILogPlaces.WriteAllCheckpoints(LogDirectory directory) => WriteAllCheckpoints(directory);
 
@@ -307,13 +307,13 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
                 CleanedOffset = directory.CleanedOffsets.Loaded.TryGetValue(partition, out long cleanedOffset) ? cleanedOffset : null,
                 IsClean = directory.WasCleanlyShutDown,
             });
-            _directoryOf[partition] = directory;
+            SetDirectory(partition, directory);
             _logs[partition] = log;
             _awaitingSpace.TryRemove(partition, out _);
             if (!directory.IsOnline && _logs.TryRemove(partition, out _))
             {
                 // The directory failed before this log was registered, so TakeOffline did not close it.
-                _directoryOf.TryRemove(partition, out _);
+                SetDirectory(partition, null);
                 log.Abandon();
                 throw new IOException($"The log directory {directory.Path} is offline.", directory.Failure);
             }
@@ -377,7 +377,28 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
         }
 
         // A replica that was assigned before all directories were cordoned still needs its log.
-        return online.MinBy(directory => directory.IsCordoned ? int.MaxValue : _directoryOf.Count(entry => entry.Value == directory))!;
+        return online.MinBy(directory => directory.IsCordoned ? int.MaxValue : directory.LogCount)!;
+    }
+
+    // Returns the previous directory. The counts spare each new log a scan of all others.
+    private LogDirectory? SetDirectory(TopicPartition partition, LogDirectory? directory)
+    {
+        lock (_directoryOf)
+        {
+            LogDirectory? previous = _directoryOf.GetValueOrDefault(partition);
+            previous?.LogCount -= 1;
+            if (directory is null)
+            {
+                _directoryOf.TryRemove(partition, out _);
+            }
+            else
+            {
+                _directoryOf[partition] = directory;
+                directory.LogCount++;
+            }
+
+            return previous;
+        }
     }
 
     private void OnLogFailure(PartitionLog log, Exception exception)
@@ -402,7 +423,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
         {
             if (each == directory && _logs.TryRemove(partition, out PartitionLog? log))
             {
-                _directoryOf.TryRemove(partition, out _);
+                SetDirectory(partition, null);
                 _context.Later.Add(TimeSpan.Zero, log.Abandon);
             }
         }

@@ -79,21 +79,6 @@ public sealed partial class IsrKeeper(
         return request;
     }
 
-    /// <summary>The result of a proposal in a response.</summary>
-    internal static IsrAnswer AnswerTo(IsrProposal proposal, AlterPartitionResponse response)
-    {
-        if (response.ErrorCode != ErrorCode.None)
-        {
-            return IsrAnswer.Refused(response.ErrorCode);
-        }
-        AlterPartitionResponse.PartitionData? found = response.Topics
-            .Find(topic => topic.TopicId == proposal.Partition.TopicId)?.Partitions
-            .Find(partition => partition.PartitionIndex == proposal.Partition.TopicPartition.Partition);
-        return found is null
-            ? IsrAnswer.Refused(ErrorCode.UnknownServerError)
-            : new IsrAnswer(found.ErrorCode, found.LeaderEpoch, [.. found.Isr], found.PartitionEpoch);
-    }
-
     /// <summary>One partition of a request.</summary>
     internal static AlterPartitionRequest.PartitionData Describe(int index, int leaderEpoch, int partitionEpoch, IEnumerable<IsrMember> isr, short version) => new()
     {
@@ -174,10 +159,16 @@ public sealed partial class IsrKeeper(
     /// <summary>Passes the results to the partitions; true if some proposals must be sent again.</summary>
     private bool Conclude(IsrProposal[] proposals, AlterPartitionResponse? response)
     {
+        // A returning broker joins the ISR of thousands of partitions in one request.
+        Dictionary<(Uuid, int), AlterPartitionResponse.PartitionData> results = [];
+        response?.Topics.ForEach(topic => topic.Partitions.ForEach(result => results.TryAdd((topic.TopicId, result.PartitionIndex), result)));
+        ErrorCode error = response?.ErrorCode ?? ErrorCode.NetworkException;
         bool mustRetry = false;
         foreach (IsrProposal proposal in proposals)
         {
-            IsrAnswer answer = response is null ? IsrAnswer.Refused(ErrorCode.NetworkException) : AnswerTo(proposal, response);
+            IsrAnswer answer = error == ErrorCode.None && results.TryGetValue((proposal.Partition.TopicId, proposal.Partition.TopicPartition.Partition), out var found)
+                ? new IsrAnswer(found.ErrorCode, found.LeaderEpoch, [.. found.Isr], found.PartitionEpoch)
+                : IsrAnswer.Refused(error == ErrorCode.None ? ErrorCode.UnknownServerError : error);
             if (proposal.Partition.OnIsrAnswer(proposal, answer))
             {
                 // Retries are not logged: without a controller, thousands of partitions each retry ten times a second.
