@@ -71,7 +71,7 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     /// <summary>
     /// Called when a log was truncated below its recovery point or its cleaned offset, before more is appended. Set once, before logs are opened.
     /// </summary>
-    public Action<PartitionLog>? OnCheckpointUndercut { get; set; }
+    public Action<PartitionLog>? OnTruncatedBelowCheckpoint { get; set; }
 
     /// <summary>Logs writes that failed because the disk is full.</summary>
     internal RefusedWrites RefusedWrites { get; } = new(time, logger);

@@ -29,7 +29,7 @@ internal static partial class LogMessages
     public static partial void ReadFailed(ILogger logger, TopicPartition partition, string directory, Exception exception);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Segment} ended with an incomplete batch of {Bytes} bytes, which was truncated; the log ends at offset {NextOffset}: {Problem}")]
-    public static partial void RecordsCutOff(ILogger logger, Segment segment, int bytes, long nextOffset, string problem);
+    public static partial void TornBatchTruncated(ILogger logger, Segment segment, int bytes, long nextOffset, string problem);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Segment} is damaged from offset {NextOffset} on: {Problem}. The log was truncated there. The rest, with {Segments} more segments, is kept in {File} and other files in that directory")]
     public static partial void RecordsPutAside(ILogger logger, Segment segment, long nextOffset, string problem, int segments, string file);
@@ -53,7 +53,7 @@ internal static partial class LogMessages
     public static partial void KeylessRecords(ILogger logger, long count, TopicPartition partition);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Partition} cannot be compacted at the moment; retrying later: {Problem}")]
-    public static partial void NoRoomToClean(ILogger logger, TopicPartition partition, string problem);
+    public static partial void NoSpaceToClean(ILogger logger, TopicPartition partition, string problem);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Partition} cannot be compacted until the broker restarts")]
     public static partial void Uncleanable(ILogger logger, TopicPartition partition, Exception exception);
@@ -77,13 +77,13 @@ internal static partial class LogMessages
     public static partial void Moved(ILogger logger, TopicPartition partition, string directory);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Partition} cannot move to log directory {Directory}, which is full; retrying: {Reason}")]
-    public static partial void MoveWithoutRoom(ILogger logger, TopicPartition partition, string directory, string reason);
+    public static partial void MoveWithoutSpace(ILogger logger, TopicPartition partition, string directory, string reason);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Moving {Partition} to log directory {Directory} failed; it stays where it is")]
     public static partial void MoveFailed(ILogger logger, TopicPartition partition, string directory, Exception exception);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{File} was missing beside existing logs; recreated it for cluster {ClusterId} and node {NodeId}")]
-    public static partial void OwnerForgotten(ILogger logger, string file, string clusterId, int nodeId);
+    public static partial void MetaPropertiesRecreated(ILogger logger, string file, string clusterId, int nodeId);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = ".lock or meta.properties was deleted from log directory {Directory} while the broker was running; recreated it. Check that no cleanup of temporary files covers this directory")]
     public static partial void FilesRestored(ILogger logger, string directory);
@@ -92,7 +92,7 @@ internal static partial class LogMessages
     public static partial void StrayLog(ILogger logger, TopicPartition partition, Uuid topicId, string directory, string name);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "The log of {Partition} in {Directory} stays closed until there is disk space to repair it: {Reason}")]
-    public static partial void LogWithoutRoom(ILogger logger, TopicPartition partition, string directory, string reason);
+    public static partial void LogWithoutSpace(ILogger logger, TopicPartition partition, string directory, string reason);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The clock jumped {Seconds} s ahead; retention ignores the jump until it has lasted {Delay} s")]
     public static partial void ClockJumped(ILogger logger, double seconds, double delay);

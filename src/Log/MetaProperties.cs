@@ -62,7 +62,7 @@ public sealed record MetaProperties(string? ClusterId, int? NodeId, Uuid Directo
     /// <exception cref="IOException">The device fails.</exception>
     public void Write(IStorage storage, string logDirectory, TimeProvider time, bool flush = true, bool flushName = true)
     {
-        // java.util.Properties writes the date as a comment, which administrators read. It is assembled from the format "R", which needs no
+        // java.util.Properties writes the date as a comment for administrators. It is assembled from the format "R", which needs no
         // calendar: Mon, 21 Dec 2026 05:38:01 GMT.
         string now = time.GetUtcNow().ToString("R", CultureInfo.InvariantCulture);
         string date = $"{now[..3]} {now[8..11]} {now[5..7]} {now[17..25]} UTC {now[12..16]}";

@@ -24,7 +24,7 @@ public sealed partial class PartitionLog
     /// <param name="offset">The offset.</param>
     /// <param name="cuts">The value of <see cref="Cuts"/> before the run.</param>
     /// <returns>False if the log was truncated since, because other keys may have replaced the ones that the cleaner saw.</returns>
-    internal bool TryNoteCleaned(long offset, int cuts)
+    internal bool TryMarkCleaned(long offset, int cuts)
     {
         lock (_lock)
         {

@@ -94,7 +94,7 @@ public sealed partial class PartitionLog
     {
         lock (_lock)
         {
-            _segments.Active.Records.ReleaseReserve();
+            _segments.Active.Records.ReleasePreallocation();
             _segments.Active.PersistIndexes();
             _snapshots.Take(_producers, flush: false);
             _epochs.Persist(_end.Offset, flush && !_flusher.IsReadWhole);

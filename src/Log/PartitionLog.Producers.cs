@@ -54,9 +54,9 @@ public sealed partial class PartitionLog
     /// </summary>
     /// <param name="producerId">The producer.</param>
     /// <param name="epoch">Its epoch.</param>
-    /// <param name="raisesEpoch">Whether the producer's epoch is bumped with every transaction.</param>
+    /// <param name="bumpsEpoch">Whether the producer's epoch is bumped with every transaction.</param>
     /// <param name="verification">The verification to request from the coordinator; null if none is needed.</param>
-    public ErrorCode BeginVerification(long producerId, short epoch, bool raisesEpoch, out TransactionVerification? verification)
+    public ErrorCode BeginVerification(long producerId, short epoch, bool bumpsEpoch, out TransactionVerification? verification)
     {
         verification = null;
         lock (_lock)
@@ -68,7 +68,7 @@ public sealed partial class PartitionLog
 
             if (!_producers.HasOpenTransaction(producerId, epoch))
             {
-                verification = _producers.Verifications.Begin(producerId, epoch, raisesEpoch);
+                verification = _producers.Verifications.Begin(producerId, epoch, bumpsEpoch);
             }
 
             return ErrorCode.None;

@@ -202,7 +202,7 @@ public sealed partial class PartitionLog
                 length = whole > 0 && whole >= batchSize ? whole : length;
             }
 
-            segment.Records.AddAnswer();
+            segment.Records.AddResponse();
             slice = new SegmentSlice(segment.Records, cuts, position, length);
             sliceEnd = position + length;
         }

@@ -34,7 +34,7 @@ public sealed partial class PartitionLog
             }
             else
             {
-                CutAt(offset);
+                TruncateAt(offset);
             }
         });
         return true;
@@ -108,7 +108,7 @@ public sealed partial class PartitionLog
         // Records appended from now on are neither durable nor compacted, although the existing checkpoints cover their offsets.
         if (RecoveryPoint < recoveryPoint || CleanedOffset < cleanedOffset)
         {
-            _context.OnCheckpointUndercut?.Invoke(this);
+            _context.OnTruncatedBelowCheckpoint?.Invoke(this);
         }
     }
 
@@ -131,12 +131,12 @@ public sealed partial class PartitionLog
         UpdateFirstUnstable();
     }
 
-    private void CutAt(long offset)
+    private void TruncateAt(long offset)
     {
         int keep = _segments.FloorIndex(offset) + 1;
         Segment[] removed = [.. _segments.AsSpan()[keep..]];
         Segment last = _segments[keep - 1];
-        (int position, long firstCut) = last.FindCut(offset);
+        (int position, long firstCut) = last.FindTruncationPoint(offset);
         long end = Math.Min(offset, firstCut);
 
         // Lower the end offset first, so that no new reader reaches the records being truncated.
@@ -144,7 +144,7 @@ public sealed partial class PartitionLog
         Volatile.Write(ref _segments, _segments.Without(removed));
         Volatile.Write(ref _logStartOffset, Math.Min(_logStartOffset, end));
         DeleteFromTheEnd(removed);
-        last.CutAt(end, position);
+        last.TruncateAt(end, position);
         _epochs.TruncateFromEnd(end);
         ReloadProducers();
     }

@@ -1,14 +1,14 @@
 namespace Compat.Log;
 
 /// <summary>A check with the transaction coordinator of whether a partition is part of a producer's transaction.</summary>
-public sealed class TransactionVerification(long producerId, short producerEpoch, bool raisesEpoch)
+public sealed class TransactionVerification(long producerId, short producerEpoch, bool bumpsEpoch)
 {
     internal long ProducerId => producerId;
 
     internal short ProducerEpoch => producerEpoch;
 
     /// <summary>Whether the producer's epoch is bumped with every transaction.</summary>
-    internal bool RaisesEpoch => raisesEpoch;
+    internal bool BumpsEpoch => bumpsEpoch;
 
     internal bool IsVerified { get; set; }
 

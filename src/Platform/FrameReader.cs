@@ -129,7 +129,7 @@ public sealed class FrameReader(IByteChannel channel, RequestMemory? memory = nu
         }
         else
         {
-            Memory<byte> room = RoomForFrame();
+            Memory<byte> room = GetFreeSpace();
             received = await (room.Length <= _frameBytes - (_end - _start) ? channel.ReceiveAnnouncedAsync(room) : channel.ReceiveAsync(room));
             _end += Math.Max(received, 0);
         }
@@ -246,7 +246,7 @@ public sealed class FrameReader(IByteChannel channel, RequestMemory? memory = nu
     }
 
     /// <summary>Returns free space for the current frame, and rents or grows the buffer if necessary.</summary>
-    private Memory<byte> RoomForFrame()
+    private Memory<byte> GetFreeSpace()
     {
         // Until it has reserved memory, a large frame uses a buffer of the shared size.
         bool isShared = _frameBytes <= SharedReadBytes;

@@ -22,7 +22,7 @@ public interface IByteChannel : IDisposable
     /// <summary>
     /// Whether this process created both ends, so that <see cref="AuthenticateAsync"/> already knows the peer. The listener then skips TLS and SASL.
     /// </summary>
-    bool IsOfThisProcess => false;
+    bool IsInProcess => false;
 
     /// <summary>Why <see cref="AuthenticateAsync"/> failed, if that should be logged.</summary>
     string? Refusal => null;

@@ -29,5 +29,5 @@ public interface IRenewableLogin
     TimeSpan Lifetime { get; }
 
     /// <summary>The reauthentication message; null if none is available now.</summary>
-    ValueTask<byte[]?> ProveAgainAsync();
+    ValueTask<byte[]?> ReauthenticationMessageAsync();
 }

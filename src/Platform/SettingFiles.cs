@@ -96,7 +96,7 @@ public class SettingFiles
     /// A value that changes when the file does. Symbolic links are resolved, because Kubernetes renews a secret by redirecting an
     /// intermediate link and leaves the file's own link unchanged.
     /// </summary>
-    public virtual long AgeOf(string path)
+    public virtual long LastWriteTicksOf(string path)
     {
         try
         {

@@ -143,7 +143,7 @@ internal static class BrokerProcess
         ILoggerFactory loggers, LoggerLevels levels, Func<BrokerOptions, BrokerOptions> onMachine)
     {
         // One list, so that a fault for all brokers has one count of hits.
-        FaultList? faults = configs.Count > 1 && configs[0].Metrics.TakesFaults ? new FaultList { IsOfCluster = true } : null;
+        FaultList? faults = configs.Count > 1 && configs[0].Metrics.AllowsFaults ? new FaultList { IsOfCluster = true } : null;
         return [.. configs.Select(config => new Broker(onMachine(new BrokerOptions
         {
             Config = config,

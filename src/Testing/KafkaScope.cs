@@ -62,7 +62,7 @@ public sealed class KafkaScope : IAsyncDisposable
             if (groups.Count > 0)
             {
                 // A group that still has members stays. Its name is unique, so it affects no other test.
-                using PeerAnswer<DeleteGroupsResponse> answer = await client.TrySendAsync(broker.Id, client.Request(new DeleteGroupsRequest { GroupsNames = groups }));
+                using PeerResult<DeleteGroupsResponse> answer = await client.TrySendAsync(broker.Id, client.Request(new DeleteGroupsRequest { GroupsNames = groups }));
             }
         }
     }

@@ -28,7 +28,7 @@ public static class MetricsSite
             new("/public_metrics", context => WriteMetricsAsync(context, monitoring)),
             new("/groups", context => WriteGroupsAsync(context, monitoring.View)),
         ];
-        if (config.Metrics.TakesFaults)
+        if (config.Metrics.AllowsFaults)
         {
             routes.Add(new(FaultResource.Root, new FaultResource(broker.Faults!, broker.Faults!.IsOfCluster && config.Quorum.HasOthers ? config.Node.NodeId : null).AnswerAsync) { IsResource = true });
         }

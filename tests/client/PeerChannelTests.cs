@@ -90,7 +90,7 @@ public class PeerChannelTests
 
     private static async Task<(PeerFailure Failure, string? Reason)> AskAsync(PeerChannel channel)
     {
-        using PeerAnswer<ApiVersionsResponse> answer = await channel.SendAsync(Request, CancellationToken.None);
+        using PeerResult<ApiVersionsResponse> answer = await channel.SendAsync(Request, CancellationToken.None);
         return (answer.Failure, answer.Reason);
     }
 
@@ -113,9 +113,9 @@ public class PeerChannelTests
 
         public bool IsDisposed { get; private set; }
 
-        public ValueTask<PeerAnswer<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation = default)
+        public ValueTask<PeerResult<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation = default)
             where TResponse : class, IWireMessage<TResponse> =>
-            new(PeerAnswer<TResponse>.Of((TResponse)(object)new ApiVersionsResponse(), request.MaxVersion));
+            new(PeerResult<TResponse>.Of((TResponse)(object)new ApiVersionsResponse(), request.MaxVersion));
 
         public ValueTask DisposeAsync()
         {

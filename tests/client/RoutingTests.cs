@@ -169,7 +169,7 @@ public class RoutingTests
 
             public bool IsConnected => inner.IsConnected;
 
-            public ValueTask<PeerAnswer<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation = default)
+            public ValueTask<PeerResult<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation = default)
                 where TResponse : class, IWireMessage<TResponse> =>
                 inner.SendAsync(request with { MaxVersion = Math.Min(request.MaxVersion, LatestOf(request.Key)) }, cancellation);
 

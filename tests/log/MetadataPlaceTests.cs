@@ -203,5 +203,5 @@ public class MetadataPlaceTests
 
     private LogManager Open(string directories, string? metadata = null, bool isAmongOthers = false) => LogManager.Open(
         new LogContext(_storage, _time, new Random(++_processes), NullLogger.Instance),
-        new LogManagerOptions { LogDirs = directories.Split(','), MetadataLogDir = metadata, IsAmongOthers = isAmongOthers, ClusterId = "cluster", NodeId = 1 });
+        new LogManagerOptions { LogDirs = directories.Split(','), MetadataLogDir = metadata, HasOtherNodes = isAmongOthers, ClusterId = "cluster", NodeId = 1 });
 }

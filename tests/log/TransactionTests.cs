@@ -218,8 +218,8 @@ public class TransactionTests
     public void A_question_that_fails_leaves_the_answer_to_the_next_one()
     {
         _fixture.Context.VerifiesTransactions = true;
-        Log.BeginVerification(1, 5, raisesEpoch: true, out TransactionVerification? givenUp);
-        Log.BeginVerification(1, 5, raisesEpoch: true, out TransactionVerification? repeated);
+        Log.BeginVerification(1, 5, bumpsEpoch: true, out TransactionVerification? givenUp);
+        Log.BeginVerification(1, 5, bumpsEpoch: true, out TransactionVerification? repeated);
         Log.EndVerification(givenUp!, isVerified: false);
         Log.EndVerification(repeated!, isVerified: true);
         Assert.Equal(ErrorCode.None, Log.CheckTransaction(1, 5));
@@ -231,12 +231,12 @@ public class TransactionTests
     public void A_fenced_process_does_not_stand_in_the_way_of_the_one_that_has_taken_its_place(bool isAsked)
     {
         _fixture.Context.VerifiesTransactions = true;
-        Log.BeginVerification(1, 5, raisesEpoch: true, out TransactionVerification? fenced);
-        Log.BeginVerification(1, 7, raisesEpoch: true, out TransactionVerification? rightful);
+        Log.BeginVerification(1, 5, bumpsEpoch: true, out TransactionVerification? fenced);
+        Log.BeginVerification(1, 7, bumpsEpoch: true, out TransactionVerification? rightful);
         Log.EndVerification(rightful!, isVerified: true);
         if (isAsked)
         {
-            Log.BeginVerification(1, 5, raisesEpoch: true, out fenced);
+            Log.BeginVerification(1, 5, bumpsEpoch: true, out fenced);
         }
 
         Log.EndVerification(fenced!, isVerified: false);

@@ -18,13 +18,13 @@ public sealed class SettingFilesTests : IDisposable
         File.CreateSymbolicLink(current, "..first");
         File.CreateSymbolicLink(file, "..data/tls.pem");
         var files = new SettingFiles();
-        long first = files.AgeOf(file);
-        Assert.Equal(first, files.AgeOf(file));
+        long first = files.LastWriteTicksOf(file);
+        Assert.Equal(first, files.LastWriteTicksOf(file));
 
         File.Delete(current);
         File.CreateSymbolicLink(current, "..second");
 
-        Assert.NotEqual(first, files.AgeOf(file));
+        Assert.NotEqual(first, files.LastWriteTicksOf(file));
         Assert.Equal("two"u8, files.Read(file));
     }
 
@@ -33,11 +33,11 @@ public sealed class SettingFilesTests : IDisposable
     {
         var files = new SettingFiles();
         string file = Path.Combine(_directory.FullName, "later.pem");
-        long before = files.AgeOf(file);
+        long before = files.LastWriteTicksOf(file);
 
         File.WriteAllText(file, "there");
 
-        Assert.NotEqual(before, files.AgeOf(file));
+        Assert.NotEqual(before, files.LastWriteTicksOf(file));
     }
 
     private void Write(string directory, string content, int day)

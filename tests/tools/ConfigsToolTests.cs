@@ -160,7 +160,7 @@ public sealed class ConfigsToolTests(SharedKafka shared)
 
         public bool IsConnected => inner.IsConnected;
 
-        public ValueTask<PeerAnswer<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation = default)
+        public ValueTask<PeerResult<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation = default)
             where TResponse : class, IWireMessage<TResponse> =>
             inner.SendAsync(request.Key == ApiKey.IncrementalAlterConfigs ? request with { MaxVersion = -1 } : request, cancellation);
 

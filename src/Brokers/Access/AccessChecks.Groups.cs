@@ -46,7 +46,7 @@ internal sealed partial class AccessChecks
     /// <summary>The handler runs even if all topics are denied, because an error of the group takes precedence.</summary>
     private static async ValueTask<OffsetDeleteResponse?> DeleteOffsetsAsync(OffsetDeleteRequest request, Rights rights, ApiHandler<OffsetDeleteRequest, OffsetDeleteResponse> handler)
     {
-        var denied = TakeOut(request.Topics, topic => rights.CheckTopic(AclOperation.Read, topic.Name));
+        var denied = RemoveDenied(request.Topics, topic => rights.CheckTopic(AclOperation.Read, topic.Name));
         OffsetDeleteResponse response = (await handler.HandleAsync(request, rights.Context))!;
         if (response.ErrorCode == ErrorCode.None)
         {
@@ -63,7 +63,7 @@ internal sealed partial class AccessChecks
             return request.AddErrors(new() { ErrorCode = OfGroup }, OfGroup);
         }
 
-        var denied = TakeOut(request.Topics ?? [], topic => rights.CheckTopic(AclOperation.Describe, topic.Name));
+        var denied = RemoveDenied(request.Topics ?? [], topic => rights.CheckTopic(AclOperation.Describe, topic.Name));
         OffsetFetchResponse? response = await handler.HandleAsync(request, rights.Context);
         response?.Topics.RemoveAll(topic => request.Topics is null && !rights.Sees(AclOperation.Describe, AclResourceType.Topic, topic.Name));
         denied.ForEach((entry, denial) => response?.AddError(entry, denial));
@@ -85,7 +85,7 @@ internal sealed partial class AccessChecks
             ErrorCode error = rights.CheckGroup(AclOperation.Describe, group.GroupId);
             if (error == ErrorCode.None && group.Topics is not null)
             {
-                denied[group.GroupId] = TakeOut(group.Topics, topic => rights.CheckTopicByNameOrId(AclOperation.Describe, topic.Name, topic.TopicId));
+                denied[group.GroupId] = RemoveDenied(group.Topics, topic => rights.CheckTopicByNameOrId(AclOperation.Describe, topic.Name, topic.TopicId));
             }
 
             return error;

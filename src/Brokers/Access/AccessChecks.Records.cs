@@ -33,7 +33,7 @@ internal sealed partial class AccessChecks
     {
         bool mayTransact = request.TransactionalId is not { } id || rights.May(AclOperation.Write, AclResourceType.TransactionalId, id);
         Denials<ProduceRequest.TopicProduceData> refused =
-            TakeOut(request.TopicData, topic => mayTransact ? rights.CheckTopicByNameOrId(AclOperation.Write, topic.Name, topic.TopicId) : OfTransaction);
+            RemoveDenied(request.TopicData, topic => mayTransact ? rights.CheckTopicByNameOrId(AclOperation.Write, topic.Name, topic.TopicId) : OfTransaction);
         return refused.Count == 0 ? handler.HandleAsync(request, rights.Context) : RefuseAsync();
 
         async ValueTask<ProduceResponse?> RefuseAsync()
@@ -68,7 +68,7 @@ internal sealed partial class AccessChecks
 
         rights.GrantReading();
         Denials<FetchRequest.FetchTopic> refused =
-            TakeOut(request.Topics, topic => isFollower ? OfTopic : rights.CheckTopicByNameOrId(AclOperation.Read, topic.Topic, topic.TopicId));
+            RemoveDenied(request.Topics, topic => isFollower ? OfTopic : rights.CheckTopicByNameOrId(AclOperation.Read, topic.Topic, topic.TopicId));
         if (refused.Count == 0)
         {
             return handler.HandleAsync(request, rights.Context);

@@ -64,7 +64,7 @@ internal sealed partial class AccessChecks
             ErrorCode error = rights.CheckGroup(AclOperation.Describe, group.GroupId);
             if (error == ErrorCode.None && group.Topics is not null)
             {
-                denied[group.GroupId] = TakeOut(group.Topics, topic => rights.CheckTopic(AclOperation.Describe, topic.TopicName));
+                denied[group.GroupId] = RemoveDenied(group.Topics, topic => rights.CheckTopic(AclOperation.Describe, topic.TopicName));
             }
 
             return error;

@@ -58,7 +58,7 @@ internal sealed partial class AccessChecks
     {
         bool asksForAll = request.Topics is null || (rights.Context.ApiVersion == 0 && request.Topics.Count == 0);
         bool creates = rights.CreatesTopics && (rights.Context.ApiVersion < FirstWithAllowAutoCreation || request.AllowAutoTopicCreation);
-        var denied = TakeOut(request.Topics ?? [], topic => MayAskFor(topic) ? ErrorCode.None : OfTopic);
+        var denied = RemoveDenied(request.Topics ?? [], topic => MayAskFor(topic) ? ErrorCode.None : OfTopic);
         MetadataResponse response = (await handler.HandleAsync(request, rights.Context))!;
         if (!asksForAll && request.Topics!.Count == 0)
         {

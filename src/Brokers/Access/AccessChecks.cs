@@ -44,7 +44,7 @@ internal sealed partial class AccessChecks
     }
 
     /// <summary>Removes the denied entries from a list and returns them. It takes one pass, because a small request can name a million topics.</summary>
-    internal static Denials<T> TakeOut<T>(List<T> entries, Func<T, ErrorCode> findDenial)
+    internal static Denials<T> RemoveDenied<T>(List<T> entries, Func<T, ErrorCode> findDenial)
     {
         var denied = new Denials<T>();
         entries.RemoveAll(entry =>
@@ -69,7 +69,7 @@ internal sealed partial class AccessChecks
         where TRequest : class, IWireMessage<TRequest>, IRequest
         where TResponse : class, IWireMessage<TResponse>, IResponse, IEntryResponse<TEntry>, new()
     {
-        Denials<TEntry> denied = TakeOut(entries, findDenial);
+        Denials<TEntry> denied = RemoveDenied(entries, findDenial);
 
         // An emptied list must not reach the handler, for which it may mean all topics.
         TResponse? response = entries.Count == 0 && denied.Count > 0 ? new() : await handler.HandleAsync(request, rights.Context);

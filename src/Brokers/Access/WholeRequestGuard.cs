@@ -21,7 +21,7 @@ internal sealed class WholeRequestGuard(ApiHandler inner, AccessControl control,
 
     internal override bool WaitsForOthers => inner.WaitsForOthers;
 
-    internal override bool MayRunBeside(RequestKind earlier) => inner.MayRunBeside((earlier as IFrontHandler)?.Inner ?? earlier);
+    internal override bool MayRunConcurrentlyWith(RequestKind earlier) => inner.MayRunConcurrentlyWith((earlier as IFrontHandler)?.Inner ?? earlier);
 
     internal override ApiHandler ForwardedBy(Forwarder forwarder) => new WholeRequestGuard(inner.ForwardedBy(forwarder), control, findDenial);
 

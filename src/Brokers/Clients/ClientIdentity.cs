@@ -50,7 +50,7 @@ public sealed class ClientIdentity
         Clip(clientId) ?? "",
         connection.SoftwareName == ConnectionInfo.UnknownSoftware ? "" : Clip($"{connection.SoftwareName} {connection.SoftwareVersion}"),
         IPAddress.IsLoopback(connection.RemoteEndPoint.Address) ? "localhost" : connection.RemoteEndPoint.Address.ToString(),
-        connection.IsLetIn ? connection.Principal.ToString() : "");
+        connection.IsAdmitted ? connection.Principal.ToString() : "");
 
     [return: System.Diagnostics.CodeAnalysis.NotNullIfNotNull(nameof(text))]
     internal static string? Clip(string? text) =>

@@ -38,7 +38,7 @@ public sealed class ConnectedClients
         {
             ConnectionInfo info = connection.Info;
             var request = connection.FindOldest(out bool isSending) as RequestContext;
-            if ((info.Activity is null && info.ClientId is null && request is null) || RequestRecorder.IsInternal(info) || request is { IsOfBroker: true }
+            if ((info.Activity is null && info.ClientId is null && request is null) || RequestRecorder.IsInternal(info) || request is { IsFromNode: true }
                 || ConnectionActivity.Of(info, connection.LastActiveAt) is not { ClosedAt: 0 } activity || Report(activity, query, now) is not { } report)
             {
                 continue;
@@ -147,7 +147,7 @@ public sealed class ConnectedClients
 
         return silentMs < RequestRecorder.LongWaitMs ? null
             : isSending ? new WaitReport { Reason = Reasons.NotReading, Message = "The client does not read its response. It may be paused or overloaded.", WaitedMs = silentMs }
-            : activity.Connection.IsLetIn ? null
+            : activity.Connection.IsAdmitted ? null
             : new WaitReport
             {
                 Reason = Reasons.Login,

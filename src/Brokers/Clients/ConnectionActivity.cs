@@ -55,7 +55,7 @@ internal sealed partial class ConnectionActivity(ConnectionInfo connection, long
     {
         lock (this)
         {
-            Compat.Platform.Principal? principal = connection.IsLetIn ? connection.Principal : null;
+            Compat.Platform.Principal? principal = connection.IsAdmitted ? connection.Principal : null;
             if (_identity is null || _clientId != connection.ClientId || _software != connection.SoftwareVersion || _principal != principal)
             {
                 (_clientId, _software, _principal) = (connection.ClientId, connection.SoftwareVersion, principal);

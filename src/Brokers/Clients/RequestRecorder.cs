@@ -38,7 +38,7 @@ internal sealed class RequestRecorder(ClientSources sources) : IRequestObserver
     /// <inheritdoc/>
     public void OnAnswered(RequestContext request)
     {
-        if (request.IsOfBroker || IsInternal(request.Connection) || (request.Connection.IsOfConsole && request.Kind is not FaultyRequest))
+        if (request.IsFromNode || IsInternal(request.Connection) || (request.Connection.IsFromConsole && request.Kind is not FaultyRequest))
         {
             return;
         }

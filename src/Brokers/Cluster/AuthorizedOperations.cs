@@ -10,7 +10,7 @@ namespace Compat.Brokers.Cluster;
 internal static class AuthorizedOperations
 {
     /// <summary>The value in a response if the request did not ask for the operations.</summary>
-    public const int NotAsked = int.MinValue;
+    public const int NotRequested = int.MinValue;
 
     /// <summary>The operations on a topic.</summary>
     public static int Topic { get; } = Bits(Read, Write, Create, Delete, Alter, Describe, DescribeConfigs, AlterConfigs);

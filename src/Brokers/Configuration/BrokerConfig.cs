@@ -44,7 +44,7 @@ public sealed class BrokerConfig
         Listeners = new ListenerConfig(listeners, Values, settings.Discovered);
         ListenerRules.Check(Listeners, listeners, Values, Node);
         Quorum = new QuorumConfig(listeners, Node, settings.Discovered, server => isOwnAddress(this, server));
-        Quorum.Check(Node, listeners, new QuorumSettings(Read).JoinsByItself);
+        Quorum.Check(Node, listeners, new QuorumSettings(Read).AutoJoinEnable);
         ListenerRules.CheckHosts(Listeners, Quorum.HasOthers);
         Security = SecurityConfig.From(Values, Listeners, Quorum, IsFromEnvironment);
         Authorizer = AuthorizerConfig.From(Read);
@@ -73,7 +73,7 @@ public sealed class BrokerConfig
         Console = new ConsoleConfig(Read);
         Seed = new SeedConfig(Read);
         Registry = RegistryConfig.From(Values, Node, Listeners, Security);
-        if (Metrics is { TakesFaults: true, Port: null } && !Console.AllowsChanges)
+        if (Metrics is { AllowsFaults: true, Port: null } && !Console.AllowsChanges)
         {
             throw new ConfigException("faults.enable", "true", "faults are requested on metrics.port or in the web console; set metrics.port, or console.access=write");
         }

@@ -23,7 +23,7 @@ internal sealed class FaultInterceptor(
     public InterceptedRequest? Intercept(ConnectionInfo connection, in RequestHeader header, ApiHandler handler, ReadOnlyMemory<byte> body)
     {
         // The console must be able to show a fault and to end it. Only the records that it sends are hit.
-        if (faults.IsEmpty || connection.SoftwareName == PeerOptions.SoftwareName || (connection.IsOfConsole && header.Key != ApiKey.Produce))
+        if (faults.IsEmpty || connection.SoftwareName == PeerOptions.SoftwareName || (connection.IsFromConsole && header.Key != ApiKey.Produce))
         {
             return null;
         }
@@ -37,7 +37,7 @@ internal sealed class FaultInterceptor(
             }
 
             request ??= handler.Decode(body, header.Version);
-            if (IsOfBroker(request) || (fault.Topic is not null && !IsAbout(request, header.Version, fault.Topic)))
+            if (IsFromNode(request) || (fault.Topic is not null && !IsAbout(request, header.Version, fault.Topic)))
             {
                 continue;
             }
@@ -93,5 +93,5 @@ internal sealed class FaultInterceptor(
         new RequestNames((IRequest)request, version, topicOf).Topics.Contains(topic) || sessionOf(request).Any(partition => partition.Topic == topic);
 
     // ApiVersions is the request that reveals a connection's software, so the connection does not have the name yet.
-    private static bool IsOfBroker(object request) => request is ApiVersionsRequest { ClientSoftwareName: PeerOptions.SoftwareName };
+    private static bool IsFromNode(object request) => request is ApiVersionsRequest { ClientSoftwareName: PeerOptions.SoftwareName };
 }

@@ -26,9 +26,9 @@ public sealed class FaultList
     /// <exception cref="ArgumentException">The API does not support such an error response.</exception>
     public static void Check(Fault fault)
     {
-        if (fault.Effect == FaultEffect.Answer && !fault.IsForRegistry && !ErrorAnswers.Exist(fault.Api))
+        if (fault.Effect == FaultEffect.Answer && !fault.IsForRegistry && !FaultResponses.Exist(fault.Api))
         {
-            throw new ArgumentException($"error responses are supported only for these APIs: {string.Join(", ", ErrorAnswers.Apis)}");
+            throw new ArgumentException($"error responses are supported only for these APIs: {string.Join(", ", FaultResponses.Apis)}");
         }
 
         if (fault.Partitions is not null && !(fault.Effect == FaultEffect.Answer && PartitionErrors.Exist(fault.Api)))

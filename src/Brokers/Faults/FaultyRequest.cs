@@ -34,7 +34,7 @@ internal class FaultyRequest(Fault fault, ApiHandler handler, object request, Ti
     {
         switch (fault.Effect)
         {
-            case FaultEffect.Answer when ErrorAnswers.To(request, context.ApiVersion, fault.Error) is { } answer:
+            case FaultEffect.Answer when FaultResponses.To(request, context.ApiVersion, fault.Error) is { } answer:
                 context.Complete(answer);
                 break;
             case FaultEffect.Answer or FaultEffect.Close:

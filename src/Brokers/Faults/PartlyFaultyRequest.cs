@@ -19,7 +19,7 @@ internal sealed class PartlyFaultyRequest(Fault fault, ApiHandler handler, objec
     internal override void Encode(PendingRequest request, ResponseWriter output)
     {
         var context = (RequestContext)request;
-        if (ErrorAnswers.To(failed, context.ApiVersion, Fault.Error) is not { } errors)
+        if (FaultResponses.To(failed, context.ApiVersion, Fault.Error) is not { } errors)
         {
             // A producer with acks=0 learns of an error only when its connection closes.
             context.CloseConnection(Reason);

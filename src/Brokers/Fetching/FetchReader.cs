@@ -107,7 +107,7 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
         FetchPlan plan, FetchTarget target, int left, FetchRead read, Partition partition, bool isArrival)
     {
         // A throttled follower gets the offsets but no records.
-        bool isThrottled = plan.Replica is { } follower && throttle?.HoldsFollower(partition, follower.BrokerId) == true;
+        bool isThrottled = plan.Replica is { } follower && throttle?.ThrottlesFollower(partition, follower.BrokerId) == true;
 
         // A shorter response must not make a follower wait for its minimum.
         bool endsAtBatch = plan.Replica is not null && plan.MinBytes <= 1;

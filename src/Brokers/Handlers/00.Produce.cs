@@ -33,7 +33,7 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
     /// Producers have several requests in flight. Records are appended in arrival order before any wait, and a response covers
     /// only its own records. So only the waits for replication and flushes overlap.
     /// </summary>
-    internal override bool MayRunBeside(RequestKind earlier) => earlier is ProduceHandler;
+    internal override bool MayRunConcurrentlyWith(RequestKind earlier) => earlier is ProduceHandler;
 
     public override ValueTask<ProduceResponse?> HandleAsync(ProduceRequest request, RequestContext context)
     {
@@ -88,7 +88,7 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
 
         return request.Acks switch
         {
-            0 => CompleteWithoutAnswer(append.Response, context),
+            0 => CompleteWithoutResponse(append.Response, context),
             _ => append.WaitAsync(TimeSpan.FromMilliseconds(Math.Max(request.TimeoutMs, 0)), context.ConnectionClosed),
         };
     }
@@ -161,7 +161,7 @@ internal sealed class ProduceHandler(PartitionLookup partitions, TransactionGate
         return response;
     }
 
-    private ValueTask<ProduceResponse?> CompleteWithoutAnswer(ProduceResponse response, RequestContext context)
+    private ValueTask<ProduceResponse?> CompleteWithoutResponse(ProduceResponse response, RequestContext context)
     {
         foreach (ProduceResponse.TopicProduceResponse topic in response.Responses)
         {

@@ -2,7 +2,7 @@ using Compat.Brokers.Requests;
 using Compat.Coordination.Groups;
 using Compat.Replication.Metadata;
 using Compat.Wire.Messages;
-using AnsweredPartition = Compat.Wire.Messages.OffsetCommitResponse.OffsetCommitResponsePartition;
+using PartitionResult = Compat.Wire.Messages.OffsetCommitResponse.OffsetCommitResponsePartition;
 
 namespace Compat.Brokers.Handlers;
 
@@ -18,7 +18,7 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups, Func<Metadata
     public override async ValueTask<OffsetCommitResponse?> HandleAsync(OffsetCommitRequest request, RequestContext context)
     {
         var response = new OffsetCommitResponse();
-        List<AnsweredPartition> pending = CommittedTopics.Sort(request, response, image().Topics, context.ApiVersion >= TopicIdVersion);
+        List<PartitionResult> pending = CommittedTopics.Sort(request, response, image().Topics, context.ApiVersion >= TopicIdVersion);
         if (pending.Count == 0)
         {
             return response;

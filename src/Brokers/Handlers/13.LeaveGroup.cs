@@ -13,7 +13,7 @@ internal sealed class LeaveGroupHandler(GroupCoordinator groups) : ApiHandler<Le
     /// A member that leaves during a rebalance does not wait for it: its JoinGroup or SyncGroup completes first, with
     /// UNKNOWN_MEMBER_ID. In Kafka, a closing consumer waits for the whole rebalance.
     /// </summary>
-    internal override bool MayRunBeside(RequestKind earlier) => earlier is ApiHandler { Key: ApiKey.JoinGroup or ApiKey.SyncGroup };
+    internal override bool MayRunConcurrentlyWith(RequestKind earlier) => earlier is ApiHandler { Key: ApiKey.JoinGroup or ApiKey.SyncGroup };
 
     public override ValueTask<LeaveGroupResponse?> HandleAsync(LeaveGroupRequest request, RequestContext context) =>
         groups.LeaveGroupAsync(request, context.ForGroups())!;

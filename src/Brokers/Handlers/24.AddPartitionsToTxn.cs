@@ -74,7 +74,7 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator transacti
             request = request with { MaxWaitMs = MaxBrokerWaitMs };
         }
 
-        PartitionsAnswer answer = isVerifyOnly ? await transactions.VerifyPartitionsAsync(request) : await transactions.AddPartitionsAsync(request);
+        AddPartitionsResult answer = isVerifyOnly ? await transactions.VerifyPartitionsAsync(request) : await transactions.AddPartitionsAsync(request);
         return Results(topics, partition => TransactionCoordinator.ToClient(answer.Of(partition), context.ApiVersion >= FencedVersion));
     }
 

@@ -26,7 +26,7 @@ internal sealed class AddOffsetsToTxnHandler(
         }
 
         var offsets = new TopicPartition(groups.Topic, groups.PartitionFor(request.GroupId));
-        PartitionsAnswer answer = await transactions.AddPartitionsAsync(
+        AddPartitionsResult answer = await transactions.AddPartitionsAsync(
             new PartitionsInTransaction(request.TransactionalId, request.ProducerId, request.ProducerEpoch, [offsets]));
         return new AddOffsetsToTxnResponse { ErrorCode = TransactionCoordinator.ToClient(answer.Error, context.ApiVersion >= FencedVersion) };
     }

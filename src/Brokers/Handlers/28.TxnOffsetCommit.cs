@@ -5,7 +5,7 @@ using Compat.Coordination.Groups;
 using Compat.Replication.Partitions;
 using Compat.Wire;
 using Compat.Wire.Messages;
-using AnsweredPartition = Compat.Wire.Messages.OffsetCommitResponse.OffsetCommitResponsePartition;
+using PartitionResult = Compat.Wire.Messages.OffsetCommitResponse.OffsetCommitResponsePartition;
 
 namespace Compat.Brokers.Handlers;
 
@@ -25,7 +25,7 @@ internal sealed class TxnOffsetCommitHandler(GroupCoordinator groups, PartitionL
     {
         OffsetCommitRequest offsets = ToOffsetCommit(request);
         var response = new OffsetCommitResponse();
-        List<AnsweredPartition> pending = CommittedTopics.Sort(offsets, response, partitions.Image.Topics, context.ApiVersion >= TopicIdVersion);
+        List<PartitionResult> pending = CommittedTopics.Sort(offsets, response, partitions.Image.Topics, context.ApiVersion >= TopicIdVersion);
         if (pending.Count > 0)
         {
             ErrorCode error = await EnterAsync(request, context);
@@ -41,7 +41,7 @@ internal sealed class TxnOffsetCommitHandler(GroupCoordinator groups, PartitionL
         }
 
         TxnOffsetCommitResponse answer = request.AddErrors(new(), ErrorCode.None);
-        foreach ((var result, AnsweredPartition committed) in answer.Topics.SelectMany(topic => topic.Partitions).Zip(response.Topics.SelectMany(topic => topic.Partitions)))
+        foreach ((var result, PartitionResult committed) in answer.Topics.SelectMany(topic => topic.Partitions).Zip(response.Topics.SelectMany(topic => topic.Partitions)))
         {
             // Producers before Kafka 2.3 treat a loading coordinator as a fatal error.
             result.ErrorCode = committed.ErrorCode == ErrorCode.CoordinatorLoadInProgress && context.ApiVersion < LoadingVersion

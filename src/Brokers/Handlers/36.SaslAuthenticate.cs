@@ -15,7 +15,7 @@ internal sealed class SaslAuthenticateHandler() : ApiHandler<SaslAuthenticateReq
     {
         if (context.Connection.Session is SaslSession session && await session.AnswerAsync(request) is var (response, refusal))
         {
-            context.Connection.IsByToken = session.IsByToken;
+            context.Connection.IsTokenAuthenticated = session.IsTokenAuthenticated;
             if (refusal is not null)
             {
                 context.CloseConnection($"its login failed: {refusal}");

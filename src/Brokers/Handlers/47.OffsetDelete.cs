@@ -3,7 +3,7 @@ using Compat.Coordination.Groups;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
-using AnsweredPartition = Compat.Wire.Messages.OffsetDeleteResponse.OffsetDeleteResponsePartition;
+using PartitionResult = Compat.Wire.Messages.OffsetDeleteResponse.OffsetDeleteResponsePartition;
 
 namespace Compat.Brokers.Handlers;
 
@@ -14,7 +14,7 @@ internal sealed class OffsetDeleteHandler(GroupCoordinator groups, Func<Metadata
     public override async ValueTask<OffsetDeleteResponse?> HandleAsync(OffsetDeleteRequest request, RequestContext context)
     {
         var response = new OffsetDeleteResponse();
-        List<AnsweredPartition> pending = Sort(request, response);
+        List<PartitionResult> pending = Sort(request, response);
 
         // The coordinator is called even if no partition remains, because the error for a missing group takes precedence.
         OffsetDeleteResponse deleted = await groups.DeleteOffsetsAsync(request).ConfigureAwait(false);
@@ -26,7 +26,7 @@ internal sealed class OffsetDeleteHandler(GroupCoordinator groups, Func<Metadata
         int next = 0;
         foreach (OffsetDeleteResponse.OffsetDeleteResponseTopic topic in deleted.Topics)
         {
-            foreach (AnsweredPartition partition in topic.Partitions)
+            foreach (PartitionResult partition in topic.Partitions)
             {
                 pending[next++].ErrorCode = partition.ErrorCode;
             }
@@ -36,10 +36,10 @@ internal sealed class OffsetDeleteHandler(GroupCoordinator groups, Func<Metadata
     }
 
     /// <summary>Fails the partitions that do not exist and removes them from the request. Returns the results of the others.</summary>
-    private List<AnsweredPartition> Sort(OffsetDeleteRequest request, OffsetDeleteResponse response)
+    private List<PartitionResult> Sort(OffsetDeleteRequest request, OffsetDeleteResponse response)
     {
         TopicsImage topics = image().Topics;
-        var pending = new List<AnsweredPartition>();
+        var pending = new List<PartitionResult>();
         foreach (OffsetDeleteRequest.OffsetDeleteRequestTopic topic in request.Topics)
         {
             topics.TryGet(topic.Name, out TopicImage? found);

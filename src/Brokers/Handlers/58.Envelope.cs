@@ -21,7 +21,7 @@ internal sealed class EnvelopeHandler(QuorumController controller, Func<ApiHandl
     /// A broker forwards for all its clients over one connection, with at most one request in flight per client. Requests of
     /// different clients need no order.
     /// </summary>
-    internal override bool MayRunBeside(RequestKind earlier) => earlier is EnvelopeHandler;
+    internal override bool MayRunConcurrentlyWith(RequestKind earlier) => earlier is EnvelopeHandler;
 
     public override async ValueTask<EnvelopeResponse?> HandleAsync(EnvelopeRequest request, RequestContext context)
     {
@@ -63,7 +63,7 @@ internal sealed class EnvelopeHandler(QuorumController controller, Func<ApiHandl
         {
             Protocol = broker.Protocol,
             Principal = principal,
-            IsByToken = isByToken,
+            IsTokenAuthenticated = isByToken,
         };
         var inner = new RequestContext(client, header.Key, header.Version, header.CorrelationId, header.ClientId, owner);
         try

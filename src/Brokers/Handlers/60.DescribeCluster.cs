@@ -36,7 +36,7 @@ internal sealed class DescribeClusterHandler(
             : new(request.EndpointType == Brokers ? Describe(request, context) : Refuse(request.EndpointType));
 
     /// <summary>A broker forwards the registry requests of all its clients over one connection, and they have no order.</summary>
-    internal override bool MayRunBeside(RequestKind earlier) => earlier is DescribeClusterHandler;
+    internal override bool MayRunConcurrentlyWith(RequestKind earlier) => earlier is DescribeClusterHandler;
 
     /// <summary>The error for a request that asks for another type of endpoint than this listener's.</summary>
     internal static DescribeClusterResponse Refuse(sbyte type) => type switch

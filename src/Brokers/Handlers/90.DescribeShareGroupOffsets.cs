@@ -44,12 +44,12 @@ internal sealed class DescribeShareGroupOffsetsHandler(GroupCoordinator groups, 
             }
         }
 
-        (ApiError error, List<(SharePartitionId Id, ShareStateAnswer State)> partitions) =
+        (ApiError error, List<(SharePartitionId Id, ShareStateResult State)> partitions) =
             await groups.DescribeShareOffsetsAsync(group.GroupId, group.Topics is null ? null : wanted);
         answer.ErrorCode = error.Code;
         answer.ErrorMessage = error.Message;
         IReadOnlyDictionary<TopicPartition, long> ends = withLag ? await logEnds.FindAsync(partitions.Select(each => (each.Id.TopicId, each.Id.Partition))) : new Dictionary<TopicPartition, long>();
-        foreach (IGrouping<Uuid, (SharePartitionId Id, ShareStateAnswer State)> topic in partitions.GroupBy(each => each.Id.TopicId))
+        foreach (IGrouping<Uuid, (SharePartitionId Id, ShareStateResult State)> topic in partitions.GroupBy(each => each.Id.TopicId))
         {
             if (topics.TryGet(topic.Key, out TopicImage? known))
             {
@@ -65,7 +65,7 @@ internal sealed class DescribeShareGroupOffsetsHandler(GroupCoordinator groups, 
         return answer;
     }
 
-    private static PartitionResponse Describe(int partition, ShareStateAnswer state, long end) => state.ErrorCode != ErrorCode.None
+    private static PartitionResponse Describe(int partition, ShareStateResult state, long end) => state.ErrorCode != ErrorCode.None
         ? new PartitionResponse { PartitionIndex = partition, StartOffset = -1, ErrorCode = state.ErrorCode, ErrorMessage = state.ErrorCode.Message() }
         : new PartitionResponse
         {

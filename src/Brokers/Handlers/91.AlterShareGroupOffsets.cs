@@ -46,14 +46,14 @@ internal sealed class AlterShareGroupOffsetsHandler(GroupCoordinator groups, Fun
         {
             StartOffset = Math.Min(each.StartOffset, topics.TryGet(each.TopicId, out TopicImage? topic) ? ends.GetValueOrDefault(new TopicPartition(topic.Name, each.Partition), long.MaxValue) : long.MaxValue),
         });
-        (ApiError error, List<(SharePartitionId Id, ShareStateAnswer State)> partitions) = await groups.AlterShareOffsetsAsync(request.GroupId, offsets);
+        (ApiError error, List<(SharePartitionId Id, ShareStateResult State)> partitions) = await groups.AlterShareOffsetsAsync(request.GroupId, offsets);
         return error.IsError
             ? request.ErrorResponse(context.ApiVersion, error.Code, error.Message)
             : Answer(request, topics, partitions.ToDictionary(each => (each.Id.TopicId, each.Id.Partition), each => each.State));
     }
 
     private static AlterShareGroupOffsetsResponse Answer(
-        AlterShareGroupOffsetsRequest request, TopicsImage topics, Dictionary<(Uuid TopicId, int Partition), ShareStateAnswer> altered)
+        AlterShareGroupOffsetsRequest request, TopicsImage topics, Dictionary<(Uuid TopicId, int Partition), ShareStateResult> altered)
     {
         var response = new AlterShareGroupOffsetsResponse();
         foreach (AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic topic in request.Topics)
@@ -63,7 +63,7 @@ internal sealed class AlterShareGroupOffsetsHandler(GroupCoordinator groups, Fun
             foreach (AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition partition in topic.Partitions)
             {
                 ErrorCode missing = partition.StartOffset < 0 ? ErrorCode.InvalidRequest : ErrorCode.UnknownTopicOrPartition;
-                ErrorCode error = altered.TryGetValue((topicId, partition.PartitionIndex), out ShareStateAnswer? state) ? state.ErrorCode : missing;
+                ErrorCode error = altered.TryGetValue((topicId, partition.PartitionIndex), out ShareStateResult? state) ? state.ErrorCode : missing;
                 response.Responses[^1].AddError(partition, error, error == ErrorCode.None ? null : error.Message());
             }
         }

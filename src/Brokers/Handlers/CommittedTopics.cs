@@ -1,7 +1,7 @@
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
-using AnsweredPartition = Compat.Wire.Messages.OffsetCommitResponse.OffsetCommitResponsePartition;
+using PartitionResult = Compat.Wire.Messages.OffsetCommitResponse.OffsetCommitResponsePartition;
 
 namespace Compat.Brokers.Handlers;
 
@@ -9,15 +9,15 @@ namespace Compat.Brokers.Handlers;
 internal static class CommittedTopics
 {
     /// <summary>Fails the partitions that do not exist and removes them from the request. Returns the results that the caller must fill in.</summary>
-    public static List<AnsweredPartition> Sort(OffsetCommitRequest request, OffsetCommitResponse response, TopicsImage topics, bool byId)
+    public static List<PartitionResult> Sort(OffsetCommitRequest request, OffsetCommitResponse response, TopicsImage topics, bool byId)
     {
-        var pending = new List<AnsweredPartition>();
+        var pending = new List<PartitionResult>();
         foreach (OffsetCommitRequest.OffsetCommitRequestTopic topic in request.Topics)
         {
             bool exists = byId ? topics.TryGet(topic.TopicId, out TopicImage? found) : topics.TryGet(topic.Name, out found);
             (topic.Name, topic.TopicId) = (found?.Name ?? topic.Name, found?.Id ?? topic.TopicId);
             response.AddError(topic, byId && !exists ? ErrorCode.UnknownTopicId : ErrorCode.UnknownTopicOrPartition);
-            foreach (AnsweredPartition partition in response.Topics[^1].Partitions)
+            foreach (PartitionResult partition in response.Topics[^1].Partitions)
             {
                 if (found?.Partition(partition.PartitionIndex) is not null)
                 {
@@ -32,12 +32,12 @@ internal static class CommittedTopics
     }
 
     /// <summary>Copies the coordinator's results, which are in the order of the request.</summary>
-    public static void Fill(List<AnsweredPartition> pending, OffsetCommitResponse committed)
+    public static void Fill(List<PartitionResult> pending, OffsetCommitResponse committed)
     {
         int next = 0;
         foreach (OffsetCommitResponse.OffsetCommitResponseTopic topic in committed.Topics)
         {
-            foreach (AnsweredPartition partition in topic.Partitions)
+            foreach (PartitionResult partition in topic.Partitions)
             {
                 pending[next++].ErrorCode = partition.ErrorCode;
             }

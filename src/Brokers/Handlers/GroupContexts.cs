@@ -15,7 +15,7 @@ internal static class GroupContexts
     public static GroupRequestContext ForGroups(this RequestContext context) =>
         new(context.ApiVersion, context.ClientId ?? "", "/" + Print(context.Connection.RemoteEndPoint.Address))
         {
-            Sight = context.SeesTopic is { } sees ? new TopicSight(context.Connection.Principal.ToString(), sees) : null,
+            Sight = context.SeesTopic is { } sees ? new TopicVisibility(context.Connection.Principal.ToString(), sees) : null,
         };
 
     /// <summary>An address as java.net.InetAddress prints it, which is what tools show as a member's host: IPv6 without abbreviation.</summary>

@@ -60,5 +60,5 @@ internal static class GroupDescriptionApis
         }),
     ];
 
-    private static int Operations(bool isAsked, ErrorCode error) => isAsked && error == ErrorCode.None ? AuthorizedOperations.Group : AuthorizedOperations.NotAsked;
+    private static int Operations(bool isAsked, ErrorCode error) => isAsked && error == ErrorCode.None ? AuthorizedOperations.Group : AuthorizedOperations.NotRequested;
 }

@@ -47,10 +47,10 @@ internal static class ShareStateApis
 
     /// <summary>Fills a response that mirrors its request with the coordinator's results, which are in the same order.</summary>
     private static async ValueTask<TResponse> FillAsync<TResponse, TResult>(
-        TResponse response, Func<TResponse, IEnumerable<TResult>> resultsOf, IEnumerable<ValueTask<ShareStateAnswer>> calls, Action<TResult, ShareStateAnswer> fill)
+        TResponse response, Func<TResponse, IEnumerable<TResult>> resultsOf, IEnumerable<ValueTask<ShareStateResult>> calls, Action<TResult, ShareStateResult> fill)
     {
         // All calls start before the first is awaited, because the partitions may belong to different shards.
-        List<ValueTask<ShareStateAnswer>> started = [.. calls];
+        List<ValueTask<ShareStateResult>> started = [.. calls];
         int next = 0;
         foreach (TResult result in resultsOf(response))
         {
@@ -60,7 +60,7 @@ internal static class ShareStateApis
         return response;
     }
 
-    private static void Fill(ReadShareGroupStateResponse.PartitionResult result, ShareStateAnswer answer)
+    private static void Fill(ReadShareGroupStateResponse.PartitionResult result, ShareStateResult answer)
     {
         (result.ErrorCode, result.ErrorMessage) = (answer.ErrorCode, answer.ErrorMessage);
         result.StateEpoch = answer.StateEpoch;
@@ -74,7 +74,7 @@ internal static class ShareStateApis
         }));
     }
 
-    private static void Fill(ReadShareGroupStateSummaryResponse.PartitionResult result, ShareStateAnswer answer)
+    private static void Fill(ReadShareGroupStateSummaryResponse.PartitionResult result, ShareStateResult answer)
     {
         (result.ErrorCode, result.ErrorMessage) = (answer.ErrorCode, answer.ErrorMessage);
         result.StateEpoch = answer.StateEpoch;

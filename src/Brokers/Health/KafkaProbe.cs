@@ -67,7 +67,7 @@ internal static class KafkaProbe
         where TResponse : class, IWireMessage<TResponse>
     {
         // The caller's token limits the wait.
-        using PeerAnswer<TResponse> answer = await connection.SendAsync(PeerRequest.Of(request, Timeout.InfiniteTimeSpan), cancellation);
+        using PeerResult<TResponse> answer = await connection.SendAsync(PeerRequest.Of(request, Timeout.InfiniteTimeSpan), cancellation);
         return answer.IsAnswered ? problemOf(answer.Response) : Unusable(answer.Reason);
     }
 }

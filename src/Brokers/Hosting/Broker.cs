@@ -46,7 +46,7 @@ public sealed partial class Broker : IAsyncDisposable
     /// <summary>Creates a broker. It does nothing until it is started.</summary>
     public Broker(BrokerOptions options)
     {
-        _options = options is { Faults: null, Config.Metrics.TakesFaults: true } ? options with { Faults = new FaultList() } : options;
+        _options = options is { Faults: null, Config.Metrics.AllowsFaults: true } ? options with { Faults = new FaultList() } : options;
         _logger = options.Loggers.CreateLogger<Broker>();
     }
 

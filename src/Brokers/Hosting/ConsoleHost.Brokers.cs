@@ -94,7 +94,7 @@ public sealed partial class ConsoleHost
         }
 
         request.Method = DescribeClusterHandler.ConsolePrefix + request.Method;
-        using PeerAnswer<DescribeClusterResponse> answer = await channels.SendAsync(brokerId, PeerRequest.Of(new DescribeClusterRequest { RegistryRequests = [request] }, timeout), cancellation);
+        using PeerResult<DescribeClusterResponse> answer = await channels.SendAsync(brokerId, PeerRequest.Of(new DescribeClusterRequest { RegistryRequests = [request] }, timeout), cancellation);
         if (answer.IsAnswered && answer.Response.RegistryResponses is [var response])
         {
             // The frame is reused.

@@ -93,7 +93,7 @@ public sealed partial class ConsoleHost
         {
             Protocol = listener.Protocol,
             Principal = principal,
-            IsOfConsole = true,
+            IsFromConsole = true,
         };
         _ = RunAsync(new Connection(server, info, Config.Connections.MaxRequestBytes, _dispatcher!, Time, Options.Loggers.CreateLogger<ConsoleHost>()));
         return client;

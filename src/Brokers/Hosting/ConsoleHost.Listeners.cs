@@ -11,17 +11,17 @@ namespace Compat.Brokers.Hosting;
 /// <param name="OwnAuthority">The certificate to trust, if <c>--secure</c> created it.</param>
 /// <param name="NeedsCertificate">Whether clients must have certificates.</param>
 /// <param name="Mechanisms">Its SASL mechanisms, the one that most likely works first.</param>
-public sealed record ListenerDemands(bool HasTls, string? OwnAuthority, bool NeedsCertificate, List<string> Mechanisms);
+public sealed record ListenerRequirements(bool HasTls, string? OwnAuthority, bool NeedsCertificate, List<string> Mechanisms);
 
 /// <summary>This part describes listeners, for the console's example programs.</summary>
 public sealed partial class ConsoleHost
 {
     /// <summary>A listener's requirements for a user's clients.</summary>
-    public ListenerDemands DemandsOf(string listener, string user)
+    public ListenerRequirements RequirementsOf(string listener, string user)
     {
         ListenerSecurityConfig? security = Config.Security?.ByListener.GetValueOrDefault(listener);
         TlsConfig? tls = security?.Tls;
-        return new ListenerDemands(
+        return new ListenerRequirements(
             tls is not null,
             OwnAuthority.AreItsFiles(tls?.KeyStore.Location, tls?.TrustStore.Location) ? tls!.TrustStore.Location : null,
             tls?.ClientCertificates == ClientCertificates.Required,

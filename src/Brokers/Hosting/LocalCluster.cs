@@ -112,7 +112,7 @@ public sealed class LocalCluster
         {
             if (!_first.Values.IsSet(factor))
             {
-                yield return (factor, Text(Math.Min(_brokers, InternalTopic.MostReplicas)));
+                yield return (factor, Text(Math.Min(_brokers, InternalTopic.MaxDefaultReplicas)));
             }
         }
     }

@@ -62,7 +62,7 @@ public sealed class RegistryHost
         _parts.Authorizer?.Allows(principal, client, operation, topic is null ? AclResourceType.Cluster : AclResourceType.Topic, topic ?? Rights.Cluster) ?? true;
 
     /// <summary>Sends a request to the registry of another broker, over the inter-broker listener.</summary>
-    public Task<PeerAnswer<DescribeClusterResponse>> ForwardAsync(int brokerId, DescribeClusterRequest.RegistryRequest request, TimeSpan timeout) =>
+    public Task<PeerResult<DescribeClusterResponse>> ForwardAsync(int brokerId, DescribeClusterRequest.RegistryRequest request, TimeSpan timeout) =>
         _brokers!.SendAsync(brokerId, PeerRequest.Of(new DescribeClusterRequest { RegistryRequests = [request] }, timeout)).AsTask();
 
     /// <summary>The registry, which the first call creates; null if this program has none, or the broker has stopped.</summary>

@@ -79,7 +79,7 @@ public sealed class SeedHost(Broker broker)
         {
             Protocol = listener.Protocol,
             Principal = Options.Gate?.Principal ?? Principal.Anonymous,
-            IsOfConsole = true,
+            IsFromConsole = true,
         };
         _ = new Connection(server, info, broker.Config.Connections.MaxRequestBytes, broker.Dispatcher, Options.Time, Options.Loggers.CreateLogger<SeedHost>()).RunAsync();
         return client;

@@ -21,7 +21,7 @@ internal sealed partial class StartProgress(BrokerParts parts, IChannelDialer di
 
     private BrokerConfig Config => parts.Options.Config;
 
-    private bool IsOver => Config.Node.IsBroker ? parts.Lifecycle.IsLetIn : parts.Quorum.Leader.HasLeader;
+    private bool IsOver => Config.Node.IsBroker ? parts.Lifecycle.IsAdmitted : parts.Quorum.Leader.HasLeader;
 
     /// <summary>Logs a line after a few seconds, and then at growing intervals until the node is ready.</summary>
     public async Task ReportAsync(CancellationToken cancellation)

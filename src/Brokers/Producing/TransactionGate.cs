@@ -57,7 +57,7 @@ internal sealed class TransactionGate(
         {
             var request = new PartitionsInTransaction(transactionalId, producerId, epoch, asked.Keys, isAdding ? EpochBumpVersion : (short)0);
             long start = time.GetTimestamp();
-            PartitionsAnswer answer = isAdding ? await AddAsync(request) : await participation.VerifyAsync(request);
+            AddPartitionsResult answer = isAdding ? await AddAsync(request) : await participation.VerifyAsync(request);
             Counts.Add(time.GetElapsedTime(start), asked.Keys.Count(partition => answer.Of(partition) != ErrorCode.None));
             foreach ((TopicPartition topicPartition, (Partition partition, TransactionVerification verification)) in asked)
             {
@@ -74,12 +74,12 @@ internal sealed class TransactionGate(
     }
 
     /// <summary>Adds partitions. It retries while the previous transaction completes, because the client's own backoff would take longer.</summary>
-    private async Task<PartitionsAnswer> AddAsync(PartitionsInTransaction request)
+    private async Task<AddPartitionsResult> AddAsync(PartitionsInTransaction request)
     {
         long start = time.GetTimestamp();
         while (true)
         {
-            PartitionsAnswer answer = await participation.AddAsync(request);
+            AddPartitionsResult answer = await participation.AddAsync(request);
             if (answer.Error != ErrorCode.ConcurrentTransactions || time.GetElapsedTime(start) >= retryFor)
             {
                 return answer;

@@ -16,7 +16,7 @@ namespace Compat.Brokers.Quotas;
 internal sealed class ClientQuotas(Func<MetadataImage> image, TimeProvider time, QuotaWindows windows) : IThreadTimeQuota
 {
     /// <summary>The longest client id that gets its own meter. Longer ids share one, because their length is unbounded.</summary>
-    public const int LongestClientId = 255;
+    public const int MaxClientIdLength = 255;
 
     private const double Percent = 100;
 
@@ -47,7 +47,7 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, TimeProvider time,
     /// <summary>Counts a request's time until it leaves its thread or has a response. Work after a wait and sending are not counted.</summary>
     public void Count(RequestContext request)
     {
-        if (IsOfBroker(request))
+        if (IsFromNode(request))
         {
             return;
         }
@@ -71,7 +71,7 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, TimeProvider time,
     /// <param name="firstStrictVersion">The first version with THROTTLING_QUOTA_EXCEEDED.</param>
     public Func<int, bool>? TopicChanges(RequestContext context, short firstStrictVersion)
     {
-        if (context.IsOfBroker || Find(QuotaNames.TopicChanges, context) is not { } found)
+        if (context.IsFromNode || Find(QuotaNames.TopicChanges, context) is not { } found)
         {
             return null;
         }
@@ -96,8 +96,8 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, TimeProvider time,
 
     private static QuotaKey SharedBy(string quota) => new(quota, null, null);
 
-    private static bool IsOfBroker(RequestContext request) =>
-        request.IsOfBroker || OfBrokers.Contains(request.ApiKey) || (request.ApiKey == ApiKey.AddPartitionsToTxn && request.ApiVersion >= 4);
+    private static bool IsFromNode(RequestContext request) =>
+        request.IsFromNode || OfBrokers.Contains(request.ApiKey) || (request.ApiKey == ApiKey.AddPartitionsToTxn && request.ApiVersion >= 4);
 
     private TimeSpan Count(string quota, RequestContext context, double amount, TimeSpan longestWait) => Count(Find(quota, context), quota, amount, longestWait);
 
@@ -108,7 +108,7 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, TimeProvider time,
     private (QuotaKey Key, double Limit)? Find(string quota, RequestContext context)
     {
         (QuotaKey Key, double Limit)? found = Table.Find(quota, context.Connection.Principal.Name, context.ClientId ?? "");
-        return found is { Key.Client.Length: > LongestClientId } ? (SharedBy(quota), found.Value.Limit) : found;
+        return found is { Key.Client.Length: > MaxClientIdLength } ? (SharedBy(quota), found.Value.Limit) : found;
     }
 }
 

@@ -14,7 +14,7 @@ internal sealed class MeterTable<TKey, TMeter>(Func<TMeter> create, TimeProvider
     where TMeter : IQuotaMeter
 {
     /// <summary>The maximum number of keys with their own meter.</summary>
-    public const int MostMeters = 10_000;
+    public const int MaxMeters = 10_000;
 
     private readonly ConcurrentDictionary<TKey, TMeter> _meters = new();
     private long _sweptAt = -TimeSpan.TicksPerDay;
@@ -28,7 +28,7 @@ internal sealed class MeterTable<TKey, TMeter>(Func<TMeter> create, TimeProvider
 
     private bool HasRoom()
     {
-        if (_meters.Count < MostMeters)
+        if (_meters.Count < MaxMeters)
         {
             return true;
         }
@@ -49,6 +49,6 @@ internal sealed class MeterTable<TKey, TMeter>(Func<TMeter> create, TimeProvider
             }
         }
 
-        return _meters.Count < MostMeters;
+        return _meters.Count < MaxMeters;
     }
 }

@@ -23,9 +23,9 @@ internal static class MeteredHandlers
     public static ApiHandler Metered(this ApiHandler<FetchRequest, FetchResponse> handler, ClientQuotas quotas) =>
         new MeteredHandler<FetchRequest, FetchResponse>(handler, (request, context) =>
         {
-            context.IsOfBroker = request.ReplicaId >= 0 || request.ReplicaState.ReplicaId >= 0;
+            context.IsFromNode = request.ReplicaId >= 0 || request.ReplicaState.ReplicaId >= 0;
             int most = quotas.MostBytes(QuotaNames.Reading, context);
-            if (most == int.MaxValue || context.IsOfBroker)
+            if (most == int.MaxValue || context.IsFromNode)
             {
                 return handler.HandleAsync(request, context);
             }

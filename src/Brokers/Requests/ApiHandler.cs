@@ -76,7 +76,7 @@ public abstract class ApiHandler<TRequest, TResponse> : ApiHandler
     }
 
     /// <summary>
-    /// Handles <paramref name="request"/>. Null means no response. If requests may overlap (<see cref="RequestKind.MayRunBeside"/>), the
+    /// Handles <paramref name="request"/>. Null means no response. If requests may overlap (<see cref="RequestKind.MayRunConcurrentlyWith"/>), the
     /// code before the first wait runs in arrival order. Protocol errors are fields of the response; an exception closes the connection.
     /// Slices of the request are valid until the response is encoded, so copy any data that must live longer.
     /// </summary>

@@ -12,7 +12,7 @@ internal static class ForwardedPrincipal
     private const short PrincipalVersion = 0;
 
     /// <summary>Reads a principal and whether it authenticated with a delegation token; null if the bytes are malformed.</summary>
-    public static (Principal Principal, bool IsByToken)? TryRead(ReadOnlyMemory<byte>? bytes)
+    public static (Principal Principal, bool IsTokenAuthenticated)? TryRead(ReadOnlyMemory<byte>? bytes)
     {
         if (bytes is not { Length: > sizeof(short) } principal)
         {

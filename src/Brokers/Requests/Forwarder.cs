@@ -56,7 +56,7 @@ internal sealed class Forwarder(QuorumController local, IControllerChannel contr
             else
             {
                 envelope ??= Envelope(request, context.ApiVersion, context);
-                using PeerAnswer<EnvelopeResponse> answer = await controller.SendAsync(
+                using PeerResult<EnvelopeResponse> answer = await controller.SendAsync(
                     PeerRequest.Of(envelope, timeout - elapsed), context.ConnectionClosed);
                 if (answer.IsAnswered && answer.Response is { ErrorCode: ErrorCode.None, ResponseData: { } data })
                 {
@@ -89,7 +89,7 @@ internal sealed class Forwarder(QuorumController local, IControllerChannel contr
     private async Task CatchUpAsync(RequestContext context)
     {
         const short version = 0;
-        using PeerAnswer<EnvelopeResponse> answer = await controller.SendAsync(
+        using PeerResult<EnvelopeResponse> answer = await controller.SendAsync(
             PeerRequest.Of(Envelope(HighWatermarkRequest, version, context), timeout), context.ConnectionClosed);
         if (answer.IsAnswered && answer.Response is { ErrorCode: ErrorCode.None, ResponseData: { } data }
             && Decode<DescribeQuorumResponse>(data, ApiKey.DescribeQuorum, version) is { Topics: [{ Partitions: [{ } log] }] })
@@ -102,7 +102,7 @@ internal sealed class Forwarder(QuorumController local, IControllerChannel contr
         where TRequest : class, IWireMessage<TRequest>, IRequest => new()
         {
             RequestData = RequestFrame.Encode(new RequestHeader(TRequest.Key, version, context.CorrelationId, context.ClientId), request).AsMemory(sizeof(int)),
-            RequestPrincipal = ForwardedPrincipal.Write(context.Connection.Principal, context.Connection.IsByToken),
+            RequestPrincipal = ForwardedPrincipal.Write(context.Connection.Principal, context.Connection.IsTokenAuthenticated),
             ClientHostAddress = context.Connection.RemoteEndPoint.Address.GetAddressBytes(),
         };
 

@@ -26,5 +26,5 @@ internal abstract class FrontHandler<TRequest, TResponse>(ApiHandler<TRequest, T
 
     internal override object? AnswerUnknownVersion() => inner.AnswerUnknownVersion();
 
-    internal override bool MayRunBeside(RequestKind earlier) => inner.MayRunBeside((earlier as IFrontHandler)?.Inner ?? earlier);
+    internal override bool MayRunConcurrentlyWith(RequestKind earlier) => inner.MayRunConcurrentlyWith((earlier as IFrontHandler)?.Inner ?? earlier);
 }

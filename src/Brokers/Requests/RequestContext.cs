@@ -102,7 +102,7 @@ public sealed class RequestContext : PendingRequest
     internal object? Grant { get; set; }
 
     /// <summary>Whether another node sent the request, which exempts it from quotas. The handler sets it if only the request body shows this.</summary>
-    internal bool IsOfBroker { get; set; }
+    internal bool IsFromNode { get; set; }
 
     /// <summary>When the dispatching thread returned from the handler; 0 before that.</summary>
     internal long LeftAt

@@ -104,7 +104,7 @@ internal sealed class RequestDispatcher(
             ReceivedAt = time.GetTimestamp(),
             Observer = observer,
             TimeQuota = timeQuota is { IsSet: true } ? timeQuota : null,
-            IsOfBroker = IsForNodes,
+            IsFromNode = IsForNodes,
         };
         connection.Enqueue(context);
         return context;

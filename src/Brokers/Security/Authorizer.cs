@@ -103,7 +103,7 @@ internal sealed class Authorizer(Func<MetadataImage> image, AuthorizerConfig con
             }
         }
 
-        return isAllowed || (!hasRule && config.AllowsWithoutRule);
+        return isAllowed || (!hasRule && config.AllowsWithoutAcl);
     }
 
     private static bool Concerns(AccessControlEntryRecord rule, Principal principal, IPAddress host, AclOperation operation) =>

@@ -46,7 +46,7 @@ internal sealed class SaslLogin(Func<SaslServer> server, VersionsAnswer versions
             if (_conversation?.Principal is { } principal)
             {
                 connection.Info.Principal = principal;
-                connection.Info.IsByToken = _conversation.TokenId is not null;
+                connection.Info.IsTokenAuthenticated = _conversation.TokenId is not null;
                 connection.Info.Session = _conversation.Session is { } session ? new SaslSession(server, principal, session, _conversation.TokenId) : null;
                 return true;
             }

@@ -25,7 +25,7 @@ internal sealed class SaslSession(Func<SaslServer> server, Principal principal, 
     private bool IsOver => (_lifetime is { } most && server().Time.GetElapsedTime(_since) > most) || (_tokenId is not null && !server().IsToken(_tokenId));
 
     /// <summary>Whether the last login was by a delegation token.</summary>
-    public bool IsByToken => _tokenId is not null;
+    public bool IsTokenAuthenticated => _tokenId is not null;
 
     /// <summary>Starts a reauthentication. The second value is the reason to close the connection, or null.</summary>
     public async ValueTask<(SaslHandshakeResponse Response, string? Refusal)> ChooseAsync(SaslHandshakeRequest request)

@@ -163,7 +163,7 @@ internal sealed partial class DeadLetterQueue(
                 return "there is no such topic, and errors.deadletterqueue.auto.create.topics.enable is off";
             }
 
-            using PeerAnswer<CreateTopicsResponse> created = await controller.SendAsync(
+            using PeerResult<CreateTopicsResponse> created = await controller.SendAsync(
                 PeerRequest.Of(
                     new CreateTopicsRequest
                     {
@@ -272,7 +272,7 @@ internal sealed partial class DeadLetterQueue(
                 : await here.WaitUntilCommittedAsync(result.LastOffset + 1, result.LeaderEpoch, timeout, stopped).ConfigureAwait(false);
         }
 
-        using PeerAnswer<ProduceResponse> answer = await brokers.SendAsync(
+        using PeerResult<ProduceResponse> answer = await brokers.SendAsync(
             target.Partitions[index].Leader,
             PeerRequest.From(ApiKey.Produce, MinProduceVersion, timeout, _ => new ProduceRequest
             {

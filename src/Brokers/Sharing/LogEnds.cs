@@ -53,7 +53,7 @@ internal sealed class LogEnds(PartitionLookup lookup, BrokerChannels brokers, Ti
 
     private async Task<List<ListOffsetsResponse.ListOffsetsTopicResponse>> AskAsync(int brokerId, IEnumerable<TopicPartition> partitions)
     {
-        using PeerAnswer<ListOffsetsResponse> answer = await brokers.SendAsync(brokerId, PeerRequest.From(ApiKey.ListOffsets, Version, requestTimeout, _ => new ListOffsetsRequest
+        using PeerResult<ListOffsetsResponse> answer = await brokers.SendAsync(brokerId, PeerRequest.From(ApiKey.ListOffsets, Version, requestTimeout, _ => new ListOffsetsRequest
         {
             ReplicaId = Consumer,
             Topics = OffsetRequests.ListOffsetsTopics(partitions, OffsetRequests.Latest, partition => partition),

@@ -18,13 +18,13 @@ namespace Compat.Brokers.Telemetry;
 internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool isShown, int maxBytes, TimeProvider time, Random random)
 {
     /// <summary>The maximum number of tracked clients. No metrics are requested from further ones.</summary>
-    public const int MostClients = 2_000;
+    public const int MaxClients = 2_000;
 
     /// <summary>The maximum number of series of all clients.</summary>
-    public const int MostSeries = 20_000;
+    public const int MaxSeries = 20_000;
 
     /// <summary>The maximum number of series of one client.</summary>
-    public const int MostSeriesOfClient = 2_000;
+    public const int MaxSeriesPerClient = 2_000;
 
     /// <summary>The maximum decompressed size of a push, as a multiple of telemetry.max.bytes.</summary>
     private const int MaxExpansion = 10;
@@ -158,7 +158,7 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
             if (_clients.TryGetValue(id, out Client? client))
             {
                 _series -= client.Series.Count;
-                Counts.Dropped += client.Take(pushed, Math.Min(MostSeriesOfClient, MostSeries - _series));
+                Counts.Dropped += client.Take(pushed, Math.Min(MaxSeriesPerClient, MaxSeries - _series));
                 _series += client.Series.Count;
                 Counts.Pushes++;
             }
@@ -172,7 +172,7 @@ internal sealed class ClientTelemetry(TelemetrySubscriptions subscriptions, bool
         if (!_clients.TryGetValue(id, out Client? client))
         {
             RemoveExpired(now);
-            if (_clients.Count >= MostClients)
+            if (_clients.Count >= MaxClients)
             {
                 return null;
             }

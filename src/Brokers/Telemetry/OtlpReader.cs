@@ -10,7 +10,7 @@ namespace Compat.Brokers.Telemetry;
 internal static class OtlpReader
 {
     /// <summary>The maximum number of points per message; the rest are skipped. A point can be only a few bytes long.</summary>
-    public const int MostPoints = 10_000;
+    public const int MaxPoints = 10_000;
 
     private const int Delta = 1;
     private const int GaugeField = 5;
@@ -49,7 +49,7 @@ internal static class OtlpReader
     {
         bool isDelta = ProtobufReader.Last(message, 2).Varint() == Delta;
         bool isCounter = ProtobufReader.Last(message, 3).Varint() != 0;
-        for (var reader = new ProtobufReader(message); points.Count < MostPoints && reader.Next(1, out ReadOnlySpan<byte> point);)
+        for (var reader = new ProtobufReader(message); points.Count < MaxPoints && reader.Next(1, out ReadOnlySpan<byte> point);)
         {
             if (ReadNumber(point) is { } value)
             {
@@ -79,7 +79,7 @@ internal static class OtlpReader
     private static (string Name, string Value)[] ReadAttributes(ReadOnlySpan<byte> message, int field)
     {
         List<(string Name, string Value)> attributes = [];
-        for (var reader = new ProtobufReader(message); attributes.Count < OtlpPoint.MostAttributes && reader.Next(field, out ReadOnlySpan<byte> pair);)
+        for (var reader = new ProtobufReader(message); attributes.Count < OtlpPoint.MaxAttributes && reader.Next(field, out ReadOnlySpan<byte> pair);)
         {
             attributes.Add((ProtobufReader.Last(pair, 1).Text(), ReadValue(ProtobufReader.Last(pair, 2).Bytes())));
         }
@@ -118,8 +118,8 @@ internal sealed record OtlpPoint(
     string Name, double Value, (string Name, string Value)[] Resource, (string Name, string Value)[] Attributes, bool IsDelta = false, bool IsCounter = false)
 {
     /// <summary>The maximum number of attributes of a point, and separately of its client.</summary>
-    public const int MostAttributes = 8;
+    public const int MaxAttributes = 8;
 
     /// <summary>The longest name or value in bytes; the rest is cut off.</summary>
-    public const int MostTextBytes = 250;
+    public const int MaxTextBytes = 250;
 }

@@ -67,7 +67,7 @@ internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
     public readonly ReadOnlySpan<byte> Bytes() => _type is BytesType or Absent ? _bytes : throw Wrong();
 
     /// <summary>A string, truncated to the length limit.</summary>
-    public readonly string Text() => Encoding.UTF8.GetString(Bytes()[..Math.Min(_bytes.Length, OtlpPoint.MostTextBytes)]);
+    public readonly string Text() => Encoding.UTF8.GetString(Bytes()[..Math.Min(_bytes.Length, OtlpPoint.MaxTextBytes)]);
 
     /// <summary>A reader at the last occurrence of a field, which is the one that counts. An absent varint is 0, and absent bytes are empty.</summary>
     public static ProtobufReader Last(ReadOnlySpan<byte> message, int wanted)

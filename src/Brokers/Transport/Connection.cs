@@ -5,7 +5,7 @@ namespace Compat.Brokers.Transport;
 
 /// <summary>
 /// One client's connection. A request starts when the earlier ones are answered, unless its kind may run concurrently with them
-/// (<see cref="RequestKind.MayRunBeside"/>). Responses are sent in request order. This file receives requests, and Connection.Answers.cs sends responses.
+/// (<see cref="RequestKind.MayRunConcurrentlyWith"/>). Responses are sent in request order. This file receives requests, and Connection.Responses.cs sends responses.
 /// </summary>
 internal sealed partial class Connection(
     IByteChannel channel, ConnectionInfo info, int maxFrameBytes, IRequestDispatcher dispatcher, TimeProvider time, ILogger logger, RequestMemory? memory = null) : IRequestOwner
@@ -64,9 +64,9 @@ internal sealed partial class Connection(
     {
         try
         {
-            if (Info.IsOfConsole || (await IsLetInAsync() && !(TakesHttp && await BeginsWithHttpAsync())))
+            if (Info.IsFromConsole || (await IsAuthenticatedAsync() && !(TakesHttp && await BeginsWithHttpAsync())))
             {
-                Info.IsLetIn = true;
+                Info.IsAdmitted = true;
                 await ReceiveRequestsAsync();
             }
         }
@@ -145,7 +145,7 @@ internal sealed partial class Connection(
 
     private bool IsAny(ConnectionState states) => (_state & states) != 0;
 
-    private async ValueTask<bool> IsLetInAsync()
+    private async ValueTask<bool> IsAuthenticatedAsync()
     {
         LinkedListNode<Connection>? place = Logins?.Enter(this);
         try
@@ -194,14 +194,14 @@ internal sealed partial class Connection(
     {
         while (true)
         {
-            await CarryOutReceivedAsync();
+            await DispatchBufferedAsync();
             if (_reader.RefusedBytes is int refused)
             {
                 Close(ForeignProtocol.Describe(refused, Info.Protocol) ?? $"a request of {refused} bytes was announced, 1 to {MaxFrameBytes} are allowed by socket.request.max.bytes");
             }
 
             // Buffered requests are dispatched before more bytes are received.
-            bool mayReceive = !await WaitForRoomAsync() && (_next is null || Is(ConnectionState.Aborted));
+            bool mayReceive = !await WaitForCapacityAsync() && (_next is null || Is(ConnectionState.Aborted));
             if (mayReceive)
             {
                 ReceiveStatus status = await _reader.ReceiveAsync();
@@ -219,7 +219,7 @@ internal sealed partial class Connection(
     /// Dispatches the buffered requests up to the in-flight limits, and sends the responses that are ready. Work that the
     /// requests trigger for other connections runs last.
     /// </summary>
-    private ValueTask CarryOutReceivedAsync()
+    private ValueTask DispatchBufferedAsync()
     {
         long bytes = 0;
         dispatcher.BeginBurst();
@@ -246,7 +246,7 @@ internal sealed partial class Connection(
     private bool MayBeginNext()
     {
         RequestKind? next = _reader.TryPeek(MaxFrameBytes, out ReadOnlySpan<byte> frame) ? dispatcher.FindKind(frame) ?? UnknownKind.Instance : null;
-        return HasRoomFor(next) && next is not null;
+        return HasCapacityForRequest(next) && next is not null;
     }
 
     private void LogClosed(string reason)
@@ -279,7 +279,7 @@ internal sealed partial class Connection(
         {
             Abort();
             _reader.ReleaseBuffer();
-            DropAnswers();
+            DropResponses();
             closed?.Cancel();
         }
         finally

@@ -26,13 +26,13 @@ public sealed class ConnectionInfo(long id, string listenerName, IPEndPoint loca
     public Principal Principal { get; internal set; } = Principal.Anonymous;
 
     /// <summary>Whether it is a connection in memory over which the web console acts for a user. Its id is negative.</summary>
-    public bool IsOfConsole { get; internal init; }
+    public bool IsFromConsole { get; internal init; }
 
     /// <summary>The console's connection that another broker reaches through this one.</summary>
     internal IByteChannel? ConsoleTunnel { get; set; }
 
     /// <summary>Whether the TLS handshake and the login are complete, if the listener has them.</summary>
-    internal bool IsLetIn { get; set; }
+    internal bool IsAdmitted { get; set; }
 
     /// <summary>The client id of the latest request, or null. Only the receive loop sets it.</summary>
     internal string? ClientId { get; set; }
@@ -47,10 +47,10 @@ public sealed class ConnectionInfo(long id, string listenerName, IPEndPoint loca
     internal bool IsStopped { get; set; }
 
     /// <summary>Whether the client authenticated with a delegation token instead of its user's credentials.</summary>
-    internal bool IsByToken { get; set; }
+    internal bool IsTokenAuthenticated { get; set; }
 
     /// <summary>Whether the client may request delegation tokens. It must be authenticated, and not with a token.</summary>
-    internal bool MayHaveTokens => !IsByToken && Principal != Principal.Anonymous;
+    internal bool MayHaveTokens => !IsTokenAuthenticated && Principal != Principal.Anonymous;
 
     /// <summary>The client, as the controller knows it.</summary>
     internal Requester Requester => new(Principal.Type, Principal.Name);

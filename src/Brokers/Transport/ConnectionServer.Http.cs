@@ -11,7 +11,7 @@ internal sealed partial class ConnectionServer
     /// <summary>Takes over a connection that begins with HTTP, with the four bytes that were read; null to close it. Set before the start.</summary>
     public Func<IByteChannel, ConnectionInfo, int, Task>? ServeHttp { get; set; }
 
-    private bool MayHoldAside(IByteChannel channel) => ServeHttp is not null && !channel.IsOfThisProcess && Volatile.Read(ref _held) < MaxHeldAside;
+    private bool MayHoldAside(IByteChannel channel) => ServeHttp is not null && !channel.IsInProcess && Volatile.Read(ref _held) < MaxHeldAside;
 
     /// <summary>Waits for a slot on a full listener, without blocking the accept loop.</summary>
     private async Task WaitAsideAsync(Listener listener, IByteChannel channel)

@@ -213,7 +213,7 @@ internal sealed partial class ConnectionServer : IAsyncDisposable
             return;
         }
 
-        IListenerSecurity? security = channel.IsOfThisProcess ? null : listener.Security;
+        IListenerSecurity? security = channel.IsInProcess ? null : listener.Security;
         channel = security is null || channel is PeekedChannel ? channel : security.Protect(channel);
         var info = new ConnectionInfo(Connections.NextId(), listener.Name, channel.LocalEndPoint, channel.RemoteEndPoint) { Protocol = listener.Protocol };
         var connection = new Connection(channel, info, _limits.MaxRequestBytes, _dispatcher, _time, _logger, _memory)

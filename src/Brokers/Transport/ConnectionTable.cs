@@ -60,7 +60,7 @@ internal sealed class ConnectionTable(ConnectionLimits limits)
         whenChanged = Task.CompletedTask;
         lock (_lock)
         {
-            if (FullBy(listenerName) is { } limit)
+            if (FindReachedLimit(listenerName) is { } limit)
             {
                 whenChanged = (_whenChanged ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
                 return limit;
@@ -79,7 +79,7 @@ internal sealed class ConnectionTable(ConnectionLimits limits)
     {
         lock (_lock)
         {
-            return FullBy(listenerName) is { Setting: not ConnectionLimits.OpenFilesLimit };
+            return FindReachedLimit(listenerName) is { Setting: not ConnectionLimits.OpenFilesLimit };
         }
     }
 
@@ -147,7 +147,7 @@ internal sealed class ConnectionTable(ConnectionLimits limits)
         }
     }
 
-    private (string Setting, int Limit)? FullBy(string listenerName)
+    private (string Setting, int Limit)? FindReachedLimit(string listenerName)
     {
         if (_limits.MaxConnectionsByListener.TryGetValue(listenerName, out int ofListener) && _perListener.GetValueOrDefault(listenerName) >= ofListener)
         {

@@ -67,7 +67,7 @@ public abstract class RequestKind
     /// Whether a request may start while an <paramref name="earlier"/> request of its connection is in flight. As in Kafka, a request must
     /// see all effects of the earlier ones, so allow this only if no client can notice. Each override gives its reason.
     /// </summary>
-    internal virtual bool MayRunBeside(RequestKind earlier) => false;
+    internal virtual bool MayRunConcurrentlyWith(RequestKind earlier) => false;
 
     /// <summary>Writes a completed request's response with its length and header, or nothing if it has none.</summary>
     internal abstract void Encode(PendingRequest request, ResponseWriter output);

@@ -6,7 +6,7 @@ namespace Compat.Brokers.Transport;
 
 /// <summary>
 /// The outgoing side of a connection. Responses are encoded directly into pooled segments and sent together. Records stay in
-/// their files until they are sent (<see cref="AnswerQueue"/>). The writer holds no memory between sends. Segments never move, so
+/// their files until they are sent (<see cref="ResponseQueue"/>). The writer holds no memory between sends. Segments never move, so
 /// a length written earlier can be patched until the send.
 /// </summary>
 internal sealed class ResponseWriter(IByteChannel channel) : IBufferWriter<byte>, IRecordsOutput
@@ -14,7 +14,7 @@ internal sealed class ResponseWriter(IByteChannel channel) : IBufferWriter<byte>
     /// <summary>The minimum segment size. A typical burst of small responses fits into one segment.</summary>
     internal const int SegmentBytes = 8 * 1024;
 
-    private readonly AnswerQueue _answers = new();
+    private readonly ResponseQueue _answers = new();
     private readonly List<byte[]> _rented = [];
     private readonly List<IDisposable> _resources = [];
     private byte[]? _segment;
@@ -27,14 +27,14 @@ internal sealed class ResponseWriter(IByteChannel channel) : IBufferWriter<byte>
     /// <inheritdoc/>
     public Memory<byte> GetMemory(int sizeHint = 0)
     {
-        EnsureRoom(sizeHint);
+        EnsureCapacity(sizeHint);
         return _segment.AsMemory(_segmentEnd);
     }
 
     /// <inheritdoc/>
     public Span<byte> GetSpan(int sizeHint = 0)
     {
-        EnsureRoom(sizeHint);
+        EnsureCapacity(sizeHint);
         return _segment.AsSpan(_segmentEnd);
     }
 
@@ -103,7 +103,7 @@ internal sealed class ResponseWriter(IByteChannel channel) : IBufferWriter<byte>
         _segmentStart = _segmentEnd = 0;
     }
 
-    private void EnsureRoom(int sizeHint)
+    private void EnsureCapacity(int sizeHint)
     {
         int needed = Math.Max(sizeHint, 1);
         if (_segment is not null && _segment.Length - _segmentEnd >= needed)

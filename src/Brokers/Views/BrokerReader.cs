@@ -158,7 +158,7 @@ internal sealed class BrokerReader(int brokerId, LocalSources local, BrokerChann
                 return await answerLocally().WaitAsync(deadline);
             }
 
-            using PeerAnswer<TResponse> answer = await brokers.SendAsync(brokerId, request, deadline);
+            using PeerResult<TResponse> answer = await brokers.SendAsync(brokerId, request, deadline);
             _failure ??= answer.Reason;
             return answer.IsAnswered ? answer.Response : new();
         }

@@ -81,7 +81,7 @@ internal sealed class ConnectionDiagnosis(ClientSecurity security, string client
         var link = new PeerLink(channel, clientId);
         using CancellationTokenRegistration tooLate = cancellation.Register(() => link.Break("no answer in time"));
         _ = link.RunAsync();
-        PeerAnswer<SaslHandshakeResponse> answer = await link.AskAsync(new SaslHandshakeRequest(), version: 1);
+        PeerResult<SaslHandshakeResponse> answer = await link.AskAsync(new SaslHandshakeRequest(), version: 1);
         link.Break("closed on this side");
         return answer.IsAnswered ? answer.Response : null;
     }

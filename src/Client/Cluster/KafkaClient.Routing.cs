@@ -45,7 +45,7 @@ public sealed partial class KafkaClient
     public async Task<List<TopicMetadata>> RefreshOnceAsync(IReadOnlyCollection<string>? topics, bool create, CancellationToken cancellation = default)
     {
         var request = new MetadataRequest { Topics = topics?.Select(name => new MetadataRequest.MetadataRequestTopic { Name = name }).ToList(), AllowAutoTopicCreation = create };
-        using PeerAnswer<MetadataResponse> answer = await ExchangeAsync(_channels, PickBroker(), Request(request, ReadOnlyRequests.FirstMetadataWithoutCreation), cancellation);
+        using PeerResult<MetadataResponse> answer = await ExchangeAsync(_channels, PickBroker(), Request(request, ReadOnlyRequests.FirstMetadataWithoutCreation), cancellation);
         return Metadata.Update(answer.Response);
     }
 
@@ -198,7 +198,7 @@ public sealed partial class KafkaClient
             version => version >= FirstBatchedCoordinators
                 ? new FindCoordinatorRequest { KeyType = coordinator.KeyType, CoordinatorKeys = [coordinator.Key] }
                 : new FindCoordinatorRequest { KeyType = coordinator.KeyType, Key = coordinator.Key });
-        using PeerAnswer<FindCoordinatorResponse> answer = await ExchangeAsync(_channels, PickBroker(), request, cancellation);
+        using PeerResult<FindCoordinatorResponse> answer = await ExchangeAsync(_channels, PickBroker(), request, cancellation);
         FindCoordinatorResponse response = answer.Response;
         FindCoordinatorResponse.Coordinator found = response.Coordinators.FirstOrDefault()
             ?? new() { ErrorCode = response.ErrorCode, NodeId = response.NodeId, Host = response.Host, Port = response.Port };

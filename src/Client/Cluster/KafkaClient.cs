@@ -106,7 +106,7 @@ public sealed partial class KafkaClient : IAsyncDisposable
     }
 
     /// <summary>Sends a request to a broker once. Failures are returned, and the caller disposes of the result.</summary>
-    public ValueTask<PeerAnswer<TResponse>> TrySendAsync<TResponse>(int brokerId, PeerRequest<TResponse> request, CancellationToken cancellation = default)
+    public ValueTask<PeerResult<TResponse>> TrySendAsync<TResponse>(int brokerId, PeerRequest<TResponse> request, CancellationToken cancellation = default)
         where TResponse : class, IWireMessage<TResponse> => _channels.SendAsync(brokerId, Allowed(request), cancellation);
 
     /// <summary>Repeats an attempt while it throws a retriable <see cref="KafkaException"/>, until <see cref="ClientOptions.Timeout"/>.</summary>
@@ -150,13 +150,13 @@ public sealed partial class KafkaClient : IAsyncDisposable
     /// <param name="brokerId">The broker. Bootstrap server n has the id ~n.</param>
     /// <param name="request">The request.</param>
     /// <param name="cancellation">Ends the wait.</param>
-    internal async Task<PeerAnswer<TResponse>> ExchangeAsync<TResponse>(BrokerChannels? channels, int brokerId, PeerRequest<TResponse> request, CancellationToken cancellation)
+    internal async Task<PeerResult<TResponse>> ExchangeAsync<TResponse>(BrokerChannels? channels, int brokerId, PeerRequest<TResponse> request, CancellationToken cancellation)
         where TResponse : class, IWireMessage<TResponse>
     {
         // A broker that is a bootstrap server keeps that connection, which saves a handshake and a login.
         BrokerEndpoint? endpoint = EndpointOf(brokerId);
         int id = Options.Directory is null && Array.IndexOf(_bootstrap, endpoint) is >= 0 and var index ? ~index : brokerId;
-        PeerAnswer<TResponse> answer;
+        PeerResult<TResponse> answer;
         try
         {
             answer = await (channels ?? _channels).SendAsync(id, Allowed(request), cancellation);

@@ -13,12 +13,12 @@ public sealed class LongPollChannel(KafkaClient client) : IAsyncDisposable
 
     /// <summary>Sends a request once. The caller disposes of the result.</summary>
     /// <exception cref="KafkaException">The request failed, or the role has moved. The next call looks the destination up again.</exception>
-    public async Task<PeerAnswer<TResponse>> SendAsync<TResponse>(Destination to, PeerRequest<TResponse> request, CancellationToken cancellation = default)
+    public async Task<PeerResult<TResponse>> SendAsync<TResponse>(Destination to, PeerRequest<TResponse> request, CancellationToken cancellation = default)
         where TResponse : class, IWireMessage<TResponse>, IResponse
     {
         try
         {
-            PeerAnswer<TResponse> answer = await client.ExchangeAsync(_channels, await client.LocateOnceAsync(to, cancellation), request, cancellation);
+            PeerResult<TResponse> answer = await client.ExchangeAsync(_channels, await client.LocateOnceAsync(to, cancellation), request, cancellation);
             KafkaException.ThrowIfError(to is Destination.Broker ? ErrorCode.None : to.RoutingErrorOf(answer.Response), to.ToString());
             return answer;
         }

@@ -13,10 +13,10 @@ public sealed class BrokerChannels(IPeers peers, Func<int, BrokerEndpoint?> endp
     internal bool IsDisposed { get; private set; }
 
     /// <summary>Sends a request to a broker and waits for its response.</summary>
-    public ValueTask<PeerAnswer<TResponse>> SendAsync<TResponse>(int brokerId, PeerRequest<TResponse> request, CancellationToken cancellation = default)
+    public ValueTask<PeerResult<TResponse>> SendAsync<TResponse>(int brokerId, PeerRequest<TResponse> request, CancellationToken cancellation = default)
         where TResponse : class, IWireMessage<TResponse> =>
         ChannelTo(brokerId)?.SendAsync(request, cancellation)
-            ?? new(PeerAnswer<TResponse>.Failed(PeerFailure.Closed, "this broker stops"));
+            ?? new(PeerResult<TResponse>.Failed(PeerFailure.Closed, "this broker stops"));
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()

@@ -33,7 +33,7 @@ public interface IPeerConnection : IAsyncDisposable
     /// Sends a request in the highest common version and waits for its response. Failures are returned. Only
     /// <paramref name="cancellation"/> causes an exception, and a later response is then discarded.
     /// </summary>
-    ValueTask<PeerAnswer<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation = default)
+    ValueTask<PeerResult<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation = default)
         where TResponse : class, IWireMessage<TResponse>;
 }
 

@@ -17,7 +17,7 @@ public sealed class PeerChannel(IPeers peers, Func<BrokerEndpoint?> findEndpoint
     public IPeerConnection? Connection => Volatile.Read(ref _connection);
 
     /// <summary>Sends a request and waits for its response.</summary>
-    public async ValueTask<PeerAnswer<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation)
+    public async ValueTask<PeerResult<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation)
         where TResponse : class, IWireMessage<TResponse>
     {
         (IPeerConnection? connection, IPeerConnection? former) = Connect();
@@ -26,7 +26,7 @@ public sealed class PeerChannel(IPeers peers, Func<BrokerEndpoint?> findEndpoint
             await former.DisposeAsync().ConfigureAwait(false);
         }
         return connection is null
-            ? PeerAnswer<TResponse>.Failed(PeerFailure.Unreachable, unknown)
+            ? PeerResult<TResponse>.Failed(PeerFailure.Unreachable, unknown)
             : await connection.SendAsync(request, cancellation).ConfigureAwait(false);
     }
 

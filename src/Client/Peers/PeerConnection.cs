@@ -42,7 +42,7 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
     }
 
     /// <inheritdoc/>
-    public async ValueTask<PeerAnswer<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation)
+    public async ValueTask<PeerResult<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation)
         where TResponse : class, IWireMessage<TResponse>
     {
         using var timeout = new CancellationTokenSource(request.Timeout, time);
@@ -54,17 +54,17 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
             link = connected.Link;
             if (link is null)
             {
-                return PeerAnswer<TResponse>.Failed(connected.Failure, connected.Reason!);
+                return PeerResult<TResponse>.Failed(connected.Failure, connected.Reason!);
             }
 
             if (connected.Versions!.Choose(request.Key, request.MinVersion, request.MaxVersion) is not { } version)
             {
-                return PeerAnswer<TResponse>.Failed(
+                return PeerResult<TResponse>.Failed(
                     PeerFailure.UnsupportedVersion, $"{request.Key} v{request.MinVersion}-{request.MaxVersion} is not served");
             }
 
-            PeerAnswer<TResponse> answer = await AnswerAsync(
-                link, link.AskAsync(request.Build(version), version, request.ContinuesInline), request.MostSilence ?? Timeout.InfiniteTimeSpan, either.Token);
+            PeerResult<TResponse> answer = await AnswerAsync(
+                link, link.AskAsync(request.Build(version), version, request.ContinuesInline), request.MaxSilence ?? Timeout.InfiniteTimeSpan, either.Token);
             if (answer.IsAnswered)
             {
                 Volatile.Write(ref _failures, 0);
@@ -74,10 +74,10 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
         }
         catch (Exception e) when (e is TimeoutException || (e is OperationCanceledException && !cancellation.IsCancellationRequested))
         {
-            TimeSpan limit = e is TimeoutException ? request.MostSilence!.Value : request.Timeout;
+            TimeSpan limit = e is TimeoutException ? request.MaxSilence!.Value : request.Timeout;
             string reason = $"no answer to {request.Key} within {limit.TotalMilliseconds:F0} ms";
             link?.GiveUp(reason);
-            return PeerAnswer<TResponse>.Failed(link is null ? PeerFailure.Unreachable : PeerFailure.TimedOut, reason);
+            return PeerResult<TResponse>.Failed(link is null ? PeerFailure.Unreachable : PeerFailure.TimedOut, reason);
         }
     }
 
@@ -111,8 +111,8 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
 
     /// <summary>Waits for a response while bytes keep arriving.</summary>
     /// <exception cref="TimeoutException">No bytes arrived for too long.</exception>
-    private async Task<PeerAnswer<TResponse>> AnswerAsync<TResponse>(
-        PeerLink link, Task<PeerAnswer<TResponse>> answer, TimeSpan mostSilence, CancellationToken cancellation)
+    private async Task<PeerResult<TResponse>> AnswerAsync<TResponse>(
+        PeerLink link, Task<PeerResult<TResponse>> answer, TimeSpan maxSilence, CancellationToken cancellation)
         where TResponse : class, IWireMessage<TResponse>
     {
         while (true)
@@ -120,7 +120,7 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
             long receptions = link.Receptions;
             try
             {
-                return await answer.WaitAsync(mostSilence, time, cancellation);
+                return await answer.WaitAsync(maxSilence, time, cancellation);
             }
             catch (TimeoutException) when (link.Receptions != receptions)
             {

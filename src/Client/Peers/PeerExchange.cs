@@ -50,13 +50,13 @@ internal sealed class PeerExchange<TResponse>(ApiKey key, short requestVersion, 
     : PeerExchange(key, requestVersion, correlationId)
     where TResponse : class, IWireMessage<TResponse>
 {
-    private readonly TaskCompletionSource<PeerAnswer<TResponse>> _answer =
+    private readonly TaskCompletionSource<PeerResult<TResponse>> _answer =
         new(continuesInline ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public Task<PeerAnswer<TResponse>> Answer => _answer.Task;
+    public Task<PeerResult<TResponse>> Answer => _answer.Task;
 
-    public override void Fail(PeerFailure failure, string reason) => _answer.TrySetResult(PeerAnswer<TResponse>.Failed(failure, reason));
+    public override void Fail(PeerFailure failure, string reason) => _answer.TrySetResult(PeerResult<TResponse>.Failed(failure, reason));
 
     protected override void Complete(ref WireReader reader, short version, IDisposable frame) =>
-        _answer.TrySetResult(PeerAnswer<TResponse>.Of(TResponse.Read(ref reader, version), version, frame));
+        _answer.TrySetResult(PeerResult<TResponse>.Of(TResponse.Read(ref reader, version), version, frame));
 }

@@ -12,7 +12,7 @@ namespace Compat.Client.Peers;
 internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffic? traffic = null)
 {
     /// <summary>The largest accepted response. Memory is allocated only as its bytes arrive.</summary>
-    internal const int MaxAnswerBytes = 512 * 1024 * 1024;
+    internal const int MaxResponseBytes = 512 * 1024 * 1024;
 
     // A follower's usual response fits, so it is not copied into a larger buffer while it arrives.
     private const int ProvenLimitBytes = 16 * 1024 * 1024;
@@ -44,7 +44,7 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
         string reason;
         try
         {
-            reason = await ReceiveAnswersAsync();
+            reason = await ReceiveResponsesAsync();
         }
         catch (WireFormatException e)
         {
@@ -57,10 +57,10 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
     }
 
     /// <summary>Sends a request in a version and waits for its response.</summary>
-    public Task<PeerAnswer<TResponse>> AskAsync<TResponse>(IRequest<TResponse> request, short version, bool continuesInline = false)
+    public Task<PeerResult<TResponse>> AskAsync<TResponse>(IRequest<TResponse> request, short version, bool continuesInline = false)
         where TResponse : class, IWireMessage<TResponse>
     {
-        Task<PeerAnswer<TResponse>> answer;
+        Task<PeerResult<TResponse>> answer;
         bool isFirst;
         lock (_gate)
         {
@@ -73,12 +73,12 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
     }
 
     /// <summary>Sends two requests with no other between them, and waits for their responses.</summary>
-    public (Task<PeerAnswer<TFirst>> First, Task<PeerAnswer<TSecond>> Second) AskTogetherAsync<TFirst, TSecond>(
+    public (Task<PeerResult<TFirst>> First, Task<PeerResult<TSecond>> Second) AskTogetherAsync<TFirst, TSecond>(
         IRequest<TFirst> first, short firstVersion, IRequest<TSecond> second, short secondVersion)
         where TFirst : class, IWireMessage<TFirst>
         where TSecond : class, IWireMessage<TSecond>
     {
-        (Task<PeerAnswer<TFirst>>, Task<PeerAnswer<TSecond>>) answers;
+        (Task<PeerResult<TFirst>>, Task<PeerResult<TSecond>>) answers;
         bool isFirst;
         lock (_gate)
         {
@@ -122,12 +122,12 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
         _broken.TrySetResult(reason);
     }
 
-    private Task<PeerAnswer<TResponse>> EnqueueUnderLock<TResponse>(IRequest<TResponse> request, short version, bool continuesInline = false)
+    private Task<PeerResult<TResponse>> EnqueueUnderLock<TResponse>(IRequest<TResponse> request, short version, bool continuesInline = false)
         where TResponse : class, IWireMessage<TResponse>
     {
         if (_brokenBy is not null)
         {
-            return Task.FromResult(PeerAnswer<TResponse>.Failed(PeerFailure.Unreachable, _brokenBy));
+            return Task.FromResult(PeerResult<TResponse>.Failed(PeerFailure.Unreachable, _brokenBy));
         }
 
         var exchange = new PeerExchange<TResponse>(request.RequestKey, version, ++_lastCorrelationId, continuesInline);
@@ -137,7 +137,7 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
         if (request is ProduceRequest { Acks: 0 })
         {
             // The broker sends no response.
-            return Task.FromResult(PeerAnswer<TResponse>.Of((TResponse)(object)new ProduceResponse(), version));
+            return Task.FromResult(PeerResult<TResponse>.Of((TResponse)(object)new ProduceResponse(), version));
         }
 
         _waiting.Enqueue(exchange);
@@ -189,11 +189,11 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
         }
     }
 
-    private async ValueTask<string> ReceiveAnswersAsync()
+    private async ValueTask<string> ReceiveResponsesAsync()
     {
         while (true)
         {
-            while (_reader.TryRead(MaxAnswerBytes, out Frame frame))
+            while (_reader.TryRead(MaxResponseBytes, out Frame frame))
             {
                 if (!TryTakeWaiting(out PeerExchange? exchange))
                 {
@@ -201,7 +201,7 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
                     return "it sent a response without a request";
                 }
 
-                traffic?.CountAnswer(sizeof(int) + frame.Memory.Length);
+                traffic?.CountResponse(sizeof(int) + frame.Memory.Length);
                 exchange.Complete(frame);
             }
 

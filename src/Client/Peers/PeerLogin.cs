@@ -34,17 +34,17 @@ internal static class PeerLogin
             }
 
             // If no token is available now, retry before the session expires.
-            left = await login.ProveAgainAsync() is { } message ? await ReauthenticateAsync(link, login.Mechanism, message) : left - time.GetElapsedTime(start);
+            left = await login.ReauthenticationMessageAsync() is { } message ? await ReauthenticateAsync(link, login.Mechanism, message) : left - time.GetElapsedTime(start);
         }
     }
 
     /// <summary>Returns the new session's lifetime; zero if it is unlimited, or if the login was rejected and the link is closed.</summary>
     private static async Task<TimeSpan> ReauthenticateAsync(PeerLink link, string mechanism, byte[] message)
     {
-        (Task<PeerAnswer<SaslHandshakeResponse>> choosing, Task<PeerAnswer<SaslAuthenticateResponse>> proving) = link.AskTogetherAsync(
+        (Task<PeerResult<SaslHandshakeResponse>> choosing, Task<PeerResult<SaslAuthenticateResponse>> proving) = link.AskTogetherAsync(
             new SaslHandshakeRequest { Mechanism = mechanism }, HandshakeVersion, new SaslAuthenticateRequest { AuthBytes = message }, AuthenticateVersion);
-        using PeerAnswer<SaslHandshakeResponse> chosen = await choosing;
-        using PeerAnswer<SaslAuthenticateResponse> proved = await proving;
+        using PeerResult<SaslHandshakeResponse> chosen = await choosing;
+        using PeerResult<SaslAuthenticateResponse> proved = await proving;
         if (!proved.IsAnswered)
         {
             return TimeSpan.Zero;

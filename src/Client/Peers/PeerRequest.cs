@@ -18,7 +18,7 @@ public sealed record PeerRequest<TResponse>(
     /// <summary>
     /// The longest time without received bytes while the response is awaited. Null if only <see cref="Timeout"/> applies.
     /// </summary>
-    public TimeSpan? MostSilence { get; init; }
+    public TimeSpan? MaxSilence { get; init; }
 
     /// <summary>
     /// Whether the caller continues on the thread that has received the response, whose cache still holds it. The connection receives nothing

@@ -28,7 +28,7 @@ public sealed class PeerTraffic
     }
 
     /// <summary>Counts a response's bytes, including its length prefix.</summary>
-    internal void CountAnswer(long bytes)
+    internal void CountResponse(long bytes)
     {
         Interlocked.Increment(ref _answers);
         Interlocked.Add(ref _bytesReceived, bytes);

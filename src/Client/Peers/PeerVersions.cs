@@ -21,7 +21,7 @@ internal sealed class PeerVersions
         while (true)
         {
             var request = new ApiVersionsRequest { ClientSoftwareName = options.Software, ClientSoftwareVersion = options.SoftwareVersion };
-            using PeerAnswer<ApiVersionsResponse> answer = await link.AskAsync(request, version);
+            using PeerResult<ApiVersionsResponse> answer = await link.AskAsync(request, version);
             if (!answer.IsAnswered)
             {
                 return (null, answer.Failure, answer.Reason);

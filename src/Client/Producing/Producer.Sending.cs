@@ -218,7 +218,7 @@ public sealed partial class Producer
         KafkaException? failure = null;
         try
         {
-            using PeerAnswer<ProduceResponse> answer = await _client.ExchangeAsync(null, leader, RequestFor(batches), _closed.Token);
+            using PeerResult<ProduceResponse> answer = await _client.ExchangeAsync(null, leader, RequestFor(batches), _closed.Token);
             answer.Response.Responses.ForEach(topic => topic.PartitionResponses.ForEach(result => results[new TopicPartition(topic.Name, result.Index)] = result));
             if (_options.Acks == 0)
             {

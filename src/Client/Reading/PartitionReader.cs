@@ -16,7 +16,7 @@ public sealed class PartitionReader(KafkaClient client, ReaderOptions options) :
     private readonly Dictionary<TopicPartition, FetchPosition> _positions = [];
     private readonly Dictionary<int, Fetch> _fetches = [];
     private readonly Queue<(FetchPosition Position, FetchedRecords? Records, KafkaException? Error)> _ready = [];
-    private PeerAnswer<FetchResponse>? _current;
+    private PeerResult<FetchResponse>? _current;
     private long _responses;
 
     /// <summary>Starts to read a partition, or seeks in it.</summary>
@@ -235,5 +235,5 @@ public sealed class PartitionReader(KafkaClient client, ReaderOptions options) :
         position.Failures = (count, since, now + (long)(delay.TotalSeconds * client.Time.TimestampFrequency));
     }
 
-    private sealed record Fetch(int Leader, List<FetchPosition> Positions, Task<PeerAnswer<FetchResponse>> Answer);
+    private sealed record Fetch(int Leader, List<FetchPosition> Positions, Task<PeerResult<FetchResponse>> Answer);
 }

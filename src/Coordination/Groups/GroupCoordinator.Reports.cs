@@ -33,7 +33,7 @@ public sealed partial class GroupCoordinator
         }
 
         List<ListGroupsResponse.OffsetReport> offsets = [];
-        List<Task<ShareStateAnswer>> states = [];
+        List<Task<ShareStateResult>> states = [];
         foreach (ListGroupsResponse.GroupReport group in response.Reports.FindAll(group => group.Type == ShareGroup.Type))
         {
             foreach (ListGroupsResponse.OffsetReport offset in group.Offsets)

@@ -12,33 +12,33 @@ public sealed partial class GroupCoordinator
     /// <summary>The partitions that a share group has read, with their delivery state.</summary>
     /// <param name="groupId">The group. An unknown group has no partitions.</param>
     /// <param name="partitions">The requested partitions; null for all that the group has read.</param>
-    public async Task<(ApiError Error, List<(SharePartitionId Id, ShareStateAnswer State)> Partitions)> DescribeShareOffsetsAsync(
+    public async Task<(ApiError Error, List<(SharePartitionId Id, ShareStateResult State)> Partitions)> DescribeShareOffsetsAsync(
         string groupId, IEnumerable<(Uuid TopicId, int Partition)>? partitions)
     {
-        SharePartitionsAnswer known = await Runtime.RunAsync(PartitionFor(groupId), GroupShard.SharePartitionsDecision, groupId).ConfigureAwait(false);
+        SharePartitionsResult known = await Runtime.RunAsync(PartitionFor(groupId), GroupShard.SharePartitionsDecision, groupId).ConfigureAwait(false);
         if (known.Error.IsError)
         {
             return (known.Error, []);
         }
 
         SharePartitionId[] ids = partitions is null ? [.. IdsOf(groupId, known.Partitions)] : [.. partitions.Select(each => new SharePartitionId(groupId, each.TopicId, each.Partition))];
-        ShareStateAnswer[] states = await Task.WhenAll(ids.Select(_environment.ShareStates.SummarizeAsync)).ConfigureAwait(false);
+        ShareStateResult[] states = await Task.WhenAll(ids.Select(_environment.ShareStates.SummarizeAsync)).ConfigureAwait(false);
         return (ApiError.None, [.. ids.Zip(states)]);
     }
 
     /// <summary>Sets the start offsets of an empty share group. It creates the group if necessary.</summary>
-    public async Task<(ApiError Error, List<(SharePartitionId Id, ShareStateAnswer State)> Partitions)> AlterShareOffsetsAsync(
+    public async Task<(ApiError Error, List<(SharePartitionId Id, ShareStateResult State)> Partitions)> AlterShareOffsetsAsync(
         string groupId, IReadOnlyCollection<(Uuid TopicId, int Partition, long StartOffset)> offsets)
     {
         var call = new ShareOffsetsCall(groupId, PartitionSet<Uuid>.From(offsets.Select(each => (each.TopicId, each.Partition))), IsDeletion: false);
-        SharePartitionsAnswer altered = await Runtime.RunAsync(PartitionFor(groupId), GroupShard.ShareOffsetsDecision, call).ConfigureAwait(false);
+        SharePartitionsResult altered = await Runtime.RunAsync(PartitionFor(groupId), GroupShard.ShareOffsetsDecision, call).ConfigureAwait(false);
         if (altered.Error.IsError)
         {
             return (altered.Error, []);
         }
 
         ShareStateStart[] starts = [.. offsets.Select(each => new ShareStateStart(new(groupId, each.TopicId, each.Partition), altered.Epoch, each.StartOffset))];
-        ShareStateAnswer[] states = await Task.WhenAll(starts.Select(_environment.ShareStates.StartAsync)).ConfigureAwait(false);
+        ShareStateResult[] states = await Task.WhenAll(starts.Select(_environment.ShareStates.StartAsync)).ConfigureAwait(false);
         return (ApiError.None, [.. starts.Select(start => start.Id).Zip(states)]);
     }
 
@@ -46,7 +46,7 @@ public sealed partial class GroupCoordinator
     public async Task<ApiError> DeleteShareOffsetsAsync(string groupId, IReadOnlyCollection<TopicImage> topics)
     {
         PartitionSet<Uuid> partitions = PartitionSet<Uuid>.From(topics, topic => (topic.Id, Enumerable.Range(0, topic.Partitions.Length)));
-        SharePartitionsAnswer deleted = await Runtime.RunAsync(
+        SharePartitionsResult deleted = await Runtime.RunAsync(
             PartitionFor(groupId), GroupShard.ShareOffsetsDecision, new ShareOffsetsCall(groupId, partitions, IsDeletion: true)).ConfigureAwait(false);
         if (!deleted.Error.IsError)
         {

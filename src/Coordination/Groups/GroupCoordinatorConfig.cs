@@ -24,7 +24,7 @@ public sealed record GroupCoordinatorConfig(SettingReader Read = default) : Sett
     public int CommitTimeoutMs { get; init; } = Read.Int("offsets.commit.timeout.ms", 5000, AtLeast(1),
         "Timeout in milliseconds for replicating an offset commit.");
 
-    public short? OffsetsTopicReplicationFactor { get; init; } = Read.ShortIfSet("offsets.topic.replication.factor", InternalTopic.MostReplicas, AtLeast(1),
+    public short? OffsetsTopicReplicationFactor { get; init; } = Read.ShortIfSet("offsets.topic.replication.factor", InternalTopic.MaxDefaultReplicas, AtLeast(1),
         "Number of replicas of the offsets topic. If not set, it is the number of brokers, up to 3, and replicas are added as brokers join.");
 
     public int OffsetsTopicPartitions { get; init; } = Read.Int("offsets.topic.num.partitions", 50, AtLeast(1),

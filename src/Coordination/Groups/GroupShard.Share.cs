@@ -11,11 +11,11 @@ namespace Compat.Coordination.Groups;
 /// <summary>The partitions for which share groups have delivery state.</summary>
 internal sealed partial class GroupShard
 {
-    public static readonly Query<GroupShard, string, SharePartitionsAnswer> SharePartitionsDecision = new(
-        "share-group-partitions", static (shard, groupId, _) => shard.PartitionsOf(groupId), static (_, error) => new SharePartitionsAnswer(new ApiError(error)));
+    public static readonly Query<GroupShard, string, SharePartitionsResult> SharePartitionsDecision = new(
+        "share-group-partitions", static (shard, groupId, _) => shard.PartitionsOf(groupId), static (_, error) => new SharePartitionsResult(new ApiError(error)));
 
-    public static readonly Decision<GroupShard, ShareOffsetsCall, SharePartitionsAnswer> ShareOffsetsDecision = new(
-        "alter-share-group-offsets", static (shard, call, turn) => shard.Alter(call, turn), static (_, error) => new SharePartitionsAnswer(new ApiError(error)));
+    public static readonly Decision<GroupShard, ShareOffsetsCall, SharePartitionsResult> ShareOffsetsDecision = new(
+        "alter-share-group-offsets", static (shard, call, turn) => shard.Alter(call, turn), static (_, error) => new SharePartitionsResult(new ApiError(error)));
 
     private readonly Dictionary<string, ShareProgress> _progress = [];
 
@@ -36,18 +36,18 @@ internal sealed partial class GroupShard
         };
     }
 
-    private SharePartitionsAnswer PartitionsOf(string groupId) => new(ApiError.None)
+    private SharePartitionsResult PartitionsOf(string groupId) => new(ApiError.None)
     {
         Partitions = _groups.ContainsKey(groupId) ? _progress.GetValueOrDefault(groupId)?.Started ?? PartitionSet<Uuid>.Empty : PartitionSet<Uuid>.Empty,
     };
 
-    private SharePartitionsAnswer Alter(in ShareOffsetsCall call, Turn turn)
+    private SharePartitionsResult Alter(in ShareOffsetsCall call, Turn turn)
     {
         bool isNew = Find(call.GroupId) is null;
         ApiError error = OpenShareGroup(call.GroupId, mayCreate: !call.IsDeletion, turn);
         if (error.IsError)
         {
-            return new SharePartitionsAnswer(error);
+            return new SharePartitionsResult(error);
         }
 
         var group = (ShareGroup)_groups[call.GroupId];
@@ -58,7 +58,7 @@ internal sealed partial class GroupShard
 
         if (!group.IsEmpty)
         {
-            return new SharePartitionsAnswer(new ApiError(ErrorCode.NonEmptyGroup));
+            return new SharePartitionsResult(new ApiError(ErrorCode.NonEmptyGroup));
         }
 
         ShareProgress progress = ProgressOf(call.GroupId);
@@ -71,7 +71,7 @@ internal sealed partial class GroupShard
             progress.NoteStarted(call.Partitions, turn);
         }
 
-        return new SharePartitionsAnswer(ApiError.None) { Partitions = call.Partitions, Epoch = group.Epoch };
+        return new SharePartitionsResult(ApiError.None) { Partitions = call.Partitions, Epoch = group.Epoch };
     }
 
     private ShareProgress ProgressOf(string groupId) => _progress.GetValueOrDefault(groupId) ?? (_progress[groupId] = new ShareProgress(groupId, environment));
@@ -95,7 +95,7 @@ internal readonly record struct ShareOffsetsCall(string GroupId, PartitionSet<Uu
 
 /// <summary>The partitions for which a share group has delivery state.</summary>
 /// <param name="Error">The group-level error.</param>
-internal sealed record SharePartitionsAnswer(ApiError Error)
+internal sealed record SharePartitionsResult(ApiError Error)
 {
     /// <summary>The partitions.</summary>
     public PartitionSet<Uuid> Partitions { get; init; } = PartitionSet<Uuid>.Empty;

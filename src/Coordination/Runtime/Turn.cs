@@ -130,7 +130,7 @@ internal sealed class Turn(ICoordinatorShard shard, Random random, Leadership le
     }), intervalMs);
 
     /// <summary>When a timer fires, in milliseconds since 1970; -1 if it is not set.</summary>
-    public long RingsAtMs(ShardTimer timer) => timer.IsSet ? NowMs + timer.DueAt - UptimeMs : -1;
+    public long FiresAtMs(ShardTimer timer) => timer.IsSet ? NowMs + timer.DueAt - UptimeMs : -1;
 
     /// <summary>Cancels a timer.</summary>
     public void Cancel(ShardTimer timer) => Timers.Cancel(timer);

@@ -4,17 +4,17 @@ namespace Compat.Coordination.Shares;
 public interface IShareStates
 {
     /// <summary>Initializes the state of a share partition.</summary>
-    Task<ShareStateAnswer> StartAsync(ShareStateStart call);
+    Task<ShareStateResult> StartAsync(ShareStateStart call);
 
     /// <summary>Reads the state for a new leader.</summary>
-    Task<ShareStateAnswer> ReadAsync(ShareStateRead call);
+    Task<ShareStateResult> ReadAsync(ShareStateRead call);
 
     /// <summary>Changes the state, and completes when the change is committed.</summary>
-    Task<ShareStateAnswer> WriteAsync(ShareStateWrite call);
+    Task<ShareStateResult> WriteAsync(ShareStateWrite call);
 
     /// <summary>Reads a summary of the state.</summary>
-    Task<ShareStateAnswer> SummarizeAsync(SharePartitionId id);
+    Task<ShareStateResult> SummarizeAsync(SharePartitionId id);
 
     /// <summary>Deletes the state of a share partition.</summary>
-    Task<ShareStateAnswer> DeleteAsync(SharePartitionId id);
+    Task<ShareStateResult> DeleteAsync(SharePartitionId id);
 }

@@ -25,44 +25,44 @@ public sealed class ShareCoordinator(ShareCoordinatorConfig config, MetadataLoad
         logger)
 {
     /// <summary>Initializes the state of a share partition. This broker must know the topic, or it would treat the topic as deleted.</summary>
-    public ValueTask<ShareStateAnswer> StartAsync(ShareStateStart call) =>
-        Check(call.Id) is { } refusal ? new ValueTask<ShareStateAnswer>(refusal)
+    public ValueTask<ShareStateResult> StartAsync(ShareStateStart call) =>
+        Check(call.Id) is { } refusal ? new ValueTask<ShareStateResult>(refusal)
             : call.StateEpoch < 0 ? Invalid("The state epoch is negative.")
-            : !Metadata.Image.Topics.TryGet(call.Id.TopicId, out _) ? new ValueTask<ShareStateAnswer>(ShareStateAnswer.Refused(ErrorCode.UnknownTopicOrPartition))
+            : !Metadata.Image.Topics.TryGet(call.Id.TopicId, out _) ? new ValueTask<ShareStateResult>(ShareStateResult.Refused(ErrorCode.UnknownTopicOrPartition))
             : Runtime.RunAsync(PartitionFor(call.Id.CoordinatorKey), ShareStateShard.StartDecision, call);
 
     /// <summary>Returns the state to a new partition leader, and fences earlier leaders.</summary>
-    public ValueTask<ShareStateAnswer> ReadAsync(ShareStateRead call) =>
-        Check(call.Id) is { } refusal ? new ValueTask<ShareStateAnswer>(refusal)
+    public ValueTask<ShareStateResult> ReadAsync(ShareStateRead call) =>
+        Check(call.Id) is { } refusal ? new ValueTask<ShareStateResult>(refusal)
             : call.LeaderEpoch < 0 ? Invalid("The leader epoch is negative.")
             : Runtime.RunAsync(PartitionFor(call.Id.CoordinatorKey), ShareStateShard.ReadDecision, call);
 
     /// <summary>Reads a summary of the state, for admin requests.</summary>
-    public ValueTask<ShareStateAnswer> SummarizeAsync(ShareStateCall call) =>
-        Check(call.Id) is { } refusal ? new ValueTask<ShareStateAnswer>(refusal) : Runtime.RunIfSureAsync(PartitionFor(call.Id.CoordinatorKey), ShareStateShard.SummarizeDecision, call);
+    public ValueTask<ShareStateResult> SummarizeAsync(ShareStateCall call) =>
+        Check(call.Id) is { } refusal ? new ValueTask<ShareStateResult>(refusal) : Runtime.RunIfSureAsync(PartitionFor(call.Id.CoordinatorKey), ShareStateShard.SummarizeDecision, call);
 
     /// <summary>Changes the state, and completes when the change is committed.</summary>
-    public ValueTask<ShareStateAnswer> WriteAsync(ShareStateWrite call) =>
-        Check(call.Id) is { } refusal ? new ValueTask<ShareStateAnswer>(refusal)
+    public ValueTask<ShareStateResult> WriteAsync(ShareStateWrite call) =>
+        Check(call.Id) is { } refusal ? new ValueTask<ShareStateResult>(refusal)
             : call.LeaderEpoch < 0 ? Invalid("The leader epoch is negative.")
             : call.StateEpoch < 0 ? Invalid("The state epoch is negative.")
             : call.Batches.Any(batch => batch.FirstOffset < 0 || batch.LastOffset < batch.FirstOffset) ? Invalid("A state batch has a negative or reversed offset range.")
             : Runtime.RunAsync(PartitionFor(call.Id.CoordinatorKey), ShareStateShard.WriteDecision, call);
 
     /// <summary>Deletes the state of a share partition. Missing state is not an error.</summary>
-    public ValueTask<ShareStateAnswer> DeleteAsync(ShareStateCall call) =>
-        Check(call.Id) is { } refusal ? new ValueTask<ShareStateAnswer>(refusal) : Runtime.RunAsync(PartitionFor(call.Id.CoordinatorKey), ShareStateShard.DeleteDecision, call);
+    public ValueTask<ShareStateResult> DeleteAsync(ShareStateCall call) =>
+        Check(call.Id) is { } refusal ? new ValueTask<ShareStateResult>(refusal) : Runtime.RunAsync(PartitionFor(call.Id.CoordinatorKey), ShareStateShard.DeleteDecision, call);
 
     internal override Task RemoveTopicsAsync(IReadOnlyCollection<TopicImage> topics) =>
         Runtime.RunOnAllAsync(ShareStateShard.TopicsDeletedDecision, [.. topics.Select(topic => topic.Id)]).AsTask();
 
     private protected override ICoordinatorShard NewShard() => new ShareStateShard(config, Metadata, prune);
 
-    private static ShareStateAnswer? Check(in SharePartitionId id) =>
-        id.GroupId.Length == 0 ? ShareStateAnswer.Refused(ErrorCode.InvalidGroupId, "The group id is empty.")
-            : id.TopicId == Uuid.Zero ? ShareStateAnswer.Refused(ErrorCode.InvalidRequest, "The topic id is missing.")
-            : id.Partition < 0 ? ShareStateAnswer.Refused(ErrorCode.InvalidRequest, "The partition is negative.")
+    private static ShareStateResult? Check(in SharePartitionId id) =>
+        id.GroupId.Length == 0 ? ShareStateResult.Refused(ErrorCode.InvalidGroupId, "The group id is empty.")
+            : id.TopicId == Uuid.Zero ? ShareStateResult.Refused(ErrorCode.InvalidRequest, "The topic id is missing.")
+            : id.Partition < 0 ? ShareStateResult.Refused(ErrorCode.InvalidRequest, "The partition is negative.")
             : null;
 
-    private static ValueTask<ShareStateAnswer> Invalid(string message) => new(ShareStateAnswer.Refused(ErrorCode.InvalidRequest, message));
+    private static ValueTask<ShareStateResult> Invalid(string message) => new(ShareStateResult.Refused(ErrorCode.InvalidRequest, message));
 }

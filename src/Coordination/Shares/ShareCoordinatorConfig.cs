@@ -15,7 +15,7 @@ public sealed record ShareCoordinatorConfig(SettingReader Read = default) : Sett
     public int TopicPartitions { get; init; } = Read.Int("share.coordinator.state.topic.num.partitions", 50, AtLeast(1),
         "Number of partitions of the share state topic.");
 
-    public short? TopicReplicationFactor { get; init; } = Read.ShortIfSet("share.coordinator.state.topic.replication.factor", InternalTopic.MostReplicas, AtLeast(1),
+    public short? TopicReplicationFactor { get; init; } = Read.ShortIfSet("share.coordinator.state.topic.replication.factor", InternalTopic.MaxDefaultReplicas, AtLeast(1),
         "Number of replicas of the share state topic.");
 
     public short TopicMinInsyncReplicas { get; init; } = Read.Short("share.coordinator.state.topic.min.isr", 2, AtLeast(1),

@@ -112,16 +112,16 @@ public static class ShareStateMessages
     };
 
     /// <summary>The result for each partition of a response.</summary>
-    internal static IEnumerable<PartitionAnswer> AnswersOf(InitializeShareGroupStateResponse response) =>
+    internal static IEnumerable<PartitionStateResult> ResultsOf(InitializeShareGroupStateResponse response) =>
         from topic in response.Results
         from partition in topic.Partitions
-        select new PartitionAnswer(topic.TopicId, partition.Partition, new ShareStateAnswer { ErrorCode = partition.ErrorCode, ErrorMessage = partition.ErrorMessage });
+        select new PartitionStateResult(topic.TopicId, partition.Partition, new ShareStateResult { ErrorCode = partition.ErrorCode, ErrorMessage = partition.ErrorMessage });
 
     /// <summary>The result for each partition of a response.</summary>
-    internal static IEnumerable<PartitionAnswer> AnswersOf(ReadShareGroupStateResponse response) =>
+    internal static IEnumerable<PartitionStateResult> ResultsOf(ReadShareGroupStateResponse response) =>
         from topic in response.Results
         from partition in topic.Partitions
-        select new PartitionAnswer(topic.TopicId, partition.Partition, new ShareStateAnswer
+        select new PartitionStateResult(topic.TopicId, partition.Partition, new ShareStateResult
         {
             ErrorCode = partition.ErrorCode,
             ErrorMessage = partition.ErrorMessage,
@@ -131,16 +131,16 @@ public static class ShareStateMessages
         });
 
     /// <summary>The result for each partition of a response.</summary>
-    internal static IEnumerable<PartitionAnswer> AnswersOf(WriteShareGroupStateResponse response) =>
+    internal static IEnumerable<PartitionStateResult> ResultsOf(WriteShareGroupStateResponse response) =>
         from topic in response.Results
         from partition in topic.Partitions
-        select new PartitionAnswer(topic.TopicId, partition.Partition, new ShareStateAnswer { ErrorCode = partition.ErrorCode, ErrorMessage = partition.ErrorMessage });
+        select new PartitionStateResult(topic.TopicId, partition.Partition, new ShareStateResult { ErrorCode = partition.ErrorCode, ErrorMessage = partition.ErrorMessage });
 
     /// <summary>The result for each partition of a response.</summary>
-    internal static IEnumerable<PartitionAnswer> AnswersOf(ReadShareGroupStateSummaryResponse response) =>
+    internal static IEnumerable<PartitionStateResult> ResultsOf(ReadShareGroupStateSummaryResponse response) =>
         from topic in response.Results
         from partition in topic.Partitions
-        select new PartitionAnswer(topic.TopicId, partition.Partition, new ShareStateAnswer
+        select new PartitionStateResult(topic.TopicId, partition.Partition, new ShareStateResult
         {
             ErrorCode = partition.ErrorCode,
             ErrorMessage = partition.ErrorMessage,
@@ -151,10 +151,10 @@ public static class ShareStateMessages
         });
 
     /// <summary>The result for each partition of a response.</summary>
-    internal static IEnumerable<PartitionAnswer> AnswersOf(DeleteShareGroupStateResponse response) =>
+    internal static IEnumerable<PartitionStateResult> ResultsOf(DeleteShareGroupStateResponse response) =>
         from topic in response.Results
         from partition in topic.Partitions
-        select new PartitionAnswer(topic.TopicId, partition.Partition, new ShareStateAnswer { ErrorCode = partition.ErrorCode, ErrorMessage = partition.ErrorMessage });
+        select new PartitionStateResult(topic.TopicId, partition.Partition, new ShareStateResult { ErrorCode = partition.ErrorCode, ErrorMessage = partition.ErrorMessage });
 
     private static List<TTopic> ByTopic<TCall, TTopic>(List<TCall> calls, Func<Uuid, List<TCall>, TTopic> create)
         where TCall : ShareStateCall =>
@@ -162,4 +162,4 @@ public static class ShareStateMessages
 }
 
 /// <summary>One partition's part of a share coordinator's response.</summary>
-internal sealed record PartitionAnswer(Uuid TopicId, int Partition, ShareStateAnswer Answer);
+internal sealed record PartitionStateResult(Uuid TopicId, int Partition, ShareStateResult Answer);

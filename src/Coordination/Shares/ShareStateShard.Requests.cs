@@ -7,33 +7,33 @@ namespace Compat.Coordination.Shares;
 /// <summary>The requests of group coordinators and partition leaders.</summary>
 internal sealed partial class ShareStateShard
 {
-    public static readonly Decision<ShareStateShard, ShareStateStart, ShareStateAnswer> StartDecision =
-        new("initialize-share-state", static (shard, call, turn) => shard.Start(call, turn), static (_, error) => ShareStateAnswer.Refused(error));
+    public static readonly Decision<ShareStateShard, ShareStateStart, ShareStateResult> StartDecision =
+        new("initialize-share-state", static (shard, call, turn) => shard.Start(call, turn), static (_, error) => ShareStateResult.Refused(error));
 
-    public static readonly Decision<ShareStateShard, ShareStateRead, ShareStateAnswer> ReadDecision =
-        new("read-share-state", static (shard, call, turn) => shard.Read(call, turn), static (_, error) => ShareStateAnswer.Refused(error));
+    public static readonly Decision<ShareStateShard, ShareStateRead, ShareStateResult> ReadDecision =
+        new("read-share-state", static (shard, call, turn) => shard.Read(call, turn), static (_, error) => ShareStateResult.Refused(error));
 
-    public static readonly Query<ShareStateShard, ShareStateCall, ShareStateAnswer> SummarizeDecision =
-        new("summarize-share-state", static (shard, call, _) => shard.Summarize(call.Id), static (_, error) => ShareStateAnswer.Refused(error));
+    public static readonly Query<ShareStateShard, ShareStateCall, ShareStateResult> SummarizeDecision =
+        new("summarize-share-state", static (shard, call, _) => shard.Summarize(call.Id), static (_, error) => ShareStateResult.Refused(error));
 
-    public static readonly Decision<ShareStateShard, ShareStateWrite, ShareStateAnswer> WriteDecision =
-        new("write-share-state", static (shard, call, turn) => shard.Write(call, turn), static (_, error) => ShareStateAnswer.Refused(error));
+    public static readonly Decision<ShareStateShard, ShareStateWrite, ShareStateResult> WriteDecision =
+        new("write-share-state", static (shard, call, turn) => shard.Write(call, turn), static (_, error) => ShareStateResult.Refused(error));
 
-    public static readonly Decision<ShareStateShard, ShareStateCall, ShareStateAnswer> DeleteDecision =
-        new("delete-share-state", static (shard, call, turn) => shard.Delete(call.Id, turn), static (_, error) => ShareStateAnswer.Refused(error));
+    public static readonly Decision<ShareStateShard, ShareStateCall, ShareStateResult> DeleteDecision =
+        new("delete-share-state", static (shard, call, turn) => shard.Delete(call.Id, turn), static (_, error) => ShareStateResult.Refused(error));
 
-    public static readonly Decision<ShareStateShard, IReadOnlyCollection<Uuid>, ShareStateAnswer> TopicsDeletedDecision =
-        new("delete-share-state-of-topics", static (shard, topicIds, turn) => shard.Delete(topicIds, turn), static (_, error) => ShareStateAnswer.Refused(error));
+    public static readonly Decision<ShareStateShard, IReadOnlyCollection<Uuid>, ShareStateResult> TopicsDeletedDecision =
+        new("delete-share-state-of-topics", static (shard, topicIds, turn) => shard.Delete(topicIds, turn), static (_, error) => ShareStateResult.Refused(error));
 
-    private static ShareStateAnswer NotInitialized { get; } =
-        ShareStateAnswer.Refused(ErrorCode.InvalidRequest, "The state of the share partition was not initialized.");
+    private static ShareStateResult NotInitialized { get; } =
+        ShareStateResult.Refused(ErrorCode.InvalidRequest, "The state of the share partition was not initialized.");
 
-    private ShareStateAnswer Start(ShareStateStart call, Turn turn)
+    private ShareStateResult Start(ShareStateStart call, Turn turn)
     {
         _states.TryGetValue(call.Id, out ShareState? known);
         if (known?.StateEpoch > call.StateEpoch)
         {
-            return ShareStateAnswer.Refused(ErrorCode.FencedStateEpoch);
+            return ShareStateResult.Refused(ErrorCode.FencedStateEpoch);
         }
 
         bool isBegun = known is not null && (call.StartOffset == ShareState.NoStartOffset
@@ -42,7 +42,7 @@ internal sealed partial class ShareStateShard
         if (isBegun)
         {
             // A retry after a lost response, perhaps by the next group coordinator in a later epoch. The group may have advanced since then.
-            return ShareStateAnswer.Done;
+            return ShareStateResult.Done;
         }
 
         return Append(turn, new ShareStateRecord(call.Id, new ShareSnapshotValue
@@ -56,7 +56,7 @@ internal sealed partial class ShareStateShard
         }));
     }
 
-    private ShareStateAnswer Read(ShareStateRead call, Turn turn)
+    private ShareStateResult Read(ShareStateRead call, Turn turn)
     {
         if (!_states.TryGetValue(call.Id, out ShareState? state))
         {
@@ -65,7 +65,7 @@ internal sealed partial class ShareStateShard
 
         if (call.LeaderEpoch < state.LeaderEpoch)
         {
-            return ShareStateAnswer.Refused(ErrorCode.FencedLeaderEpoch);
+            return ShareStateResult.Refused(ErrorCode.FencedLeaderEpoch);
         }
 
         if (call.LeaderEpoch > state.LeaderEpoch)
@@ -77,17 +77,17 @@ internal sealed partial class ShareStateShard
         return Summarize(call.Id) with { Batches = [.. state.Batches] };
     }
 
-    private ShareStateAnswer Summarize(in SharePartitionId id) => _states.TryGetValue(id, out ShareState? state)
-        ? new ShareStateAnswer
+    private ShareStateResult Summarize(in SharePartitionId id) => _states.TryGetValue(id, out ShareState? state)
+        ? new ShareStateResult
         {
             StateEpoch = state.StateEpoch,
             LeaderEpoch = state.LeaderEpoch,
             StartOffset = state.StartOffset,
             DeliveryCompleteCount = state.DeliveryCompleteCount,
         }
-        : new ShareStateAnswer();
+        : new ShareStateResult();
 
-    private ShareStateAnswer Write(ShareStateWrite call, Turn turn)
+    private ShareStateResult Write(ShareStateWrite call, Turn turn)
     {
         if (!_states.TryGetValue(call.Id, out ShareState? state))
         {
@@ -96,15 +96,15 @@ internal sealed partial class ShareStateShard
 
         if (call.LeaderEpoch < state.LeaderEpoch)
         {
-            return ShareStateAnswer.Refused(ErrorCode.FencedLeaderEpoch);
+            return ShareStateResult.Refused(ErrorCode.FencedLeaderEpoch);
         }
 
         if (call.StateEpoch < state.StateEpoch)
         {
-            return ShareStateAnswer.Refused(ErrorCode.FencedStateEpoch);
+            return ShareStateResult.Refused(ErrorCode.FencedStateEpoch);
         }
 
-        ShareStateAnswer answer = Append(turn, UpdateOf(call.Id, state, call.LeaderEpoch, call.Batches, call.StartOffset, call.DeliveryCompleteCount));
+        ShareStateResult answer = Append(turn, UpdateOf(call.Id, state, call.LeaderEpoch, call.Batches, call.StartOffset, call.DeliveryCompleteCount));
         if (state.Updates > config.UpdatesPerSnapshot)
         {
             // If the snapshot is too large, the next update tries again, usually with fewer batches.
@@ -114,29 +114,29 @@ internal sealed partial class ShareStateShard
         return answer;
     }
 
-    private ShareStateAnswer Delete(in SharePartitionId id, Turn turn)
+    private ShareStateResult Delete(in SharePartitionId id, Turn turn)
     {
         if (_states.ContainsKey(id))
         {
             turn.Append(new ShareStateRecord(id, null));
         }
 
-        return ShareStateAnswer.Done;
+        return ShareStateResult.Done;
     }
 
-    private ShareStateAnswer Delete(IReadOnlyCollection<Uuid> topicIds, Turn turn)
+    private ShareStateResult Delete(IReadOnlyCollection<Uuid> topicIds, Turn turn)
     {
         foreach (SharePartitionId id in _states.Keys.Where(id => topicIds.Contains(id.TopicId)).ToArray())
         {
             Delete(id, turn);
         }
 
-        return ShareStateAnswer.Done;
+        return ShareStateResult.Done;
     }
 
-    private static ShareStateAnswer Append(Turn turn, CoordinatorRecord record) => turn.TryAppend(record)
-        ? ShareStateAnswer.Done
-        : ShareStateAnswer.Refused(ErrorCode.InvalidRequest, "The state is larger than the largest record of the log.");
+    private static ShareStateResult Append(Turn turn, CoordinatorRecord record) => turn.TryAppend(record)
+        ? ShareStateResult.Done
+        : ShareStateResult.Refused(ErrorCode.InvalidRequest, "The state is larger than the largest record of the log.");
 
     /// <summary>An update that never lowers the start offset, because writes may be reordered.</summary>
     private static ShareStateRecord UpdateOf(

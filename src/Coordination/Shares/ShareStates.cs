@@ -19,37 +19,37 @@ public sealed class ShareStates(int nodeId, ShareCoordinator coordinator, AutoTo
     private const short NewestWrite = 1;
     private const short NewestSummary = 1;
 
-    private readonly RequestBatcher<ShareStateStart, ShareStateAnswer> _starts = Batcher<ShareStateStart, InitializeShareGroupStateResponse>(
-        brokers, calls => PeerRequest.From(ApiKey.InitializeShareGroupState, 0, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.AnswersOf);
+    private readonly RequestBatcher<ShareStateStart, ShareStateResult> _starts = Batcher<ShareStateStart, InitializeShareGroupStateResponse>(
+        brokers, calls => PeerRequest.From(ApiKey.InitializeShareGroupState, 0, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.ResultsOf);
 
-    private readonly RequestBatcher<ShareStateRead, ShareStateAnswer> _reads = Batcher<ShareStateRead, ReadShareGroupStateResponse>(
-        brokers, calls => PeerRequest.From(ApiKey.ReadShareGroupState, 0, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.AnswersOf);
+    private readonly RequestBatcher<ShareStateRead, ShareStateResult> _reads = Batcher<ShareStateRead, ReadShareGroupStateResponse>(
+        brokers, calls => PeerRequest.From(ApiKey.ReadShareGroupState, 0, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.ResultsOf);
 
-    private readonly RequestBatcher<ShareStateWrite, ShareStateAnswer> _writes = Batcher<ShareStateWrite, WriteShareGroupStateResponse>(
-        brokers, calls => PeerRequest.From(ApiKey.WriteShareGroupState, NewestWrite, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.AnswersOf);
+    private readonly RequestBatcher<ShareStateWrite, ShareStateResult> _writes = Batcher<ShareStateWrite, WriteShareGroupStateResponse>(
+        brokers, calls => PeerRequest.From(ApiKey.WriteShareGroupState, NewestWrite, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.ResultsOf);
 
-    private readonly RequestBatcher<ShareStateCall, ShareStateAnswer> _summaries = Batcher<ShareStateCall, ReadShareGroupStateSummaryResponse>(
-        brokers, calls => PeerRequest.From(ApiKey.ReadShareGroupStateSummary, NewestSummary, timeout, _ => ShareStateMessages.ToSummaryRequest(calls)), ShareStateMessages.AnswersOf);
+    private readonly RequestBatcher<ShareStateCall, ShareStateResult> _summaries = Batcher<ShareStateCall, ReadShareGroupStateSummaryResponse>(
+        brokers, calls => PeerRequest.From(ApiKey.ReadShareGroupStateSummary, NewestSummary, timeout, _ => ShareStateMessages.ToSummaryRequest(calls)), ShareStateMessages.ResultsOf);
 
-    private readonly RequestBatcher<ShareStateCall, ShareStateAnswer> _deletions = Batcher<ShareStateCall, DeleteShareGroupStateResponse>(
-        brokers, calls => PeerRequest.From(ApiKey.DeleteShareGroupState, 0, timeout, _ => ShareStateMessages.ToDeleteRequest(calls)), ShareStateMessages.AnswersOf);
-
-    /// <inheritdoc/>
-    public Task<ShareStateAnswer> StartAsync(ShareStateStart call) => AskAsync(call, coordinator.StartAsync, _starts);
+    private readonly RequestBatcher<ShareStateCall, ShareStateResult> _deletions = Batcher<ShareStateCall, DeleteShareGroupStateResponse>(
+        brokers, calls => PeerRequest.From(ApiKey.DeleteShareGroupState, 0, timeout, _ => ShareStateMessages.ToDeleteRequest(calls)), ShareStateMessages.ResultsOf);
 
     /// <inheritdoc/>
-    public Task<ShareStateAnswer> ReadAsync(ShareStateRead call) => AskAsync(call, coordinator.ReadAsync, _reads);
+    public Task<ShareStateResult> StartAsync(ShareStateStart call) => AskAsync(call, coordinator.StartAsync, _starts);
 
     /// <inheritdoc/>
-    public Task<ShareStateAnswer> WriteAsync(ShareStateWrite call) => AskAsync(call, coordinator.WriteAsync, _writes);
+    public Task<ShareStateResult> ReadAsync(ShareStateRead call) => AskAsync(call, coordinator.ReadAsync, _reads);
 
     /// <inheritdoc/>
-    public Task<ShareStateAnswer> SummarizeAsync(SharePartitionId id) => AskAsync(new ShareStateCall(id), coordinator.SummarizeAsync, _summaries);
+    public Task<ShareStateResult> WriteAsync(ShareStateWrite call) => AskAsync(call, coordinator.WriteAsync, _writes);
 
     /// <inheritdoc/>
-    public Task<ShareStateAnswer> DeleteAsync(SharePartitionId id) => AskAsync(new ShareStateCall(id), coordinator.DeleteAsync, _deletions);
+    public Task<ShareStateResult> SummarizeAsync(SharePartitionId id) => AskAsync(new ShareStateCall(id), coordinator.SummarizeAsync, _summaries);
 
-    private async Task<ShareStateAnswer> AskAsync<TCall>(TCall call, Func<TCall, ValueTask<ShareStateAnswer>> here, RequestBatcher<TCall, ShareStateAnswer> elsewhere)
+    /// <inheritdoc/>
+    public Task<ShareStateResult> DeleteAsync(SharePartitionId id) => AskAsync(new ShareStateCall(id), coordinator.DeleteAsync, _deletions);
+
+    private async Task<ShareStateResult> AskAsync<TCall>(TCall call, Func<TCall, ValueTask<ShareStateResult>> here, RequestBatcher<TCall, ShareStateResult> elsewhere)
         where TCall : ShareStateCall
     {
         long began = time.GetTimestamp();
@@ -61,7 +61,7 @@ public sealed class ShareStates(int nodeId, ShareCoordinator coordinator, AutoTo
             }
 
             int? leader = coordinator.StateTopic.LeaderOf(call.Id.CoordinatorKey);
-            ShareStateAnswer answer = leader is null ? ShareStateAnswer.Refused(ErrorCode.CoordinatorNotAvailable)
+            ShareStateResult answer = leader is null ? ShareStateResult.Refused(ErrorCode.CoordinatorNotAvailable)
                 : leader == nodeId ? await here(call).ConfigureAwait(false)
                 : await elsewhere.SendAsync(leader.Value, call).ConfigureAwait(false);
             if (!IsMoving(answer.ErrorCode) || time.GetElapsedTime(began) >= timeout)
@@ -80,28 +80,28 @@ public sealed class ShareStates(int nodeId, ShareCoordinator coordinator, AutoTo
         error is ErrorCode.CoordinatorNotAvailable or ErrorCode.NotCoordinator or ErrorCode.CoordinatorLoadInProgress or ErrorCode.NetworkException;
 
     /// <summary>Sends each group's calls in one request. A request names a partition only once, because results are matched by partition.</summary>
-    private static RequestBatcher<TCall, ShareStateAnswer> Batcher<TCall, TResponse>(
-        BrokerChannels brokers, Func<List<TCall>, PeerRequest<TResponse>> toRequest, Func<TResponse, IEnumerable<PartitionAnswer>> answersOf)
+    private static RequestBatcher<TCall, ShareStateResult> Batcher<TCall, TResponse>(
+        BrokerChannels brokers, Func<List<TCall>, PeerRequest<TResponse>> toRequest, Func<TResponse, IEnumerable<PartitionStateResult>> answersOf)
         where TCall : ShareStateCall
         where TResponse : class, IWireMessage<TResponse>
     {
         return new(static _ => 1, SendAllAsync, static call => call.Id);
 
-        async Task<IReadOnlyList<ShareStateAnswer>> SendAllAsync(int brokerId, IReadOnlyList<TCall> calls)
+        async Task<IReadOnlyList<ShareStateResult>> SendAllAsync(int brokerId, IReadOnlyList<TCall> calls)
         {
-            Dictionary<SharePartitionId, ShareStateAnswer> answers = [];
+            Dictionary<SharePartitionId, ShareStateResult> answers = [];
             await Task.WhenAll(calls.GroupBy(call => call.Id.GroupId).Select(group => SendAsync(brokerId, [.. group], answers))).ConfigureAwait(false);
             return [.. calls.Select(call => answers[call.Id])];
         }
 
-        async Task SendAsync(int brokerId, List<TCall> group, Dictionary<SharePartitionId, ShareStateAnswer> answers)
+        async Task SendAsync(int brokerId, List<TCall> group, Dictionary<SharePartitionId, ShareStateResult> answers)
         {
-            using PeerAnswer<TResponse> answer = await brokers.SendAsync(brokerId, toRequest(group)).ConfigureAwait(false);
-            var missing = ShareStateAnswer.Refused(answer.IsAnswered ? ErrorCode.UnknownServerError : ErrorCode.NetworkException);
+            using PeerResult<TResponse> answer = await brokers.SendAsync(brokerId, toRequest(group)).ConfigureAwait(false);
+            var missing = ShareStateResult.Refused(answer.IsAnswered ? ErrorCode.UnknownServerError : ErrorCode.NetworkException);
             lock (answers)
             {
                 group.ForEach(call => answers[call.Id] = missing);
-                foreach (PartitionAnswer each in answer.IsAnswered ? answersOf(answer.Response) : [])
+                foreach (PartitionStateResult each in answer.IsAnswered ? answersOf(answer.Response) : [])
                 {
                     answers[new SharePartitionId(group[0].Id.GroupId, each.TopicId, each.Partition)] = each.Answer;
                 }

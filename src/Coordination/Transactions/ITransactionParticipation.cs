@@ -6,8 +6,8 @@ namespace Compat.Coordination.Transactions;
 public interface ITransactionParticipation
 {
     /// <summary>Adds partitions to a transaction. Clients of version 2 leave that to the partition leader.</summary>
-    Task<PartitionsAnswer> AddAsync(PartitionsInTransaction request);
+    Task<AddPartitionsResult> AddAsync(PartitionsInTransaction request);
 
     /// <summary>Finds out whether partitions are part of a transaction.</summary>
-    Task<PartitionsAnswer> VerifyAsync(PartitionsInTransaction request);
+    Task<AddPartitionsResult> VerifyAsync(PartitionsInTransaction request);
 }

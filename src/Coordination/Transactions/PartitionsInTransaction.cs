@@ -18,10 +18,10 @@ public sealed record PartitionsInTransaction(
 /// <summary>Whether partitions are part of a transaction.</summary>
 /// <param name="Error">The error for all partitions, or None.</param>
 /// <param name="Missing">Those that are not part of it.</param>
-public sealed record PartitionsAnswer(ErrorCode Error, IReadOnlyCollection<TopicPartition> Missing)
+public sealed record AddPartitionsResult(ErrorCode Error, IReadOnlyCollection<TopicPartition> Missing)
 {
     /// <summary>A result that applies to all partitions.</summary>
-    public PartitionsAnswer(ErrorCode error)
+    public AddPartitionsResult(ErrorCode error)
         : this(error, [])
     {
     }

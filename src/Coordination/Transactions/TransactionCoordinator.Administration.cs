@@ -76,8 +76,8 @@ public sealed partial class TransactionCoordinator
     /// </summary>
     public async Task<bool> ForbidCommitsAsync(int partition)
     {
-        var decision = new Decision<TransactionShard, object?, PartitionsAnswer>(
-            "forbid-commits", static (shard, _, turn) => shard.ForbidCommits(turn), static (_, error) => new PartitionsAnswer(error));
+        var decision = new Decision<TransactionShard, object?, AddPartitionsResult>(
+            "forbid-commits", static (shard, _, turn) => shard.ForbidCommits(turn), static (_, error) => new AddPartitionsResult(error));
         return (await Runtime.RunAsync(partition, decision, null).ConfigureAwait(false)).Error == ErrorCode.None;
     }
 

@@ -62,15 +62,15 @@ public sealed partial class TransactionCoordinator(
     /// Adds partitions to a producer's transaction, and opens one if necessary. It returns COORDINATOR_NOT_AVAILABLE while this broker does not know one of them, because
     /// that partition would count as deleted and get no marker.
     /// </summary>
-    public Task<PartitionsAnswer> AddPartitionsAsync(PartitionsInTransaction request) => request.TransactionalId.Length == 0
-        ? Task.FromResult(new PartitionsAnswer(ErrorCode.InvalidRequest))
+    public Task<AddPartitionsResult> AddPartitionsAsync(PartitionsInTransaction request) => request.TransactionalId.Length == 0
+        ? Task.FromResult(new AddPartitionsResult(ErrorCode.InvalidRequest))
         : request.Partitions.Any(partition => Metadata.Image.Topics.Partition(partition) is null)
-        ? Task.FromResult(new PartitionsAnswer(ErrorCode.CoordinatorNotAvailable))
+        ? Task.FromResult(new AddPartitionsResult(ErrorCode.CoordinatorNotAvailable))
         : Runtime.RunIfSureAsync(PartitionFor(request.TransactionalId), TransactionShard.AddDecision, request);
 
     /// <summary>Checks whether partitions are part of a producer's transaction.</summary>
-    public ValueTask<PartitionsAnswer> VerifyPartitionsAsync(PartitionsInTransaction request) => request.TransactionalId.Length == 0
-        ? new ValueTask<PartitionsAnswer>(new PartitionsAnswer(ErrorCode.InvalidRequest))
+    public ValueTask<AddPartitionsResult> VerifyPartitionsAsync(PartitionsInTransaction request) => request.TransactionalId.Length == 0
+        ? new ValueTask<AddPartitionsResult>(new AddPartitionsResult(ErrorCode.InvalidRequest))
         : Runtime.RunIfSureAsync(PartitionFor(request.TransactionalId), TransactionShard.VerifyDecision, request);
 
     /// <summary>EndTxn: completes when the result is committed. The markers are written afterwards.</summary>

@@ -14,7 +14,7 @@ public sealed record TransactionCoordinatorConfig(SettingReader Read = default) 
     public int TopicMinInsyncReplicas { get; init; } = Read.Int("transaction.state.log.min.isr", 2, AtLeast(1),
         "Minimum number of in-sync replicas for the transaction topic.");
 
-    public short? TopicReplicationFactor { get; init; } = Read.ShortIfSet("transaction.state.log.replication.factor", InternalTopic.MostReplicas, AtLeast(1),
+    public short? TopicReplicationFactor { get; init; } = Read.ShortIfSet("transaction.state.log.replication.factor", InternalTopic.MaxDefaultReplicas, AtLeast(1),
         "Number of replicas of the transaction topic.");
 
     public int TopicPartitions { get; init; } = Read.Int("transaction.state.log.num.partitions", 50, AtLeast(1),

@@ -139,7 +139,7 @@ public sealed partial class TransactionMarkers(
     private static async Task<IReadOnlyList<ErrorCode[]>> SendAsync(
         BrokerChannels brokers, TimeSpan requestTimeout, int brokerId, IReadOnlyList<(TransactionEnd End, TopicPartition[] Partitions)> markers)
     {
-        using PeerAnswer<WriteTxnMarkersResponse> answer = await brokers.SendAsync(
+        using PeerResult<WriteTxnMarkersResponse> answer = await brokers.SendAsync(
             brokerId,
             PeerRequest.From(ApiKey.WriteTxnMarkers, 1, requestTimeout, version => new WriteTxnMarkersRequest
             {

@@ -15,32 +15,32 @@ public sealed class TransactionParticipation(int nodeId, TransactionCoordinator 
     private const short BatchedVersion = 4;
     private const short AddingVersion = 5;
 
-    private readonly RequestBatcher<PartitionsInTransaction, PartitionsAnswer> _added = Batcher(brokers, requestTimeout, isVerifyOnly: false);
-    private readonly RequestBatcher<PartitionsInTransaction, PartitionsAnswer> _verified = Batcher(brokers, requestTimeout, isVerifyOnly: true);
+    private readonly RequestBatcher<PartitionsInTransaction, AddPartitionsResult> _added = Batcher(brokers, requestTimeout, isVerifyOnly: false);
+    private readonly RequestBatcher<PartitionsInTransaction, AddPartitionsResult> _verified = Batcher(brokers, requestTimeout, isVerifyOnly: true);
 
     /// <inheritdoc/>
-    public Task<PartitionsAnswer> AddAsync(PartitionsInTransaction request) => coordinator.StateTopic.LeaderOf(request.TransactionalId) switch
+    public Task<AddPartitionsResult> AddAsync(PartitionsInTransaction request) => coordinator.StateTopic.LeaderOf(request.TransactionalId) switch
     {
-        null => Task.FromResult(new PartitionsAnswer(ErrorCode.CoordinatorNotAvailable)),
+        null => Task.FromResult(new AddPartitionsResult(ErrorCode.CoordinatorNotAvailable)),
         { } leader when leader == nodeId => coordinator.AddPartitionsAsync(request),
         { } leader => _added.SendAsync(leader, request),
     };
 
     /// <inheritdoc/>
-    public Task<PartitionsAnswer> VerifyAsync(PartitionsInTransaction request) => coordinator.StateTopic.LeaderOf(request.TransactionalId) switch
+    public Task<AddPartitionsResult> VerifyAsync(PartitionsInTransaction request) => coordinator.StateTopic.LeaderOf(request.TransactionalId) switch
     {
-        null => Task.FromResult(new PartitionsAnswer(ErrorCode.CoordinatorNotAvailable)),
+        null => Task.FromResult(new AddPartitionsResult(ErrorCode.CoordinatorNotAvailable)),
         { } leader when leader == nodeId => coordinator.VerifyPartitionsAsync(request).AsTask(),
         { } leader => _verified.SendAsync(leader, request),
     };
 
-    private static RequestBatcher<PartitionsInTransaction, PartitionsAnswer> Batcher(BrokerChannels brokers, TimeSpan requestTimeout, bool isVerifyOnly) =>
+    private static RequestBatcher<PartitionsInTransaction, AddPartitionsResult> Batcher(BrokerChannels brokers, TimeSpan requestTimeout, bool isVerifyOnly) =>
         new(request => request.Partitions.Count, (brokerId, requests) => AskAsync(brokers, requestTimeout, brokerId, requests, isVerifyOnly), request => request.TransactionalId);
 
-    private static async Task<IReadOnlyList<PartitionsAnswer>> AskAsync(
+    private static async Task<IReadOnlyList<AddPartitionsResult>> AskAsync(
         BrokerChannels brokers, TimeSpan requestTimeout, int brokerId, IReadOnlyList<PartitionsInTransaction> requests, bool isVerifyOnly)
     {
-        using PeerAnswer<AddPartitionsToTxnResponse> answer = await brokers.SendAsync(
+        using PeerResult<AddPartitionsToTxnResponse> answer = await brokers.SendAsync(
             brokerId,
             PeerRequest.From(ApiKey.AddPartitionsToTxn, isVerifyOnly ? BatchedVersion : AddingVersion, requestTimeout, _ => new AddPartitionsToTxnRequest
             {
@@ -49,9 +49,9 @@ public sealed class TransactionParticipation(int nodeId, TransactionCoordinator 
         return [.. requests.Select(request => answer switch
         {
             // An old broker does not support verification. It trusts its clients, so this broker does the same.
-            { Failure: PeerFailure.UnsupportedVersion } when isVerifyOnly => new PartitionsAnswer(ErrorCode.None),
-            { IsAnswered: false } => new PartitionsAnswer(ErrorCode.NetworkException),
-            { Response.ErrorCode: not ErrorCode.None } => new PartitionsAnswer(answer.Response.ErrorCode),
+            { Failure: PeerFailure.UnsupportedVersion } when isVerifyOnly => new AddPartitionsResult(ErrorCode.None),
+            { IsAnswered: false } => new AddPartitionsResult(ErrorCode.NetworkException),
+            { Response.ErrorCode: not ErrorCode.None } => new AddPartitionsResult(answer.Response.ErrorCode),
             _ => AnswerTo(request, answer.Response),
         })];
     }
@@ -69,7 +69,7 @@ public sealed class TransactionParticipation(int nodeId, TransactionCoordinator 
         ],
     };
 
-    private static PartitionsAnswer AnswerTo(PartitionsInTransaction request, AddPartitionsToTxnResponse response)
+    private static AddPartitionsResult AnswerTo(PartitionsInTransaction request, AddPartitionsToTxnResponse response)
     {
         (TopicPartition Partition, ErrorCode Error)[] results =
         [
@@ -81,10 +81,10 @@ public sealed class TransactionParticipation(int nodeId, TransactionCoordinator 
         ];
         if (results.Length == 0)
         {
-            return new PartitionsAnswer(ErrorCode.UnknownServerError);
+            return new AddPartitionsResult(ErrorCode.UnknownServerError);
         }
 
         ErrorCode error = results.Select(result => result.Error).FirstOrDefault(error => error is not (ErrorCode.None or ErrorCode.TransactionAbortable));
-        return new PartitionsAnswer(error, [.. results.Where(result => result.Error == ErrorCode.TransactionAbortable).Select(result => result.Partition)]);
+        return new AddPartitionsResult(error, [.. results.Where(result => result.Error == ErrorCode.TransactionAbortable).Select(result => result.Partition)]);
     }
 }

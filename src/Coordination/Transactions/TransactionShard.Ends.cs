@@ -20,7 +20,7 @@ internal sealed partial class TransactionShard
     private static TopicPartition LostPartition => new("(lost in a restore)", 0);
 
     /// <summary>Keeps all open transactions from committing. The error is CONCURRENT_TRANSACTIONS while the markers of another one are being written.</summary>
-    public PartitionsAnswer ForbidCommits(Turn turn)
+    public AddPartitionsResult ForbidCommits(Turn turn)
     {
         ErrorCode error = ErrorCode.None;
         foreach (TransactionEntry entry in _transactions.Values)
@@ -35,7 +35,7 @@ internal sealed partial class TransactionShard
             error = entry.State.IsEnding ? ErrorCode.ConcurrentTransactions : error;
         }
 
-        return new PartitionsAnswer(error);
+        return new AddPartitionsResult(error);
     }
 
     /// <summary>Aborts a transaction that has been open for too long.</summary>

@@ -6,17 +6,17 @@ namespace Compat.Coordination.Transactions;
 /// <summary>Which partitions are part of a transaction.</summary>
 internal sealed partial class TransactionShard
 {
-    public static readonly WaitingDecision<TransactionShard, PartitionsInTransaction, PartitionsAnswer> AddDecision = new(
+    public static readonly WaitingDecision<TransactionShard, PartitionsInTransaction, AddPartitionsResult> AddDecision = new(
         "add-partitions",
         static (shard, request, reply, turn) => shard.Decide(request.TransactionalId, reply, (entry, later) => shard.Add(entry, request, later), turn, request.MaxWaitMs),
-        static (_, error) => new PartitionsAnswer(error));
+        static (_, error) => new AddPartitionsResult(error));
 
-    public static readonly Decision<TransactionShard, PartitionsInTransaction, PartitionsAnswer> VerifyDecision = new(
+    public static readonly Decision<TransactionShard, PartitionsInTransaction, AddPartitionsResult> VerifyDecision = new(
         "verify-partitions",
         static (shard, request, turn) => shard.Verify(request, turn),
-        static (_, error) => new PartitionsAnswer(error));
+        static (_, error) => new AddPartitionsResult(error));
 
-    private PartitionsAnswer? Add(TransactionEntry entry, PartitionsInTransaction request, Turn turn)
+    private AddPartitionsResult? Add(TransactionEntry entry, PartitionsInTransaction request, Turn turn)
     {
         TransactionState state = entry.State;
         if (state.IsEnding && state.IsFollowedBy(request.ProducerId, request.ProducerEpoch))
@@ -28,12 +28,12 @@ internal sealed partial class TransactionShard
         if (error != ErrorCode.None || (state.Status == TransactionStatus.Ongoing && request.Partitions.All(state.Partitions.Contains)))
         {
             Confirm(entry.TransactionalId, turn);
-            return new PartitionsAnswer(error);
+            return new AddPartitionsResult(error);
         }
 
         if (!TryChange(entry.TransactionalId, state.Add(request.Partitions, request.ClientVersion, turn.NowMs), turn))
         {
-            return new PartitionsAnswer(ErrorCode.RecordListTooLarge);
+            return new AddPartitionsResult(ErrorCode.RecordListTooLarge);
         }
 
         if (state.IsOver)
@@ -41,12 +41,12 @@ internal sealed partial class TransactionShard
             SetTimeout(entry, state.TimeoutMs, turn);
         }
 
-        return new PartitionsAnswer(ErrorCode.None);
+        return new AddPartitionsResult(ErrorCode.None);
     }
 
-    private PartitionsAnswer Verify(PartitionsInTransaction request, Turn turn)
+    private AddPartitionsResult Verify(PartitionsInTransaction request, Turn turn)
     {
-        PartitionsAnswer answer = Verify(request);
+        AddPartitionsResult answer = Verify(request);
         if (answer.Error != ErrorCode.ConcurrentTransactions && request.Partitions.Any(partition => answer.Of(partition) != ErrorCode.None))
         {
             Confirm(request.TransactionalId, turn);
@@ -55,17 +55,17 @@ internal sealed partial class TransactionShard
         return answer;
     }
 
-    private PartitionsAnswer Verify(PartitionsInTransaction request)
+    private AddPartitionsResult Verify(PartitionsInTransaction request)
     {
         if (!_transactions.TryGetValue(request.TransactionalId, out TransactionEntry? entry))
         {
-            return new PartitionsAnswer(ErrorCode.InvalidProducerIdMapping);
+            return new AddPartitionsResult(ErrorCode.InvalidProducerIdMapping);
         }
 
         ErrorCode error = Check(entry.State, request);
-        return error != ErrorCode.None ? new PartitionsAnswer(error)
-            : entry.State.IsEnding ? new PartitionsAnswer(ErrorCode.ConcurrentTransactions)
-            : new PartitionsAnswer(ErrorCode.None, [.. request.Partitions.Where(partition => !entry.State.Partitions.Contains(partition))]);
+        return error != ErrorCode.None ? new AddPartitionsResult(error)
+            : entry.State.IsEnding ? new AddPartitionsResult(ErrorCode.ConcurrentTransactions)
+            : new AddPartitionsResult(ErrorCode.None, [.. request.Partitions.Where(partition => !entry.State.Partitions.Contains(partition))]);
     }
 
     private static ErrorCode Check(TransactionState state, PartitionsInTransaction request) =>

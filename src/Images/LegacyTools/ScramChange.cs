@@ -57,14 +57,14 @@ internal sealed class ScramChange(string name, List<ScramChange.Password> passwo
 
     private static Password ParsePassword(ScramHash hash, string text)
     {
-        int iterations = ScramHash.LeastIterations;
+        int iterations = ScramHash.MinIterations;
         return text.Split("password=", 2) is [var start, { Length: > 0 } password]
             && (start is "" or "iterations=-1,"
                 || (start.Split('=') is ["iterations", [.. var count, ',']] && int.TryParse(count, CultureInfo.InvariantCulture, out iterations)))
-            && iterations is >= ScramHash.LeastIterations and <= ScramHash.MostIterations
+            && iterations is >= ScramHash.MinIterations and <= ScramHash.MaxIterations
                 ? new Password(hash, iterations, password)
                 : throw new FormatException(
-                    $"write {hash.Name}=[password=PASSWORD] or {hash.Name}=[iterations=N,password=PASSWORD], with N from {ScramHash.LeastIterations} to {ScramHash.MostIterations}");
+                    $"write {hash.Name}=[password=PASSWORD] or {hash.Name}=[iterations=N,password=PASSWORD], with N from {ScramHash.MinIterations} to {ScramHash.MaxIterations}");
     }
 
     private UserScramCredentialRecord CredentialOf(Password password, byte[] salt)

@@ -127,7 +127,7 @@ internal static class StoredUsers
             Salt = Convert.FromBase64String(Part("salt=")),
             StoredKey = Key("stored_key="),
             ServerKey = Key("server_key="),
-            Iterations = int.TryParse(Part("iterations="), CultureInfo.InvariantCulture, out int count) && count >= ScramHash.LeastIterations ? count : throw new FormatException(),
+            Iterations = int.TryParse(Part("iterations="), CultureInfo.InvariantCulture, out int count) && count >= ScramHash.MinIterations ? count : throw new FormatException(),
         };
 
         string Part(string prefix) => Array.Find(parts, part => part.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..] ?? throw new FormatException();

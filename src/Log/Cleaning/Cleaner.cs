@@ -69,7 +69,7 @@ internal sealed class Cleaner(LogContext context, CleanerLimits limits, CleanerP
         }
 
         Stats.KeylessRecords = copier.KeylessRecords;
-        return dirty.Log.TryNoteCleaned(end, dirty.Cuts);
+        return dirty.Log.TryMarkCleaned(end, dirty.Cuts);
     }
 
     private static long Horizon(long now, long deleteRetentionMs) => deleteRetentionMs > long.MaxValue - now ? long.MaxValue : now + deleteRetentionMs;

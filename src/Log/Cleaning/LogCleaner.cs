@@ -159,7 +159,7 @@ public sealed class LogCleaner(
         }
         catch (StorageFullException exception)
         {
-            LogMessages.NoRoomToClean(context.Logger, log.TopicPartition, exception.Message);
+            LogMessages.NoSpaceToClean(context.Logger, log.TopicPartition, exception.Message);
         }
         catch (IOException) when (log.Cuts != dirty.Cuts)
         {

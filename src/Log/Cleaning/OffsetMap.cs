@@ -23,13 +23,13 @@ internal sealed class OffsetMap
     /// <summary>Creates an empty map.</summary>
     /// <param name="memoryBytes">The maximum memory.</param>
     /// <param name="loadFactor">The maximum load factor, 0 to 1. A fuller map is slower.</param>
-    /// <param name="mostKeys">An upper bound on the number of keys. The map allocates no more memory than they need.</param>
+    /// <param name="maxKeys">An upper bound on the number of keys. The map allocates no more memory than they need.</param>
     /// <param name="seed">The hash seed, different for each map.</param>
-    public OffsetMap(long memoryBytes, double loadFactor, long mostKeys, long seed)
+    public OffsetMap(long memoryBytes, double loadFactor, long maxKeys, long seed)
     {
         _seed = seed;
         double factor = Math.Clamp(loadFactor, 0.01, 1);
-        long needed = (long)Math.Min(Math.Ceiling(mostKeys / factor) + 1, Array.MaxLength);
+        long needed = (long)Math.Min(Math.Ceiling(maxKeys / factor) + 1, Array.MaxLength);
         int slots = (int)Math.Clamp(memoryBytes / BytesPerEntry, MinSlots, Math.Max(needed, MinSlots));
         _slots = new Slot[slots];
 

@@ -247,7 +247,7 @@ public sealed partial class LogDirectory : IDisposable
         IsUnknown = found is null;
         if (IsUnknown && MetadataPlace.HasLogs(Storage, Path))
         {
-            LogMessages.OwnerForgotten(_context.Logger, PathOf(MetaProperties.FileName), options.ClusterId, options.NodeId);
+            LogMessages.MetaPropertiesRecreated(_context.Logger, PathOf(MetaProperties.FileName), options.ClusterId, options.NodeId);
         }
 
         DirectoryId = found is { DirectoryId: var known } && known != Uuid.Zero ? known : DirectoryId;

@@ -7,7 +7,7 @@ namespace Compat.Log;
 public sealed record LogManagerOptions(SettingReader Read = default) : StorageConfig(Read)
 {
     /// <summary>Whether other nodes also have the metadata, so that this node can recover from losing it.</summary>
-    public bool IsAmongOthers { get; init; }
+    public bool HasOtherNodes { get; init; }
 
     /// <summary>The cluster id, which is written to a new <c>meta.properties</c>.</summary>
     public required string ClusterId { get; init; }

@@ -28,7 +28,7 @@ internal static class MetadataPlace
                 $"The metadata log is in {former}, and this node looks for it in {place}: set metadata.log.dir={former}, or name it first in log.dirs.");
         }
 
-        if (!options.IsAmongOthers && Array.Find(others, directory => HasLogs(storage, directory)) is { } used)
+        if (!options.HasOtherNodes && Array.Find(others, directory => HasLogs(storage, directory)) is { } used)
         {
             throw new LogDirectoryException(
                 $"There is no metadata log in {place}, although {used} has logs of topics: is the disk mounted? Without the metadata it is unknown which topics they belong to.");
@@ -40,7 +40,7 @@ internal static class MetadataPlace
     public static void CheckNeighbours(IStorage storage, LogManagerOptions options)
     {
         string place = PathOf(options);
-        if (!options.IsAmongOthers && !HasMetadata(storage, place) && HasLogs(storage, place))
+        if (!options.HasOtherNodes && !HasMetadata(storage, place) && HasLogs(storage, place))
         {
             throw new LogDirectoryException(
                 $"There is no metadata log ({LogName}) in {place}, although it has logs of topics: put it back, or move the logs away to begin with a new cluster.");

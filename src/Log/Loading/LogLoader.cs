@@ -144,7 +144,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
         {
             RollJitterMs = context.NextRollJitterMs(Config),
             // A killed process has not released its preallocated space.
-            Records = { HasReserve = !options.IsClean && Config.Preallocate },
+            Records = { IsPreallocated = !options.IsClean && Config.Preallocate },
             HasNoIndexEntries = content.IsEmpty(LogFileNames.Name(offset, LogFileNames.OffsetIndexSuffix)),
         };
     }
@@ -264,7 +264,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
         Segment[] following = [.. _segments.Drop(index + 1).Where(each => each.Size > 0)];
         if (following.Length == 0 && !end.IsFollowedByBatch)
         {
-            LogMessages.RecordsCutOff(context.Logger, segment, segment.Size - end.Position, end.NextOffset, end.Problem);
+            LogMessages.TornBatchTruncated(context.Logger, segment, segment.Size - end.Position, end.NextOffset, end.Problem);
         }
         else if (options.IsDamageRefused)
         {
@@ -276,7 +276,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
             MoveAside(segment, end, following);
         }
 
-        segment.CutInvalidEnd(end);
+        segment.TruncateInvalidEnd(end);
         DeleteSegmentsFrom(index + 1);
         context.Storage.FlushDirectory(folder.Path);
     }

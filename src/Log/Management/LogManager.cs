@@ -38,7 +38,7 @@ public sealed partial class LogManager : ILogPlaces, IDisposable
         context.OnRecordsDeleted = Coalesced(TimeSpan.Zero, WriteLogStartOffsets);
         context.OnFailure = OnLogFailure;
         context.OnSegmentFlushed = Coalesced(RecoveryPointDelay, WriteRecoveryPoints);
-        context.OnCheckpointUndercut = _ =>
+        context.OnTruncatedBelowCheckpoint = _ =>
         {
             WriteRecoveryPoints();
             WriteCleanedOffsets();

@@ -364,7 +364,7 @@ public sealed class LogMover
     {
         if (!move.IsTargetFull)
         {
-            LogMessages.MoveWithoutRoom(_context.Logger, move.TopicPartition, move.Target.Path, reason);
+            LogMessages.MoveWithoutSpace(_context.Logger, move.TopicPartition, move.Target.Path, reason);
         }
 
         move.IsTargetFull = true;

@@ -15,10 +15,10 @@ internal sealed class TransactionVerifications
     private readonly Dictionary<long, TransactionVerification> _producers = [];
 
     /// <summary>The pending verification of a producer's epoch, or a new one.</summary>
-    public TransactionVerification Begin(long producerId, short epoch, bool raisesEpoch)
+    public TransactionVerification Begin(long producerId, short epoch, bool bumpsEpoch)
     {
         TransactionVerification verification = Find(producerId, epoch)
-            ?? (_producers[producerId] = new TransactionVerification(producerId, epoch, raisesEpoch) { Next = _producers.GetValueOrDefault(producerId) });
+            ?? (_producers[producerId] = new TransactionVerification(producerId, epoch, bumpsEpoch) { Next = _producers.GetValueOrDefault(producerId) });
         verification.Questions++;
         return verification;
     }
@@ -53,7 +53,7 @@ internal sealed class TransactionVerifications
             (short epoch, bool isMarker) = (batch.ProducerEpoch, batch.IsControl);
 
             // If each transaction bumps the epoch, the previous transaction's marker has the new epoch and may arrive after the verification began.
-            Remove(batch.ProducerId, each => each.ProducerEpoch < epoch || (each.ProducerEpoch == epoch && !(each.RaisesEpoch && isMarker)));
+            Remove(batch.ProducerId, each => each.ProducerEpoch < epoch || (each.ProducerEpoch == epoch && !(each.BumpsEpoch && isMarker)));
         }
     }
 

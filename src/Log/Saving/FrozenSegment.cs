@@ -14,7 +14,7 @@ internal sealed class FrozenSegment : IDisposable
     /// <summary>A segment of an open log, whose lock is held.</summary>
     public FrozenSegment(RecordFile file)
     {
-        file.AddAnswer();
+        file.AddResponse();
         Size = file.Size;
         _slice = new SegmentSlice(file, file.Cuts, 0, Size);
     }

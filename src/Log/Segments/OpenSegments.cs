@@ -85,7 +85,7 @@ internal sealed class OpenSegments
     }
 
     /// <summary>Releases a file that <see cref="TryKeep"/> counted.</summary>
-    public void LetGo()
+    public void ReleaseKept()
     {
         lock (_lock)
         {

@@ -41,13 +41,13 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
     }
 
     /// <summary>Whether the file may have preallocated space beyond its records.</summary>
-    public bool HasReserve { get; set; }
+    public bool IsPreallocated { get; set; }
 
     /// <summary>The number of truncations.</summary>
     public int Cuts => Volatile.Read(ref _cuts);
 
     /// <summary>Whether the file may have been truncated below a position since <see cref="Cuts"/> was <paramref name="cuts"/>.</summary>
-    public bool IsCutBelow(long position, int cuts) => Cuts != cuts && Volatile.Read(ref _lowestCut) < position;
+    public bool IsTruncatedBelow(long position, int cuts) => Cuts != cuts && Volatile.Read(ref _lowestCut) < position;
 
     /// <summary>Creates the file before any write, so that the next start finds the log's next offset in its name.</summary>
     public void Create(LogConfig config) => AcquireToWrite(config).Dispose();
@@ -124,7 +124,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
     }
 
     /// <summary>Truncates the file. Responses that include the removed bytes fail.</summary>
-    public void CutAt(int position)
+    public void TruncateAt(int position)
     {
         Size = position;
         using SharedFile file = Acquire();
@@ -152,9 +152,9 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
     }
 
     /// <summary>Releases the preallocated space after the last record.</summary>
-    public void ReleaseReserve()
+    public void ReleasePreallocation()
     {
-        if (!HasReserve)
+        if (!IsPreallocated)
         {
             return;
         }
@@ -162,7 +162,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         using SharedFile file = Acquire();
         // Truncating to the current length also frees the preallocated blocks after it.
         file.File.Truncate(_size);
-        HasReserve = false;
+        IsPreallocated = false;
     }
 
     /// <summary>Closes the file once its last reader has finished. Nothing is written.</summary>
@@ -178,7 +178,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
             _isClosed = true;
             SharedFile? file = Interlocked.Exchange(ref _file, null);
             context.OpenSegments.Remove(_open);
-            KeepForAnswers(file);
+            KeepForResponses(file);
         }
     }
 
@@ -191,7 +191,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
             Volatile.Write(ref _file, null);
             former?.Dispose();
             context.OpenSegments.Remove(_open);
-            HasReserve = false;
+            IsPreallocated = false;
         }
     }
 
@@ -224,21 +224,21 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         return isUsed;
     }
 
-    /// <summary>Keeps the records readable until <see cref="RemoveAnswer"/>.</summary>
+    /// <summary>Keeps the records readable until <see cref="RemoveResponse"/>.</summary>
     /// <exception cref="ObjectDisposedException">The segment was closed.</exception>
-    public void AddAnswer()
+    public void AddResponse()
     {
         // Increment first: either Close sees the response, or the response sees that the segment is closed.
         Interlocked.Increment(ref _answers);
         if (_isClosed)
         {
-            RemoveAnswer();
+            RemoveResponse();
             throw new ObjectDisposedException(nameof(RecordFile));
         }
     }
 
     /// <summary>Called when a response was sent or dropped.</summary>
-    public void RemoveAnswer()
+    public void RemoveResponse()
     {
         if (Interlocked.Decrement(ref _answers) == 0 && _isClosed)
         {
@@ -252,9 +252,9 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
     /// <summary>Reads for a response, even if the segment has left the log meanwhile.</summary>
     /// <returns>The bytes read; fewer than asked for at the end of the file.</returns>
     /// <exception cref="IOException">The device fails, or the records are gone.</exception>
-    public int ReadForAnswer(Span<byte> destination, long position)
+    public int ReadForResponse(Span<byte> destination, long position)
     {
-        using SharedFile file = AcquireForAnswer();
+        using SharedFile file = AcquireForResponse();
         return file.File.Read(destination, position);
     }
 
@@ -321,12 +321,12 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
 
         files.CreateIndexFiles();
         SharedFile file = new(files.OpenOrCreate(LogFileNames.LogSuffix, preallocationBytes));
-        HasReserve |= preallocationBytes > 0;
+        IsPreallocated |= preallocationBytes > 0;
         _wasOpened = true;
         return file;
     }
 
-    private SharedFile AcquireForAnswer()
+    private SharedFile AcquireForResponse()
     {
         try
         {
@@ -342,7 +342,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
     }
 
     // The segment is closed, and its files may be deleted next. Above the limit of kept files, responses fail with their connections, and clients retry.
-    private void KeepForAnswers(SharedFile? file)
+    private void KeepForResponses(SharedFile? file)
     {
         if (Volatile.Read(ref _answers) > 0 && context.OpenSegments.TryKeep())
         {
@@ -353,7 +353,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
-                context.OpenSegments.LetGo();
+                context.OpenSegments.ReleaseKept();
             }
         }
 
@@ -366,7 +366,7 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
         {
             _kept = null;
             kept.Dispose();
-            context.OpenSegments.LetGo();
+            context.OpenSegments.ReleaseKept();
         }
     }
 }

@@ -83,7 +83,7 @@ internal sealed partial class Segment
     /// <summary>Writes the indexes of a segment that is no longer appended to, and releases their memory.</summary>
     public void OnBecomeInactive()
     {
-        Records.ReleaseReserve();
+        Records.ReleasePreallocation();
         PersistIndexes();
         if (Size > 0)
         {
@@ -121,7 +121,7 @@ internal sealed partial class Segment
     /// <summary>
     /// The position and base offset of the batch that contains or follows an offset; the end of the segment if there is none.
     /// </summary>
-    public (int Position, long BaseOffset) FindCut(long offset)
+    public (int Position, long BaseOffset) FindTruncationPoint(long offset)
     {
         if (Size == 0)
         {
@@ -143,7 +143,7 @@ internal sealed partial class Segment
     }
 
     /// <summary>Truncates the segment at the position of the batch with this offset. The segment can then be appended to.</summary>
-    public void CutAt(long offset, int position)
+    public void TruncateAt(long offset, int position)
     {
         EnsureIndexesLoaded();
         if (position == Size)
@@ -151,7 +151,7 @@ internal sealed partial class Segment
             return;
         }
 
-        Records.CutAt(position);
+        Records.TruncateAt(position);
         ResetCount();
         ForgetDamage();
         TransactionIndex.TruncateTo(offset);

@@ -23,7 +23,7 @@ internal sealed partial class Segment
     }
 
     /// <summary>Durably truncates the file to its valid prefix, so that the removed bytes cannot reappear in place of later appends.</summary>
-    public void CutInvalidEnd(InvalidEnd end)
+    public void TruncateInvalidEnd(InvalidEnd end)
     {
         using SharedFile file = Records.Acquire();
         file.File.Truncate(end.Position);

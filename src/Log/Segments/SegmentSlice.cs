@@ -6,7 +6,7 @@ namespace Compat.Log.Segments;
 /// Batches of a segment that are read when they are sent. They stay readable until the slice is disposed, even when the
 /// segment is deleted meanwhile.
 /// </summary>
-/// <param name="file">The segment's file, where <see cref="RecordFile.AddAnswer"/> has registered the slice.</param>
+/// <param name="file">The segment's file, where <see cref="RecordFile.AddResponse"/> has registered the slice.</param>
 /// <param name="cuts">The file's truncation count (<see cref="RecordFile.Cuts"/>) when the batches were found.</param>
 /// <param name="position">Where the batches begin.</param>
 /// <param name="size">Their bytes.</param>
@@ -19,10 +19,10 @@ internal sealed class SegmentSlice(RecordFile file, int cuts, int position, int 
     public void Read(int offset, Span<byte> destination)
     {
         ObjectDisposedException.ThrowIf(Volatile.Read(ref _released) != 0, this);
-        int read = file.ReadForAnswer(destination, position + offset);
+        int read = file.ReadForResponse(destination, position + offset);
 
         // Check after the read, because truncated batches may have been replaced before it.
-        if (read < destination.Length || file.IsCutBelow(position + size, cuts))
+        if (read < destination.Length || file.IsTruncatedBelow(position + size, cuts))
         {
             throw new IOException("A segment was truncated while a part of it was being sent.");
         }
@@ -32,7 +32,7 @@ internal sealed class SegmentSlice(RecordFile file, int cuts, int position, int 
     {
         if (Interlocked.Exchange(ref _released, 1) == 0)
         {
-            file.RemoveAnswer();
+            file.RemoveResponse();
         }
     }
 }

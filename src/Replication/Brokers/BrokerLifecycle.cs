@@ -68,7 +68,7 @@ public sealed partial class BrokerLifecycle(
     public bool HasSuccessors => Volatile.Read(ref _image).Cluster.Brokers.Values.Any(broker => broker.IsActive && broker.Id != options.BrokerId);
 
     /// <summary>True once a controller has unfenced this process. Before that it leads nothing.</summary>
-    public bool IsLetIn => _serving.Task.IsCompletedSuccessfully;
+    public bool IsAdmitted => _serving.Task.IsCompletedSuccessfully;
 
     /// <summary>Whether a controller has been told that a log directory failed.</summary>
     public bool HasReported(Uuid directoryId) => _reported.Contains(directoryId);
@@ -108,7 +108,7 @@ public sealed partial class BrokerLifecycle(
     /// <param name="timeout">The longest wait. Without a controller, no other broker can take over.</param>
     public async Task ShutDownAsync(TimeSpan timeout)
     {
-        if (!IsLetIn || _loop.IsStopped)
+        if (!IsAdmitted || _loop.IsStopped)
         {
             return;
         }
@@ -159,7 +159,7 @@ public sealed partial class BrokerLifecycle(
 
     private async Task<TimeSpan> RegisterAsync(CancellationToken stopping)
     {
-        using PeerAnswer<BrokerRegistrationResponse> answer = await controller.SendAsync(
+        using PeerResult<BrokerRegistrationResponse> answer = await controller.SendAsync(
             PeerRequest.Of(Registration(), options.HeartbeatInterval), stopping).ConfigureAwait(false);
         ErrorCode? error = answer.IsAnswered ? answer.Response.ErrorCode : null;
         switch (error)
@@ -194,7 +194,7 @@ public sealed partial class BrokerLifecycle(
             return options.HeartbeatInterval;
         }
         Uuid[] offline = [.. offlineDirectories()];
-        using PeerAnswer<BrokerHeartbeatResponse> answer = await controller.SendAsync(
+        using PeerResult<BrokerHeartbeatResponse> answer = await controller.SendAsync(
             PeerRequest.From(ApiKey.BrokerHeartbeat, 0, options.HeartbeatInterval, version => Heartbeat(version, wantsShutdown, wantsFence, offline)),
             stopping).ConfigureAwait(false);
         if (!answer.IsAnswered || answer.Response.ErrorCode != ErrorCode.None)

@@ -28,7 +28,7 @@ public sealed class BrokerProbe(QuorumController controller, IPeers peers, strin
             return;
         }
         await using IPeerConnection connection = peers.Open(endpoint);
-        using PeerAnswer<ApiVersionsResponse> answer = await connection.SendAsync(
+        using PeerResult<ApiVersionsResponse> answer = await connection.SendAsync(
             PeerRequest.Of(new ApiVersionsRequest { ClientSoftwareName = "compat", ClientSoftwareVersion = "1" }, Timeout)).ConfigureAwait(false);
         if (answer.Failure == PeerFailure.Unreachable)
         {

@@ -51,7 +51,7 @@ public sealed partial class ControllerRegistrar(
 
     private async Task<bool> RegisterAsync(CancellationToken stopping)
     {
-        using PeerAnswer<ControllerRegistrationResponse> answer = await controller.SendAsync(
+        using PeerResult<ControllerRegistrationResponse> answer = await controller.SendAsync(
             PeerRequest.Of(Registration(), RequestTimeout), stopping).ConfigureAwait(false);
         if (answer.IsAnswered && answer.Response.ErrorCode is not (ErrorCode.None or ErrorCode.NotController))
         {

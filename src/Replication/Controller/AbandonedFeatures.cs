@@ -32,7 +32,7 @@ internal sealed record AbandonedFeatures(string[] Names, bool IsRetriable)
         ];
         return new AbandonedFeatures(
             holders.Length == 0 ? lacking : [],
-            IsRetriable: holders.Length > 0 && holders.All(session => session.IsSupposed));
+            IsRetriable: holders.Length > 0 && holders.All(session => session.IsAssumedAlive));
     }
 
     /// <summary>The notice for administrators.</summary>

@@ -45,8 +45,8 @@ internal static class AlterUserScramCredentials
 
     private static ApiError Check(ControllerTurn turn, Upsertion upsertion) =>
         Check(turn, upsertion.Name, upsertion.Mechanism) is { IsError: true } error ? error
-        : upsertion.Iterations < ScramHash.LeastIterations ? new ApiError(ErrorCode.UnacceptableCredential, "Too few iterations")
-        : upsertion.Iterations > ScramHash.MostIterations ? new ApiError(ErrorCode.UnacceptableCredential, "Too many iterations")
+        : upsertion.Iterations < ScramHash.MinIterations ? new ApiError(ErrorCode.UnacceptableCredential, "Too few iterations")
+        : upsertion.Iterations > ScramHash.MaxIterations ? new ApiError(ErrorCode.UnacceptableCredential, "Too many iterations")
         : ApiError.None;
 
     private static ApiError Check(ControllerTurn turn, string name, sbyte mechanism) =>

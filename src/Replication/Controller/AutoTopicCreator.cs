@@ -98,7 +98,7 @@ public sealed partial class AutoTopicCreator(
     private async Task SendAsync(
         CreateTopicsRequest request, Dictionary<string, ErrorCode> results, Dictionary<string, string> reasons, CancellationToken cancellation)
     {
-        using PeerAnswer<CreateTopicsResponse> answer = await controller.SendAsync(PeerRequest.Of(request, RequestTimeout), cancellation)
+        using PeerResult<CreateTopicsResponse> answer = await controller.SendAsync(PeerRequest.Of(request, RequestTimeout), cancellation)
             .ConfigureAwait(false);
         foreach (CreateTopicsRequest.CreatableTopic topic in request.Topics)
         {
@@ -146,7 +146,7 @@ public sealed partial class AutoTopicCreator(
     // Our controllers start with the available brokers and add replicas as others join. An Apache Kafka controller uses this number permanently, so it includes the
     // configured nodes that are still starting.
     private short ReplicasOfInternalTopics() =>
-        (short)Math.Clamp(Math.Max(ReplicaPlacer.UsableOf(loader.Image.Cluster).Length, options.Voters), 1, InternalTopic.MostReplicas);
+        (short)Math.Clamp(Math.Max(ReplicaPlacer.UsableOf(loader.Image.Cluster).Length, options.Voters), 1, InternalTopic.MaxDefaultReplicas);
 
     private CreateTopicsRequest.CreatableTopic Describe(string name) => Internal(name) is { } topic
         ? new CreateTopicsRequest.CreatableTopic
@@ -154,7 +154,7 @@ public sealed partial class AutoTopicCreator(
             Name = name,
             NumPartitions = topic.Partitions,
             ReplicationFactor = topic.ReplicationFactor ?? ReplicasOfInternalTopics(),
-            TargetReplicationFactor = topic.ReplicationFactor is null ? InternalTopic.MostReplicas : (short)0,
+            TargetReplicationFactor = topic.ReplicationFactor is null ? InternalTopic.MaxDefaultReplicas : (short)0,
             Configs = [.. topic.Configs.Select(config => new CreateTopicsRequest.CreatableTopicConfig { Name = config.Key, Value = config.Value })],
         }
         : new CreateTopicsRequest.CreatableTopic

@@ -14,7 +14,7 @@ public sealed record BrokerSession
     public required TimeSpan LastContact { get; init; }
 
     /// <summary>True if this controller has had no heartbeat from the broker, and assumes that it is alive because it is unfenced.</summary>
-    public bool IsSupposed { get; init; }
+    public bool IsAssumedAlive { get; init; }
 
     /// <summary>The broker's offset in the metadata log; -1 until it reports one.</summary>
     public long MetadataOffset { get; init; } = -1;
@@ -48,7 +48,7 @@ public sealed record BrokerSessions(SortedMap<int, BrokerSession> ByBroker)
         {
             if (!broker.Fenced && broker.Id != nodeId)
             {
-                sessions = sessions.With(broker.Id, new BrokerSession { BrokerEpoch = broker.Epoch, LastContact = now, IsSupposed = true });
+                sessions = sessions.With(broker.Id, new BrokerSession { BrokerEpoch = broker.Epoch, LastContact = now, IsAssumedAlive = true });
             }
         }
 

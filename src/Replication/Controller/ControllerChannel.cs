@@ -21,7 +21,7 @@ public sealed class ControllerChannel(
         "no active controller is known");
 
     /// <inheritdoc/>
-    public async ValueTask<PeerAnswer<TResponse>> SendAsync<TResponse>(
+    public async ValueTask<PeerResult<TResponse>> SendAsync<TResponse>(
         PeerRequest<TResponse> request, CancellationToken cancellation = default)
         where TResponse : class, IWireMessage<TResponse>
     {
@@ -29,7 +29,7 @@ public sealed class ControllerChannel(
         if (local.IsActive && request.Key != ApiKey.Envelope)
         {
             TResponse answer = await local.HandleAsync(request.Build(request.MaxVersion), request.MaxVersion, null, cancellation).ConfigureAwait(false);
-            return PeerAnswer<TResponse>.Of(answer, request.MaxVersion);
+            return PeerResult<TResponse>.Of(answer, request.MaxVersion);
         }
         return await _remote.SendAsync(request, cancellation).ConfigureAwait(false);
     }

@@ -36,7 +36,7 @@ internal static class FenceBrokers
     /// <param name="brokerId">The broker.</param>
     /// <param name="brokerEpoch">The epoch in which it was probed.</param>
     public static Decision<bool> DecideNotFound(ControllerTurn turn, int brokerId, long brokerEpoch) =>
-        turn.Sessions.Of(brokerId, brokerEpoch) is { IsSupposed: true }
+        turn.Sessions.Of(brokerId, brokerEpoch) is { IsAssumedAlive: true }
             ? Fence(turn, brokerId, brokerEpoch)
             : Decision<bool>.Unchanged(false);
 

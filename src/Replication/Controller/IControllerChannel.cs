@@ -10,6 +10,6 @@ public interface IControllerChannel
     /// Sends a request to the active controller, without retries. The response may be NOT_CONTROLLER. Without a known controller, the failure is
     /// <see cref="PeerFailure.Unreachable"/>.
     /// </summary>
-    ValueTask<PeerAnswer<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation = default)
+    ValueTask<PeerResult<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation = default)
         where TResponse : class, IWireMessage<TResponse>;
 }

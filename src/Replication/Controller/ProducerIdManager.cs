@@ -29,7 +29,7 @@ public sealed class ProducerIdManager(Func<CancellationToken, ValueTask<Producer
     public static ProducerIdManager Of(IControllerChannel controller, int brokerId, Func<long> brokerEpoch) => new(async cancellation =>
     {
         var request = new AllocateProducerIdsRequest { BrokerId = brokerId, BrokerEpoch = brokerEpoch() };
-        using PeerAnswer<AllocateProducerIdsResponse> answer = await controller.SendAsync(PeerRequest.Of(request, Timeout), cancellation)
+        using PeerResult<AllocateProducerIdsResponse> answer = await controller.SendAsync(PeerRequest.Of(request, Timeout), cancellation)
             .ConfigureAwait(false);
         return answer.IsAnswered && answer.Response.ErrorCode == ErrorCode.None
             ? new ProducerIdBlock(answer.Response.ProducerIdStart, answer.Response.ProducerIdLen)

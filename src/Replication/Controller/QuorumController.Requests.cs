@@ -102,6 +102,6 @@ public sealed partial class QuorumController
     private ControllerTurn WithQuorum(ControllerTurn turn) => turn with
     {
         Voters = [.. _quorum.Describe().Voters.Select(voter => voter.NodeId)],
-        UpgradeKRaftVersion = (level, isTrial) => _quorum.UpgradeKRaftVersion(_epoch, level, isTrial),
+        UpgradeKRaftVersion = (level, validateOnly) => _quorum.UpgradeKRaftVersion(_epoch, level, validateOnly),
     };
 }

@@ -149,7 +149,7 @@ public sealed partial class QuorumController : IDisposable
             ProposalStatus.Appended => CompleteAsync(proposal, response, failure, timeoutMs, cancellation),
             ProposalStatus.TooLarge => new ValueTask<TResponse>(failure(new ApiError(
                 ErrorCode.PolicyViolation, "Unable to perform excessively large batch operation."))),
-            ProposalStatus.NoRoom => new ValueTask<TResponse>(failure(new ApiError(
+            ProposalStatus.NoSpace => new ValueTask<TResponse>(failure(new ApiError(
                 ErrorCode.KafkaStorageError, "The disk of the metadata log is full. Free some space and retry."))),
             _ => new ValueTask<TResponse>(failure(new ApiError(ErrorCode.NotController))),
         };

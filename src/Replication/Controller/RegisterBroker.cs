@@ -56,7 +56,7 @@ internal sealed class RegisterBroker(ControllerTurn turn, BrokerRegistrationRequ
         }
         return turn.Sessions.Of(_existing.Id, _existing.Epoch) is { } session
             && turn.Now <= session.LastContact + turn.Options.SessionTimeout
-            && !(session.IsSupposed && _existing.Directories.Any(request.LogDirs.Contains));
+            && !(session.IsAssumedAlive && _existing.Directories.Any(request.LogDirs.Contains));
     }
 
     private bool AreDirectoriesValid() =>

@@ -289,7 +289,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
     }
 
     private bool IsThrottled(FollowedPartition followed) =>
-        options.Throttle?.HoldsFetch(followed.Partition, followed.LeaderHighWatermark) ?? false;
+        options.Throttle?.ThrottlesFetch(followed.Partition, followed.LeaderHighWatermark) ?? false;
 
     private void Pause(FollowedPartition followed, ErrorCode code, long nowMs)
     {

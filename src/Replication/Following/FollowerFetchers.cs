@@ -68,7 +68,7 @@ public sealed class FollowerFetchers : IPartitionListener, IAsyncDisposable
     public void OnLeading(Partition partition) => Release(partition);
 
     /// <inheritdoc/>
-    public void OnGone(Partition partition) => Release(partition);
+    public void OnReplicaRemoved(Partition partition) => Release(partition);
 
     /// <inheritdoc/>
     public void OnFollowing(Partition partition)
@@ -90,7 +90,7 @@ public sealed class FollowerFetchers : IPartitionListener, IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    public void OnFollowed(MetadataImage image)
+    public void OnImageApplied(MetadataImage image)
     {
         lock (_lock)
         {

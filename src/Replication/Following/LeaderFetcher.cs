@@ -145,7 +145,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
             return;
         }
         long askedAtMs = NowMs;
-        using PeerAnswer<FetchResponse> answer = await FetchAsync(Describe(request), cancellation).ConfigureAwait(false);
+        using PeerResult<FetchResponse> answer = await FetchAsync(Describe(request), cancellation).ConfigureAwait(false);
         if (answer.IsAnswered)
         {
             _silence.OnAnswer(NowMs - askedAtMs);
@@ -176,9 +176,9 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
         }
     }
 
-    private async ValueTask<PeerAnswer<FetchResponse>> FetchAsync(PeerRequest<FetchResponse> request, CancellationToken cancellation)
+    private async ValueTask<PeerResult<FetchResponse>> FetchAsync(PeerRequest<FetchResponse> request, CancellationToken cancellation)
     {
-        ValueTask<PeerAnswer<FetchResponse>> answer = _leader.SendAsync(request, cancellation);
+        ValueTask<PeerResult<FetchResponse>> answer = _leader.SendAsync(request, cancellation);
         IPeerConnection? asked = _leader.Connection;
         // The order matters: first mark the fetch as in flight, then check for a wake-up that came before the mark.
         Interlocked.Exchange(ref _asked, asked);
@@ -202,7 +202,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
     /// </summary>
     private async Task InterruptHeldFetchAsync(IPeerConnection connection)
     {
-        using PeerAnswer<ApiVersionsResponse> answer = await connection.SendAsync(PeerRequest.Of(
+        using PeerResult<ApiVersionsResponse> answer = await connection.SendAsync(PeerRequest.Of(
             new ApiVersionsRequest { ClientSoftwareName = "compat", ClientSoftwareVersion = "1" },
             SocketTimeout)).ConfigureAwait(false);
     }
@@ -222,7 +222,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
                 }
                 return request;
             });
-        return described with { MostSilence = TimeSpan.FromMilliseconds(_silence.Ms), ContinuesInline = true };
+        return described with { MaxSilence = TimeSpan.FromMilliseconds(_silence.Ms), ContinuesInline = true };
     }
 
     /// <summary>Looks up the leader's log start and end offsets for the partitions that are out of range.</summary>
@@ -259,7 +259,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
             return new LeaderProducers(null);
         }
         PeerRequest<DescribeProducersResponse> request = PeerRequest.Of(LeaderProducers.Request(behind), SocketTimeout);
-        using PeerAnswer<DescribeProducersResponse> answer = await _leader.SendAsync(request, cancellation).ConfigureAwait(false);
+        using PeerResult<DescribeProducersResponse> answer = await _leader.SendAsync(request, cancellation).ConfigureAwait(false);
         return answer.IsAnswered ? new LeaderProducers(answer.Response)
             : answer.Failure is PeerFailure.UnsupportedVersion or PeerFailure.Malformed ? new LeaderProducers(null)
             : null;
@@ -269,7 +269,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
         IReadOnlyList<FollowedPartition> lost, long timestamp, CancellationToken cancellation)
     {
         PeerRequest<ListOffsetsResponse> request = PeerRequest.Of(LeaderOffsets.Request(lost, timestamp, Options.BrokerId), SocketTimeout);
-        using PeerAnswer<ListOffsetsResponse> answer = await _leader.SendAsync(request, cancellation).ConfigureAwait(false);
+        using PeerResult<ListOffsetsResponse> answer = await _leader.SendAsync(request, cancellation).ConfigureAwait(false);
         return new LeaderOffsets(answer.IsAnswered ? answer.Response : null);
     }
 

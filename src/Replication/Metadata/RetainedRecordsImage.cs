@@ -23,7 +23,7 @@ public sealed record RetainedRecordsImage(ImmutableSortedDictionary<string, Meta
     /// </summary>
     internal IEnumerable<MetadataRecord> Records => DeletedCredentials.Values.SelectMany(deleted => new MetadataRecord[]
     {
-        new(new UserScramCredentialRecord { Name = deleted.Name, Mechanism = deleted.Mechanism, Iterations = ScramHash.LeastIterations }, 0),
+        new(new UserScramCredentialRecord { Name = deleted.Name, Mechanism = deleted.Mechanism, Iterations = ScramHash.MinIterations }, 0),
         new(deleted, 0),
     }).Concat(ByKey.Values);
 

@@ -55,7 +55,7 @@ public sealed class DirectoryAssignments(
         {
             _isStarted = true;
         }
-        MaybeTell();
+        MaybeReport();
     }
 
     /// <inheritdoc/>
@@ -71,11 +71,11 @@ public sealed class DirectoryAssignments(
                 }
             }
         }
-        MaybeTell();
+        MaybeReport();
     }
 
     /// <inheritdoc/>
-    void IPartitionListener.OnFollowed(MetadataImage image)
+    void IPartitionListener.OnImageApplied(MetadataImage image)
     {
         foreach ((Uuid topicId, int index) in TakeUnopened())
         {
@@ -84,7 +84,7 @@ public sealed class DirectoryAssignments(
                 Compare(topic.Name, topicId, index, registration.DirectoryOf(brokerId));
             }
         }
-        MaybeTell();
+        MaybeReport();
     }
 
     /// <summary>Reports a replica's log directory: the target of a move, or the current directory if the move was cancelled.</summary>
@@ -94,7 +94,7 @@ public sealed class DirectoryAssignments(
         {
             _unreported[(topicId, partition.Partition)] = new Assignment(partition, directoryId);
         }
-        MaybeTell();
+        MaybeReport();
     }
 
     /// <summary>Stops reporting.</summary>
@@ -141,7 +141,7 @@ public sealed class DirectoryAssignments(
         }
     }
 
-    private void MaybeTell()
+    private void MaybeReport()
     {
         CancellationToken stopping;
         lock (_lock)
@@ -165,7 +165,7 @@ public sealed class DirectoryAssignments(
         {
             while (NextToReport() is { Count: > 0 } next)
             {
-                using PeerAnswer<AssignReplicasToDirsResponse> answer = await controller.SendAsync(PeerRequest.Of(Request(next), Timeout), cancellation)
+                using PeerResult<AssignReplicasToDirsResponse> answer = await controller.SendAsync(PeerRequest.Of(Request(next), Timeout), cancellation)
                     .ConfigureAwait(false);
                 if (answer.IsAnswered && answer.Response.ErrorCode == ErrorCode.None)
                 {

@@ -24,12 +24,12 @@ public interface IPartitionListener
     }
 
     /// <summary>This broker no longer has a replica of a partition.</summary>
-    void OnGone(Partition partition)
+    void OnReplicaRemoved(Partition partition)
     {
     }
 
     /// <summary>An image has been applied to all partitions.</summary>
-    void OnFollowed(MetadataImage image)
+    void OnImageApplied(MetadataImage image)
     {
     }
 }

@@ -22,7 +22,7 @@ public sealed partial class IsrKeeper(
 
     private const short FirstWithEpochs = 3;
 
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _lock = new();
@@ -128,8 +128,8 @@ public sealed partial class IsrKeeper(
         try
         {
             PeerRequest<AlterPartitionResponse> request = PeerRequest.From(
-                ApiKey.AlterPartition, FirstVersion, AnswerTimeout, version => Describe(proposals, brokerId, brokerEpoch(), version));
-            using PeerAnswer<AlterPartitionResponse> answer = await controller().SendAsync(request, _stopping.Token).ConfigureAwait(false);
+                ApiKey.AlterPartition, FirstVersion, ResponseTimeout, version => Describe(proposals, brokerId, brokerEpoch(), version));
+            using PeerResult<AlterPartitionResponse> answer = await controller().SendAsync(request, _stopping.Token).ConfigureAwait(false);
             return Conclude(proposals, answer.IsAnswered ? answer.Response : null);
         }
         catch (Exception e) when (e is not OperationCanceledException || !_stopping.IsCancellationRequested)
@@ -166,10 +166,10 @@ public sealed partial class IsrKeeper(
         bool mustRetry = false;
         foreach (IsrProposal proposal in proposals)
         {
-            IsrAnswer answer = error == ErrorCode.None && results.TryGetValue((proposal.Partition.TopicId, proposal.Partition.TopicPartition.Partition), out var found)
-                ? new IsrAnswer(found.ErrorCode, found.LeaderEpoch, [.. found.Isr], found.PartitionEpoch)
-                : IsrAnswer.Refused(error == ErrorCode.None ? ErrorCode.UnknownServerError : error);
-            if (proposal.Partition.OnIsrAnswer(proposal, answer))
+            IsrChangeResult answer = error == ErrorCode.None && results.TryGetValue((proposal.Partition.TopicId, proposal.Partition.TopicPartition.Partition), out var found)
+                ? new IsrChangeResult(found.ErrorCode, found.LeaderEpoch, [.. found.Isr], found.PartitionEpoch)
+                : IsrChangeResult.Refused(error == ErrorCode.None ? ErrorCode.UnknownServerError : error);
+            if (proposal.Partition.OnIsrChangeResult(proposal, answer))
             {
                 // Retries are not logged: without a controller, thousands of partitions each retry ten times a second.
                 mustRetry = true;

@@ -18,10 +18,10 @@ public sealed record IsrProposal(Partition Partition, ImmutableArray<IsrMember> 
 /// <param name="LeaderEpoch">The leader epoch after the change.</param>
 /// <param name="Isr">The in-sync set after the change.</param>
 /// <param name="PartitionEpoch">The partition epoch after the change.</param>
-public readonly record struct IsrAnswer(ErrorCode ErrorCode, int LeaderEpoch, ImmutableArray<int> Isr, int PartitionEpoch)
+public readonly record struct IsrChangeResult(ErrorCode ErrorCode, int LeaderEpoch, ImmutableArray<int> Isr, int PartitionEpoch)
 {
     /// <summary>A refusal.</summary>
-    public static IsrAnswer Refused(ErrorCode error) => new(error, -1, [], -1);
+    public static IsrChangeResult Refused(ErrorCode error) => new(error, -1, [], -1);
 }
 
 /// <summary>Sends ISR changes to the controller and passes the results to the partitions.</summary>

@@ -40,7 +40,7 @@ public sealed partial class LeaderHandovers(
     /// </summary>
     internal static TimeSpan Cooldown => TimeSpan.FromSeconds(5);
 
-    private static TimeSpan AnswerTimeout => TimeSpan.FromSeconds(5);
+    private static TimeSpan ResponseTimeout => TimeSpan.FromSeconds(5);
 
     private static TimeSpan RequestInterval => TimeSpan.FromMilliseconds(100);
 
@@ -105,8 +105,8 @@ public sealed partial class LeaderHandovers(
 
     private async Task SendAsync(Dictionary<(Uuid TopicId, int Partition), Handover> handovers)
     {
-        using PeerAnswer<AlterPartitionResponse> answer = await controller.SendAsync(
-            PeerRequest.From(ApiKey.AlterPartition, IsrKeeper.FirstVersion, AnswerTimeout, version => Describe(handovers.Values, version))).ConfigureAwait(false);
+        using PeerResult<AlterPartitionResponse> answer = await controller.SendAsync(
+            PeerRequest.From(ApiKey.AlterPartition, IsrKeeper.FirstVersion, ResponseTimeout, version => Describe(handovers.Values, version))).ConfigureAwait(false);
         foreach (AlterPartitionResponse.TopicData topic in answer.IsAnswered ? answer.Response.Topics : [])
         {
             foreach (AlterPartitionResponse.PartitionData result in topic.Partitions)

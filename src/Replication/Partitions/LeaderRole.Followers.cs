@@ -83,7 +83,7 @@ internal sealed partial class LeaderRole
     }
 
     /// <summary>Applies the controller's response to a proposal; true if the proposal must be sent again.</summary>
-    public bool OnIsrAnswer(IsrProposal proposal, in IsrAnswer answer)
+    public bool OnIsrChangeResult(IsrProposal proposal, in IsrChangeResult answer)
     {
         lock (_lock)
         {

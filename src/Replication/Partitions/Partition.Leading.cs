@@ -119,7 +119,7 @@ public sealed partial class Partition
     }
 
     /// <summary>Applies the controller's response to a proposal; true if the proposal must be sent again.</summary>
-    public bool OnIsrAnswer(IsrProposal proposal, in IsrAnswer answer)
+    public bool OnIsrChangeResult(IsrProposal proposal, in IsrChangeResult answer)
     {
         using (BeginWork())
         {
@@ -127,7 +127,7 @@ public sealed partial class Partition
             {
                 return false;
             }
-            if (leader.OnIsrAnswer(proposal, answer))
+            if (leader.OnIsrChangeResult(proposal, answer))
             {
                 return true;
             }

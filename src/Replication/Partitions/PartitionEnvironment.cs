@@ -25,7 +25,7 @@ internal sealed class PartitionEnvironment(PartitionRegistryOptions options, IIs
     /// The earliest time of an in-sync follower's fetch that still confirms the leadership. None does while the broker receives
     /// no metadata, because it may have a successor at any moment.
     /// </summary>
-    public long SureSinceMs => options.UninformedUntil() switch
+    public long SureSinceMs => options.MetadataStaleUntil() switch
     {
         long.MaxValue => long.MaxValue,
         0 => NowMs - SureForMs,

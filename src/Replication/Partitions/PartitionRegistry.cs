@@ -102,7 +102,7 @@ public sealed partial class PartitionRegistry(
         {
             ApplyTopic(topic, image);
         }
-        _listeners.ForEach(listener => listener.OnFollowed(image));
+        _listeners.ForEach(listener => listener.OnImageApplied(image));
     }
 
     private bool IsRegistered(ClusterImage cluster) =>
@@ -258,7 +258,7 @@ public sealed partial class PartitionRegistry(
 
     private void Delete(TopicImage topic)
     {
-        DeleteWithoutRoom(topic);
+        DeleteWithoutSpace(topic);
         if (!_byId.TryRemove(topic.Id, out TopicPartitions? partitions))
         {
             return;
@@ -289,7 +289,7 @@ public sealed partial class PartitionRegistry(
         {
             _listeners.ForEach(listener => listener.OnNotLeading(partition));
         }
-        _listeners.ForEach(listener => listener.OnGone(partition));
+        _listeners.ForEach(listener => listener.OnReplicaRemoved(partition));
         DeleteLog(partition.TopicPartition);
     }
 
@@ -370,7 +370,7 @@ public sealed partial class PartitionRegistry(
 public sealed record PartitionRegistryOptions(int BrokerId, Uuid IncarnationId, long ReplicaLagTimeMaxMs, int FetchWaitMaxMs)
 {
     /// <summary>The timestamp until which this broker missed leadership changes; <see cref="long.MaxValue"/> while it still misses them.</summary>
-    public Func<long> UninformedUntil { get; init; } = () => 0;
+    public Func<long> MetadataStaleUntil { get; init; } = () => 0;
 
     /// <summary>Whether this broker had all committed metadata a moment ago. Takes no lock.</summary>
     public Func<bool> IsMetadataCurrent { get; init; } = () => false;

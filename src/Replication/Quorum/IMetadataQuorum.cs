@@ -47,9 +47,9 @@ public interface IMetadataQuorum : IAsyncDisposable
     /// <summary>Raises kraft.version as the leader of an epoch. It takes effect at once and is committed with what is appended next.</summary>
     /// <param name="epoch">The epoch that the caller expects to lead.</param>
     /// <param name="level">The new level.</param>
-    /// <param name="isTrial">True to only validate.</param>
+    /// <param name="validateOnly">True to only validate.</param>
     /// <returns>The reason for a failure, or null.</returns>
-    string? UpgradeKRaftVersion(int epoch, short level, bool isTrial);
+    string? UpgradeKRaftVersion(int epoch, short level, bool validateOnly);
 
     /// <summary>Resigns the leadership of an epoch, if this node has it.</summary>
     void Resign(int epoch);

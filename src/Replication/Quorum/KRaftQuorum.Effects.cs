@@ -8,15 +8,15 @@ namespace Compat.Replication.Quorum;
 /// <summary>Carries out the core's effects, in order, under the lock.</summary>
 public sealed partial class KRaftQuorum
 {
-    private readonly Dictionary<long, TaskCompletionSource<QuorumAnswer>> _pendingRequests = [];
+    private readonly Dictionary<long, TaskCompletionSource<QuorumReply>> _pendingRequests = [];
     private readonly Queue<QuorumEffect> _effects = [];
     private long _lastToken;
     private bool _wantsFlush;
 
     /// <summary>Handles another node's request; null if this node stops before it responds.</summary>
-    internal async ValueTask<QuorumAnswer?> ReceiveAsync(QuorumRequest request)
+    internal async ValueTask<QuorumReply?> ReceiveAsync(QuorumRequest request)
     {
-        var answer = new TaskCompletionSource<QuorumAnswer>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var answer = new TaskCompletionSource<QuorumReply>(TaskCreationOptions.RunContinuationsAsynchronously);
         Step(core =>
         {
             long token = ++_lastToken;
@@ -143,11 +143,11 @@ public sealed partial class KRaftQuorum
             case SendRequest send:
                 _sender.Send(send);
                 break;
-            case SendAnswer answer:
-                if (_pendingRequests.TryGetValue(answer.Token, out TaskCompletionSource<QuorumAnswer>? asked))
+            case SendReply answer:
+                if (_pendingRequests.TryGetValue(answer.Token, out TaskCompletionSource<QuorumReply>? asked))
                 {
                     // The request stays registered until its data is read, so that a failure still cancels it.
-                    QuorumAnswer filled = Fill(answer.Answer);
+                    QuorumReply filled = Fill(answer.Answer);
                     _pendingRequests.Remove(answer.Token);
                     asked.TrySetResult(filled);
                 }
@@ -175,10 +175,10 @@ public sealed partial class KRaftQuorum
         _feed.Commit(highWatermark);
     }
 
-    private QuorumAnswer Fill(QuorumAnswer answer) => answer switch
+    private QuorumReply Fill(QuorumReply answer) => answer switch
     {
-        FetchLogAnswer { ReadFrom: { } from } fetch => fetch with { Records = _log.Read(from, fetch.MaxBytes) },
-        FetchSnapshotAnswer { Error: ErrorCode.None } piece => _log.ReadSnapshot(piece),
+        FetchLogReply { ReadFrom: { } from } fetch => fetch with { Records = _log.Read(from, fetch.MaxBytes) },
+        FetchSnapshotReply { Error: ErrorCode.None } piece => _log.ReadSnapshot(piece),
         _ => answer,
     };
 
@@ -232,7 +232,7 @@ public sealed partial class KRaftQuorum
         Step(core => core.Flushed(end, Now));
     }
 
-    private void OnAnswer(int from, long correlationId, QuorumAnswer answer) => Step(core => core.Receive(from, correlationId, answer, Now));
+    private void OnAnswer(int from, long correlationId, QuorumReply answer) => Step(core => core.Receive(from, correlationId, answer, Now));
 
     private void OnFailure(int nodeId, long correlationId, RequestFailure failure) => Step(core => core.Fail(nodeId, correlationId, failure, Now));
 
@@ -294,7 +294,7 @@ public sealed partial class KRaftQuorum
     {
         lock (_gate)
         {
-            foreach (TaskCompletionSource<QuorumAnswer> asked in _pendingRequests.Values)
+            foreach (TaskCompletionSource<QuorumReply> asked in _pendingRequests.Values)
             {
                 asked.TrySetCanceled();
             }

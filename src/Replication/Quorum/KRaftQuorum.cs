@@ -223,10 +223,10 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
     }
 
     /// <inheritdoc/>
-    public string? UpgradeKRaftVersion(int epoch, short level, bool isTrial)
+    public string? UpgradeKRaftVersion(int epoch, short level, bool validateOnly)
     {
         string? problem = "This controller is no longer the active one.";
-        Step(core => problem = core.UpgradeKRaftVersion(epoch, level, isTrial, Now));
+        Step(core => problem = core.UpgradeKRaftVersion(epoch, level, validateOnly, Now));
         return problem;
     }
 

@@ -96,7 +96,7 @@ internal sealed class MetadataLog(MetadataQuorumOptions options, LogContext cont
     }
 
     /// <summary>Fills a response with its chunk of the snapshot, or with an error.</summary>
-    public FetchSnapshotAnswer ReadSnapshot(FetchSnapshotAnswer answer)
+    public FetchSnapshotReply ReadSnapshot(FetchSnapshotReply answer)
     {
         if (Snapshots.SizeOf(answer.SnapshotId) is not { } size)
         {

@@ -46,7 +46,7 @@ public sealed record MetadataQuorumOptions(SettingReader Read = default) : Quoru
     public TimeSpan ShutdownTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>True if other nodes are known that may vote.</summary>
-    internal bool IsAmongOthers => !BootstrapServers.IsEmpty || !CanBeVoter || IsDiscovered;
+    internal bool HasOtherNodes => !BootstrapServers.IsEmpty || !CanBeVoter || IsDiscovered;
 
     /// <summary>This node as a voter.</summary>
     internal Voter AsVoter => new(NodeId, DirectoryId, Endpoints);

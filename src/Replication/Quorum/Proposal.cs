@@ -13,7 +13,7 @@ public enum ProposalStatus
     TooLarge,
 
     /// <summary>Not appended, because the sole voter's disk is full. A retry is safe.</summary>
-    NoRoom,
+    NoSpace,
 }
 
 /// <summary>An attempt to append a batch.</summary>
@@ -29,7 +29,7 @@ public readonly record struct Proposal(ProposalStatus Status, int Epoch, long La
     public static Proposal TooLarge(int epoch) => new(ProposalStatus.TooLarge, epoch, -1);
 
     /// <summary>The result on a sole voter whose disk is full.</summary>
-    public static Proposal NoRoom(int epoch) => new(ProposalStatus.NoRoom, epoch, -1);
+    public static Proposal NoSpace(int epoch) => new(ProposalStatus.NoSpace, epoch, -1);
 }
 
 /// <summary>How waiting for a proposal ended.</summary>

@@ -95,7 +95,7 @@ internal sealed class QuorumFormatting(
         {
             ThrowIfVotersWereStatic(named);
         }
-        else if (voters.KRaftVersion == 0 || !options.IsAmongOthers)
+        else if (voters.KRaftVersion == 0 || !options.HasOtherNodes)
         {
             ThrowIfOthersVote(voters.KRaftVersion == 0 ? named : [.. voters.NodeIds]);
         }

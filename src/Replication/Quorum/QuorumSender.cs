@@ -12,7 +12,7 @@ namespace Compat.Replication.Quorum;
 /// Sends the core's requests. Each node has two connections, so that long-poll fetches do not delay votes. The probe of a future voter uses a temporary connection.
 /// </summary>
 internal sealed partial class QuorumSender(
-    MetadataQuorumOptions options, IPeers? peers, Action<int, long, QuorumAnswer> onAnswer, Action<int, long, RequestFailure> onFailure, ILogger logger)
+    MetadataQuorumOptions options, IPeers? peers, Action<int, long, QuorumReply> onAnswer, Action<int, long, RequestFailure> onFailure, ILogger logger)
     : IAsyncDisposable
 {
     private readonly Lock _gate = new();
@@ -48,11 +48,11 @@ internal sealed partial class QuorumSender(
         await using IPeerConnection? once = send.Request is ProbeVoterRequest ? connection : null;
         int extraMs = send.Request is FetchLogRequest fetch ? fetch.MaxWaitMs : 0;
         TimeSpan timeout = TimeSpan.FromMilliseconds((long)options.RequestTimeoutMs + extraMs);
-        (QuorumAnswer? answer, RequestFailure failure, IDisposable? frame) = await _wire.AskAsync(connection, send.Request, timeout).ConfigureAwait(false);
+        (QuorumReply? answer, RequestFailure failure, IDisposable? frame) = await _wire.AskAsync(connection, send.Request, timeout).ConfigureAwait(false);
         using (frame)
         {
-            if (frame is PeerAnswer<FetchResponse> { Response.ErrorCode: ErrorCode.InconsistentClusterId }
-                or PeerAnswer<VoteResponse> { Response.ErrorCode: ErrorCode.InconsistentClusterId } && _foreignNodes.TryAdd(send.To, true))
+            if (frame is PeerResult<FetchResponse> { Response.ErrorCode: ErrorCode.InconsistentClusterId }
+                or PeerResult<VoteResponse> { Response.ErrorCode: ErrorCode.InconsistentClusterId } && _foreignNodes.TryAdd(send.To, true))
             {
                 LogOfAnotherCluster(send.To.Host, send.To.Port, options.ClusterId);
             }

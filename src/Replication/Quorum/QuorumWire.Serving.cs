@@ -93,7 +93,7 @@ internal sealed partial class QuorumWire
 
     public static RemoveVoterRequest Read(RemoveRaftVoterRequest request) => new(new ReplicaKey(request.VoterId, request.VoterDirectoryId));
 
-    public static VoteResponse Write(VoteAnswer answer, short version) => new()
+    public static VoteResponse Write(VoteReply answer, short version) => new()
     {
         Topics =
         [
@@ -106,7 +106,7 @@ internal sealed partial class QuorumWire
         NodeEndpoints = [.. Endpoints(answer, version >= FirstWithEndpoints).Select(node => new VoteResponse.NodeEndpoint { NodeId = node.Id, Host = node.Host, Port = (ushort)node.Port })],
     };
 
-    public static BeginQuorumEpochResponse Write(BeginEpochAnswer answer, short version) => new()
+    public static BeginQuorumEpochResponse Write(BeginEpochReply answer, short version) => new()
     {
         Topics =
         [
@@ -119,7 +119,7 @@ internal sealed partial class QuorumWire
         NodeEndpoints = [.. Endpoints(answer, version >= FirstWithEndpoints).Select(node => new BeginQuorumEpochResponse.NodeEndpoint { NodeId = node.Id, Host = node.Host, Port = (ushort)node.Port })],
     };
 
-    public static EndQuorumEpochResponse Write(EndEpochAnswer answer, short version) => new()
+    public static EndQuorumEpochResponse Write(EndEpochReply answer, short version) => new()
     {
         Topics =
         [
@@ -132,7 +132,7 @@ internal sealed partial class QuorumWire
         NodeEndpoints = [.. Endpoints(answer, version >= FirstWithEndpoints).Select(node => new EndQuorumEpochResponse.NodeEndpoint { NodeId = node.Id, Host = node.Host, Port = (ushort)node.Port })],
     };
 
-    public static UpdateRaftVoterResponse Write(UpdateVoterAnswer answer)
+    public static UpdateRaftVoterResponse Write(UpdateVoterReply answer)
     {
         var response = new UpdateRaftVoterResponse { ErrorCode = answer.Error };
         response.CurrentLeader.LeaderId = answer.Leader.LeaderId;
@@ -145,7 +145,7 @@ internal sealed partial class QuorumWire
         return response;
     }
 
-    public static FetchResponse Write(FetchLogAnswer answer, short version)
+    public static FetchResponse Write(FetchLogReply answer, short version)
     {
         var partition = new FetchResponse.PartitionData
         {
@@ -173,7 +173,7 @@ internal sealed partial class QuorumWire
         };
     }
 
-    public static FetchSnapshotResponse Write(FetchSnapshotAnswer answer, short version)
+    public static FetchSnapshotResponse Write(FetchSnapshotReply answer, short version)
     {
         var partition = new FetchSnapshotResponse.PartitionSnapshot
         {
@@ -193,6 +193,6 @@ internal sealed partial class QuorumWire
         };
     }
 
-    private static IEnumerable<QuorumNode> Endpoints(QuorumAnswer answer, bool isKnownToVersion) =>
+    private static IEnumerable<QuorumNode> Endpoints(QuorumReply answer, bool isKnownToVersion) =>
         isKnownToVersion && answer is { Leader.HasLeader: true, LeaderEndpoint: { } node } ? [node] : [];
 }

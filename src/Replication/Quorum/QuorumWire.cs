@@ -3,7 +3,7 @@ using Compat.Replication.Metadata;
 using Compat.Replication.Quorum.Core;
 using Compat.Wire;
 using Compat.Wire.Messages;
-using Asked = (Compat.Replication.Quorum.Core.QuorumAnswer? Answer, Compat.Replication.Quorum.Core.RequestFailure Failure, System.IDisposable? Frame);
+using Asked = (Compat.Replication.Quorum.Core.QuorumReply? Answer, Compat.Replication.Quorum.Core.RequestFailure Failure, System.IDisposable? Frame);
 
 namespace Compat.Replication.Quorum;
 
@@ -41,16 +41,16 @@ internal sealed partial class QuorumWire(string? clusterId)
         UpdateVoterRequest update => Read(await connection.SendAsync(PeerRequest.Of(Write(update), timeout)).ConfigureAwait(false), ReadUpdate),
         AddVoterRequest add => Read(
             await connection.SendAsync(PeerRequest.From(ApiKey.AddRaftVoter, 0, timeout, version => Write(add, timeout, version))).ConfigureAwait(false),
-            response => new ChangeVotersAnswer(response.ErrorCode, response.ErrorMessage)),
+            response => new ChangeVotersReply(response.ErrorCode, response.ErrorMessage)),
         RemoveVoterRequest remove => Read(
             await connection.SendAsync(PeerRequest.Of(Write(remove), timeout)).ConfigureAwait(false),
-            response => new ChangeVotersAnswer(response.ErrorCode, response.ErrorMessage)),
+            response => new ChangeVotersReply(response.ErrorCode, response.ErrorMessage)),
         ProbeVoterRequest probe => Read(
             await connection.SendAsync(PeerRequest.From(ApiKey.ApiVersions, 0, timeout, version => Write(probe, version))).ConfigureAwait(false), ReadVersions),
         _ => throw new ArgumentException($"{request.GetType().Name} is not a quorum request.", nameof(request)),
     };
 
-    private static Asked Read<TResponse>(PeerAnswer<TResponse> answer, Func<TResponse, QuorumAnswer?> read)
+    private static Asked Read<TResponse>(PeerResult<TResponse> answer, Func<TResponse, QuorumReply?> read)
         where TResponse : class, IWireMessage<TResponse>
     {
         if (answer.IsAnswered)
@@ -236,52 +236,52 @@ internal sealed partial class QuorumWire(string? clusterId)
     }
 
     // A response without the partition, as after a top-level error, counts as no response.
-    private static VoteAnswer? ReadVote(VoteResponse response) =>
+    private static VoteReply? ReadVote(VoteResponse response) =>
         response.Topics is [{ Partitions: [var partition] }]
-            ? new VoteAnswer(
+            ? new VoteReply(
                 partition.ErrorCode,
                 new LeaderAndEpoch(partition.LeaderId, partition.LeaderEpoch),
                 NodeOf(partition.LeaderId, response.NodeEndpoints.Select(node => new QuorumNode(node.NodeId, node.Host, node.Port))),
                 partition.VoteGranted)
             : null;
 
-    private static BeginEpochAnswer? ReadBegin(BeginQuorumEpochResponse response) =>
+    private static BeginEpochReply? ReadBegin(BeginQuorumEpochResponse response) =>
         response.Topics is [{ Partitions: [var partition] }]
-            ? new BeginEpochAnswer(
+            ? new BeginEpochReply(
                 partition.ErrorCode,
                 new LeaderAndEpoch(partition.LeaderId, partition.LeaderEpoch),
                 NodeOf(partition.LeaderId, response.NodeEndpoints.Select(node => new QuorumNode(node.NodeId, node.Host, node.Port))))
             : null;
 
-    private static EndEpochAnswer? ReadEnd(EndQuorumEpochResponse response) =>
+    private static EndEpochReply? ReadEnd(EndQuorumEpochResponse response) =>
         response.Topics is [{ Partitions: [var partition] }]
-            ? new EndEpochAnswer(
+            ? new EndEpochReply(
                 partition.ErrorCode,
                 new LeaderAndEpoch(partition.LeaderId, partition.LeaderEpoch),
                 NodeOf(partition.LeaderId, response.NodeEndpoints.Select(node => new QuorumNode(node.NodeId, node.Host, node.Port))))
             : null;
 
-    private static UpdateVoterAnswer ReadUpdate(UpdateRaftVoterResponse response)
+    private static UpdateVoterReply ReadUpdate(UpdateRaftVoterResponse response)
     {
         UpdateRaftVoterResponse.CurrentLeaderData leader = response.CurrentLeader;
         QuorumNode? endpoint = leader.LeaderId >= 0 && leader.Host.Length > 0 ? new QuorumNode(leader.LeaderId, leader.Host, leader.Port) : null;
-        return new UpdateVoterAnswer(response.ErrorCode, new LeaderAndEpoch(leader.LeaderId, leader.LeaderEpoch), endpoint);
+        return new UpdateVoterReply(response.ErrorCode, new LeaderAndEpoch(leader.LeaderId, leader.LeaderEpoch), endpoint);
     }
 
-    private static ProbeVoterAnswer ReadVersions(ApiVersionsResponse response)
+    private static ProbeVoterReply ReadVersions(ApiVersionsResponse response)
     {
         ApiVersionsResponse.SupportedFeatureKey? feature = response.SupportedFeatures.Find(each => each.Name == FeatureCatalog.KRaftVersion);
-        return new ProbeVoterAnswer(response.ErrorCode, feature is null ? new VersionRange(0, 0) : new VersionRange(feature.MinVersion, feature.MaxVersion));
+        return new ProbeVoterReply(response.ErrorCode, feature is null ? new VersionRange(0, 0) : new VersionRange(feature.MinVersion, feature.MaxVersion));
     }
 
-    private static FetchLogAnswer? ReadFetch(FetchResponse response)
+    private static FetchLogReply? ReadFetch(FetchResponse response)
     {
         if (response.Responses is not [{ Partitions: [var partition] }])
         {
             return null;
         }
         var leader = new LeaderAndEpoch(partition.CurrentLeader.LeaderId, partition.CurrentLeader.LeaderEpoch);
-        return new FetchLogAnswer(
+        return new FetchLogReply(
             partition.ErrorCode,
             leader,
             NodeOf(leader.LeaderId, response.NodeEndpoints.Select(node => new QuorumNode(node.NodeId, node.Host, node.Port))),
@@ -292,14 +292,14 @@ internal sealed partial class QuorumWire(string? clusterId)
             Records: partition.Records.Memory);
     }
 
-    private static FetchSnapshotAnswer? ReadSnapshot(FetchSnapshotResponse response)
+    private static FetchSnapshotReply? ReadSnapshot(FetchSnapshotResponse response)
     {
         if (response.Topics is not [{ Partitions: [var partition] }])
         {
             return null;
         }
         var leader = new LeaderAndEpoch(partition.CurrentLeader.LeaderId, partition.CurrentLeader.LeaderEpoch);
-        return new FetchSnapshotAnswer(
+        return new FetchSnapshotReply(
             partition.ErrorCode,
             leader,
             NodeOf(leader.LeaderId, response.NodeEndpoints.Select(node => new QuorumNode(node.NodeId, node.Host, node.Port))),

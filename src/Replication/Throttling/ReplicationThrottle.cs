@@ -18,13 +18,13 @@ public sealed class ReplicationThrottle(int brokerId, ReplicationQuota leader, R
     public ReplicationQuota Follower => follower;
 
     /// <summary>Whether a follower gets no records of a partition until the quota allows more.</summary>
-    public bool HoldsFollower(Partition partition, int followerId) =>
+    public bool ThrottlesFollower(Partition partition, int followerId) =>
         IsLeaderThrottled(partition) && !partition.InSyncReplicas.Contains(followerId) && leader.IsExceeded;
 
     /// <summary>Whether this broker must not fetch a partition until the quota allows more.</summary>
     /// <param name="partition">The partition.</param>
     /// <param name="highWatermark">The leader's last reported high watermark. A replica that has reached it is in sync.</param>
-    public bool HoldsFetch(Partition partition, long highWatermark) =>
+    public bool ThrottlesFetch(Partition partition, long highWatermark) =>
         IsFollowerThrottled(partition) && partition.Log.LogEndOffset < highWatermark && follower.IsExceeded;
 
     /// <summary>Counts the bytes sent to a follower.</summary>

@@ -20,13 +20,13 @@ internal sealed class KeyFile(SettingFiles files, string path) : IKeySource
 {
     private readonly SettingFiles _files = files;
     private readonly string _path = path;
-    private volatile Loaded _loaded = Load(files, path, files.AgeOf(path));
+    private volatile Loaded _loaded = Load(files, path, files.LastWriteTicksOf(path));
 
     public string? Problem => null;
 
     public ValueTask<IReadOnlyList<SigningKey>> FindAsync(WebToken token, SigningAlgorithm algorithm)
     {
-        if (_files.AgeOf(_path) is var age && age != _loaded.Age)
+        if (_files.LastWriteTicksOf(_path) is var age && age != _loaded.Age)
         {
             try
             {

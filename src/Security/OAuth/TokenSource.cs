@@ -85,5 +85,5 @@ internal sealed class TokenLogin(TokenSource tokens, TimeSpan lifetime) : IRenew
 
     public TimeSpan Lifetime => lifetime;
 
-    public async ValueTask<byte[]?> ProveAgainAsync() => (await tokens.ShowAsync()).Message;
+    public async ValueTask<byte[]?> ReauthenticationMessageAsync() => (await tokens.ShowAsync()).Message;
 }

@@ -14,7 +14,7 @@ public sealed class SaslClient(OwnLogin login, string clientId)
     /// <summary>The start of the problem when the other side has rejected the credentials.</summary>
     public const string Refused = "it refused";
 
-    private const int MaxAnswerBytes = 1024 * 1024;
+    private const int MaxResponseBytes = 1024 * 1024;
     private const short HandshakeVersion = 1;
     private const short AuthenticateVersion = 1;
 
@@ -115,7 +115,7 @@ public sealed class SaslClient(OwnLogin login, string clientId)
         string[] parts = challenge.Split(',');
         if (problem is not null || parts.Length < 3 || ScramText.Value(parts[0], 'r') is not { } both || !both.StartsWith(nonce, StringComparison.Ordinal)
             || ScramText.Value(parts[1], 's') is not { } salt || ScramText.TryDecode(salt) is not { } saltBytes
-            || !int.TryParse(ScramText.Value(parts[2], 'i'), out int iterations) || iterations < ScramHash.LeastIterations)
+            || !int.TryParse(ScramText.Value(parts[2], 'i'), out int iterations) || iterations < ScramHash.MinIterations)
         {
             return problem ?? "its SCRAM challenge is invalid";
         }
@@ -145,7 +145,7 @@ public sealed class SaslClient(OwnLogin login, string clientId)
         where TResponse : class, IWireMessage<TResponse>
     {
         var header = new RequestHeader(TRequest.Key, version, ++_lastCorrelationId, clientId);
-        if (!await channel.SendAsync([RequestFrame.Encode(header, request)]) || await reader.ReadAsync(MaxAnswerBytes) is not { } frame)
+        if (!await channel.SendAsync([RequestFrame.Encode(header, request)]) || await reader.ReadAsync(MaxResponseBytes) is not { } frame)
         {
             return null;
         }

@@ -16,7 +16,7 @@ public readonly record struct ScramCredential(ReadOnlyMemory<byte> Salt, ReadOnl
 
     /// <summary>A credential with a random salt, computed at first use: it costs milliseconds, and most users never log in.</summary>
     public static Lazy<ScramCredential> Later(ScramHash hash, string password) =>
-        new(() => Of(hash, password, RandomNumberGenerator.GetBytes(SaltBytes), ScramHash.LeastIterations));
+        new(() => Of(hash, password, RandomNumberGenerator.GetBytes(SaltBytes), ScramHash.MinIterations));
 
     /// <summary>Without the keys.</summary>
     public override string ToString() => $"{Iterations} iterations";

@@ -7,10 +7,10 @@ namespace Compat.Security.Sasl;
 public sealed class ScramHash
 {
     /// <summary>The minimum iteration count of a credential, and the default of Kafka's tools.</summary>
-    public const int LeastIterations = 4096;
+    public const int MinIterations = 4096;
 
     /// <summary>The maximum iteration count of a credential.</summary>
-    public const int MostIterations = 16384;
+    public const int MaxIterations = 16384;
 
     private readonly HashAlgorithmName _algorithm;
 

@@ -27,7 +27,7 @@ public sealed class ScramMechanism(ScramHash hash, Func<string, ScramCredential?
     private TokenCredential? FindToken(string id) => findToken(id);
 
     private ScramCredential FakeCredential(string user) =>
-        new ScramCredential(_hash.Sign(_secret, Encoding.UTF8.GetBytes(user)).AsMemory(0, 20), _secret, _secret, ScramHash.LeastIterations);
+        new ScramCredential(_hash.Sign(_secret, Encoding.UTF8.GetBytes(user)).AsMemory(0, 20), _secret, _secret, ScramHash.MinIterations);
 
     private sealed class Exchange(ScramMechanism owner) : ISaslExchange
     {

@@ -206,9 +206,9 @@ public sealed partial class TlsSettings
         }
     }
 
-    private Wanted Want(TlsConfig config) => new(config, AgeOf(config.KeyStore), AgeOf(config.TrustStore));
+    private Wanted Want(TlsConfig config) => new(config, LastWriteTicksOf(config.KeyStore), LastWriteTicksOf(config.TrustStore));
 
-    private long AgeOf(StoreConfig store) => store.Location is { } path ? _files.AgeOf(path) : 0;
+    private long LastWriteTicksOf(StoreConfig store) => store.Location is { } path ? _files.LastWriteTicksOf(path) : 0;
 
     private Loaded Load(TlsConfig config)
     {

@@ -120,7 +120,7 @@ internal sealed class AccessApplier(DeclarationSet set, SeedTarget target)
         }
         else
         {
-            upsertion.Iterations = ScramHash.LeastIterations;
+            upsertion.Iterations = ScramHash.MinIterations;
             upsertion.Salt = RandomNumberGenerator.GetBytes(SaltBytes);
             upsertion.SaltedPassword = user.Hash.SaltedPassword(user.Password!, upsertion.Salt.Span, upsertion.Iterations);
         }

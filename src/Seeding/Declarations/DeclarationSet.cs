@@ -78,7 +78,7 @@ public sealed class DeclarationSet
     {
         bool isUsable = user.Credential is { } stored
             ? stored.Mechanism == user.Hash.Mechanism && stored.StoredKey.Length == user.Hash.Bytes && stored.ServerKey.Length == user.Hash.Bytes
-                && stored.Iterations is >= ScramHash.LeastIterations and <= ScramHash.MostIterations
+                && stored.Iterations is >= ScramHash.MinIterations and <= ScramHash.MaxIterations
             : !string.IsNullOrEmpty(user.Password);
         Refuse(user.Origin, user.Name.Length == 0 ? "the user has no name" : TooLong(user.Name) ?? (isUsable ? null : $"the user {user.Name} has no valid password"));
         DeclaredUser first = Keep(_users, $"{user.Hash.Name} {user.Name}", user, user.Origin, "users");

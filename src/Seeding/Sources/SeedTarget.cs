@@ -76,7 +76,7 @@ public sealed class SeedTarget : IAsyncDisposable
         while (WaitTime.GetElapsedTime(start) < Patience)
         {
             // The caller keeps the response, so its buffer is left to the garbage collector.
-            PeerAnswer<TResponse> answer = await Hosts[0].Controller.SendAsync(PeerRequest.Of(request, Patience), cancellation);
+            PeerResult<TResponse> answer = await Hosts[0].Controller.SendAsync(PeerRequest.Of(request, Patience), cancellation);
             if (answer.IsAnswered && !isNotController(answer.Response))
             {
                 return answer.Response;

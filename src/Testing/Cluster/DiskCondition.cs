@@ -19,7 +19,7 @@ internal sealed class DiskCondition
         }
     }
 
-    public void ThrowIfNoRoom(long growth)
+    public void ThrowIfNoSpace(long growth)
     {
         if (IsFull && growth > 0)
         {

@@ -19,7 +19,7 @@ internal sealed class ProcessChannel(IByteChannel channel, Machine? peer, bool i
     public bool IsOfClient => isOfClient;
 
     /// <inheritdoc/>
-    public bool IsOfThisProcess => isOfTest;
+    public bool IsInProcess => isOfTest;
 
     public string? Refusal => channel.Refusal;
 

@@ -120,7 +120,7 @@ internal sealed class ProcessDisk(IStorage device, DiskCondition condition) : IS
 
     private void BeginGrowth(long growth)
     {
-        condition.ThrowIfNoRoom(growth);
+        condition.ThrowIfNoSpace(growth);
         BeginChange();
     }
 

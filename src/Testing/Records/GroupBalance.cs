@@ -15,7 +15,7 @@ internal static class GroupBalance
         KafkaClient client = kafka.Client.Requests;
         foreach (KafkaBroker broker in kafka.Brokers.Where(broker => broker.Awake is not null))
         {
-            using PeerAnswer<DescribeGroupsResponse> answer = await client.TrySendAsync(broker.Id, client.Request(new DescribeGroupsRequest { Groups = [group] }));
+            using PeerResult<DescribeGroupsResponse> answer = await client.TrySendAsync(broker.Id, client.Request(new DescribeGroupsRequest { Groups = [group] }));
             if (answer.IsAnswered && answer.Response.Groups is [{ ErrorCode: ErrorCode.None, Members.Count: > 0 } described] && kafka.Client.LatestImage is { } metadata)
             {
                 // During a rebalance the members are described without subscriptions, which would look complete.

@@ -51,7 +51,7 @@ internal sealed class TopicReader(TestKafka kafka, string topic)
 
         int leader = image.Partitions[partition].Leader;
         var place = new TopicPartition(topic, partition);
-        using PeerAnswer<FetchResponse> answer = await kafka.Client.Requests.TrySendAsync(leader, Options.RequestFor(kafka.Client.Requests, place, position));
+        using PeerResult<FetchResponse> answer = await kafka.Client.Requests.TrySendAsync(leader, Options.RequestFor(kafka.Client.Requests, place, position));
         if (!answer.IsAnswered || answer.Response.Responses is not [{ Partitions: [{ ErrorCode: ErrorCode.None } data] }])
         {
             // The broker was stopped or has lost the leadership meanwhile.

@@ -19,7 +19,7 @@ internal sealed class TrafficRecorder(TrafficLog log, LiveMembers members, int b
     /// <inheritdoc/>
     public void OnAnswered(RequestContext request)
     {
-        if (request.Connection.SoftwareName == PeerOptions.SoftwareName || request.Connection.IsOfConsole || HandlerOf(request) is not { } handler)
+        if (request.Connection.SoftwareName == PeerOptions.SoftwareName || request.Connection.IsFromConsole || HandlerOf(request) is not { } handler)
         {
             return;
         }

@@ -12,7 +12,7 @@ internal sealed class ReleaseInterceptor(KafkaRelease release, IRequestIntercept
     /// <inheritdoc/>
     public InterceptedRequest? Intercept(ConnectionInfo connection, in RequestHeader header, ApiHandler handler, ReadOnlyMemory<byte> body)
     {
-        bool isOfBroker = connection.SoftwareName == PeerOptions.SoftwareName || connection.IsOfConsole
+        bool isOfBroker = connection.SoftwareName == PeerOptions.SoftwareName || connection.IsFromConsole
             || (header.Key == ApiKey.ApiVersions && handler.Decode(body, header.Version) is ApiVersionsRequest { ClientSoftwareName: PeerOptions.SoftwareName });
         if (isOfBroker)
         {

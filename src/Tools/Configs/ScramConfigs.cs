@@ -58,16 +58,16 @@ internal static class ScramConfigs
             };
         }
 
-        int iterations = match.Groups[1].Value is "" or "-1" ? ScramHash.LeastIterations : JavaText.ParseInt(match.Groups[1].Value);
+        int iterations = match.Groups[1].Value is "" or "-1" ? ScramHash.MinIterations : JavaText.ParseInt(match.Groups[1].Value);
         string password = match.Groups[2].Value;
-        if (iterations < ScramHash.LeastIterations)
+        if (iterations < ScramHash.MinIterations)
         {
-            throw new ToolException($"Iterations {iterations} is less than the minimum {ScramHash.LeastIterations} required for {hash.Name}");
+            throw new ToolException($"Iterations {iterations} is less than the minimum {ScramHash.MinIterations} required for {hash.Name}");
         }
 
         // The broker sees only the hash, and hashing with a huge count would take minutes before it refuses.
         ToolException.ThrowIfError(password.Length == 0 ? ErrorCode.UnacceptableCredential : ErrorCode.None, "Password must not be empty");
-        ToolException.ThrowIfError(iterations > ScramHash.MostIterations ? ErrorCode.UnacceptableCredential : ErrorCode.None, "Too many iterations");
+        ToolException.ThrowIfError(iterations > ScramHash.MaxIterations ? ErrorCode.UnacceptableCredential : ErrorCode.None, "Too many iterations");
         if (password.Contains(",iterations=", StringComparison.Ordinal))
         {
             run.Warn("Everything after password= is the password. Write iterations= first.");

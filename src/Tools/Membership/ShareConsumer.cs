@@ -20,7 +20,7 @@ internal sealed class ShareConsumer
     private readonly Dictionary<int, Session> _sessions = [];
     private readonly Queue<AcquiredRecords> _ready = [];
     private HashSet<TopicPartition> _assigned = [];
-    private PeerAnswer<ShareFetchResponse>? _current;
+    private PeerResult<ShareFetchResponse>? _current;
     private int _failures;
 
     public ShareConsumer(KafkaClient client, ConsumerOptions options, string topic, Random random)
@@ -223,7 +223,7 @@ internal sealed class ShareConsumer
 
         public List<Source> Sources { get; set; } = [];
 
-        public Task<PeerAnswer<ShareFetchResponse>>? Fetch { get; set; }
+        public Task<PeerResult<ShareFetchResponse>>? Fetch { get; set; }
 
         public long SentAt { get; set; }
 

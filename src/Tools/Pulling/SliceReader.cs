@@ -62,7 +62,7 @@ internal sealed class SliceReader(KafkaClient client, PullLimits limits, string 
         double sentAt = limits.Seconds;
         try
         {
-            using PeerAnswer<FetchResponse> answer = await channel.SendAsync(broker, client.Request(request, maxVersion: LastWithTopicNames), cancellation);
+            using PeerResult<FetchResponse> answer = await channel.SendAsync(broker, client.Request(request, maxVersion: LastWithTopicNames), cancellation);
             FetchResponse response = answer.Response;
             KafkaException.ThrowIfError(response.ErrorCode, partition.ToString());
             FetchResponse.PartitionData? data = response.Responses is [{ Partitions: [var only] }] ? only : null;

@@ -70,11 +70,11 @@ internal static class ScramArgument
     }
 
     private static int ParseIterations(string? text, ScramHash hash) =>
-        text is null ? ScramHash.LeastIterations
+        text is null ? ScramHash.MinIterations
             : !int.TryParse(text, CultureInfo.InvariantCulture, out int count) ? throw new FormatException($"Failed to parse iterations count: {text}")
-            : count is >= ScramHash.LeastIterations and <= ScramHash.MostIterations ? count
+            : count is >= ScramHash.MinIterations and <= ScramHash.MaxIterations ? count
             : throw new FormatException(
-                $"The 'iterations' value must be {(count < ScramHash.LeastIterations ? $">= {ScramHash.LeastIterations}" : $"<= {ScramHash.MostIterations}")} "
+                $"The 'iterations' value must be {(count < ScramHash.MinIterations ? $">= {ScramHash.MinIterations}" : $"<= {ScramHash.MaxIterations}")} "
                 + $"for add-scram using {hash.Name.Replace('-', '_')}");
 
     private static byte[]? Decode(string? text, string name)

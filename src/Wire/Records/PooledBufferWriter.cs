@@ -34,14 +34,14 @@ public sealed class PooledBufferWriter : IBufferWriter<byte>, IDisposable
     /// <inheritdoc/>
     public Memory<byte> GetMemory(int sizeHint = 0)
     {
-        EnsureRoom(Math.Max(sizeHint, 1));
+        EnsureCapacity(Math.Max(sizeHint, 1));
         return _array.AsMemory(Count);
     }
 
     /// <inheritdoc/>
     public Span<byte> GetSpan(int sizeHint = 0)
     {
-        EnsureRoom(Math.Max(sizeHint, 1));
+        EnsureCapacity(Math.Max(sizeHint, 1));
         return _array.AsSpan(Count);
     }
 
@@ -58,7 +58,7 @@ public sealed class PooledBufferWriter : IBufferWriter<byte>, IDisposable
         }
     }
 
-    private void EnsureRoom(int size)
+    private void EnsureCapacity(int size)
     {
         if (_array.Length - Count >= size)
         {

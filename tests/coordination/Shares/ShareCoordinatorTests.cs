@@ -41,7 +41,7 @@ public sealed class ShareCoordinatorTests : IDisposable
 
         for (int restart = 0; restart < 2; restart++)
         {
-            ShareStateAnswer state = await _coordinator.ReadAsync(new(Orders, 6));
+            ShareStateResult state = await _coordinator.ReadAsync(new(Orders, 6));
             Assert.Equal((ErrorCode.None, 2, 1, 0), (state.ErrorCode, state.StateEpoch, state.StartOffset, state.DeliveryCompleteCount));
             Assert.Equal([new(1, 1, DeliveryState.Archived, 2), new(2, 4, DeliveryState.Available, 1)], state.Batches);
             await RestartAsync();
@@ -68,7 +68,7 @@ public sealed class ShareCoordinatorTests : IDisposable
         await _coordinator.StartAsync(new(Orders, 0, 0));
         await Write(10, 4);
         await Write(5, 7, new DeliveredBatch(5, 12, DeliveryState.Acknowledged, 1));
-        ShareStateAnswer state = await _coordinator.ReadAsync(new(Orders, 5));
+        ShareStateResult state = await _coordinator.ReadAsync(new(Orders, 5));
         Assert.Equal((10, 4), (state.StartOffset, state.DeliveryCompleteCount));
         Assert.Equal([new(10, 12, DeliveryState.Acknowledged, 1)], state.Batches);
     }
@@ -151,10 +151,10 @@ public sealed class ShareCoordinatorTests : IDisposable
     [InlineData("g:x:0")]
     public void Other_keys_are_none(string key) => Assert.False(SharePartitionId.TryParse(key, out _));
 
-    private ValueTask<ShareStateAnswer> Write(long startOffset, int count, params DeliveredBatch[] batches) =>
+    private ValueTask<ShareStateResult> Write(long startOffset, int count, params DeliveredBatch[] batches) =>
         _coordinator.WriteAsync(new(Orders, 5, 5, startOffset, count, batches));
 
-    private ValueTask<ShareStateAnswer> WriteIn(int leaderEpoch, int stateEpoch = 5) =>
+    private ValueTask<ShareStateResult> WriteIn(int leaderEpoch, int stateEpoch = 5) =>
         _coordinator.WriteAsync(new(Orders, stateEpoch, leaderEpoch, 10, 0, []));
 
     private async Task RestartAsync()

@@ -7,7 +7,7 @@ namespace Compat.Coordination.Tests.Shares;
 internal sealed class TestShareStates : IShareStates
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<SharePartitionId, (ShareStateAnswer State, DeliveredBatches Batches)> _states = [];
+    private readonly Dictionary<SharePartitionId, (ShareStateResult State, DeliveredBatches Batches)> _states = [];
 
     /// <summary>What all calls are refused with.</summary>
     public ErrorCode Refusal { get; set; }
@@ -27,7 +27,7 @@ internal sealed class TestShareStates : IShareStates
         }
     }
 
-    public ShareStateAnswer StateOf(SharePartitionId id)
+    public ShareStateResult StateOf(SharePartitionId id)
     {
         lock (_lock)
         {
@@ -35,35 +35,35 @@ internal sealed class TestShareStates : IShareStates
         }
     }
 
-    public Task<ShareStateAnswer> StartAsync(ShareStateStart call) => Answer(() =>
+    public Task<ShareStateResult> StartAsync(ShareStateStart call) => Answer(() =>
     {
-        if (!_states.TryGetValue(call.Id, out (ShareStateAnswer State, DeliveredBatches Batches) known) || known.State.StateEpoch < call.StateEpoch)
+        if (!_states.TryGetValue(call.Id, out (ShareStateResult State, DeliveredBatches Batches) known) || known.State.StateEpoch < call.StateEpoch)
         {
-            _states[call.Id] = (new ShareStateAnswer { StateEpoch = call.StateEpoch, LeaderEpoch = known.State?.LeaderEpoch ?? 0, StartOffset = call.StartOffset }, new DeliveredBatches());
+            _states[call.Id] = (new ShareStateResult { StateEpoch = call.StateEpoch, LeaderEpoch = known.State?.LeaderEpoch ?? 0, StartOffset = call.StartOffset }, new DeliveredBatches());
         }
 
-        return ShareStateAnswer.Done;
+        return ShareStateResult.Done;
     });
 
-    public Task<ShareStateAnswer> ReadAsync(ShareStateRead call) => Answer(() =>
+    public Task<ShareStateResult> ReadAsync(ShareStateRead call) => Answer(() =>
     {
-        (ShareStateAnswer state, DeliveredBatches batches) = _states[call.Id];
+        (ShareStateResult state, DeliveredBatches batches) = _states[call.Id];
         state = state with { LeaderEpoch = Math.Max(state.LeaderEpoch, call.LeaderEpoch) };
         _states[call.Id] = (state, batches);
         return state with { Batches = [.. batches] };
     });
 
-    public Task<ShareStateAnswer> WriteAsync(ShareStateWrite call) => Answer(() =>
+    public Task<ShareStateResult> WriteAsync(ShareStateWrite call) => Answer(() =>
     {
-        if (!_states.TryGetValue(call.Id, out (ShareStateAnswer State, DeliveredBatches Batches) known))
+        if (!_states.TryGetValue(call.Id, out (ShareStateResult State, DeliveredBatches Batches) known))
         {
-            return ShareStateAnswer.Refused(ErrorCode.InvalidRequest);
+            return ShareStateResult.Refused(ErrorCode.InvalidRequest);
         }
 
-        (ShareStateAnswer state, DeliveredBatches batches) = known;
+        (ShareStateResult state, DeliveredBatches batches) = known;
         if (call.LeaderEpoch < state.LeaderEpoch)
         {
-            return ShareStateAnswer.Refused(ErrorCode.FencedLeaderEpoch);
+            return ShareStateResult.Refused(ErrorCode.FencedLeaderEpoch);
         }
 
         foreach (DeliveredBatch batch in call.Batches)
@@ -80,18 +80,18 @@ internal sealed class TestShareStates : IShareStates
         }
 
         _states[call.Id] = (state with { StartOffset = start }, batches);
-        return ShareStateAnswer.Done;
+        return ShareStateResult.Done;
     });
 
-    public Task<ShareStateAnswer> SummarizeAsync(SharePartitionId id) => Answer(() => _states.TryGetValue(id, out var known) ? known.State : new ShareStateAnswer());
+    public Task<ShareStateResult> SummarizeAsync(SharePartitionId id) => Answer(() => _states.TryGetValue(id, out var known) ? known.State : new ShareStateResult());
 
-    public Task<ShareStateAnswer> DeleteAsync(SharePartitionId id) => Answer(() =>
+    public Task<ShareStateResult> DeleteAsync(SharePartitionId id) => Answer(() =>
     {
         _states.Remove(id);
-        return ShareStateAnswer.Done;
+        return ShareStateResult.Done;
     });
 
-    private Task<ShareStateAnswer> Answer(Func<ShareStateAnswer> answer)
+    private Task<ShareStateResult> Answer(Func<ShareStateResult> answer)
     {
         lock (_lock)
         {
@@ -101,7 +101,7 @@ internal sealed class TestShareStates : IShareStates
             }
 
             Refused++;
-            return Task.FromResult(ShareStateAnswer.Refused(Refusal));
+            return Task.FromResult(ShareStateResult.Refused(Refusal));
         }
     }
 }

@@ -191,7 +191,7 @@ public sealed class TransactionCoordinatorTests : IDisposable
         _fixture.Markers.Reached = reached.Task;
         Assert.Equal(ErrorCode.None, (await _fixture.End(producer, true, OldProtocol)).ErrorCode);
 
-        Task<PartitionsAnswer> next = _fixture.Add(producer, 1);
+        Task<AddPartitionsResult> next = _fixture.Add(producer, 1);
         Assert.Equal(ErrorCode.ConcurrentTransactions, (await _fixture.Verify(producer, 0)).Error);
         Assert.False(next.IsCompleted);
         reached.SetResult();
@@ -278,7 +278,7 @@ public sealed class TransactionCoordinatorTests : IDisposable
         await _fixture.Add(producer, 0);
         _fixture.Markers.Reached = new TaskCompletionSource().Task;
         await _fixture.End(producer, true, OldProtocol);
-        Task<PartitionsAnswer> add = _fixture.Add(producer, 1);
+        Task<AddPartitionsResult> add = _fixture.Add(producer, 1);
         Task<EndTxnResponse> end = _fixture.End(producer, true, OldProtocol);
         Task<InitProducerIdResponse> init = _fixture.Init();
         while (!add.IsCompleted || !end.IsCompleted || !init.IsCompleted)
@@ -299,7 +299,7 @@ public sealed class TransactionCoordinatorTests : IDisposable
         await _fixture.Add(producer, 0);
         _fixture.Markers.Reached = new TaskCompletionSource().Task;
         await _fixture.End(producer, true, OldProtocol);
-        Task<PartitionsAnswer> add = _fixture.Coordinator.AddPartitionsAsync(
+        Task<AddPartitionsResult> add = _fixture.Coordinator.AddPartitionsAsync(
             new(TransactionFixture.Id, producer.ProducerId, producer.ProducerEpoch, [new("orders", 1)]) { MaxWaitMs = 10 });
         Assert.False(add.IsCompleted);
         _fixture.Time.Advance(TimeSpan.FromMilliseconds(10));
@@ -408,7 +408,7 @@ public sealed class TransactionCoordinatorTests : IDisposable
     {
         InitProducerIdResponse producer = await _fixture.Init();
         await _fixture.Add(producer, 0);
-        PartitionsAnswer answer = await _fixture.Verify(producer, 0, 1);
+        AddPartitionsResult answer = await _fixture.Verify(producer, 0, 1);
         Assert.Equal([ErrorCode.None, ErrorCode.TransactionAbortable], [answer.Of(new("orders", 0)), answer.Of(new("orders", 1))]);
         producer.ProducerEpoch++;
         Assert.Equal(ErrorCode.ProducerFenced, (await _fixture.Verify(producer, 0)).Error);

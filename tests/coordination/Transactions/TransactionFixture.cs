@@ -75,9 +75,9 @@ internal sealed class TransactionFixture : IDisposable
         return producer;
     }
 
-    public Task<PartitionsAnswer> Add(InitProducerIdResponse producer, params int[] partitions) => Coordinator.AddPartitionsAsync(Orders(producer, partitions));
+    public Task<AddPartitionsResult> Add(InitProducerIdResponse producer, params int[] partitions) => Coordinator.AddPartitionsAsync(Orders(producer, partitions));
 
-    public ValueTask<PartitionsAnswer> Verify(InitProducerIdResponse producer, params int[] partitions) =>
+    public ValueTask<AddPartitionsResult> Verify(InitProducerIdResponse producer, params int[] partitions) =>
         Coordinator.VerifyPartitionsAsync(Orders(producer, partitions));
 
     public Task<EndTxnResponse> End(InitProducerIdResponse producer, bool commits, short version) => End(producer.ProducerId, producer.ProducerEpoch, commits, version);

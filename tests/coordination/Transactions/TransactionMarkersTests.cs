@@ -75,7 +75,7 @@ public class TransactionMarkersTests
 
         public IPeerConnection Open(BrokerEndpoint endpoint, IPeerObserver? observer = null) => this;
 
-        public async ValueTask<PeerAnswer<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation = default)
+        public async ValueTask<PeerResult<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation = default)
             where TResponse : class, IWireMessage<TResponse>
         {
             var asked = (WriteTxnMarkersRequest)(object)request.Build(request.MaxVersion);
@@ -89,7 +89,7 @@ public class TransactionMarkersTests
                     Topics = [new() { Name = "orders", Partitions = [new() { PartitionIndex = 0 }] }],
                 })],
             };
-            return PeerAnswer<TResponse>.Of((TResponse)(object)response, request.MaxVersion);
+            return PeerResult<TResponse>.Of((TResponse)(object)response, request.MaxVersion);
         }
 
         public ValueTask DisposeAsync() => default;

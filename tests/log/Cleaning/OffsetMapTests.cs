@@ -31,7 +31,7 @@ public class OffsetMapTests
     [Fact]
     public void A_full_map_takes_no_new_key_and_goes_on_with_those_it_has()
     {
-        OffsetMap map = new(memoryBytes: 10 * OffsetMap.BytesPerEntry, loadFactor: 0.5, mostKeys: 1000, seed: 1);
+        OffsetMap map = new(memoryBytes: 10 * OffsetMap.BytesPerEntry, loadFactor: 0.5, maxKeys: 1000, seed: 1);
         Assert.Equal(5, map.Capacity);
         for (int key = 0; key < 5; key++)
         {
@@ -52,7 +52,7 @@ public class OffsetMapTests
     [InlineData(24 * 1000, 5.0, 999)]
     public void However_little_memory_there_is_one_key_fits(long memoryBytes, double loadFactor, int capacity)
     {
-        OffsetMap map = new(memoryBytes, loadFactor, mostKeys: long.MaxValue, seed: 1);
+        OffsetMap map = new(memoryBytes, loadFactor, maxKeys: long.MaxValue, seed: 1);
 
         Assert.Equal(capacity, map.Capacity);
         Assert.True(map.TryPut("a"u8, 0));
@@ -62,7 +62,7 @@ public class OffsetMapTests
     public void It_takes_no_more_memory_than_the_keys_can_need()
     {
         long before = GC.GetAllocatedBytesForCurrentThread();
-        OffsetMap map = new(memoryBytes: 1L << 30, loadFactor: 0.9, mostKeys: 100, seed: 1);
+        OffsetMap map = new(memoryBytes: 1L << 30, loadFactor: 0.9, maxKeys: 100, seed: 1);
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 4096);
         Assert.InRange(map.Capacity, 100, 102);
@@ -89,7 +89,7 @@ public class OffsetMapTests
             Assert.All(Enumerable.Range(1, 300), key => Assert.Equal(model.GetValueOrDefault(key, -1), map.OffsetOf(Bytes(key))));
         });
 
-    private static OffsetMap Map(long mostKeys) => new(1 << 20, 0.9, mostKeys, seed: 1);
+    private static OffsetMap Map(long maxKeys) => new(1 << 20, 0.9, maxKeys, seed: 1);
 
     private static byte[] Bytes(int key) => Encoding.UTF8.GetBytes($"key {key}");
 }

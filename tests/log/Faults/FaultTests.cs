@@ -330,5 +330,5 @@ public class FaultTests
 
     private LogManager Open(params string[] directories) => LogManager.Open(
         new LogContext(_storage, _time, new Random(3), NullLogger.Instance),
-        new LogManagerOptions { LogDirs = directories, ClusterId = "cluster", NodeId = 1, IsAmongOthers = true });
+        new LogManagerOptions { LogDirs = directories, ClusterId = "cluster", NodeId = 1, HasOtherNodes = true });
 }

@@ -107,5 +107,5 @@ public class CrashWhileMovingTests
 
     private LogManager Open(FaultyStorage storage, QueuedFlushes flushes, int seed) => LogManager.Open(
         new LogContext(TestPlatform.FilesOn(storage), _time, new Random(seed), NullLogger.Instance) { Flushes = flushes },
-        new LogManagerOptions { LogDirs = ["/a", "/b"], ClusterId = "cluster", NodeId = 1, IsAmongOthers = true });
+        new LogManagerOptions { LogDirs = ["/a", "/b"], ClusterId = "cluster", NodeId = 1, HasOtherNodes = true });
 }

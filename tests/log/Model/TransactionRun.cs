@@ -32,8 +32,8 @@ internal sealed class TransactionRun
     private readonly Dictionary<long, Written> _written = [];
     private readonly Producer[] _producers =
     [
-        new(1, IsTransactional: false, RaisesEpoch: false), new(2, IsTransactional: true, RaisesEpoch: false),
-        new(3, IsTransactional: true, RaisesEpoch: false), new(4, IsTransactional: true, RaisesEpoch: true), new(5, IsTransactional: true, RaisesEpoch: true),
+        new(1, IsTransactional: false, BumpsEpoch: false), new(2, IsTransactional: true, BumpsEpoch: false),
+        new(3, IsTransactional: true, BumpsEpoch: false), new(4, IsTransactional: true, BumpsEpoch: true), new(5, IsTransactional: true, BumpsEpoch: true),
     ];
 
     private LogFixture _leader = new(config: Config);
@@ -122,7 +122,7 @@ internal sealed class TransactionRun
 
         producer.Decided ??= _random.Next(2) == 0;
         producer.Transaction.IsCommitted = producer.Decided.Value;
-        if (producer.RaisesEpoch && producer.MarkerEpoch == producer.Epoch)
+        if (producer.BumpsEpoch && producer.MarkerEpoch == producer.Epoch)
         {
             producer.MarkerEpoch++;
         }
@@ -134,7 +134,7 @@ internal sealed class TransactionRun
     }
 
     private AppendResult Mark(Producer producer) => _leader.Log.AppendAsLeader(
-        Batches.Marker(producer.Decided!.Value, producer.Id, producer.MarkerEpoch), _epoch, AppendOrigin.Coordinator, (short)(producer.RaisesEpoch ? 2 : 0));
+        Batches.Marker(producer.Decided!.Value, producer.Id, producer.MarkerEpoch), _epoch, AppendOrigin.Coordinator, (short)(producer.BumpsEpoch ? 2 : 0));
 
     private void RepeatMarker()
     {
@@ -152,7 +152,7 @@ internal sealed class TransactionRun
             producer.Marker = -1;
             producer.Decided = null;
             producer.Transaction = null;
-            if (producer.RaisesEpoch)
+            if (producer.BumpsEpoch)
             {
                 producer.Epoch = producer.MarkerEpoch;
                 producer.Sequence = 0;
@@ -368,7 +368,7 @@ internal sealed class TransactionRun
         public bool? IsCommitted { get; set; }
     }
 
-    private sealed record Producer(long Id, bool IsTransactional, bool RaisesEpoch)
+    private sealed record Producer(long Id, bool IsTransactional, bool BumpsEpoch)
     {
         public short Epoch { get; set; }
 

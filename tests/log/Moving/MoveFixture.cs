@@ -39,7 +39,7 @@ internal sealed class MoveFixture
         Context = new LogContext(TestPlatform.FilesOn(storage ?? Storage), Time, new Random(++_processes), Logger) { Flushes = new QueuedFlushes() };
         LogManager manager = LogManager.Open(
             Context,
-            new LogManagerOptions { LogDirs = ["/a", "/b", "/c"], ClusterId = "cluster", NodeId = 1, IsAmongOthers = true, Cleaner = new LogCleanerOptions { IsEnabled = false } });
+            new LogManagerOptions { LogDirs = ["/a", "/b", "/c"], ClusterId = "cluster", NodeId = 1, HasOtherNodes = true, Cleaner = new LogCleanerOptions { IsEnabled = false } });
         manager.LoadLogs(configOf ?? (_ => SmallSegments));
         manager.Start();
         return manager;

@@ -100,7 +100,7 @@ public class MoveWhileUsedTests
         {
             using LogManager manager = LogManager.Open(
                 new LogContext(new FileSystemStorage(), TimeProvider.System, new Random(1), NullLogger.Instance),
-                new LogManagerOptions { LogDirs = [Path.Combine(root, "a"), Path.Combine(root, "b")], ClusterId = "cluster", NodeId = 1, IsAmongOthers = true });
+                new LogManagerOptions { LogDirs = [Path.Combine(root, "a"), Path.Combine(root, "b")], ClusterId = "cluster", NodeId = 1, HasOtherNodes = true });
             manager.LoadLogs(_ => SmallSegments);
             manager.Start();
             // The records are of 1970, and the retention check comes after half a minute.

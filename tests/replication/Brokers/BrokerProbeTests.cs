@@ -95,10 +95,10 @@ public sealed class BrokerProbeTests : IDisposable
 
         public bool IsConnected => false;
 
-        public ValueTask<PeerAnswer<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation = default)
+        public ValueTask<PeerResult<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation = default)
             where TResponse : class, IWireMessage<TResponse> => new(failure == PeerFailure.None
-                ? PeerAnswer<TResponse>.Of((TResponse)(object)new ApiVersionsResponse(), 4)
-                : PeerAnswer<TResponse>.Failed(failure, "as the test says"));
+                ? PeerResult<TResponse>.Of((TResponse)(object)new ApiVersionsResponse(), 4)
+                : PeerResult<TResponse>.Failed(failure, "as the test says"));
 
         public ValueTask DisposeAsync() => default;
     }

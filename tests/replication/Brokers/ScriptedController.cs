@@ -44,7 +44,7 @@ internal sealed class ScriptedController : IControllerChannel
 
     public int Attempts { get; private set; }
 
-    public ValueTask<PeerAnswer<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation = default)
+    public ValueTask<PeerResult<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation = default)
         where TResponse : class, IWireMessage<TResponse>
     {
         cancellation.ThrowIfCancellationRequested();
@@ -53,11 +53,11 @@ internal sealed class ScriptedController : IControllerChannel
             Attempts++;
             if (IsDown)
             {
-                return new(PeerAnswer<TResponse>.Failed(PeerFailure.Unreachable, "down"));
+                return new(PeerResult<TResponse>.Failed(PeerFailure.Unreachable, "down"));
             }
         }
         short version = request.Key == ApiKey.BrokerHeartbeat ? HeartbeatVersion : request.MaxVersion;
-        return new(PeerAnswer<TResponse>.Of((TResponse)Answer(request.Build(version)), version));
+        return new(PeerResult<TResponse>.Of((TResponse)Answer(request.Build(version)), version));
     }
 
     private object Answer(object request)

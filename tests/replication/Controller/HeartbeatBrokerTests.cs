@@ -57,7 +57,7 @@ public class HeartbeatBrokerTests
         Assert.Empty(decision.Records);
         _given.Then(decision);
         BrokerSession session = _given.Sessions.Of(1, epoch)!;
-        Assert.Equal((TimeSpan.FromSeconds(5), 77L, false), (session.LastContact, session.ConnectionId!.Value, session.IsSupposed));
+        Assert.Equal((TimeSpan.FromSeconds(5), 77L, false), (session.LastContact, session.ConnectionId!.Value, session.IsAssumedAlive));
     }
 
     [Fact]

@@ -107,7 +107,7 @@ public class OtherDecisionsTests
     [InlineData(false, null, true)]
     [InlineData(true, null, false)]
     [InlineData(false, "not all of the voters support it", false)]
-    public void The_quorum_raises_its_version_last_and_only_in_earnest(bool isTrial, string? problem, bool isRaised)
+    public void The_quorum_raises_its_version_last_and_only_in_earnest(bool validateOnly, string? problem, bool isRaised)
     {
         var asked = new List<bool>();
         ControllerTurn turn = new Given().Turn with
@@ -119,7 +119,7 @@ public class OtherDecisionsTests
                 return problem;
             },
         };
-        var request = new UpdateFeaturesRequest { FeatureUpdates = [new() { Feature = "kraft.version", MaxVersionLevel = 1, UpgradeType = 1 }], ValidateOnly = isTrial };
+        var request = new UpdateFeaturesRequest { FeatureUpdates = [new() { Feature = "kraft.version", MaxVersionLevel = 1, UpgradeType = 1 }], ValidateOnly = validateOnly };
         Decision<UpdateFeaturesResponse> decision = UpdateFeatures.Decide(turn, request, 2);
         Assert.Equal(problem is null ? ErrorCode.None : ErrorCode.InvalidUpdateVersion, decision.Response.ErrorCode);
         Assert.Equal(isRaised ? [true, false] : [true], asked);

@@ -211,13 +211,13 @@ public sealed class DirectoryAssignmentsTests : IControllerChannel, IDisposable
         }
     }
 
-    ValueTask<PeerAnswer<TResponse>> IControllerChannel.SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation)
+    ValueTask<PeerResult<TResponse>> IControllerChannel.SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation)
     {
         lock (_told)
         {
             _told.Add((AssignReplicasToDirsRequest)(object)request.Build(request.MaxVersion));
             var response = new AssignReplicasToDirsResponse { ErrorCode = _answers.TryDequeue(out ErrorCode answer) ? answer : _answer };
-            return new(PeerAnswer<TResponse>.Of((TResponse)(object)response, request.MaxVersion));
+            return new(PeerResult<TResponse>.Of((TResponse)(object)response, request.MaxVersion));
         }
     }
 

@@ -70,9 +70,9 @@ public sealed class IsrKeeperTests : IDisposable
 
         public bool IsAsked => Volatile.Read(ref _requests) > 1;
 
-        public ValueTask<PeerAnswer<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation)
+        public ValueTask<PeerResult<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation)
             where TResponse : class, IWireMessage<TResponse> => Interlocked.Increment(ref _requests) > 1
-                ? new(PeerAnswer<TResponse>.Of((TResponse)(object)new AlterPartitionResponse { ErrorCode = ErrorCode.NotController }, request.MaxVersion))
+                ? new(PeerResult<TResponse>.Of((TResponse)(object)new AlterPartitionResponse { ErrorCode = ErrorCode.NotController }, request.MaxVersion))
                 : throw exception;
     }
 }

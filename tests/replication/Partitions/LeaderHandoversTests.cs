@@ -41,12 +41,12 @@ public sealed class LeaderHandoversTests : IControllerChannel
         await Eventually.True(() => _asked.Any(each => each.LeaderEpoch == 2), _time, Step);
     }
 
-    ValueTask<PeerAnswer<TResponse>> IControllerChannel.SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation)
+    ValueTask<PeerResult<TResponse>> IControllerChannel.SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation)
     {
         AlterPartitionRequest.PartitionData asked = ((AlterPartitionRequest)(object)request.Build(3)).Topics[0].Partitions[0];
         _asked.Enqueue((asked.LeaderEpoch, _time.GetUtcNow()));
         object response = new AlterPartitionResponse { Topics = [new() { TopicId = Id(1), Partitions = [new() { ErrorCode = _answer }] }] };
-        return new(PeerAnswer<TResponse>.Of((TResponse)response, 3));
+        return new(PeerResult<TResponse>.Of((TResponse)response, 3));
     }
 
     private static Handover Handover(int leaderEpoch, long logEndOffset) => new(new TopicPartition("t", 0), Id(1), leaderEpoch, 0, [2, 3], logEndOffset);

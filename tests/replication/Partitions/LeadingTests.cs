@@ -120,7 +120,7 @@ public sealed class LeadingTests : IDisposable
         IsrProposal proposal = Assert.Single(IsrChanges.Proposals);
         Assert.Equal([1, 2], proposal.NewIsr.Select(member => member.BrokerId));
         Assert.Equal(0, partition.HighWatermark);
-        Assert.False(partition.OnIsrAnswer(proposal, new IsrAnswer(ErrorCode.None, 0, [1, 2], 1)));
+        Assert.False(partition.OnIsrChangeResult(proposal, new IsrChangeResult(ErrorCode.None, 0, [1, 2], 1)));
         Assert.Equal(1, partition.HighWatermark);
         Assert.Equal([1, 2], partition.InSyncReplicas);
     }
@@ -140,7 +140,7 @@ public sealed class LeadingTests : IDisposable
 
         IsrProposal without = Assert.Single(IsrChanges.Proposals);
         Assert.Equal([1, 2], without.NewIsr.Select(member => member.BrokerId));
-        partition.OnIsrAnswer(without, new IsrAnswer(ErrorCode.None, 0, [1, 2], 1));
+        partition.OnIsrChangeResult(without, new IsrChangeResult(ErrorCode.None, 0, [1, 2], 1));
         Assert.Equal(1, partition.HighWatermark);
         Fetch(partition, 3, 0);
         Assert.Single(IsrChanges.Proposals);
@@ -200,7 +200,7 @@ public sealed class LeadingTests : IDisposable
         Fetch(partition, 2, 0);
         Fetch(partition, 3, 0);
         IsrProposal first = Assert.Single(IsrChanges.Proposals);
-        partition.OnIsrAnswer(first, IsrAnswer.Refused(ErrorCode.IneligibleReplica));
+        partition.OnIsrChangeResult(first, IsrChangeResult.Refused(ErrorCode.IneligibleReplica));
         Fetch(partition, 3, 0);
         Assert.Equal([1, 3], IsrChanges.Proposals[1].NewIsr.Select(member => member.BrokerId));
     }
@@ -214,7 +214,7 @@ public sealed class LeadingTests : IDisposable
     {
         Partition partition = Lead([1, 2], [1]);
         Fetch(partition, 2, 0);
-        Assert.Equal(isAgain, partition.OnIsrAnswer(IsrChanges.Proposals[0], IsrAnswer.Refused(error)));
+        Assert.Equal(isAgain, partition.OnIsrChangeResult(IsrChanges.Proposals[0], IsrChangeResult.Refused(error)));
         Append(partition, 1);
         Assert.Equal(0, partition.HighWatermark);
         ChangeIsr(1, 2);
@@ -230,11 +230,11 @@ public sealed class LeadingTests : IDisposable
         Fetch(partition, 2, 0);
         IsrProposal proposal = IsrChanges.Proposals[0];
         ChangeIsr(1, 2);
-        Assert.False(partition.OnIsrAnswer(proposal, IsrAnswer.Refused(ErrorCode.InvalidUpdateVersion)));
+        Assert.False(partition.OnIsrChangeResult(proposal, IsrChangeResult.Refused(ErrorCode.InvalidUpdateVersion)));
         Assert.Equal([1, 2], partition.InSyncReplicas);
 
         Fetch(partition, 3, 0);
-        partition.OnIsrAnswer(IsrChanges.Proposals[1], new IsrAnswer(ErrorCode.None, 0, [1, 2, 3], 2));
+        partition.OnIsrChangeResult(IsrChanges.Proposals[1], new IsrChangeResult(ErrorCode.None, 0, [1, 2, 3], 2));
         Assert.Equal([1, 2, 3], partition.InSyncReplicas);
         ChangeIsr(1, 2, 3);
         Assert.Equal([1, 2, 3], partition.InSyncReplicas);
@@ -371,7 +371,7 @@ public sealed class LeadingTests : IDisposable
         using PartitionFixture fixture = new();
         Partition partition = Lead(fixture, [1, 2], [1]);
         Assert.True(partition.IsSureToLead);
-        fixture.UninformedUntil = long.MaxValue;
+        fixture.MetadataStaleUntil = long.MaxValue;
         Assert.False(partition.IsSureToLead);
     }
 
@@ -418,11 +418,11 @@ public sealed class LeadingTests : IDisposable
         Fetch(partition, 2, 0);
         Assert.True(partition.IsSureToLead);
 
-        fixture.UninformedUntil = long.MaxValue;
+        fixture.MetadataStaleUntil = long.MaxValue;
         Assert.False(partition.IsSureToLead);
 
         fixture.Time.Advance(TimeSpan.FromMilliseconds(10));
-        fixture.UninformedUntil = fixture.Time.GetTimestamp();
+        fixture.MetadataStaleUntil = fixture.Time.GetTimestamp();
         Assert.False(partition.IsSureToLead);
         FetchTwice(partition, 2);
         Assert.True(partition.IsSureToLead);

@@ -27,7 +27,7 @@ internal sealed class PartitionFixture : IDisposable
         Registry = new PartitionRegistry(
             new PartitionRegistryOptions(1, Records.Id(1001), ReplicaLagTimeMaxMs: 30_000, FetchWaitMaxMs: fetchWaitMaxMs)
             {
-                UninformedUntil = () => UninformedUntil,
+                MetadataStaleUntil = () => MetadataStaleUntil,
                 IsMetadataCurrent = () => IsMetadataCurrent,
             },
             Logs,
@@ -41,7 +41,7 @@ internal sealed class PartitionFixture : IDisposable
     public FakeTimeProvider Time { get; } = new(DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_000));
 
     /// <summary>Until when the broker does not hear which partitions it leads.</summary>
-    public long UninformedUntil { get; set; }
+    public long MetadataStaleUntil { get; set; }
 
     public bool IsMetadataCurrent { get; set; }
 

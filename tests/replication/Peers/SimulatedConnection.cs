@@ -37,20 +37,20 @@ internal sealed class SimulatedConnection : IPeerConnection
         }
     }
 
-    public async ValueTask<PeerAnswer<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation)
+    public async ValueTask<PeerResult<TResponse>> SendAsync<TResponse>(PeerRequest<TResponse> request, CancellationToken cancellation)
         where TResponse : class, IWireMessage<TResponse>
     {
         if (_isDisposed)
         {
-            return PeerAnswer<TResponse>.Failed(PeerFailure.Closed, "closed on this side");
+            return PeerResult<TResponse>.Failed(PeerFailure.Closed, "closed on this side");
         }
         if (_network.Find(Endpoint) is not { } node)
         {
-            return PeerAnswer<TResponse>.Failed(PeerFailure.Unreachable, "nobody listens");
+            return PeerResult<TResponse>.Failed(PeerFailure.Unreachable, "nobody listens");
         }
         if (node.Find(request.Key, request.MinVersion, request.MaxVersion) is not { } api)
         {
-            return PeerAnswer<TResponse>.Failed(PeerFailure.UnsupportedVersion, $"{request.Key} is not served");
+            return PeerResult<TResponse>.Failed(PeerFailure.UnsupportedVersion, $"{request.Key} is not served");
         }
         Task<string> broken = Connect();
         byte[] bytes = SimulatedNode.Encode(request.Build(api.Version), api.Version);
@@ -59,13 +59,13 @@ internal sealed class SimulatedConnection : IPeerConnection
         {
             Task first = await Task.WhenAny(answer, broken).WaitAsync(request.Timeout, _time, cancellation).ConfigureAwait(false);
             return first == broken
-                ? PeerAnswer<TResponse>.Failed(PeerFailure.Disconnected, await broken.ConfigureAwait(false))
+                ? PeerResult<TResponse>.Failed(PeerFailure.Disconnected, await broken.ConfigureAwait(false))
                 : Read<TResponse>(await answer.ConfigureAwait(false), api.Version);
         }
         catch (TimeoutException)
         {
             Break("no answer in time");
-            return PeerAnswer<TResponse>.Failed(PeerFailure.TimedOut, "no answer in time");
+            return PeerResult<TResponse>.Failed(PeerFailure.TimedOut, "no answer in time");
         }
     }
 
@@ -137,10 +137,10 @@ internal sealed class SimulatedConnection : IPeerConnection
     private Task ArriveAsync(string from, string to) =>
         _network.IsCut(from, to) ? new TaskCompletionSource().Task : _network.TravelAsync();
 
-    private static PeerAnswer<TResponse> Read<TResponse>(byte[] bytes, short version)
+    private static PeerResult<TResponse> Read<TResponse>(byte[] bytes, short version)
         where TResponse : class, IWireMessage<TResponse>
     {
         var reader = new WireReader(bytes);
-        return PeerAnswer<TResponse>.Of(TResponse.Read(ref reader, version), version);
+        return PeerResult<TResponse>.Of(TResponse.Read(ref reader, version), version);
     }
 }

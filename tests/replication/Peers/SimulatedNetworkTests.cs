@@ -23,7 +23,7 @@ public sealed class SimulatedNetworkTests
     [Fact]
     public async Task A_request_is_answered_by_what_the_node_serves()
     {
-        PeerAnswer<ListGroupsResponse> answer = await AskAsync();
+        PeerResult<ListGroupsResponse> answer = await AskAsync();
         Assert.Equal(7, answer.Response.ThrottleTimeMs);
         Assert.Equal(
             PeerFailure.UnsupportedVersion, (await _connection.SendAsync(PeerRequest.Of(new DescribeClusterRequest(), Timeout))).Failure);
@@ -35,7 +35,7 @@ public sealed class SimulatedNetworkTests
         foreach ((string from, string to) in new[] { ("a", "b"), ("b", "a") })
         {
             _network.Cut(from, to);
-            Task<PeerAnswer<ListGroupsResponse>> asked = AskAsync();
+            Task<PeerResult<ListGroupsResponse>> asked = AskAsync();
             Assert.False(asked.IsCompleted);
             _time.Advance(Timeout);
             Assert.Equal(PeerFailure.TimedOut, (await asked).Failure);
@@ -48,12 +48,12 @@ public sealed class SimulatedNetworkTests
     public async Task A_node_that_ends_breaks_what_is_under_way()
     {
         _network.Delay = TimeSpan.FromMilliseconds(10);
-        Task<PeerAnswer<ListGroupsResponse>> asked = AskAsync();
+        Task<PeerResult<ListGroupsResponse>> asked = AskAsync();
         _network.Stop("b", 9093);
         Assert.Equal(PeerFailure.Disconnected, (await asked).Failure);
         Assert.Equal(PeerFailure.Unreachable, (await AskAsync()).Failure);
     }
 
-    private Task<PeerAnswer<ListGroupsResponse>> AskAsync() =>
+    private Task<PeerResult<ListGroupsResponse>> AskAsync() =>
         _connection.SendAsync(PeerRequest.Of(new ListGroupsRequest(), Timeout)).AsTask();
 }

@@ -159,7 +159,7 @@ internal sealed class InMemoryQuorum : IMetadataQuorum
         return new(OutcomeOf(proposal));
     }
 
-    public string? UpgradeKRaftVersion(int epoch, short level, bool isTrial) => level == KRaftVersion ? null : "The level is fixed.";
+    public string? UpgradeKRaftVersion(int epoch, short level, bool validateOnly) => level == KRaftVersion ? null : "The level is fixed.";
 
     public void Resign(int epoch)
     {

@@ -190,7 +190,7 @@ internal sealed class KRaftCluster : IAsyncDisposable
         DirectoryId = DirectoryOf(id),
         ClusterId = "cluster",
         CanBeVoter = IsController(id),
-        JoinsByItself = JoinByThemselves,
+        AutoJoinEnable = JoinByThemselves,
         Voters = IsFormattedWithVoters ? [] : [.. Enumerable.Range(1, _voters).Select(voter => new Voter(voter, Uuid.Zero, [EndpointOf(voter)]) { KRaftVersions = new VersionRange(0, 0) })],
         BootstrapServers = IsFormattedWithVoters ? [.. Enumerable.Range(1, _voters).Select(voter => (Host(voter), Port))] : [],
         HasUnknownVoters = IsFormattedWithVoters,

@@ -70,7 +70,7 @@ public sealed class KRaftVotersTests
         await cluster.AppendAsync("a");
         Assert.All(cluster.Running.Values, node => Assert.Equal(0, node.Quorum.KRaftVersion));
         await Eventually.True(
-            () => cluster.Running.Values.Any(node => node.Quorum.UpgradeKRaftVersion(node.Quorum.Leader.Epoch, 1, isTrial: false) is null), "all voters have introduced themselves");
+            () => cluster.Running.Values.Any(node => node.Quorum.UpgradeKRaftVersion(node.Quorum.Leader.Epoch, 1, validateOnly: false) is null), "all voters have introduced themselves");
         await cluster.AppendAsync("b");
         await Eventually.True(() => cluster.Running.Values.All(node => node.Quorum.KRaftVersion == 1), "kraft.version 1 everywhere");
         await cluster.AddVoterAsync(4);

@@ -78,7 +78,7 @@ internal sealed class LeverStorage : IStorage
 
     public StorageVolume Volume(string directory) => _memory.Volume(directory);
 
-    private void ThrowIfNoRoom(long end, long length)
+    private void ThrowIfNoSpace(long end, long length)
     {
         if (IsFull && end > length)
         {
@@ -106,7 +106,7 @@ internal sealed class LeverStorage : IStorage
 
         public void Write(ReadOnlySpan<byte> source, long position)
         {
-            storage.ThrowIfNoRoom(position + source.Length, inner.Length);
+            storage.ThrowIfNoSpace(position + source.Length, inner.Length);
             inner.Write(source, position);
         }
 

@@ -113,7 +113,7 @@ public class AuthorizerTests
         await broker.UpgradeAsync();
         Assert.All((await broker.Parts.Controller.HandleAsync(new CreateAclsRequest { Creations = [.. rules] })).Results, result => Assert.Equal(ErrorCode.None, result.ErrorCode));
         MetadataImage image = broker.Parts.Image;
-        return new Authorizer(() => image, new AuthorizerConfig { SuperUsers = new HashSet<string> { "User:root" }, AllowsWithoutRule = allowsWithoutRule });
+        return new Authorizer(() => image, new AuthorizerConfig { SuperUsers = new HashSet<string> { "User:root" }, AllowsWithoutAcl = allowsWithoutRule });
     }
 
     private static Rule Of(string topic, AclOperation operation, sbyte pattern = 3, string principal = Alice, string host = "*", sbyte permission = 3) => new()

@@ -30,7 +30,7 @@ internal sealed class EchoBroker : IAsyncDisposable
     {
         _broker = broker;
         MetadataImage Image() => broker.Parts.Image;
-        var config = new AuthorizerConfig { SuperUsers = new HashSet<string>(), AllowsWithoutRule = false };
+        var config = new AuthorizerConfig { SuperUsers = new HashSet<string>(), AllowsWithoutAcl = false };
         var control = new AccessControl(new Authorizer(Image, config), Image, createsTopics: true, broker.Clock, broker.Loggers.CreateLogger<AccessControl>());
         var checks = new AccessChecks(control, isController);
         Samples = new SampleMessages(broker.TopicId);

@@ -54,7 +54,7 @@ public class HostileAccessTests
     {
         List<int> items = [.. Enumerable.Range(0, 3_000_000)];
 
-        var denied = await Task.Run(() => AccessChecks.TakeOut(items, item => item % 2 == 0 ? ErrorCode.None : ErrorCode.TopicAuthorizationFailed)).WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+        var denied = await Task.Run(() => AccessChecks.RemoveDenied(items, item => item % 2 == 0 ? ErrorCode.None : ErrorCode.TopicAuthorizationFailed)).WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
 
         Assert.Equal((1_500_000, 1_500_000), (items.Count, denied.Count));
     }

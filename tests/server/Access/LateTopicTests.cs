@@ -101,7 +101,7 @@ public class LateTopicTests
         await broker.Parts.Controller.HandleAsync(new CreateAclsRequest { Creations = [Allow(AclResourceType.Group), Allow(AclResourceType.TransactionalId)] });
         MetadataImage shown = broker.Parts.Image;
         await broker.CreateTopicAsync(Late, 1);
-        var config = new AuthorizerConfig { SuperUsers = new HashSet<string>(), AllowsWithoutRule = false };
+        var config = new AuthorizerConfig { SuperUsers = new HashSet<string>(), AllowsWithoutAcl = false };
         var control = new AccessControl(new Authorizer(() => shown, config), () => shown, createsTopics: false, broker.Clock, broker.Loggers.CreateLogger<AccessControl>());
         var checks = new AccessChecks(control, isController: false);
         return new TestServer(broker.Clock, null, [.. apis.Select(api => checks.Guard(broker.Handlers.Find((short)api)!))]);

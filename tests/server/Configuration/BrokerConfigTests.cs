@@ -94,8 +94,8 @@ public class BrokerConfigTests
     {
         string[] broker = ["process.roles=broker", "controller.quorum.bootstrap.servers=c1:9093", "controller.quorum.auto.join.enable=true"];
         Assert.Contains("controller role", Assert.Throws<ConfigException>(() => TestConfig.Load(broker)).Message, StringComparison.Ordinal);
-        Assert.True(new QuorumSettings(TestConfig.Load("controller.quorum.auto.join.enable=true").Read).JoinsByItself);
-        Assert.False(new QuorumSettings(TestConfig.Load().Read).JoinsByItself);
+        Assert.True(new QuorumSettings(TestConfig.Load("controller.quorum.auto.join.enable=true").Read).AutoJoinEnable);
+        Assert.False(new QuorumSettings(TestConfig.Load().Read).AutoJoinEnable);
     }
 
     [Fact]

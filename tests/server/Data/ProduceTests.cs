@@ -207,7 +207,7 @@ public class ProduceTests
         await using var fixture = new DataFixture();
         using TestClient client = await fixture.ConnectAsync();
         var asked = new TaskCompletionSource();
-        var answer = new TaskCompletionSource<PartitionsAnswer>();
+        var answer = new TaskCompletionSource<AddPartitionsResult>();
         fixture.Participation.Answer = _ =>
         {
             asked.TrySetResult();
@@ -223,7 +223,7 @@ public class ProduceTests
         await asked.Task;
         await client.SendAsync(next, 9);
         await client.SendAsync(Request(9, -1, 0, fixture.Batch("c")), 9);
-        answer.SetResult(new PartitionsAnswer(ErrorCode.None));
+        answer.SetResult(new AddPartitionsResult(ErrorCode.None));
 
         for (int offset = 0; offset < 3; offset++)
         {
@@ -239,7 +239,7 @@ public class ProduceTests
         using TestClient client = await fixture.ConnectAsync();
         foreach ((int sequence, ErrorCode answer) in new[] { (0, ErrorCode.CoordinatorNotAvailable), (1, ErrorCode.None) })
         {
-            fixture.Participation.Answer = _ => Task.FromResult(new PartitionsAnswer(answer));
+            fixture.Participation.Answer = _ => Task.FromResult(new AddPartitionsResult(answer));
             using var builder = new RecordBatchBuilder { IsTransactional = true, ProducerId = 1, ProducerEpoch = 0, BaseSequence = sequence };
             ProduceRequest request = Request(9, -1, 0, DataFixture.BatchOf(builder, "a"));
             request.TransactionalId = "t";

@@ -7,9 +7,9 @@ namespace Compat.Server.Tests.Data;
 internal sealed class TestParticipation : ITransactionParticipation
 {
     /// <summary>What the coordinator answers.</summary>
-    public Func<PartitionsInTransaction, Task<PartitionsAnswer>> Answer { get; set; } = _ => Task.FromResult(new PartitionsAnswer(ErrorCode.None));
+    public Func<PartitionsInTransaction, Task<AddPartitionsResult>> Answer { get; set; } = _ => Task.FromResult(new AddPartitionsResult(ErrorCode.None));
 
-    public Task<PartitionsAnswer> AddAsync(PartitionsInTransaction request) => Answer(request);
+    public Task<AddPartitionsResult> AddAsync(PartitionsInTransaction request) => Answer(request);
 
-    public Task<PartitionsAnswer> VerifyAsync(PartitionsInTransaction request) => Answer(request);
+    public Task<AddPartitionsResult> VerifyAsync(PartitionsInTransaction request) => Answer(request);
 }

@@ -71,7 +71,7 @@ public class TransactionMarkerTests
     private static Partition Append(MemoryBroker broker, string topic, int index, byte[] batch)
     {
         Assert.True(broker.Parts.Partitions.TryGet(topic, index, out Partition? partition));
-        Assert.Equal(ErrorCode.None, partition.Log.BeginVerification(Producer, 3, raisesEpoch: false, out TransactionVerification? verification));
+        Assert.Equal(ErrorCode.None, partition.Log.BeginVerification(Producer, 3, bumpsEpoch: false, out TransactionVerification? verification));
         partition.Log.EndVerification(verification!, isVerified: true);
         Assert.Equal(ErrorCode.None, partition.AppendAsLeader(batch, 1, AppendOrigin.Coordinator).ErrorCode);
         return partition;

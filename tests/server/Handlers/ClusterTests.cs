@@ -10,7 +10,7 @@ namespace Compat.Server.Tests.Handlers;
 /// <summary>What describes and changes the cluster: DescribeCluster, DescribeQuorum, UpdateFeatures, ElectLeaders, ListPartitionReassignments, DescribeLogDirs, AlterReplicaLogDirs.</summary>
 public class ClusterTests
 {
-    private const int NotAsked = int.MinValue;
+    private const int NotRequested = int.MinValue;
     private const int EverythingOnTheCluster = 0x1FA0;
     private const sbyte Brokers = 1;
     private const sbyte Controllers = 2;
@@ -25,7 +25,7 @@ public class ClusterTests
         DescribeClusterResponse response = await DescribeAsync(client, version, new() { IncludeFencedBrokers = version >= 2 });
 
         Assert.Equal(
-            (ErrorCode.None, null, Brokers, broker.Parts.ClusterId, broker.Parts.NodeId, NotAsked),
+            (ErrorCode.None, null, Brokers, broker.Parts.ClusterId, broker.Parts.NodeId, NotRequested),
             (response.ErrorCode, response.ErrorMessage, response.EndpointType, response.ClusterId, response.ControllerId, response.ClusterAuthorizedOperations));
         DescribeClusterResponse.DescribeClusterBroker node = Assert.Single(response.Brokers);
         Assert.Equal((broker.Parts.NodeId, "127.0.0.1", 9092, "r1", false), (node.BrokerId, node.Host, node.Port, node.Rack, node.IsFenced));

@@ -12,7 +12,7 @@ namespace Compat.Server.Tests.Handlers;
 
 public class MetadataTests
 {
-    private const int NotAsked = int.MinValue;
+    private const int NotRequested = int.MinValue;
     private const int EverythingOnATopic = 0xDF8;
     private const int EverythingOnTheCluster = 0x1FA0;
 
@@ -29,10 +29,10 @@ public class MetadataTests
         Assert.Equal((broker.Parts.NodeId, "127.0.0.1", 9092, version >= 1 ? "r1" : null), (node.NodeId, node.Host, node.Port, node.Rack));
         Assert.Equal(version >= 2 ? broker.Parts.ClusterId : null, response.ClusterId);
         Assert.Equal(version >= 1 ? broker.Parts.NodeId : -1, response.ControllerId);
-        Assert.Equal((ErrorCode.None, 0, NotAsked), (response.ErrorCode, response.ThrottleTimeMs, response.ClusterAuthorizedOperations));
+        Assert.Equal((ErrorCode.None, 0, NotRequested), (response.ErrorCode, response.ThrottleTimeMs, response.ClusterAuthorizedOperations));
         MetadataResponse.MetadataResponseTopic topic = Assert.Single(response.Topics);
         Assert.Equal(
-            (ErrorCode.None, MemoryBroker.Topic, version >= 10 ? broker.TopicId : Uuid.Zero, false, NotAsked),
+            (ErrorCode.None, MemoryBroker.Topic, version >= 10 ? broker.TopicId : Uuid.Zero, false, NotRequested),
             (topic.ErrorCode, topic.Name, topic.TopicId, topic.IsInternal, topic.TopicAuthorizedOperations));
         Assert.Equal([0, 1], topic.Partitions.Select(partition => partition.PartitionIndex));
         Assert.All(topic.Partitions, partition =>
@@ -160,7 +160,7 @@ public class MetadataTests
             version);
 
         Assert.Equal(EverythingOnATopic, response.Topics[0].TopicAuthorizedOperations);
-        Assert.Equal(version <= 10 ? EverythingOnTheCluster : NotAsked, response.ClusterAuthorizedOperations);
+        Assert.Equal(version <= 10 ? EverythingOnTheCluster : NotRequested, response.ClusterAuthorizedOperations);
     }
 
     [Fact]

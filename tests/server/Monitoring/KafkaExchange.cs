@@ -7,7 +7,7 @@ namespace Compat.Server.Tests.Monitoring;
 internal static class KafkaExchange
 {
     /// <summary>The largest answer that is read.</summary>
-    private const int MaxAnswerBytes = 1024 * 1024;
+    private const int MaxResponseBytes = 1024 * 1024;
 
     /// <summary>Sends a request and reads its answer.</summary>
     /// <exception cref="IOException">The connection ended.</exception>
@@ -20,7 +20,7 @@ internal static class KafkaExchange
         byte[] length = new byte[sizeof(int)];
         await stream.ReadExactlyAsync(length, cancellation);
         int size = BinaryPrimitives.ReadInt32BigEndian(length);
-        if (size is < 0 or > MaxAnswerBytes)
+        if (size is < 0 or > MaxResponseBytes)
         {
             throw new WireFormatException($"an answer of {size} bytes");
         }

@@ -41,7 +41,7 @@ public sealed class PeerConnectionTests : IAsyncDisposable
     {
         Serve(new Groups());
         Assert.False(_connection.IsConnected);
-        using PeerAnswer<ListGroupsResponse> answer = await AskAsync();
+        using PeerResult<ListGroupsResponse> answer = await AskAsync();
         Assert.Equal(PeerFailure.None, answer.Failure);
         Assert.Equal(("group", (short)4), (answer.Response.Groups.Single().GroupId, answer.Version));
         Assert.True(_connection.IsConnected);
@@ -53,7 +53,7 @@ public sealed class PeerConnectionTests : IAsyncDisposable
     {
         var node = new OlderNode(newestApiVersions: 4);
         _ = node.ServeAsync(_dialer.Listen(Node));
-        using PeerAnswer<ListGroupsResponse> answer = await AskAsync();
+        using PeerResult<ListGroupsResponse> answer = await AskAsync();
         Assert.Equal((PeerFailure.None, null), (answer.Failure, answer.Reason));
         Assert.Equal("group", answer.Response.Groups.Single().GroupId);
         Assert.Equal([ApiCatalog.Get(ApiKey.ApiVersions).LatestStableVersion, 4], node.Asked);
@@ -67,7 +67,7 @@ public sealed class PeerConnectionTests : IAsyncDisposable
     public async Task A_node_that_answers_what_is_of_no_use_is_not_unreachable()
     {
         _ = new OlderNode(newestApiVersions: 5, ErrorCode.InvalidRequest).ServeAsync(_dialer.Listen(Node));
-        using PeerAnswer<ListGroupsResponse> answer = await AskAsync();
+        using PeerResult<ListGroupsResponse> answer = await AskAsync();
         Assert.Equal(PeerFailure.Malformed, answer.Failure);
         Assert.Contains("InvalidRequest", answer.Reason);
     }
@@ -76,7 +76,7 @@ public sealed class PeerConnectionTests : IAsyncDisposable
     public async Task Requests_share_one_connection_and_are_answered_in_their_order()
     {
         Serve(new Groups());
-        PeerAnswer<ListGroupsResponse>[] answers = await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => AskAsync()));
+        PeerResult<ListGroupsResponse>[] answers = await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => AskAsync()));
         Assert.All(answers, answer => Assert.True(answer.IsAnswered));
         Assert.Equal(1, _dialer.Attempts);
     }
@@ -85,9 +85,9 @@ public sealed class PeerConnectionTests : IAsyncDisposable
     public async Task What_the_node_does_not_serve_is_not_sent()
     {
         Serve(new Groups());
-        PeerAnswer<DescribeClusterResponse> answer = await _connection.SendAsync(PeerRequest.Of(new DescribeClusterRequest(), Timeout));
+        PeerResult<DescribeClusterResponse> answer = await _connection.SendAsync(PeerRequest.Of(new DescribeClusterRequest(), Timeout));
         Assert.Equal(PeerFailure.UnsupportedVersion, answer.Failure);
-        PeerAnswer<ListGroupsResponse> tooNew = await _connection.SendAsync(
+        PeerResult<ListGroupsResponse> tooNew = await _connection.SendAsync(
             PeerRequest.From(ApiKey.ListGroups, 5, Timeout, _ => new ListGroupsRequest()));
         Assert.Equal(PeerFailure.UnsupportedVersion, tooNew.Failure);
     }
@@ -110,7 +110,7 @@ public sealed class PeerConnectionTests : IAsyncDisposable
     {
         var silent = new Groups { IsSilent = true };
         Serve(silent);
-        Task<PeerAnswer<ListGroupsResponse>> asked = AskAsync();
+        Task<PeerResult<ListGroupsResponse>> asked = AskAsync();
         await silent.Asked.Task;
         await _server!.DisposeAsync();
         Assert.Equal(PeerFailure.Disconnected, (await asked).Failure);
@@ -121,7 +121,7 @@ public sealed class PeerConnectionTests : IAsyncDisposable
     {
         var silent = new Groups { IsSilent = true };
         Serve(silent);
-        Task<PeerAnswer<ListGroupsResponse>> asked = AskAsync();
+        Task<PeerResult<ListGroupsResponse>> asked = AskAsync();
         await silent.Asked.Task;
         _time.Advance(Timeout);
         Assert.Equal(PeerFailure.TimedOut, (await asked).Failure);
@@ -133,7 +133,7 @@ public sealed class PeerConnectionTests : IAsyncDisposable
     {
         var silent = new Groups { IsSilent = true };
         Serve(silent);
-        Task<PeerAnswer<ListGroupsResponse>> asked = AskAsync(mostSilence: TimeSpan.FromSeconds(2));
+        Task<PeerResult<ListGroupsResponse>> asked = AskAsync(maxSilence: TimeSpan.FromSeconds(2));
         await silent.Asked.Task;
         await Eventually.True(() => asked.IsCompleted, _time, TimeSpan.FromMilliseconds(100));
 
@@ -150,10 +150,10 @@ public sealed class PeerConnectionTests : IAsyncDisposable
         var groups = new Groups { IsSilent = true };
         var next = new Clusters();
         Serve(groups, next);
-        Task<PeerAnswer<ListGroupsResponse>> first = AskAsync();
+        Task<PeerResult<ListGroupsResponse>> first = AskAsync();
         await groups.Asked.Task;
-        Task<PeerAnswer<DescribeClusterResponse>> second = _connection.SendAsync(
-            PeerRequest.Of(new DescribeClusterRequest(), Timeout) with { MostSilence = TimeSpan.FromSeconds(2) }).AsTask();
+        Task<PeerResult<DescribeClusterResponse>> second = _connection.SendAsync(
+            PeerRequest.Of(new DescribeClusterRequest(), Timeout) with { MaxSilence = TimeSpan.FromSeconds(2) }).AsTask();
         await next.Asked.Task;
 
         _time.Advance(TimeSpan.FromSeconds(1.9));
@@ -171,7 +171,7 @@ public sealed class PeerConnectionTests : IAsyncDisposable
         Serve(new Groups());
         var patient = new PeerOptions { ClientId = "1", SoftwareVersion = "1.0", ConnectTimeout = TimeSpan.FromDays(1) };
         await using IPeerConnection connection = new PeerNetwork(_dialer, patient, _time).Open(Node, _observer);
-        Task<PeerAnswer<ListGroupsResponse>> asked = connection.SendAsync(PeerRequest.Of(new ListGroupsRequest(), TimeSpan.FromDays(1))).AsTask();
+        Task<PeerResult<ListGroupsResponse>> asked = connection.SendAsync(PeerRequest.Of(new ListGroupsRequest(), TimeSpan.FromDays(1))).AsTask();
         await Eventually.True(() => _dialer.Attempts >= 2, _time, TimeSpan.FromMilliseconds(100));
 
         Assert.True((await asked).IsAnswered);
@@ -183,9 +183,9 @@ public sealed class PeerConnectionTests : IAsyncDisposable
         var groups = new Groups { IsSilent = true };
         Serve(groups);
         using var cancellation = new CancellationTokenSource();
-        Task<PeerAnswer<ListGroupsResponse>> given = AskAsync(cancellation.Token);
+        Task<PeerResult<ListGroupsResponse>> given = AskAsync(cancellation.Token);
         await groups.Asked.Task;
-        Task<PeerAnswer<ListGroupsResponse>> other = AskAsync();
+        Task<PeerResult<ListGroupsResponse>> other = AskAsync();
         await cancellation.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => given);
         groups.Release.SetResult();
@@ -197,7 +197,7 @@ public sealed class PeerConnectionTests : IAsyncDisposable
     public async Task A_node_that_cannot_be_reached_is_tried_again_only_after_a_pause()
     {
         Assert.Equal(PeerFailure.Unreachable, (await AskAsync()).Failure);
-        Task<PeerAnswer<ListGroupsResponse>> second = AskAsync();
+        Task<PeerResult<ListGroupsResponse>> second = AskAsync();
         Serve(new Groups());
         Assert.Equal(1, _dialer.Attempts);
         await Eventually.True(() => second.IsCompleted, _time, TimeSpan.FromMilliseconds(20));
@@ -223,8 +223,8 @@ public sealed class PeerConnectionTests : IAsyncDisposable
         _server.Start(Node.ListenerName, _dialer.Listen(Node));
     }
 
-    private Task<PeerAnswer<ListGroupsResponse>> AskAsync(CancellationToken cancellation = default, TimeSpan? mostSilence = null) =>
-        _connection.SendAsync(PeerRequest.Of(new ListGroupsRequest(), Timeout) with { MostSilence = mostSilence }, cancellation).AsTask();
+    private Task<PeerResult<ListGroupsResponse>> AskAsync(CancellationToken cancellation = default, TimeSpan? maxSilence = null) =>
+        _connection.SendAsync(PeerRequest.Of(new ListGroupsRequest(), Timeout) with { MaxSilence = maxSilence }, cancellation).AsTask();
 
     private sealed class Groups : ApiHandler<ListGroupsRequest, ListGroupsResponse>
     {
@@ -262,7 +262,7 @@ public sealed class PeerConnectionTests : IAsyncDisposable
 
         public TaskCompletionSource Release { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        internal override bool MayRunBeside(RequestKind earlier) => earlier is Groups;
+        internal override bool MayRunConcurrentlyWith(RequestKind earlier) => earlier is Groups;
 
         public override async ValueTask<DescribeClusterResponse?> HandleAsync(DescribeClusterRequest request, RequestContext context)
         {

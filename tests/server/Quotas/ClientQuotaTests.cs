@@ -155,7 +155,7 @@ public class ClientQuotaTests
             return TimeSpan.FromMilliseconds(response.ThrottleTimeMs);
         }
 
-        Assert.All(Enumerable.Range(0, MeterTable<QuotaKey, ClientRate>.MostMeters), client => Assert.Equal(TimeSpan.Zero, Count($"{client}", 1)));
+        Assert.All(Enumerable.Range(0, MeterTable<QuotaKey, ClientRate>.MaxMeters), client => Assert.Equal(TimeSpan.Zero, Count($"{client}", 1)));
 
         Assert.NotEqual(TimeSpan.Zero, Count("late", 1_000_000));
         Assert.NotEqual(TimeSpan.Zero, Count("later", 1));
@@ -164,9 +164,9 @@ public class ClientQuotaTests
         Assert.Equal(TimeSpan.Zero, Count("later", 1));
 
         // Ids that would take much memory share one from the beginning.
-        Assert.NotEqual(TimeSpan.Zero, Count(new string('a', ClientQuotas.LongestClientId + 1), 1_000_000));
-        Assert.NotEqual(TimeSpan.Zero, Count(new string('b', ClientQuotas.LongestClientId + 1), 1));
-        Assert.Equal(TimeSpan.Zero, Count(new string('b', ClientQuotas.LongestClientId), 1));
+        Assert.NotEqual(TimeSpan.Zero, Count(new string('a', ClientQuotas.MaxClientIdLength + 1), 1_000_000));
+        Assert.NotEqual(TimeSpan.Zero, Count(new string('b', ClientQuotas.MaxClientIdLength + 1), 1));
+        Assert.Equal(TimeSpan.Zero, Count(new string('b', ClientQuotas.MaxClientIdLength), 1));
     }
 
     [Fact]

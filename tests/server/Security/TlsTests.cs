@@ -332,6 +332,6 @@ public class TlsTests
             return content;
         }
 
-        public override long AgeOf(string path) => Current.GetHashCode(StringComparison.Ordinal);
+        public override long LastWriteTicksOf(string path) => Current.GetHashCode(StringComparison.Ordinal);
     }
 }

@@ -134,11 +134,11 @@ public class ClientTelemetryTests
     {
         await using MemoryBroker broker = await StartAsync();
         using TestClient client = await broker.ConnectAsync();
-        byte[] much = OtlpMessage.Of([.. Enumerable.Range(0, ClientTelemetry.MostSeriesOfClient + 1).Select(i => OtlpMessage.Gauge($"m{i}", i))]);
-        for (int i = 0; i < ClientTelemetry.MostClients; i++)
+        byte[] much = OtlpMessage.Of([.. Enumerable.Range(0, ClientTelemetry.MaxSeriesPerClient + 1).Select(i => OtlpMessage.Gauge($"m{i}", i))]);
+        for (int i = 0; i < ClientTelemetry.MaxClients; i++)
         {
             GetTelemetrySubscriptionsResponse told = await SubscribeAsync(client);
-            if (i <= ClientTelemetry.MostSeries / ClientTelemetry.MostSeriesOfClient)
+            if (i <= ClientTelemetry.MaxSeries / ClientTelemetry.MaxSeriesPerClient)
             {
                 PushTelemetryRequest push = new() { ClientInstanceId = told.ClientInstanceId, SubscriptionId = told.SubscriptionId, Metrics = much };
                 Assert.Equal(ErrorCode.None, (await client.AskAsync<PushTelemetryRequest, PushTelemetryResponse>(push, 0)).ErrorCode);
@@ -146,8 +146,8 @@ public class ClientTelemetryTests
         }
 
         Assert.Empty((await SubscribeAsync(client)).RequestedMetrics);
-        Assert.Equal((ClientTelemetry.MostClients, ClientTelemetry.MostSeries), (broker.Parts.Telemetry.Read().Clients, broker.Parts.Telemetry.Read().Series.Count));
-        Assert.Equal(ClientTelemetry.MostSeries / ClientTelemetry.MostSeriesOfClient + ClientTelemetry.MostSeriesOfClient + 1, broker.Parts.Telemetry.Counts.Dropped);
+        Assert.Equal((ClientTelemetry.MaxClients, ClientTelemetry.MaxSeries), (broker.Parts.Telemetry.Read().Clients, broker.Parts.Telemetry.Read().Series.Count));
+        Assert.Equal(ClientTelemetry.MaxSeries / ClientTelemetry.MaxSeriesPerClient + ClientTelemetry.MaxSeriesPerClient + 1, broker.Parts.Telemetry.Counts.Dropped);
         broker.Time.Advance(TimeSpan.FromSeconds(61));
         Assert.NotEmpty((await SubscribeAsync(client)).RequestedMetrics);
     }

@@ -19,8 +19,8 @@ public class OtlpReaderTests
     public void Of_too_many_numbers_and_too_long_names_a_part_is_read()
     {
         byte[] metric = OtlpMessage.Gauge(new string('x', 1000), 1);
-        List<OtlpPoint> points = OtlpReader.Read(OtlpMessage.Of([.. Enumerable.Repeat(metric, OtlpReader.MostPoints + 1)]));
-        Assert.Equal((OtlpReader.MostPoints, OtlpPoint.MostTextBytes), (points.Count, points[0].Name.Length));
+        List<OtlpPoint> points = OtlpReader.Read(OtlpMessage.Of([.. Enumerable.Repeat(metric, OtlpReader.MaxPoints + 1)]));
+        Assert.Equal((OtlpReader.MaxPoints, OtlpPoint.MaxTextBytes), (points.Count, points[0].Name.Length));
     }
 
     [Theory]

@@ -41,16 +41,16 @@ public class ConnectionTests
         await using var server = new TestServer(handler);
         using TestClient client = await server.ConnectAsync();
         byte[] frame = TestClient.Encode(ApiKey.Heartbeat, 4, 1, body => body.Write(new HeartbeatRequest(), 4));
-        Task sending = client.SendAsync([.. Enumerable.Repeat(frame, Connection.MaxRequestsUnderWay + 10)]);
+        Task sending = client.SendAsync([.. Enumerable.Repeat(frame, Connection.MaxInFlightRequests + 10)]);
 
-        List<HeldHandler.Held> held = await handler.TakeAsync(Connection.MaxRequestsUnderWay);
+        List<HeldHandler.Held> held = await handler.TakeAsync(Connection.MaxInFlightRequests);
         Assert.Equal(0, handler.Count);
         held[0].Complete();
         List<HeldHandler.Held> next = await handler.TakeAsync(1);
 
         held.Skip(1).Concat(next).ToList().ForEach(each => each.Complete());
         (await handler.TakeAsync(9)).ForEach(each => each.Complete());
-        for (int i = 0; i < Connection.MaxRequestsUnderWay + 10; i++)
+        for (int i = 0; i < Connection.MaxInFlightRequests + 10; i++)
         {
             Assert.NotNull(await client.ReadFrameAsync());
         }
@@ -61,7 +61,7 @@ public class ConnectionTests
     [Fact]
     public async Task Requests_that_arrived_together_are_all_answered_however_many_they_are()
     {
-        const int Count = (3 * Connection.MaxRequestsUnderWay) + 10;
+        const int Count = (3 * Connection.MaxInFlightRequests) + 10;
         await using var server = new TestServer();
         using TestClient client = await server.ConnectAsync();
         byte[][] frames = [.. Enumerable.Range(0, Count).Select(i => TestClient.Encode(ApiKey.ApiVersions, 0, i, body => body.Write(new ApiVersionsRequest(), 0)))];

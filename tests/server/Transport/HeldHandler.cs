@@ -16,7 +16,7 @@ internal sealed class HeldHandler(params Type[] mayRunBeside) : ApiHandler<Heart
 
     public int Count => _held.Count;
 
-    internal override bool MayRunBeside(RequestKind earlier) => mayRunBeside.Contains(earlier.GetType());
+    internal override bool MayRunConcurrentlyWith(RequestKind earlier) => mayRunBeside.Contains(earlier.GetType());
 
     public override ValueTask<HeartbeatResponse?> HandleAsync(HeartbeatRequest request, RequestContext context)
     {

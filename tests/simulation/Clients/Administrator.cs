@@ -44,7 +44,7 @@ internal sealed class Administrator(SimulationContext context, int number)
         };
         do
         {
-            using PeerAnswer<CreateTopicsResponse> answer = await _client.AskAnyAsync(ClusterClient.Request(request));
+            using PeerResult<CreateTopicsResponse> answer = await _client.AskAnyAsync(ClusterClient.Request(request));
             if (answer.IsAnswered && answer.Response.Topics[0].ErrorCode is ErrorCode.None or ErrorCode.TopicAlreadyExists)
             {
                 Changes++;
@@ -67,7 +67,7 @@ internal sealed class Administrator(SimulationContext context, int number)
             await ProduceAsync(topic, record % 2);
         }
 
-        using PeerAnswer<DeleteTopicsResponse> answer = await _client.AskAnyAsync(ClusterClient.Request(
+        using PeerResult<DeleteTopicsResponse> answer = await _client.AskAnyAsync(ClusterClient.Request(
             6, new DeleteTopicsRequest { TimeoutMs = 3_000, Topics = [new DeleteTopicsRequest.DeleteTopicState { Name = topic }] }));
         Changes++;
     }
@@ -81,7 +81,7 @@ internal sealed class Administrator(SimulationContext context, int number)
 
         using var builder = new RecordBatchBuilder();
         builder.Append(_client.Clock.GetUtcNow().ToUnixTimeMilliseconds(), null, new byte[100]);
-        using PeerAnswer<ProduceResponse> answer = await _client.AskAsync(leader, ClusterClient.Request(new ProduceRequest
+        using PeerResult<ProduceResponse> answer = await _client.AskAsync(leader, ClusterClient.Request(new ProduceRequest
         {
             Acks = (short)(_client.Random.Next(1, 3) == 1 ? 1 : -1),
             TimeoutMs = 1_000,
@@ -99,7 +99,7 @@ internal sealed class Administrator(SimulationContext context, int number)
 
     private async Task ElectAsync()
     {
-        using PeerAnswer<ElectLeadersResponse> answer = await _client.AskAnyAsync(
+        using PeerResult<ElectLeadersResponse> answer = await _client.AskAnyAsync(
             ClusterClient.Request(new ElectLeadersRequest { TopicPartitions = null, TimeoutMs = 3_000 }));
         Changes++;
     }
@@ -128,7 +128,7 @@ internal sealed class Administrator(SimulationContext context, int number)
                 },
             ],
         };
-        using PeerAnswer<AlterPartitionReassignmentsResponse> answer = await _client.AskAnyAsync(ClusterClient.Request(request));
+        using PeerResult<AlterPartitionReassignmentsResponse> answer = await _client.AskAnyAsync(ClusterClient.Request(request));
         Changes++;
     }
 }

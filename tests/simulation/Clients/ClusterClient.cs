@@ -59,11 +59,11 @@ internal sealed class ClusterClient : IBrokerDirectory
     }
 
     /// <summary>Asks a broker; a failure is a value.</summary>
-    public Task<PeerAnswer<TResponse>> AskAsync<TResponse>(int broker, PeerRequest<TResponse> request)
+    public Task<PeerResult<TResponse>> AskAsync<TResponse>(int broker, PeerRequest<TResponse> request)
         where TResponse : class, IWireMessage<TResponse> => Kafka.TrySendAsync(broker, request).AsTask();
 
     /// <summary>Asks a broker, whichever.</summary>
-    public Task<PeerAnswer<TResponse>> AskAnyAsync<TResponse>(PeerRequest<TResponse> request)
+    public Task<PeerResult<TResponse>> AskAnyAsync<TResponse>(PeerRequest<TResponse> request)
         where TResponse : class, IWireMessage<TResponse> => AskAsync(PickBroker()!.Value, request);
 
     /// <summary>A request in the newest version that brokers serve.</summary>

@@ -28,7 +28,7 @@ internal class CoordinatorClient(ClusterClient client, string key, sbyte type)
             return ErrorCode.CoordinatorNotAvailable;
         }
 
-        using PeerAnswer<TResponse> answer = await client.AskAsync(coordinator, request);
+        using PeerResult<TResponse> answer = await client.AskAsync(coordinator, request);
         ErrorCode error = answer.IsAnswered ? errorOf(answer.Response) : ErrorCode.NetworkException;
         if (error == ErrorCode.None)
         {

@@ -47,7 +47,7 @@ internal sealed class PartitionReader(ClusterClient client, string topic, int pa
                 },
             ],
         };
-        using PeerAnswer<FetchResponse> answer = await client.AskAsync(leader, ClusterClient.Request(request));
+        using PeerResult<FetchResponse> answer = await client.AskAsync(leader, ClusterClient.Request(request));
         if (!answer.IsAnswered || answer.Response.ErrorCode != ErrorCode.None || answer.Response.Responses is not [{ Partitions: [{ } data] }])
         {
             await client.FindLeaderAsync(topic, partition, again: true);
@@ -87,7 +87,7 @@ internal sealed class PartitionReader(ClusterClient client, string topic, int pa
                 },
             ],
         };
-        using PeerAnswer<ListOffsetsResponse> answer = await client.AskAsync(leader, ClusterClient.Request(2, request));
+        using PeerResult<ListOffsetsResponse> answer = await client.AskAsync(leader, ClusterClient.Request(2, request));
         if (answer.IsAnswered && answer.Response.Topics is [{ Partitions: [{ ErrorCode: ErrorCode.None } found] }])
         {
             return found.Offset;

@@ -46,7 +46,7 @@ internal sealed class Producer(SimulationContext context, int number)
     {
         while (true)
         {
-            using PeerAnswer<InitProducerIdResponse> answer = await _client.AskAnyAsync(ClusterClient.Request(new InitProducerIdRequest { TransactionalId = null, TransactionTimeoutMs = 60_000 }));
+            using PeerResult<InitProducerIdResponse> answer = await _client.AskAnyAsync(ClusterClient.Request(new InitProducerIdRequest { TransactionalId = null, TransactionTimeoutMs = 60_000 }));
             if (answer.IsAnswered && answer.Response.ErrorCode == ErrorCode.None)
             {
                 (_producerId, _producerEpoch) = (answer.Response.ProducerId, answer.Response.ProducerEpoch);
@@ -99,7 +99,7 @@ internal sealed class Producer(SimulationContext context, int number)
                 },
             ],
         };
-        using PeerAnswer<ProduceResponse> answer = await _client.AskAsync(leader, ClusterClient.Request(request));
+        using PeerResult<ProduceResponse> answer = await _client.AskAsync(leader, ClusterClient.Request(request));
         if (!answer.IsAnswered)
         {
             return (ErrorCode.NetworkException, -1);

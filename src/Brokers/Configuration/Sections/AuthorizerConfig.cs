@@ -14,7 +14,7 @@ internal sealed class AuthorizerConfig(SettingReader read = default)
     private readonly string _superUsers = read.Password("super.users",
         "Users with all permissions, as semicolon-separated User:name entries.") ?? "";
 
-    public bool AllowsWithoutRule { get; init; } = read.Bool("allow.everyone.if.no.acl.found", false,
+    public bool AllowsWithoutAcl { get; init; } = read.Bool("allow.everyone.if.no.acl.found", false,
         "Whether resources without an ACL are open to all users.");
 
     /// <summary>The principals in super.users.</summary>

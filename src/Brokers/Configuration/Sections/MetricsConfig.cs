@@ -11,7 +11,7 @@ public sealed class MetricsConfig(SettingReader read)
     public int? Port { get; } = read.IntIfSet("metrics.port", null, PortRule,
         "Port of the HTTP listener for /metrics, /health/live and /health/ready. If not set, the listener is disabled. Port 0 selects a free port.");
 
-    public bool TakesFaults { get; } = read.Bool("faults.enable", false,
+    public bool AllowsFaults { get; } = read.Bool("faults.enable", false,
         "Whether the web console and /faults on metrics.port can inject failures into client requests. For tests only.");
 
     public string? Host { get; } = read.Text("metrics.host", null, NotEmpty(),

@@ -158,7 +158,7 @@ internal sealed record StaticSettings(
     {
         const string Name = "default.replication.factor";
         int nodes = Math.Max(Count("controller.quorum.voters"), Count("controller.quorum.bootstrap.servers"));
-        if (nodes > 1 && Count("process.roles") > 1 && values.TryAdd(Name, $"{Math.Min(nodes, InternalTopic.MostReplicas)}"))
+        if (nodes > 1 && Count("process.roles") > 1 && values.TryAdd(Name, $"{Math.Min(nodes, InternalTopic.MaxDefaultReplicas)}"))
         {
             profile.Add(Name);
         }

@@ -19,7 +19,7 @@ internal sealed class DirectoryFailures(NodeContext node, LogManager logs, Broke
             // The immediate heartbeat lets other brokers take over its partitions without delay.
             followers.ReleaseFailed();
             lifecycle.SendNow();
-            if (lifecycle.IsLetIn)
+            if (lifecycle.IsAdmitted)
             {
                 _ = StopUnlessReportedAsync(failed);
             }

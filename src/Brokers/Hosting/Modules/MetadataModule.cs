@@ -31,8 +31,8 @@ internal sealed class MetadataModule : IBrokerIdentity
                 IsReplicationFactorSet = isFactorSet,
 
                 // The size of a discovered cluster is unknown at the start, and the setting of a single broker should not report three replicas.
-                DefaultReplicationFactor = node.Config.Quorum.IsDiscovered && !isFactorSet ? InternalTopic.MostReplicas : node.Config.Topics.DefaultReplicationFactor,
-                OffsetsTargetReplicationFactor = node.Config.Groups.OffsetsTopicReplicationFactor is null ? InternalTopic.MostReplicas : (short)0,
+                DefaultReplicationFactor = node.Config.Quorum.IsDiscovered && !isFactorSet ? InternalTopic.MaxDefaultReplicas : node.Config.Topics.DefaultReplicationFactor,
+                OffsetsTargetReplicationFactor = node.Config.Groups.OffsetsTopicReplicationFactor is null ? InternalTopic.MaxDefaultReplicas : (short)0,
             },
             Quorum,
             Loader,

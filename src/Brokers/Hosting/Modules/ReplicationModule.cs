@@ -23,7 +23,7 @@ internal sealed class ReplicationModule
         Partitions = new PartitionRegistry(
             new PartitionRegistryOptions(node.NodeId, node.IncarnationId, config.LagTimeMaxMs, fetches.MaxWaitMs)
             {
-                UninformedUntil = () => metadata.Quorum.UninformedUntil,
+                MetadataStaleUntil = () => metadata.Quorum.MetadataStaleUntil,
                 IsMetadataCurrent = () => metadata.Quorum.IsCurrent,
                 HandOver = handover => handovers.Value.Request(handover),
             },

@@ -19,7 +19,7 @@ internal sealed class StorageModule
         {
             ClusterId = node.ClusterId,
             NodeId = node.NodeId,
-            IsAmongOthers = node.Config.Quorum.HasOthers,
+            HasOtherNodes = node.Config.Quorum.HasOthers,
             FlushOnClose = !options.IsEphemeral,
         });
     }

@@ -27,8 +27,8 @@ internal abstract partial class AssignedGroup<TKey, TMember>
                 : holding.Epoch != Epoch ? (member.IsClassic ? MemberSteps.MustJoin : MemberSteps.MustHeartbeat)
                 : holding.State == MemberState.Waiting ? MemberSteps.Waits
                 : MemberSteps.Settled;
-            reported.StepEndsMs = turn.RingsAtMs(member.Rebalance);
-            reported.SessionEndsMs = turn.RingsAtMs(member.Session);
+            reported.StepEndsMs = turn.FiresAtMs(member.Rebalance);
+            reported.SessionEndsMs = turn.FiresAtMs(member.Session);
             reported.HeardMs = reported.SessionEndsMs < 0 ? -1 : Math.Min(turn.NowMs, reported.SessionEndsMs - SessionTimeoutMs(member));
             reported.Holds = Report(holding.All);
             reported.Target = holding.IsSettledIn(TargetEpoch) ? [] : Report(TargetOf(member.MemberId));

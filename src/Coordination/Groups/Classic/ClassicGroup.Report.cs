@@ -13,7 +13,7 @@ internal sealed partial class ClassicGroup
         bool isOfConsumers = _protocolType == ConsumerProtocol.Type;
         report.Epoch = Generation;
         report.Assignor = Protocol ?? "";
-        report.JoinEndsMs = turn.RingsAtMs(_joinTimer);
+        report.JoinEndsMs = turn.FiresAtMs(_joinTimer);
         report.IsInitialDelay = _isInitialDelay;
         report.PendingMembers = _members.PendingCount;
 
@@ -29,7 +29,7 @@ internal sealed partial class ClassicGroup
 
             // A waiting request keeps the member alive; it sends no heartbeats meanwhile.
             bool waits = member.AwaitingJoin is not null || member.AwaitingSync is not null;
-            long sessionEndsMs = waits ? -1 : turn.RingsAtMs(member.Session);
+            long sessionEndsMs = waits ? -1 : turn.FiresAtMs(member.Session);
             string step = waits ? MemberSteps.Waits
                 : isJoining ? MemberSteps.MustJoin
                 : !_pendingSync.Contains(member.MemberId) ? MemberSteps.Settled
@@ -42,7 +42,7 @@ internal sealed partial class ClassicGroup
                 ClientId = member.ClientId,
                 Host = member.ClientHost,
                 Step = step,
-                StepEndsMs = step is MemberSteps.Waits or MemberSteps.Settled ? -1 : turn.RingsAtMs(isJoining ? _joinTimer : _syncTimer),
+                StepEndsMs = step is MemberSteps.Waits or MemberSteps.Settled ? -1 : turn.FiresAtMs(isJoining ? _joinTimer : _syncTimer),
                 HeardMs = sessionEndsMs < 0 ? -1 : sessionEndsMs - member.SessionTimeoutMs,
                 SessionEndsMs = sessionEndsMs,
                 Holds = !isOfConsumers ? [] : ConsumerProtocol.ReadPartitions(member.Assignment)

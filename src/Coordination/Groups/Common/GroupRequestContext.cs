@@ -7,10 +7,10 @@ namespace Compat.Coordination.Groups.Common;
 public readonly record struct GroupRequestContext(short ApiVersion, string ClientId, string ClientHost)
 {
     /// <summary>Which topics the client may see; null if it may see all.</summary>
-    public TopicSight? Sight { get; init; }
+    public TopicVisibility? Sight { get; init; }
 }
 
 /// <summary>The topics that a client may see. Each call uses the current access rules.</summary>
 /// <param name="User">The client's principal.</param>
 /// <param name="Sees">Whether it may see a topic.</param>
-public sealed record TopicSight(string User, Func<string, bool> Sees);
+public sealed record TopicVisibility(string User, Func<string, bool> Sees);

@@ -11,7 +11,7 @@ internal sealed class ConsumerMember()
     public ConsumerGroupMemberMetadataValue Metadata => (ConsumerGroupMemberMetadataValue)Logged;
 
     /// <summary>The topics that it may see, as of its last heartbeat; null if all, or if it has sent none since the load.</summary>
-    public TopicSight? Sight { get; set; }
+    public TopicVisibility? Sight { get; set; }
 
     /// <summary>The protocols of a classic member, in its order of preference.</summary>
     public List<ConsumerGroupMemberMetadataValue.ClassicProtocol> Protocols => Metadata.ClassicMemberMetadata!.SupportedProtocols;

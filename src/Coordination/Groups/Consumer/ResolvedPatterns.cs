@@ -46,7 +46,7 @@ internal sealed class ResolvedPatterns(string groupId, GroupEnvironment environm
     }
 
     /// <summary>Notes which topics the sender of a heartbeat may see.</summary>
-    public void NoteSight(ConsumerMember member, TopicSight? sight)
+    public void NoteSight(ConsumerMember member, TopicVisibility? sight)
     {
         if (sight is not null && member.Subscription.Pattern is not null)
         {
@@ -108,8 +108,8 @@ internal sealed class ResolvedPatterns(string groupId, GroupEnvironment environm
         }
 
         // Any member may get a partition, so all must see its topic. Until one has sent a heartbeat, the previous coordinator's result stays.
-        TopicSight[] sights =
-            [.. members.Where(member => member.Subscription.Pattern == pattern).Select(member => member.Sight).OfType<TopicSight>().DistinctBy(sight => sight.User)];
+        TopicVisibility[] sights =
+            [.. members.Where(member => member.Subscription.Pattern == pattern).Select(member => member.Sight).OfType<TopicVisibility>().DistinctBy(sight => sight.User)];
         return sights.Length == 0 ? null : [.. topics.Where(topic => Array.TrueForAll(sights, sight => sight.Sees(topic)))];
     }
 

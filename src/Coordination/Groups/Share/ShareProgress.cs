@@ -142,7 +142,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
         public override async Task RunAsync(CancellationToken stopped)
         {
             List<SharePartitionId> ids = progress.IdsOf(partitions);
-            ShareStateAnswer[] answers = await Task.WhenAll(ids.Select(StartAsync)).WaitAsync(stopped).ConfigureAwait(false);
+            ShareStateResult[] answers = await Task.WhenAll(ids.Select(StartAsync)).WaitAsync(stopped).ConfigureAwait(false);
 
             // FENCED_STATE_EPOCH means that newer state exists. Other errors are retried unless the topic was deleted, because the share coordinator may not know a new
             // topic yet.
@@ -163,7 +163,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
             }
         }
 
-        private async Task<ShareStateAnswer> StartAsync(SharePartitionId id)
+        private async Task<ShareStateResult> StartAsync(SharePartitionId id)
         {
             if (!fromStart.Contains(id.TopicId, id.Partition))
             {
@@ -171,7 +171,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
             }
 
             // An explicit offset resets the state. On a retry the group may already have advanced, so check first.
-            ShareStateAnswer known = await progress.States.SummarizeAsync(id).ConfigureAwait(false);
+            ShareStateResult known = await progress.States.SummarizeAsync(id).ConfigureAwait(false);
             return known.ErrorCode != ErrorCode.None || known.StartOffset != ShareState.NoStartOffset
                 ? known
                 : await progress.States.StartAsync(new ShareStateStart(id, epoch, StartOffset: 0)).ConfigureAwait(false);
@@ -190,7 +190,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
         {
             foreach (SharePartitionId id in progress.IdsOf(partitions))
             {
-                ShareStateAnswer state = await progress.States.SummarizeAsync(id).WaitAsync(stopped).ConfigureAwait(false);
+                ShareStateResult state = await progress.States.SummarizeAsync(id).WaitAsync(stopped).ConfigureAwait(false);
                 if (state is { ErrorCode: ErrorCode.None, StateEpoch: 0, StartOffset: ShareState.NoStartOffset } && progress.Exists(id.TopicId))
                 {
                     LogProgressLost(progress.Logger, id.GroupId, id);
@@ -212,7 +212,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
 
         public override async Task RunAsync(CancellationToken stopped)
         {
-            ShareStateAnswer[] answers = await Task.WhenAll(progress.IdsOf(partitions).Select(progress.States.DeleteAsync)).WaitAsync(stopped).ConfigureAwait(false);
+            ShareStateResult[] answers = await Task.WhenAll(progress.IdsOf(partitions).Select(progress.States.DeleteAsync)).WaitAsync(stopped).ConfigureAwait(false);
             if (answers.FirstOrDefault(answer => answer.ErrorCode is not (ErrorCode.None or ErrorCode.UnknownTopicOrPartition)) is { } failed)
             {
                 throw new IOException($"A share coordinator returned {failed.ErrorCode}.");

@@ -6,7 +6,7 @@ namespace Compat.Coordination.Groups.Streams;
 /// Places standby tasks, each in a different process. It prefers members with different tags, then members that already have the state, then the least loaded one. With
 /// too few processes there are fewer standbys.
 /// </summary>
-internal sealed class StandbyPlacement(TaskMember[] members, Task[] tasks, TaskWishes wishes)
+internal sealed class StandbyPlacement(TaskMember[] members, Task[] tasks, TaskAssignmentConfig wishes)
 {
     private readonly Task[] _tasks = [.. tasks.Where(task => task.Subtopology.IsStateful)];
     private readonly int[] _loads = new int[members.Length];

@@ -12,10 +12,10 @@ internal sealed class StickyTaskAssignor
 
     private readonly TaskMember[] _members;
     private readonly Task[] _tasks;
-    private readonly TaskWishes _wishes;
+    private readonly TaskAssignmentConfig _wishes;
     private readonly int[] _loads;
 
-    private StickyTaskAssignor(IEnumerable<TaskMember> members, IEnumerable<ConfiguredSubtopology> subtopologies, TaskWishes wishes)
+    private StickyTaskAssignor(IEnumerable<TaskMember> members, IEnumerable<ConfiguredSubtopology> subtopologies, TaskAssignmentConfig wishes)
     {
         _members = [.. members.OrderBy(member => member.MemberId, StringComparer.Ordinal)];
         _tasks = [.. subtopologies.SelectMany(subtopology => Enumerable.Range(0, subtopology.TaskCount).Select(partition => new Task(subtopology, partition)))];
@@ -25,7 +25,7 @@ internal sealed class StickyTaskAssignor
 
     /// <summary>The tasks of each member, by its id.</summary>
     public static IReadOnlyDictionary<string, PartitionSet<TaskKey>> Assign(
-        IEnumerable<TaskMember> members, IEnumerable<ConfiguredSubtopology> subtopologies, TaskWishes wishes)
+        IEnumerable<TaskMember> members, IEnumerable<ConfiguredSubtopology> subtopologies, TaskAssignmentConfig wishes)
     {
         var assignor = new StickyTaskAssignor(members, subtopologies, wishes);
         if (assignor._members.Length > 0)

@@ -96,7 +96,7 @@ internal sealed partial class StreamsGroup
         return StickyTaskAssignor.Assign(
             Members.Select(member => Describe(member, ends)),
             _configured.Subtopologies,
-            new TaskWishes(_config!.StandbyReplicas, _config.WarmUpReplicas, _config.AcceptableRecoveryLag, _config.RackAwareTags));
+            new TaskAssignmentConfig(_config!.StandbyReplicas, _config.WarmUpReplicas, _config.AcceptableRecoveryLag, _config.RackAwareTags));
     }
 
     private TaskMember Describe(StreamsMember member, Dictionary<(string, int), long> ends)

@@ -16,4 +16,4 @@ internal sealed record TaskMember(
 /// <param name="WarmUpReplicas">The limit of concurrent warm-up tasks. With 0, tasks move at once.</param>
 /// <param name="AcceptableLag">The highest lag, in records, at which a member may take over a task.</param>
 /// <param name="Tags">The tags in which the owners of a task should differ.</param>
-internal sealed record TaskWishes(int StandbyReplicas, int WarmUpReplicas, long AcceptableLag, IReadOnlyList<string> Tags);
+internal sealed record TaskAssignmentConfig(int StandbyReplicas, int WarmUpReplicas, long AcceptableLag, IReadOnlyList<string> Tags);

@@ -78,7 +78,7 @@ internal sealed class DeliveryJournals
     private readonly Dictionary<string, DeliveryJournal> _journals = [];
 
     /// <summary>The journal for a partition whose state was just loaded. It continues if neither the leader nor the group's offsets have changed.</summary>
-    public DeliveryJournal Open(SharePartition partition, ShareStateAnswer state, InFlightRecords records)
+    public DeliveryJournal Open(SharePartition partition, ShareStateResult state, InFlightRecords records)
     {
         bool isFirst = state.StartOffset == ShareState.NoStartOffset;
         lock (_journals)

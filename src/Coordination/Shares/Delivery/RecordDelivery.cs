@@ -56,7 +56,7 @@ public sealed record RecordDelivery(DeliveryOutcome Outcome, long StartOffset)
     /// <summary>Reads the stored state of a partition that no member reads now; null if the share coordinator returns an error.</summary>
     public static async Task<RecordDelivery?> ReadStoredAsync(SharePartitionEnvironment environment, SharePartitionId id, int leaderEpoch, long offset)
     {
-        ShareStateAnswer state = await environment.States.SummarizeAsync(id).ConfigureAwait(false);
+        ShareStateResult state = await environment.States.SummarizeAsync(id).ConfigureAwait(false);
         if (state is { ErrorCode: ErrorCode.None, StartOffset: >= 0 } && offset >= state.StartOffset)
         {
             // With the stored leader epoch, the read fences no leader and writes nothing.

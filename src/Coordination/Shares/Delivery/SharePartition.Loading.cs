@@ -41,7 +41,7 @@ public sealed partial class SharePartition
 
     private async Task<bool> TryConfirmAsync()
     {
-        ShareStateAnswer state = await _environment.States.SummarizeAsync(Id).ConfigureAwait(false);
+        ShareStateResult state = await _environment.States.SummarizeAsync(Id).ConfigureAwait(false);
         if (state.ErrorCode != ErrorCode.None)
         {
             return false;
@@ -59,14 +59,14 @@ public sealed partial class SharePartition
 
     private async Task<bool> TryLoadAsync()
     {
-        ShareStateAnswer state = await _environment.States.ReadAsync(new ShareStateRead(Id, LeaderEpoch)).ConfigureAwait(false);
+        ShareStateResult state = await _environment.States.ReadAsync(new ShareStateRead(Id, LeaderEpoch)).ConfigureAwait(false);
         IsFenced |= IsFencing(state.ErrorCode);
         return state.ErrorCode == ErrorCode.None && await DropLostRecordsAsync(state).ConfigureAwait(false) is { } left && await TryBeginAsync(left).ConfigureAwait(false);
     }
 
     /// <summary>Removes the state of records that the log has lost through a disk or power failure. New records reuse their offsets and would count as finished.</summary>
     /// <returns>The remaining state; null if it could not be logged.</returns>
-    private async ValueTask<ShareStateAnswer?> DropLostRecordsAsync(ShareStateAnswer state)
+    private async ValueTask<ShareStateResult?> DropLostRecordsAsync(ShareStateResult state)
     {
         (long leaderStart, long end) = _findLog();
         long reached = state.Batches.Select(batch => batch.LastOffset + 1).Append(state.StartOffset).Max();
@@ -76,13 +76,13 @@ public sealed partial class SharePartition
         }
 
         LogLost(_environment.Logger, Id, reached, end, leaderStart);
-        ShareStateAnswer left = state with
+        ShareStateResult left = state with
         {
             StateEpoch = state.StateEpoch + 1,
             StartOffset = Math.Min(state.StartOffset, leaderStart),
             Batches = [.. state.Batches.Where(batch => batch.FirstOffset < leaderStart).Select(batch => batch with { LastOffset = Math.Min(batch.LastOffset, leaderStart - 1) })],
         };
-        ShareStateAnswer begun = await _environment.States.StartAsync(new ShareStateStart(Id, left.StateEpoch, left.StartOffset)).ConfigureAwait(false);
+        ShareStateResult begun = await _environment.States.StartAsync(new ShareStateStart(Id, left.StateEpoch, left.StartOffset)).ConfigureAwait(false);
         if (begun.ErrorCode == ErrorCode.None)
         {
             begun = await _environment.States.WriteAsync(new ShareStateWrite(Id, left.StateEpoch, LeaderEpoch, left.StartOffset, 0, left.Batches)).ConfigureAwait(false);
@@ -94,14 +94,14 @@ public sealed partial class SharePartition
     [LoggerMessage(Level = LogLevel.Warning, Message = "Share partition {Partition} was read up to offset {Reached}, but its log ends at {End}, so records are lost. The group continues from offset {LeaderStart}.")]
     private static partial void LogLost(ILogger logger, SharePartitionId partition, long reached, long end, long leaderStart);
 
-    private async ValueTask<bool> TryBeginAsync(ShareStateAnswer state)
+    private async ValueTask<bool> TryBeginAsync(ShareStateResult state)
     {
         long start = state.StartOffset;
         if (start == ShareState.NoStartOffset)
         {
             // Log it at once. Otherwise the next leader would start at a later log end, and the group would miss the records in between.
             start = _findStart();
-            ShareStateAnswer logged = await _environment.States.WriteAsync(new ShareStateWrite(Id, state.StateEpoch, LeaderEpoch, start, 0, [])).ConfigureAwait(false);
+            ShareStateResult logged = await _environment.States.WriteAsync(new ShareStateWrite(Id, state.StateEpoch, LeaderEpoch, start, 0, [])).ConfigureAwait(false);
             if (logged.ErrorCode != ErrorCode.None)
             {
                 return false;

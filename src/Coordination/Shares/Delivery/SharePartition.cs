@@ -175,7 +175,7 @@ public sealed partial class SharePartition : IDisposable
             write = WriteOf(change);
         }
 
-        ShareStateAnswer answer = await _environment.States.WriteAsync(write).ConfigureAwait(false);
+        ShareStateResult answer = await _environment.States.WriteAsync(write).ConfigureAwait(false);
         bool mustWake;
         lock (_gate)
         {
@@ -278,7 +278,7 @@ public sealed partial class SharePartition : IDisposable
             _changed();
         }
 
-        ShareStateAnswer answer = await _environment.States.WriteAsync(write).ConfigureAwait(false);
+        ShareStateResult answer = await _environment.States.WriteAsync(write).ConfigureAwait(false);
         lock (_gate)
         {
             _unlogged -= answer.ErrorCode == ErrorCode.None || change.Batches.Count == 0 ? 1 : 0;

@@ -8,11 +8,11 @@ namespace Compat.Replication.Quorum.Core;
 /// <summary>Requests from other nodes.</summary>
 internal sealed partial class QuorumCore
 {
-    /// <summary>Handles a request. A <see cref="SendAnswer"/> with its token delivers the response, now or later.</summary>
+    /// <summary>Handles a request. A <see cref="SendReply"/> with its token delivers the response, now or later.</summary>
     public void Receive(long token, QuorumRequest request, Moment now)
     {
         Now = now;
-        QuorumAnswer? answer = request switch
+        QuorumReply? answer = request switch
         {
             VoteRequest vote => Vote(vote),
             BeginEpochRequest begin => BeginEpoch(begin),
@@ -26,7 +26,7 @@ internal sealed partial class QuorumCore
         };
         if (answer is not null)
         {
-            Emit(new SendAnswer(token, answer));
+            Emit(new SendReply(token, answer));
         }
         Poll();
     }
@@ -36,9 +36,9 @@ internal sealed partial class QuorumCore
 
     internal QuorumNode? NamedLeaderEndpoint => _state.NamedLeaderId >= 0 ? _state.LeaderNode : null;
 
-    internal FetchLogAnswer RefuseFetch(ErrorCode error) => new(error, NamedLeader, NamedLeaderEndpoint);
+    internal FetchLogReply RefuseFetch(ErrorCode error) => new(error, NamedLeader, NamedLeaderEndpoint);
 
-    private VoteAnswer Vote(VoteRequest request)
+    private VoteReply Vote(VoteRequest request)
     {
         int lastEpoch = request.LogEnd.Epoch;
         bool isIllegalEpoch = request.IsPreVote ? lastEpoch > request.Epoch : lastEpoch >= request.Epoch;
@@ -66,7 +66,7 @@ internal sealed partial class QuorumCore
         return AnswerVote(ErrorCode.None, isGranted);
     }
 
-    private BeginEpochAnswer BeginEpoch(BeginEpochRequest request)
+    private BeginEpochReply BeginEpoch(BeginEpochRequest request)
     {
         ErrorCode error = RefuseForEpoch(request.LeaderId, request.Epoch) ?? RefuseForLeader(request.LeaderId, request.Epoch) ?? ErrorCode.None;
         if (error == ErrorCode.None)
@@ -75,10 +75,10 @@ internal sealed partial class QuorumCore
             (_state as FollowerState)?.OnHeard();
             error = IsForThisNode(request.Voter) ? ErrorCode.None : ErrorCode.InvalidVoterKey;
         }
-        return new BeginEpochAnswer(error, NamedLeader, NamedLeaderEndpoint);
+        return new BeginEpochReply(error, NamedLeader, NamedLeaderEndpoint);
     }
 
-    private EndEpochAnswer EndEpoch(EndEpochRequest request)
+    private EndEpochReply EndEpoch(EndEpochRequest request)
     {
         ErrorCode error = RefuseForEpoch(request.LeaderId, request.Epoch) ?? RefuseForLeader(request.LeaderId, request.Epoch) ?? ErrorCode.None;
         if (error == ErrorCode.None)
@@ -86,10 +86,10 @@ internal sealed partial class QuorumCore
             Follow(new LeaderAndEpoch(request.LeaderId, request.Epoch), NodeOf(request.LeaderId, request.LeaderEndpoints));
             (_state as FollowerState)?.OnResigned(request.Successors);
         }
-        return new EndEpochAnswer(error, NamedLeader, NamedLeaderEndpoint);
+        return new EndEpochReply(error, NamedLeader, NamedLeaderEndpoint);
     }
 
-    private FetchLogAnswer? Fetch(long token, FetchLogRequest request)
+    private FetchLogReply? Fetch(long token, FetchLogRequest request)
     {
         if (request.Offset < 0 || request.LastFetchedEpoch < 0 || request.LastFetchedEpoch > request.Epoch || request.Replica.Id == Self.Id)
         {
@@ -98,31 +98,31 @@ internal sealed partial class QuorumCore
         return RefuseUnlessLeader(request.Epoch) is { } error ? RefuseFetch(error) : ((LeaderState)_state).OnFetch(token, request);
     }
 
-    private FetchSnapshotAnswer FetchSnapshot(FetchSnapshotRequest request)
+    private FetchSnapshotReply FetchSnapshot(FetchSnapshotRequest request)
     {
         if (RefuseUnlessLeader(request.Epoch) is { } error)
         {
-            return new FetchSnapshotAnswer(error, NamedLeader, NamedLeaderEndpoint);
+            return new FetchSnapshotReply(error, NamedLeader, NamedLeaderEndpoint);
         }
         ((LeaderState)_state).OnHeardFrom(request.Replica);
         // The driver checks that the snapshot exists when it reads it.
-        return new FetchSnapshotAnswer(
+        return new FetchSnapshotReply(
             ErrorCode.None, NamedLeader, NamedLeaderEndpoint, request.SnapshotId, Position: request.Position, MaxBytes: request.MaxBytes);
     }
 
-    private UpdateVoterAnswer? UpdateVoter(long token, UpdateVoterRequest request)
+    private UpdateVoterReply? UpdateVoter(long token, UpdateVoterRequest request)
     {
         if (RefuseUnlessLeader(request.Epoch) is { } error)
         {
-            return new UpdateVoterAnswer(error, NamedLeader, NamedLeaderEndpoint);
+            return new UpdateVoterReply(error, NamedLeader, NamedLeaderEndpoint);
         }
         ((LeaderState)_state).OnHeardFrom(request.Voter);
         return ((LeaderState)_state).Changes.Update(token, request);
     }
 
-    private ChangeVotersAnswer? RefuseChange() => RefuseUnlessLeader(Epoch) is { } error ? new ChangeVotersAnswer(error) : null;
+    private ChangeVotersReply? RefuseChange() => RefuseUnlessLeader(Epoch) is { } error ? new ChangeVotersReply(error) : null;
 
-    private VoteAnswer AnswerVote(ErrorCode error, bool isGranted) => new(error, NamedLeader, NamedLeaderEndpoint, isGranted);
+    private VoteReply AnswerVote(ErrorCode error, bool isGranted) => new(error, NamedLeader, NamedLeaderEndpoint, isGranted);
 
     private ErrorCode? RefuseForEpoch(int senderId, int epoch) =>
         epoch < Epoch ? ErrorCode.FencedLeaderEpoch : senderId < 0 ? ErrorCode.InvalidRequest : null;

@@ -246,10 +246,10 @@ internal sealed partial class QuorumCore
     }
 
     /// <summary>Raises kraft.version as the leader of an epoch; see <see cref="VoterChanges.Upgrade"/>.</summary>
-    public string? UpgradeKRaftVersion(int epoch, short level, bool isTrial, Moment now)
+    public string? UpgradeKRaftVersion(int epoch, short level, bool validateOnly, Moment now)
     {
         Now = now;
-        string? problem = MayPropose(epoch) ? ((LeaderState)_state).Changes.Upgrade(level, isTrial) : "This controller is no longer the active one.";
+        string? problem = MayPropose(epoch) ? ((LeaderState)_state).Changes.Upgrade(level, validateOnly) : "This controller is no longer the active one.";
         Poll();
         return problem;
     }

@@ -39,10 +39,10 @@ internal sealed record ChangeLeader(LeaderAndEpoch Leader, long EpochStartOffset
 /// <param name="Request">The request.</param>
 internal sealed record SendRequest(QuorumNode To, long CorrelationId, QuorumRequest Request) : QuorumEffect;
 
-/// <summary>Respond to a request. The driver now reads the data that fields such as <see cref="FetchLogAnswer.ReadFrom"/> refer to.</summary>
+/// <summary>Respond to a request. The driver now reads the data that fields such as <see cref="FetchLogReply.ReadFrom"/> refer to.</summary>
 /// <param name="Token">The request's token.</param>
 /// <param name="Answer">The response.</param>
-internal sealed record SendAnswer(long Token, QuorumAnswer Answer) : QuorumEffect;
+internal sealed record SendReply(long Token, QuorumReply Answer) : QuorumEffect;
 
 /// <summary>
 /// Add a chunk to a snapshot's temporary file; position 0 starts the file. After the last chunk the snapshot is verified, flushed and replaces the log. The driver

@@ -61,27 +61,27 @@ internal sealed record ProbeVoterRequest(int VoterId) : QuorumRequest(-1);
 /// <param name="Error">The error, or None.</param>
 /// <param name="Leader">The responding node's epoch, and its leader if it has heard from that recently.</param>
 /// <param name="LeaderEndpoint">Where that leader is reached, if known.</param>
-internal abstract record QuorumAnswer(ErrorCode Error, LeaderAndEpoch Leader, QuorumNode? LeaderEndpoint);
+internal abstract record QuorumReply(ErrorCode Error, LeaderAndEpoch Leader, QuorumNode? LeaderEndpoint);
 
 /// <summary>Grants or refuses a vote.</summary>
-internal sealed record VoteAnswer(ErrorCode Error, LeaderAndEpoch Leader, QuorumNode? LeaderEndpoint, bool IsGranted) : QuorumAnswer(Error, Leader, LeaderEndpoint);
+internal sealed record VoteReply(ErrorCode Error, LeaderAndEpoch Leader, QuorumNode? LeaderEndpoint, bool IsGranted) : QuorumReply(Error, Leader, LeaderEndpoint);
 
 /// <summary>Acknowledges a leader.</summary>
-internal sealed record BeginEpochAnswer(ErrorCode Error, LeaderAndEpoch Leader, QuorumNode? LeaderEndpoint) : QuorumAnswer(Error, Leader, LeaderEndpoint);
+internal sealed record BeginEpochReply(ErrorCode Error, LeaderAndEpoch Leader, QuorumNode? LeaderEndpoint) : QuorumReply(Error, Leader, LeaderEndpoint);
 
 /// <summary>Acknowledges a resignation.</summary>
-internal sealed record EndEpochAnswer(ErrorCode Error, LeaderAndEpoch Leader, QuorumNode? LeaderEndpoint) : QuorumAnswer(Error, Leader, LeaderEndpoint);
+internal sealed record EndEpochReply(ErrorCode Error, LeaderAndEpoch Leader, QuorumNode? LeaderEndpoint) : QuorumReply(Error, Leader, LeaderEndpoint);
 
 /// <summary>Reports whether the leader has recorded a voter's update.</summary>
-internal sealed record UpdateVoterAnswer(ErrorCode Error, LeaderAndEpoch Leader, QuorumNode? LeaderEndpoint) : QuorumAnswer(Error, Leader, LeaderEndpoint);
+internal sealed record UpdateVoterReply(ErrorCode Error, LeaderAndEpoch Leader, QuorumNode? LeaderEndpoint) : QuorumReply(Error, Leader, LeaderEndpoint);
 
 /// <summary>The result of a change of the voters.</summary>
 /// <param name="Error">The error, or None.</param>
 /// <param name="Message">The error message; null for the default one.</param>
-internal sealed record ChangeVotersAnswer(ErrorCode Error, string? Message = null) : QuorumAnswer(Error, LeaderAndEpoch.None, null);
+internal sealed record ChangeVotersReply(ErrorCode Error, string? Message = null) : QuorumReply(Error, LeaderAndEpoch.None, null);
 
 /// <summary>The levels of kraft.version that a node supports; only 0 if it does not know the feature.</summary>
-internal sealed record ProbeVoterAnswer(ErrorCode Error, VersionRange KRaftVersions) : QuorumAnswer(Error, LeaderAndEpoch.None, null);
+internal sealed record ProbeVoterReply(ErrorCode Error, VersionRange KRaftVersions) : QuorumReply(Error, LeaderAndEpoch.None, null);
 
 /// <summary>A part of the log, the point at which the fetcher must truncate, or the snapshot that it must fetch first.</summary>
 /// <param name="Error">The error, or None.</param>
@@ -94,7 +94,7 @@ internal sealed record ProbeVoterAnswer(ErrorCode Error, VersionRange KRaftVersi
 /// <param name="ReadFrom">The offset from which the driver must read records for the response; null for none.</param>
 /// <param name="MaxBytes">How many bytes of them.</param>
 /// <param name="Records">Whole batches as they arrived.</param>
-internal sealed record FetchLogAnswer(
+internal sealed record FetchLogReply(
     ErrorCode Error,
     LeaderAndEpoch Leader,
     QuorumNode? LeaderEndpoint,
@@ -104,7 +104,7 @@ internal sealed record FetchLogAnswer(
     OffsetAndEpoch? SnapshotId = null,
     long? ReadFrom = null,
     int MaxBytes = 0,
-    ReadOnlyMemory<byte> Records = default) : QuorumAnswer(Error, Leader, LeaderEndpoint);
+    ReadOnlyMemory<byte> Records = default) : QuorumReply(Error, Leader, LeaderEndpoint);
 
 /// <summary>A piece of a snapshot.</summary>
 /// <param name="Error">The error, or None.</param>
@@ -115,7 +115,7 @@ internal sealed record FetchLogAnswer(
 /// <param name="Position">Where the piece begins.</param>
 /// <param name="MaxBytes">How many bytes the driver must read for the response.</param>
 /// <param name="Bytes">The piece as it arrived.</param>
-internal sealed record FetchSnapshotAnswer(
+internal sealed record FetchSnapshotReply(
     ErrorCode Error,
     LeaderAndEpoch Leader,
     QuorumNode? LeaderEndpoint,
@@ -123,4 +123,4 @@ internal sealed record FetchSnapshotAnswer(
     long Size = 0,
     long Position = 0,
     int MaxBytes = 0,
-    ReadOnlyMemory<byte> Bytes = default) : QuorumAnswer(Error, Leader, LeaderEndpoint);
+    ReadOnlyMemory<byte> Bytes = default) : QuorumReply(Error, Leader, LeaderEndpoint);

@@ -34,7 +34,7 @@ public record QuorumSettings(SettingReader Read = default) : SettingSet
     public int RetryBackoffMs { get; init; } = Read.Int("controller.quorum.retry.backoff.ms", 20, AtLeast(0),
         "Backoff in milliseconds before a failed request between controllers is retried.");
 
-    public bool JoinsByItself { get; init; } = Read.Bool("controller.quorum.auto.join.enable", false,
+    public bool AutoJoinEnable { get; init; } = Read.Bool("controller.quorum.auto.join.enable", false,
         "Whether a non-voting controller automatically asks to become a voter.");
 
     public int FetchSnapshotMaxBytes { get; init; } = Read.Int("controller.quorum.fetch.snapshot.max.bytes", 1_048_576, AtLeast(1),

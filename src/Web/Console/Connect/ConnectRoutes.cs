@@ -22,7 +22,7 @@ internal sealed class ConnectRoutes
     private readonly List<string> _notes = [];
     private readonly List<BrokerEndpoint> _listeners = [];
     private readonly BrokerEndpoint _listener;
-    private readonly ListenerDemands _demands;
+    private readonly ListenerRequirements _demands;
     private readonly ClientSetup _access;
     private readonly Example[] _examples;
 
@@ -41,7 +41,7 @@ internal sealed class ConnectRoutes
         // Only a SASL principal is a login name. Other characters would need an escape of their own in each language.
         string? user = call.Connection?.Protocol is SecurityProtocol.SaslSsl or SecurityProtocol.SaslPlaintext
             && !call.Caller.Principal.Name.AsSpan().ContainsAnyExceptInRange(' ', '~') ? call.Caller.Principal.Name : null;
-        _demands = call.Host.DemandsOf(_listener.ListenerName, call.Caller.Principal.Name);
+        _demands = call.Host.RequirementsOf(_listener.ListenerName, call.Caller.Principal.Name);
         _access = new ClientSetup(AddressOf(_listener), FindAuthority(call), FindMechanism(call), user) { Certificate = _demands.NeedsCertificate ? CertificateFile : null };
         _examples = Example.All(_access, topic);
         if (_access.Mechanism == KerberosIdentity.Mechanism)

@@ -64,7 +64,7 @@ internal sealed class ClusterFaults
 
     /// <summary>The faults that the caller may see; none if faults are off.</summary>
     public static Task<ClusterFaults> ReadIfAllowedAsync(ConsoleCall call) =>
-        call.Host.Config.Metrics.TakesFaults && call.Caller.MayCluster(AclOperation.Describe) ? ReadAsync(call) : Task.FromResult(new ClusterFaults());
+        call.Host.Config.Metrics.AllowsFaults && call.Caller.MayCluster(AclOperation.Describe) ? ReadAsync(call) : Task.FromResult(new ClusterFaults());
 
     public static async Task<ClusterFaults> ReadAsync(ConsoleCall call)
     {

@@ -23,7 +23,7 @@ internal static class FaultRoutes
 
     private static FaultList Open(ConsoleCall call, AclOperation operation)
     {
-        if (!call.Host.Config.Metrics.TakesFaults)
+        if (!call.Host.Config.Metrics.AllowsFaults)
         {
             throw new ConsoleException(403, "FAULTS_DISABLED", $"Broker {call.Host.NodeId} takes no faults. Start it with faults.enable=true, for tests only.") { Setting = "faults.enable" };
         }

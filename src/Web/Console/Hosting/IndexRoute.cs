@@ -17,7 +17,7 @@ internal static class IndexRoute
         json.WriteString("access", caller.CanChange ? "write" : "read");
         json.WriteBoolean("authorizer", call.Host.HasAuthorizer);
         json.WriteBoolean("registry", call.Host.Config.Registry.Listeners.Count > 0 || call.Host.HasSchemas);
-        json.WriteBoolean("faults", call.Host.Config.Metrics.TakesFaults && caller.MayCluster(AclOperation.Describe));
+        json.WriteBoolean("faults", call.Host.Config.Metrics.AllowsFaults && caller.MayCluster(AclOperation.Describe));
         json.WriteStartObject("may");
         json.WriteBoolean("createTopics", caller.CanCreateTopics);
         json.WriteBoolean("readRecords", caller.MayAny(AclOperation.Read, AclResourceType.Topic));

@@ -135,7 +135,7 @@ internal sealed partial class LeaderRouter
     private async Task<RegistryResponse> ForwardAsync(int leader, RegistryRequest request)
     {
         _store.Unload();
-        Task<PeerAnswer<DescribeClusterResponse>> sending = _host.ForwardAsync(leader, request, TimeSpan.FromSeconds(ForwardTimeoutSeconds));
+        Task<PeerResult<DescribeClusterResponse>> sending = _host.ForwardAsync(leader, request, TimeSpan.FromSeconds(ForwardTimeoutSeconds));
         long start = _time.GetTimestamp();
         while (!sending.IsCompleted)
         {
@@ -148,7 +148,7 @@ internal sealed partial class LeaderRouter
             await ((Task)sending).WaitAsync(TimeSpan.FromMilliseconds(LeaderCheckMs), _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        using PeerAnswer<DescribeClusterResponse> answer = await sending;
+        using PeerResult<DescribeClusterResponse> answer = await sending;
         if (answer.IsAnswered && answer.Response.RegistryResponses is [var response])
         {
             // The frame is reused.

@@ -26,7 +26,7 @@ internal sealed class ConsumerClient(ShardDriver shard, string name, string grou
     public string? Pattern { get; set; }
 
     /// <summary>Which topics it may see; null for all.</summary>
-    public TopicSight? Sight { get; set; }
+    public TopicVisibility? Sight { get; set; }
 
     /// <summary>What it was told to have, as "topic-partition".</summary>
     public string[] Assigned { get; private set; } = [];

@@ -66,13 +66,13 @@ public class TopicChangeTests
         shard.Create("re-one", 1);
         shard.Create("re-two", 1);
         HashSet<string> hidden = ["re-two"];
-        ConsumerClient alice = new ConsumerClient(shard, "a") { Topics = null, Pattern = "re-.*", Sight = new TopicSight("alice", topic => !hidden.Contains(topic)) }.Join();
+        ConsumerClient alice = new ConsumerClient(shard, "a") { Topics = null, Pattern = "re-.*", Sight = new TopicVisibility("alice", topic => !hidden.Contains(topic)) }.Join();
         Assert.Equal(["re-one-0"], alice.Assigned);
         shard.Create("re-three", 1);
         Assert.Equal(["re-one-0", "re-three-0"], alice.Confirm().Assigned);
 
         // After a restart nothing is found for members that have not been heard of, and nothing is lost.
-        ConsumerClient other = new ConsumerClient(shard, "b") { Topics = null, Pattern = "t", Sight = new TopicSight("bob", _ => true) }.Join();
+        ConsumerClient other = new ConsumerClient(shard, "b") { Topics = null, Pattern = "t", Sight = new TopicVisibility("bob", _ => true) }.Join();
         shard.Restart();
         other.Beat();
         Assert.True(shard.Consumers().IsSubscribedTo("re-one"));
@@ -83,7 +83,7 @@ public class TopicChangeTests
 
         // Another user with the same pattern sees less.
         other.Pattern = "re-.*";
-        other.Sight = new TopicSight("bob", topic => topic == "re-three");
+        other.Sight = new TopicVisibility("bob", topic => topic == "re-three");
         other.Full(other.Assigned);
         shard.Settle(alice, other);
         Assert.Equal(["re-three-0"], alice.Assigned.Concat(other.Assigned));

@@ -180,7 +180,7 @@ public sealed class ShareGroupTests : IDisposable
 
     private async Task<int> Described()
     {
-        (_, List<(SharePartitionId Id, ShareStateAnswer State)> partitions) = await _fixture.Coordinator.DescribeShareOffsetsAsync("g", null);
+        (_, List<(SharePartitionId Id, ShareStateResult State)> partitions) = await _fixture.Coordinator.DescribeShareOffsetsAsync("g", null);
         return partitions.Count;
     }
 

@@ -49,7 +49,7 @@ public sealed class StickyTaskAssignorTests
         ConfiguredSubtopology[] parts = [new("0", 4, true, ["t"], new Dictionary<string, int>())];
         var lag = new Dictionary<string, long> { ["a"] = 0, ["b"] = 1_000_000 };
         TaskMember Member(string id, PartitionSet<TaskKey> assigned) => new(id, $"p{id}", new Dictionary<string, string>(), assigned, (_, _) => lag[id]);
-        var wishes = new TaskWishes(0, 1, 10_000, []);
+        var wishes = new TaskAssignmentConfig(0, 1, 10_000, []);
         PartitionSet<TaskKey> all = PartitionSet<TaskKey>.From(Enumerable.Range(0, 4).Select(task => (new TaskKey(TaskRole.Active, "0"), task)));
 
         IReadOnlyDictionary<string, PartitionSet<TaskKey>> first = StickyTaskAssignor.Assign([Member("a", all), Member("b", PartitionSet<TaskKey>.Empty)], parts, wishes);
@@ -76,7 +76,7 @@ public sealed class StickyTaskAssignorTests
             .. Enumerable.Range(0, 4).Select(index => new TaskMember(
                 $"m{index}", $"p{index}", new Dictionary<string, string> { ["zone"] = index < 2 ? "x" : "y" }, PartitionSet<TaskKey>.Empty, (_, _) => 0)),
         ];
-        IReadOnlyDictionary<string, PartitionSet<TaskKey>> assigned = StickyTaskAssignor.Assign(members, parts, new TaskWishes(1, 0, 0, ["zone"]));
+        IReadOnlyDictionary<string, PartitionSet<TaskKey>> assigned = StickyTaskAssignor.Assign(members, parts, new TaskAssignmentConfig(1, 0, 0, ["zone"]));
         for (int partition = 0; partition < 6; partition++)
         {
             Assert.Equal(2, members.Where(member => assigned[member.MemberId].Any(tasks => tasks.Partitions.Contains(partition))).Select(member => member.Tags["zone"]).Distinct().Count());
@@ -129,7 +129,7 @@ public sealed class StickyTaskAssignorTests
 
     private static void Assign(Dictionary<string, TaskMember> members, ConfiguredSubtopology[] parts, int standbys)
     {
-        foreach ((string id, PartitionSet<TaskKey> assigned) in StickyTaskAssignor.Assign(members.Values, parts, new TaskWishes(standbys, 2, 0, [])))
+        foreach ((string id, PartitionSet<TaskKey> assigned) in StickyTaskAssignor.Assign(members.Values, parts, new TaskAssignmentConfig(standbys, 2, 0, [])))
         {
             members[id] = members[id] with { Assigned = assigned };
         }

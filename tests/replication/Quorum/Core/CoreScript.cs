@@ -91,7 +91,7 @@ internal sealed class CoreScript
     }
 
     /// <summary>Sends a request to the node and returns its answer, or null if it keeps the request.</summary>
-    public QuorumAnswer? Ask(QuorumRequest request)
+    public QuorumReply? Ask(QuorumRequest request)
     {
         long token = ++_lastToken;
         Core.Receive(token, request, Now);
@@ -99,7 +99,7 @@ internal sealed class CoreScript
         return AnswerTo(token);
     }
 
-    public QuorumAnswer? AnswerTo(long token) => _effects.OfType<SendAnswer>().LastOrDefault(answer => answer.Token == token)?.Answer;
+    public QuorumReply? AnswerTo(long token) => _effects.OfType<SendReply>().LastOrDefault(answer => answer.Token == token)?.Answer;
 
     public long LastToken => _lastToken;
 
@@ -116,9 +116,9 @@ internal sealed class CoreScript
     public int CountAsideTo(int node) => _effects.OfType<SendRequest>().Count(send => send.To.Id == node && IsAside(send.Request));
 
     /// <summary>Answers the last request to a node that such an answer is for.</summary>
-    public void Answer(int node, QuorumAnswer answer)
+    public void Answer(int node, QuorumReply answer)
     {
-        bool isAside = answer is UpdateVoterAnswer or ChangeVotersAnswer or ProbeVoterAnswer;
+        bool isAside = answer is UpdateVoterReply or ChangeVotersReply or ProbeVoterReply;
         Core.Receive(node, LastTo(node, isAside)!.CorrelationId, answer, Now);
         Take();
     }
@@ -149,13 +149,13 @@ internal sealed class CoreScript
         return this;
     }
 
-    public VoteAnswer Vote(bool isGranted) => new(ErrorCode.None, new LeaderAndEpoch(-1, Core.Epoch), null, isGranted);
+    public VoteReply Vote(bool isGranted) => new(ErrorCode.None, new LeaderAndEpoch(-1, Core.Epoch), null, isGranted);
 
-    public FetchLogAnswer Fetched(int leader, long highWatermark, params byte[][] batches) => new(
+    public FetchLogReply Fetched(int leader, long highWatermark, params byte[][] batches) => new(
         ErrorCode.None, new LeaderAndEpoch(leader, Core.Epoch), new QuorumNode(leader, $"node{leader}", 9093), highWatermark,
         Records: batches.SelectMany(batch => batch).ToArray());
 
-    public QuorumAnswer? Begin(int leader, int epoch) => Ask(new BeginEpochRequest(epoch, leader, Self, [Endpoint(leader)]));
+    public QuorumReply? Begin(int leader, int epoch) => Ask(new BeginEpochRequest(epoch, leader, Self, [Endpoint(leader)]));
 
     /// <summary>A fetch of a replica whose log ends with a record of an epoch.</summary>
     public FetchLogRequest FetchBy(int replica, long offset, int lastEpoch, long highWatermark = long.MaxValue) =>
@@ -182,7 +182,7 @@ internal sealed class CoreScript
         DirectoryId = Self.DirectoryId,
         LogDirectory = "",
         CanBeVoter = isVoter,
-        JoinsByItself = _joinsByItself,
+        AutoJoinEnable = _joinsByItself,
         Endpoints = [Endpoint(Self.Id)],
         Voters = Voters.Voters,
     };

@@ -14,9 +14,9 @@ public sealed class QuorumRulesTests
         rules =>
         {
             var node = new CoreScript(rules);
-            Assert.True(Assert.IsType<VoteAnswer>(node.Ask(VoteFor(2, epoch: 5))).IsGranted);
+            Assert.True(Assert.IsType<VoteReply>(node.Ask(VoteFor(2, epoch: 5))).IsGranted);
             int persisted = IndexOf<PersistElection>(node, effect => effect.State is { LeaderEpoch: 5, VotedId: 2 });
-            int answered = IndexOf<SendAnswer>(node, effect => effect.Answer is VoteAnswer { IsGranted: true });
+            int answered = IndexOf<SendReply>(node, effect => effect.Answer is VoteReply { IsGranted: true });
             Assert.InRange(persisted, 0, answered - 1);
         },
         new ForgetsTheVote());
@@ -38,8 +38,8 @@ public sealed class QuorumRulesTests
     public void A_restarted_node_keeps_its_vote()
     {
         var node = new CoreScript(new QuorumRules(), remembered: new QuorumState(-1, 5, 2, Key(2).DirectoryId));
-        Assert.False(Assert.IsType<VoteAnswer>(node.Ask(VoteFor(3, epoch: 5))).IsGranted);
-        Assert.True(Assert.IsType<VoteAnswer>(node.Ask(VoteFor(2, epoch: 5))).IsGranted);
+        Assert.False(Assert.IsType<VoteReply>(node.Ask(VoteFor(3, epoch: 5))).IsGranted);
+        Assert.True(Assert.IsType<VoteReply>(node.Ask(VoteFor(2, epoch: 5))).IsGranted);
     }
 
     [Fact]
@@ -47,8 +47,8 @@ public sealed class QuorumRulesTests
         rules =>
         {
             var node = new CoreScript(rules);
-            Assert.True(Assert.IsType<VoteAnswer>(node.Ask(VoteFor(2, epoch: 5))).IsGranted);
-            Assert.False(Assert.IsType<VoteAnswer>(node.Ask(VoteFor(3, epoch: 5))).IsGranted);
+            Assert.True(Assert.IsType<VoteReply>(node.Ask(VoteFor(2, epoch: 5))).IsGranted);
+            Assert.False(Assert.IsType<VoteReply>(node.Ask(VoteFor(3, epoch: 5))).IsGranted);
         },
         new VotesTwice());
 
@@ -57,7 +57,7 @@ public sealed class QuorumRulesTests
     {
         var node = new CoreScript(new QuorumRules());
         node.Begin(leader: 2, epoch: 5);
-        Assert.False(Assert.IsType<VoteAnswer>(node.Ask(VoteFor(3, epoch: 5))).IsGranted);
+        Assert.False(Assert.IsType<VoteReply>(node.Ask(VoteFor(3, epoch: 5))).IsGranted);
     }
 
     [Fact]
@@ -65,9 +65,9 @@ public sealed class QuorumRulesTests
         rules =>
         {
             var node = new CoreScript(rules, log: LogOf(1, 3));
-            Assert.False(Assert.IsType<VoteAnswer>(node.Ask(VoteFor(2, epoch: 5, new OffsetAndEpoch(9, 2)))).IsGranted);
-            Assert.False(Assert.IsType<VoteAnswer>(node.Ask(VoteFor(2, epoch: 6, new OffsetAndEpoch(1, 3)))).IsGranted);
-            Assert.True(Assert.IsType<VoteAnswer>(node.Ask(VoteFor(2, epoch: 7, new OffsetAndEpoch(2, 3)))).IsGranted);
+            Assert.False(Assert.IsType<VoteReply>(node.Ask(VoteFor(2, epoch: 5, new OffsetAndEpoch(9, 2)))).IsGranted);
+            Assert.False(Assert.IsType<VoteReply>(node.Ask(VoteFor(2, epoch: 6, new OffsetAndEpoch(1, 3)))).IsGranted);
+            Assert.True(Assert.IsType<VoteReply>(node.Ask(VoteFor(2, epoch: 7, new OffsetAndEpoch(2, 3)))).IsGranted);
         },
         new VotesForShorterLogs());
 
@@ -77,7 +77,7 @@ public sealed class QuorumRulesTests
         {
             var node = new CoreScript(rules);
             node.Begin(leader: 2, epoch: 5);
-            VoteAnswer answer = Assert.IsType<VoteAnswer>(node.Ask(VoteFor(3, epoch: 5) with { IsPreVote = true }));
+            VoteReply answer = Assert.IsType<VoteReply>(node.Ask(VoteFor(3, epoch: 5) with { IsPreVote = true }));
             Assert.False(answer.IsGranted);
             Assert.Equal(new LeaderAndEpoch(2, 5), answer.Leader);
             Assert.Equal(5, node.Core.Epoch);
@@ -86,7 +86,7 @@ public sealed class QuorumRulesTests
 
     [Fact]
     public void A_PreVote_is_not_for_who_lacks_records() => Rule.Holds(
-        rules => Assert.False(Assert.IsType<VoteAnswer>(
+        rules => Assert.False(Assert.IsType<VoteReply>(
             new CoreScript(rules, log: LogOf(1, 3)).Ask(VoteFor(2, epoch: 3, new OffsetAndEpoch(1, 1)) with { IsPreVote = true })).IsGranted),
         new PreVotesForShorterLogs());
 
@@ -95,7 +95,7 @@ public sealed class QuorumRulesTests
     {
         var node = new CoreScript(new QuorumRules());
         node.Ask(VoteFor(2, epoch: 0) with { IsPreVote = true });
-        Assert.True(Assert.IsType<VoteAnswer>(node.Ask(VoteFor(3, epoch: 1))).IsGranted);
+        Assert.True(Assert.IsType<VoteReply>(node.Ask(VoteFor(3, epoch: 1))).IsGranted);
     }
 
     [Fact]
@@ -115,7 +115,7 @@ public sealed class QuorumRulesTests
         {
             var node = new CoreScript(rules, remembered: new QuorumState(1, 5, -1, Uuid.Zero), log: LogOf(5));
             Assert.False(node.Core.IsLeader);
-            Assert.False(Assert.IsType<VoteAnswer>(node.Ask(VoteFor(2, epoch: 5 + 0, new OffsetAndEpoch(9, 4)))).IsGranted);
+            Assert.False(Assert.IsType<VoteReply>(node.Ask(VoteFor(2, epoch: 5 + 0, new OffsetAndEpoch(9, 4)))).IsGranted);
             Assert.Equal(5, node.LastTo<EndEpochRequest>(2).Epoch);
             node.Pass(3_000);
             Assert.True(node.Core.Epoch > 5);
@@ -189,7 +189,7 @@ public sealed class QuorumRulesTests
             node.Answer(2, node.Fetched(leader: 2, highWatermark: 2, Batch(0, 5), Batch(1, 5)));
             node.Flush();
             Assert.Equal(2, node.Core.HighWatermark);
-            FetchLogAnswer diverging = node.Fetched(leader: 2, highWatermark: 2) with { Diverging = new OffsetAndEpoch(1, 5) };
+            FetchLogReply diverging = node.Fetched(leader: 2, highWatermark: 2) with { Diverging = new OffsetAndEpoch(1, 5) };
             Assert.Throws<MetadataException>(() => node.Answer(2, diverging));
         },
         new CutsCommitted());
@@ -237,10 +237,10 @@ public sealed class QuorumRulesTests
         rules =>
         {
             var node = new CoreScript(rules, remembered: new QuorumState(2, 5, -1, Uuid.Zero));
-            FetchLogAnswer before = Assert.IsType<FetchLogAnswer>(node.Ask(node.FetchBy(3, 0, 0)));
+            FetchLogReply before = Assert.IsType<FetchLogReply>(node.Ask(node.FetchBy(3, 0, 0)));
             Assert.Equal((ErrorCode.NotLeaderOrFollower, -1), (before.Error, before.Leader.LeaderId));
             node.Answer(2, node.Fetched(leader: 2, highWatermark: -1));
-            FetchLogAnswer heard = Assert.IsType<FetchLogAnswer>(node.Ask(node.FetchBy(3, 0, 0)));
+            FetchLogReply heard = Assert.IsType<FetchLogReply>(node.Ask(node.FetchBy(3, 0, 0)));
             Assert.Equal((2, "node2"), (heard.Leader.LeaderId, heard.LeaderEndpoint?.Host));
         },
         new HandsRumoursOn());

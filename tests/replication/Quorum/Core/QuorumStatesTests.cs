@@ -82,8 +82,8 @@ public sealed class QuorumStatesTests
         node.Fail(2, RequestFailure.Broken);
         node.Pass(150);
         Assert.True(node.LastTo<VoteRequest>(3).IsPreVote);
-        node.Answer(3, new VoteAnswer(ErrorCode.None, new LeaderAndEpoch(2, 5), null, IsGranted: false));
-        node.Answer(2, new VoteAnswer(ErrorCode.None, new LeaderAndEpoch(2, 5), null, IsGranted: false));
+        node.Answer(3, new VoteReply(ErrorCode.None, new LeaderAndEpoch(2, 5), null, IsGranted: false));
+        node.Answer(2, new VoteReply(ErrorCode.None, new LeaderAndEpoch(2, 5), null, IsGranted: false));
         Assert.IsType<FollowerState>(node.Core.State);
         Assert.Equal(5, node.Core.Epoch);
     }
@@ -99,7 +99,7 @@ public sealed class QuorumStatesTests
         second.Begin(leader: 2, epoch: 5);
         second.Ask(new EndEpochRequest(5, 2, [Key(3), Key(1)], []));
         Assert.IsType<FollowerState>(second.Core.State);
-        Assert.True(Assert.IsType<VoteAnswer>(second.Ask(new VoteRequest(5, Key(3), Key(1), new OffsetAndEpoch(0, 0), IsPreVote: true))).IsGranted);
+        Assert.True(Assert.IsType<VoteReply>(second.Ask(new VoteRequest(5, Key(3), Key(1), new OffsetAndEpoch(0, 0), IsPreVote: true))).IsGranted);
         second.Pass(600);
         Assert.IsType<ProspectiveState>(second.Core.State);
     }
@@ -112,8 +112,8 @@ public sealed class QuorumStatesTests
         leader.Do(core => core.ShutDown(leader.Now));
         Assert.False(leader.Core.IsShutDown);
         Assert.Equal(3, leader.LastTo<EndEpochRequest>(2).Successors[0].Id);
-        leader.Answer(2, new EndEpochAnswer(ErrorCode.None, new LeaderAndEpoch(-1, 1), null));
-        leader.Answer(3, new EndEpochAnswer(ErrorCode.None, new LeaderAndEpoch(-1, 1), null));
+        leader.Answer(2, new EndEpochReply(ErrorCode.None, new LeaderAndEpoch(-1, 1), null));
+        leader.Answer(3, new EndEpochReply(ErrorCode.None, new LeaderAndEpoch(-1, 1), null));
         Assert.True(leader.Core.IsShutDown);
         leader.Pass(10_000);
         Assert.Equal(1, leader.Core.Epoch);
@@ -128,9 +128,9 @@ public sealed class QuorumStatesTests
         Assert.Equal(1, leader.Core.HighWatermark);
         long first = leader.LastToken;
         leader.Propose();
-        Assert.Equal(1, Assert.IsType<FetchLogAnswer>(leader.AnswerTo(first)).ReadFrom);
+        Assert.Equal(1, Assert.IsType<FetchLogReply>(leader.AnswerTo(first)).ReadFrom);
         leader.Flush();
-        Assert.Equal(2, Assert.IsType<FetchLogAnswer>(leader.Ask(leader.FetchBy(2, offset: 2, lastEpoch: 1, highWatermark: 1))).HighWatermark);
+        Assert.Equal(2, Assert.IsType<FetchLogReply>(leader.Ask(leader.FetchBy(2, offset: 2, lastEpoch: 1, highWatermark: 1))).HighWatermark);
     }
 
     [Fact]
@@ -154,7 +154,7 @@ public sealed class QuorumStatesTests
     public void A_fetch_of_another_epoch_is_refused(int epoch, ErrorCode error)
     {
         CoreScript leader = new CoreScript(Rules).Elect();
-        FetchLogAnswer answer = Assert.IsType<FetchLogAnswer>(leader.Ask(leader.FetchBy(2, 0, 0) with { Epoch = epoch }));
+        FetchLogReply answer = Assert.IsType<FetchLogReply>(leader.Ask(leader.FetchBy(2, 0, 0) with { Epoch = epoch }));
         Assert.Equal((error, new LeaderAndEpoch(1, 1)), (answer.Error, answer.Leader));
     }
 
@@ -162,7 +162,7 @@ public sealed class QuorumStatesTests
     public void A_follower_with_another_log_is_told_where_its_epoch_ends()
     {
         CoreScript leader = new CoreScript(Rules, log: LogOf(1, 1, 3)).Elect();
-        FetchLogAnswer answer = Assert.IsType<FetchLogAnswer>(leader.Ask(leader.FetchBy(2, offset: 5, lastEpoch: 2)));
+        FetchLogReply answer = Assert.IsType<FetchLogReply>(leader.Ask(leader.FetchBy(2, offset: 5, lastEpoch: 2)));
         Assert.Equal(new OffsetAndEpoch(2, 1), answer.Diverging);
     }
 
@@ -203,7 +203,7 @@ public sealed class QuorumStatesTests
         var node = new CoreScript(Rules, self: 9, isVoter: false);
         SendRequest asked = node.Effects.OfType<SendRequest>().Last();
         Assert.IsType<FetchLogRequest>(asked.Request);
-        node.Answer(asked.To.Id, new FetchLogAnswer(
+        node.Answer(asked.To.Id, new FetchLogReply(
             ErrorCode.FencedLeaderEpoch, new LeaderAndEpoch(3, 5), new QuorumNode(3, "node3", 9093)));
         Assert.IsType<FollowerState>(node.Core.State);
         node.Answer(3, node.Fetched(leader: 3, highWatermark: 1, Batch(0, 5)));
@@ -238,6 +238,6 @@ public sealed class QuorumStatesTests
         Assert.Equal(2, node.Core.Leader.LeaderId);
     }
 
-    private static FetchSnapshotAnswer Piece(OffsetAndEpoch id, long position, string text) => new(
+    private static FetchSnapshotReply Piece(OffsetAndEpoch id, long position, string text) => new(
         ErrorCode.None, new LeaderAndEpoch(2, 5), null, id, Size: 5, Position: position, Bytes: System.Text.Encoding.ASCII.GetBytes(text));
 }

@@ -23,7 +23,7 @@ public sealed class VoterChangesTests
             leader.Replicate(2);
             Assert.Null(leader.AnswerTo(added));
             leader.Replicate(2, 4);
-            Assert.Equal(new ChangeVotersAnswer(ErrorCode.None), leader.AnswerTo(added));
+            Assert.Equal(new ChangeVotersReply(ErrorCode.None), leader.AnswerTo(added));
             Assert.Equal(leader.Core.Log.EndOffset, leader.Core.HighWatermark);
         },
         new CountsOnlyCommittedVoters());
@@ -35,7 +35,7 @@ public sealed class VoterChangesTests
             CoreScript leader = LeaderOf(rules, voters: 3);
             leader.Ask(leader.FetchBy(4, 0, 0));
             long token = BeginToAdd(leader, 4);
-            leader.Answer(4, new ProbeVoterAnswer(ErrorCode.None, Levels));
+            leader.Answer(4, new ProbeVoterReply(ErrorCode.None, Levels));
             AssertRefused(leader, token, ErrorCode.RequestTimedOut, "lagging behind");
             Assert.Equal([1, 2, 3], VotersOf(leader));
         },
@@ -181,7 +181,7 @@ public sealed class VoterChangesTests
         AssertRefused(leader, Ask(leader, new AddVoterRequest(Key(4), [new("OTHER", "node4", 9093, 0)], true)), ErrorCode.InvalidRequest, "for the default listener CONTROLLER");
         AssertRefused(leader, BeginToAdd(leader, 3), ErrorCode.DuplicateVoter, "is already part of the set of voters [ReplicaKey(id=1, directoryId=");
         long unable = BeginToAdd(leader, 4);
-        leader.Answer(4, new ProbeVoterAnswer(ErrorCode.None, new VersionRange(0, 0)));
+        leader.Answer(4, new ProbeVoterReply(ErrorCode.None, new VersionRange(0, 0)));
         AssertRefused(leader, unable, ErrorCode.InvalidRequest, "doesn't support the finalized version 1");
         leader.Pass(50);
         long absent = BeginToAdd(leader, 4);
@@ -206,14 +206,14 @@ public sealed class VoterChangesTests
     {
         CoreScript leader = new CoreScript(new QuorumRules()).Elect();
         leader.Replicate(2);
-        Assert.EndsWith("that they do: 2, 3.", Upgrade(leader, isTrial: true), StringComparison.Ordinal);
+        Assert.EndsWith("that they do: 2, 3.", Upgrade(leader, validateOnly: true), StringComparison.Ordinal);
         Introduce(leader, 2);
-        Assert.EndsWith("that they do: 3.", Upgrade(leader, isTrial: false), StringComparison.Ordinal);
+        Assert.EndsWith("that they do: 3.", Upgrade(leader, validateOnly: false), StringComparison.Ordinal);
         leader.Pass(50);
         Introduce(leader, 3);
-        Assert.Null(Upgrade(leader, isTrial: true));
+        Assert.Null(Upgrade(leader, validateOnly: true));
         Assert.Equal(0, leader.Core.Voters.KRaftVersion);
-        Assert.Null(Upgrade(leader, isTrial: false));
+        Assert.Null(Upgrade(leader, validateOnly: false));
         Assert.Equal(1, leader.Core.Voters.KRaftVersion);
         Assert.Equal([Key(1), Key(2), Key(3)], leader.Core.Voters.Voters.Select(voter => voter.Key));
         leader.Replicate(2);
@@ -230,7 +230,7 @@ public sealed class VoterChangesTests
         leader.Pass(50);
         long moved = Ask(leader, new UpdateVoterRequest(leader.Core.Epoch, Key(2), [new("CONTROLLER", "elsewhere", 1, 0)], Levels));
         Assert.Equal("elsewhere", leader.LastTo(2)!.To.Host);
-        leader.Answer(2, new ProbeVoterAnswer(ErrorCode.None, Levels));
+        leader.Answer(2, new ProbeVoterReply(ErrorCode.None, Levels));
         Assert.Equal(ErrorCode.None, leader.AnswerTo(moved)!.Error);
         Assert.Equal("elsewhere", leader.Core.Voters.Find(2)!.Endpoints[0].Host);
         long other = Ask(leader, new UpdateVoterRequest(leader.Core.Epoch, new ReplicaKey(2, Id(777)), [Endpoint(2)], Levels));
@@ -244,7 +244,7 @@ public sealed class VoterChangesTests
         Follow(node, leader: 2, epoch: 5);
         UpdateVoterRequest update = node.LastAsideTo<UpdateVoterRequest>(2);
         Assert.Equal((5, Key(1), Levels), (update.Epoch, update.Voter, update.KRaftVersions));
-        node.Answer(2, new UpdateVoterAnswer(ErrorCode.None, new LeaderAndEpoch(2, 5), null));
+        node.Answer(2, new UpdateVoterReply(ErrorCode.None, new LeaderAndEpoch(2, 5), null));
         Keep(node, leader: 2, ms: 20_000);
         Assert.Single(node.Effects.OfType<SendRequest>(), send => send.Request is UpdateVoterRequest);
         Follow(node, leader: 3, epoch: 6);
@@ -262,7 +262,7 @@ public sealed class VoterChangesTests
         Follow(node, leader: 2, epoch: 5);
         AddVoterRequest add = node.LastAsideTo<AddVoterRequest>(2);
         Assert.Equal((Key(4), false), (add.Voter, add.AnswersWhenCommitted));
-        node.Answer(2, new ChangeVotersAnswer(ErrorCode.RequestTimedOut));
+        node.Answer(2, new ChangeVotersReply(ErrorCode.RequestTimedOut));
         node.Pass(50);
         Keep(node, leader: 2, ms: 3_000);
         Assert.Single(node.Effects.OfType<SendRequest>(), send => send.Request is AddVoterRequest);
@@ -276,7 +276,7 @@ public sealed class VoterChangesTests
         var node = new CoreScript(new QuorumRules(), self: 3, kraftVersion: 1, joinsByItself: true, directory: Id(777));
         Follow(node, leader: 2, epoch: 5);
         Assert.Equal(Key(3), node.LastAsideTo<RemoveVoterRequest>(2).Voter);
-        node.Answer(2, new ChangeVotersAnswer(ErrorCode.None));
+        node.Answer(2, new ChangeVotersReply(ErrorCode.None));
         node.Answer(2, node.Fetched(leader: 2, highWatermark: -1, Change(0, 5, node.Voters.Remove(3))));
         node.Flush();
         KeepUntilAside(node, leader: 2);
@@ -338,7 +338,7 @@ public sealed class VoterChangesTests
         leader.Replicate(id);
         long token = BeginToAdd(leader, id);
         Assert.Equal(id, leader.LastAsideTo<ProbeVoterRequest>(id).VoterId);
-        leader.Answer(id, new ProbeVoterAnswer(ErrorCode.None, Levels));
+        leader.Answer(id, new ProbeVoterReply(ErrorCode.None, Levels));
         return token;
     }
 
@@ -349,20 +349,20 @@ public sealed class VoterChangesTests
     private static void Introduce(CoreScript leader, int id)
     {
         long token = Ask(leader, new UpdateVoterRequest(leader.Core.Epoch, Key(id), [Endpoint(id)], Levels));
-        leader.Answer(id, new ProbeVoterAnswer(ErrorCode.None, Levels));
+        leader.Answer(id, new ProbeVoterReply(ErrorCode.None, Levels));
         Assert.Equal(ErrorCode.None, leader.AnswerTo(token)!.Error);
     }
 
-    private static string? Upgrade(CoreScript leader, bool isTrial)
+    private static string? Upgrade(CoreScript leader, bool validateOnly)
     {
         string? problem = null;
-        leader.Do(core => problem = core.UpgradeKRaftVersion(core.Epoch, 1, isTrial, leader.Now));
+        leader.Do(core => problem = core.UpgradeKRaftVersion(core.Epoch, 1, validateOnly, leader.Now));
         return problem;
     }
 
     private static void AssertRefused(CoreScript leader, long token, ErrorCode error, string message)
     {
-        ChangeVotersAnswer answer = Assert.IsType<ChangeVotersAnswer>(leader.AnswerTo(token));
+        ChangeVotersReply answer = Assert.IsType<ChangeVotersReply>(leader.AnswerTo(token));
         Assert.Equal(error, answer.Error);
         Assert.Contains(message, answer.Message, StringComparison.Ordinal);
     }

@@ -125,7 +125,7 @@ internal sealed class QuorumSimulation
         DirectoryId = replica.Key.DirectoryId,
         LogDirectory = "",
         CanBeVoter = replica.IsController,
-        JoinsByItself = _joinByThemselves,
+        AutoJoinEnable = _joinByThemselves,
         ControllerListener = EndpointOf(1).ListenerName,
         Endpoints = replica.IsController ? [EndpointOf(replica.Id)] : [],
         Voters = [.. Replicas.Where(each => each.IsController).Select(each => new Voter(each.Id, Uuid.Zero, [EndpointOf(each.Id)]))],
@@ -162,7 +162,7 @@ internal sealed class QuorumSimulation
         After(RequestTimeoutMs, () => Fail(token, RequestFailure.TimedOut));
     }
 
-    public void Answer(SimulatedReplica from, long token, QuorumAnswer answer)
+    public void Answer(SimulatedReplica from, long token, QuorumReply answer)
     {
         if (_requests.TryGetValue(token, out PendingRequest? request))
         {
@@ -187,7 +187,7 @@ internal sealed class QuorumSimulation
         SimulatedReplica to = Replicas[send.To.Id - 1];
         if (to.IsUp && send.Request is ProbeVoterRequest)
         {
-            Answer(to, token, new ProbeVoterAnswer(ErrorCode.None, new VersionRange(0, 1)));
+            Answer(to, token, new ProbeVoterReply(ErrorCode.None, new VersionRange(0, 1)));
         }
         else if (to.IsUp)
         {

@@ -86,14 +86,14 @@ internal sealed class SimulatedReplica
 
     public void Receive(long token, QuorumRequest request) => Do(core => core.Receive(token, request, Now));
 
-    public void Receive(int from, long correlationId, QuorumAnswer answer) => Do(core => core.Receive(from, correlationId, answer, Now));
+    public void Receive(int from, long correlationId, QuorumReply answer) => Do(core => core.Receive(from, correlationId, answer, Now));
 
     public void Fail(int nodeId, long correlationId, RequestFailure failure) => Do(core => core.Fail(nodeId, correlationId, failure, Now));
 
     public void Resign() => Do(core => core.Resign(core.Epoch, Now));
 
     /// <summary>Has the leader raise kraft.version, if it can.</summary>
-    public void UpgradeKRaftVersion() => Do(core => core.UpgradeKRaftVersion(core.Epoch, 1, isTrial: false, Now));
+    public void UpgradeKRaftVersion() => Do(core => core.UpgradeKRaftVersion(core.Epoch, 1, validateOnly: false, Now));
 
     public void Propose(Func<long, int, byte[]> batch) => Do(core =>
     {
@@ -205,7 +205,7 @@ internal sealed class SimulatedReplica
             case SendRequest send:
                 Simulation.Send(this, send);
                 break;
-            case SendAnswer answer:
+            case SendReply answer:
                 Simulation.Answer(this, answer.Token, Fill(answer.Answer));
                 break;
             case StoreSnapshotPiece piece:
@@ -214,14 +214,14 @@ internal sealed class SimulatedReplica
         }
     }
 
-    private QuorumAnswer Fill(QuorumAnswer answer) => answer switch
+    private QuorumReply Fill(QuorumReply answer) => answer switch
     {
-        FetchLogAnswer { ReadFrom: { } from } fetch => fetch with { Records = Disk.Read(from, fetch.MaxBytes) },
-        FetchSnapshotAnswer { Error: ErrorCode.None } piece => Fill(piece),
+        FetchLogReply { ReadFrom: { } from } fetch => fetch with { Records = Disk.Read(from, fetch.MaxBytes) },
+        FetchSnapshotReply { Error: ErrorCode.None } piece => Fill(piece),
         _ => answer,
     };
 
-    private FetchSnapshotAnswer Fill(FetchSnapshotAnswer answer)
+    private FetchSnapshotReply Fill(FetchSnapshotReply answer)
     {
         if (!Disk.Snapshots.TryGetValue(answer.SnapshotId, out StoredSnapshot? snapshot))
         {

@@ -138,7 +138,7 @@ public class OAuthLoginTests
         HashSet<long> connections = [];
         await Eventually.True(async () =>
         {
-            using PeerAnswer<MetadataResponse> answer = await peer.SendAsync(PeerRequest.Of(new MetadataRequest(), Eventually.Patience), CancellationToken.None);
+            using PeerResult<MetadataResponse> answer = await peer.SendAsync(PeerRequest.Of(new MetadataRequest(), Eventually.Patience), CancellationToken.None);
             Assert.True(answer.IsAnswered, answer.Reason);
             connections.Add(Assert.Single(broker.Broker.Server.Connections.Connections).Info.Id);
             return TimeProvider.System.GetUtcNow() > end;

@@ -88,7 +88,7 @@ internal static class RecordedTopics
 
             if ((bool)batch["transactional"]!)
             {
-                partition.Log.BeginVerification(producerId, epoch, raisesEpoch: false, out TransactionVerification? verification);
+                partition.Log.BeginVerification(producerId, epoch, bumpsEpoch: false, out TransactionVerification? verification);
                 if (verification is not null)
                 {
                     partition.Log.EndVerification(verification, isVerified: true);

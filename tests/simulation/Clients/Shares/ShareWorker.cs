@@ -73,7 +73,7 @@ internal sealed class ShareWorker
     /// <summary>Has the group read everything from the beginning.</summary>
     private async Task<bool> TryConfigureAsync()
     {
-        using PeerAnswer<IncrementalAlterConfigsResponse> answer = await _client.AskAnyAsync(ClusterClient.Request(new IncrementalAlterConfigsRequest
+        using PeerResult<IncrementalAlterConfigsResponse> answer = await _client.AskAnyAsync(ClusterClient.Request(new IncrementalAlterConfigsRequest
         {
             Resources =
             [
@@ -151,7 +151,7 @@ internal sealed class ShareWorker
         bool wasLeader = _queue.IsLedBy(reading.Broker, reading.Partition);
         (int Leader, int Epoch) before = _queue.LeaderOf(reading.Partition);
         TimeSpan askedAt = Now;
-        using PeerAnswer<ShareFetchResponse> answer = await _client.AskAsync(reading.Broker, ClusterClient.Request(Request(reading, epoch, answers)));
+        using PeerResult<ShareFetchResponse> answer = await _client.AskAsync(reading.Broker, ClusterClient.Request(Request(reading, epoch, answers)));
         if (!answer.IsAnswered || answer.Response.ErrorCode is not ErrorCode.None)
         {
             Judge(reading, answer.IsAnswered ? answer.Response.ErrorCode : ErrorCode.NetworkException);

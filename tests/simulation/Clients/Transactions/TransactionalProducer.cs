@@ -237,7 +237,7 @@ internal sealed class TransactionalProducer(
                 },
             ],
         };
-        using PeerAnswer<ProduceResponse> answer = await client.AskAsync(
+        using PeerResult<ProduceResponse> answer = await client.AskAsync(
             leader, isNew ? ClusterClient.Request(FirstNewProduce, request) : ClusterClient.Request(3, LastOldProduce, request));
         return answer.IsAnswered ? answer.Response.Responses[0].PartitionResponses[0].ErrorCode : ErrorCode.NetworkException;
     }

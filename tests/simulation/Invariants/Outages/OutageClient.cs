@@ -50,7 +50,7 @@ internal sealed class OutageClient(SimulationContext context, int number)
         Pending = $"node {broker} answers Metadata without knowing {topic}";
         while (true)
         {
-            using PeerAnswer<MetadataResponse> answer = await AskAsync(broker, DescribeTopic(topic));
+            using PeerResult<MetadataResponse> answer = await AskAsync(broker, DescribeTopic(topic));
             if (!answer.IsAnswered || answer.Response.Topics[0].ErrorCode == ErrorCode.None)
             {
                 return;
@@ -72,14 +72,14 @@ internal sealed class OutageClient(SimulationContext context, int number)
     private async Task<int?> FindAsync<TResponse>(PeerRequest<TResponse> request, Func<TResponse, int?> brokerOf)
         where TResponse : class, IWireMessage<TResponse>
     {
-        using PeerAnswer<TResponse> answer = await AskAsync(PickBroker(), request);
+        using PeerResult<TResponse> answer = await AskAsync(PickBroker(), request);
         return answer.IsAnswered && brokerOf(answer.Response) is >= 0 and int broker ? broker : null;
     }
 
-    private async Task<PeerAnswer<TResponse>> AskAsync<TResponse>(int broker, PeerRequest<TResponse> request)
+    private async Task<PeerResult<TResponse>> AskAsync<TResponse>(int broker, PeerRequest<TResponse> request)
         where TResponse : class, IWireMessage<TResponse>
     {
-        PeerAnswer<TResponse> answer = await _client.AskAsync(broker, request);
+        PeerResult<TResponse> answer = await _client.AskAsync(broker, request);
         _avoided = answer.IsAnswered ? _avoided : broker;
         return answer;
     }
@@ -93,7 +93,7 @@ internal sealed class OutageClient(SimulationContext context, int number)
         {
             if (await route() is { } broker)
             {
-                using PeerAnswer<TResponse> answer = await AskAsync(broker, request);
+                using PeerResult<TResponse> answer = await AskAsync(broker, request);
                 if (answer.IsAnswered)
                 {
                     ErrorCode error = Array.Find(Errors, each => answer.Response.HasError(each) && !accepted.Contains(each));

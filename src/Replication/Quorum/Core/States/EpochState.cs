@@ -59,7 +59,7 @@ internal abstract class EpochState(QuorumCore core, int epoch, ReplicaKey votedF
     public abstract void Poll();
 
     /// <summary>Handles a successful response of this epoch. True if it made progress.</summary>
-    public virtual bool OnAnswer(int from, QuorumAnswer answer) => false;
+    public virtual bool OnAnswer(int from, QuorumReply answer) => false;
 
     /// <summary>Handles a request that got no response.</summary>
     public virtual void OnFailure(int nodeId, RequestFailure failure)

@@ -97,11 +97,11 @@ internal sealed class FollowerState(QuorumCore core, int epoch, QuorumNode leade
     }
 
     /// <inheritdoc/>
-    public override bool OnAnswer(int from, QuorumAnswer answer) => answer switch
+    public override bool OnAnswer(int from, QuorumReply answer) => answer switch
     {
-        FetchLogAnswer fetched => OnFetched(from, fetched),
-        FetchSnapshotAnswer piece => OnSnapshotPiece(from, piece),
-        UpdateVoterAnswer or ChangeVotersAnswer => OnIntroduced(answer),
+        FetchLogReply fetched => OnFetched(from, fetched),
+        FetchSnapshotReply piece => OnSnapshotPiece(from, piece),
+        UpdateVoterReply or ChangeVotersReply => OnIntroduced(answer),
         _ => false,
     };
 
@@ -135,7 +135,7 @@ internal sealed class FollowerState(QuorumCore core, int epoch, QuorumNode leade
         return true;
     }
 
-    private bool OnFetched(int from, FetchLogAnswer answer)
+    private bool OnFetched(int from, FetchLogReply answer)
     {
         if (from != leader.Id && from >= 0)
         {
@@ -170,7 +170,7 @@ internal sealed class FollowerState(QuorumCore core, int epoch, QuorumNode leade
         return true;
     }
 
-    private bool OnSnapshotPiece(int from, FetchSnapshotAnswer piece)
+    private bool OnSnapshotPiece(int from, FetchSnapshotReply piece)
     {
         if (from != leader.Id || _snapshot is not { } snapshot || piece.SnapshotId != snapshot.Id || piece.Position != snapshot.Position)
         {
@@ -188,7 +188,7 @@ internal sealed class FollowerState(QuorumCore core, int epoch, QuorumNode leade
         return true;
     }
 
-    private bool OnIntroduced(QuorumAnswer answer)
+    private bool OnIntroduced(QuorumReply answer)
     {
         _introduction.OnAnswer(answer);
         return answer.Error == ErrorCode.None;

@@ -26,10 +26,10 @@ internal sealed class Introduction(QuorumCore core)
     }
 
     /// <summary>Handles the leader's response.</summary>
-    public void OnAnswer(QuorumAnswer answer)
+    public void OnAnswer(QuorumReply answer)
     {
-        _isKnown |= answer is UpdateVoterAnswer;
-        if (answer is ChangeVotersAnswer { Error: ErrorCode.None })
+        _isKnown |= answer is UpdateVoterReply;
+        if (answer is ChangeVotersReply { Error: ErrorCode.None })
         {
             // This node's voter entry with its old disk is removed, so it can join now.
             _dueMs = core.NowMs + BetweenVotersMs;
@@ -47,7 +47,7 @@ internal sealed class Introduction(QuorumCore core)
     }
 
     private QuorumRequest? Join() =>
-        !core.Options.JoinsByItself || core.Voters.KRaftVersion == 0 ? null
+        !core.Options.AutoJoinEnable || core.Voters.KRaftVersion == 0 ? null
         : core.Voters.Find(core.Self.Id) is { } former ? new RemoveVoterRequest(former.Key)
         : new AddVoterRequest(core.Self, core.Options.Endpoints, AnswersWhenCommitted: false);
 }

@@ -125,17 +125,17 @@ internal sealed class LeaderState : EpochState
     }
 
     /// <inheritdoc/>
-    public override bool OnAnswer(int from, QuorumAnswer answer)
+    public override bool OnAnswer(int from, QuorumReply answer)
     {
-        if (answer is ProbeVoterAnswer probed)
+        if (answer is ProbeVoterReply probed)
         {
             Changes.OnProbed(from, probed);
         }
-        return answer is BeginEpochAnswer or ProbeVoterAnswer;
+        return answer is BeginEpochReply or ProbeVoterReply;
     }
 
     /// <inheritdoc/>
-    public override void OnFailureAside(int nodeId, RequestFailure failure) => Changes.OnProbed(nodeId, new ProbeVoterAnswer(
+    public override void OnFailureAside(int nodeId, RequestFailure failure) => Changes.OnProbed(nodeId, new ProbeVoterReply(
         failure == RequestFailure.Unsupported ? ErrorCode.UnsupportedVersion : ErrorCode.BrokerNotAvailable, new VersionRange(0, 0)));
 
     /// <summary>The log has grown.</summary>
@@ -156,7 +156,7 @@ internal sealed class LeaderState : EpochState
     }
 
     /// <summary>Handles a fetch. It returns the response, or parks the request until there is new data and returns null.</summary>
-    public FetchLogAnswer? OnFetch(long token, FetchLogRequest request)
+    public FetchLogReply? OnFetch(long token, FetchLogRequest request)
     {
         (FetchFit fit, _) = Core.Log.Validate(request.Offset, request.LastFetchedEpoch);
         if (fit == FetchFit.Valid && request.Replica.IsSome)
@@ -165,7 +165,7 @@ internal sealed class LeaderState : EpochState
             OnHeardFrom(request.Replica);
             MaybeCommit();
         }
-        FetchLogAnswer answer = Answer(request);
+        FetchLogReply answer = Answer(request);
         bool isNews = answer.ReadFrom is not null || answer.Diverging is not null || answer.SnapshotId is not null || request.HighWatermark < answer.HighWatermark;
         if (isNews || request.MaxWaitMs <= 0)
         {
@@ -273,10 +273,10 @@ internal sealed class LeaderState : EpochState
         AnswerParked(_parked.TakeAll(), parked => Answer(parked.Request));
     }
 
-    private FetchLogAnswer Answer(FetchLogRequest request)
+    private FetchLogReply Answer(FetchLogRequest request)
     {
         (FetchFit fit, OffsetAndEpoch point) = Core.Log.Validate(request.Offset, request.LastFetchedEpoch);
-        var answer = new FetchLogAnswer(
+        var answer = new FetchLogReply(
             ErrorCode.None, Core.NamedLeader, Core.NamedLeaderEndpoint, HighWatermark, Core.Log.StartOffset, MaxBytes: request.MaxBytes);
         return fit switch
         {
@@ -286,11 +286,11 @@ internal sealed class LeaderState : EpochState
         };
     }
 
-    private void AnswerParked(List<ParkedFetch> fetches, Func<ParkedFetch, FetchLogAnswer> answer)
+    private void AnswerParked(List<ParkedFetch> fetches, Func<ParkedFetch, FetchLogReply> answer)
     {
         foreach (ParkedFetch fetch in fetches)
         {
-            Core.Emit(new SendAnswer(fetch.Token, answer(fetch)));
+            Core.Emit(new SendReply(fetch.Token, answer(fetch)));
         }
     }
 

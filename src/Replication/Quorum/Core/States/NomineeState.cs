@@ -31,9 +31,9 @@ internal abstract class NomineeState(QuorumCore core, int epoch, ReplicaKey vote
     }
 
     /// <inheritdoc/>
-    public override bool OnAnswer(int from, QuorumAnswer answer)
+    public override bool OnAnswer(int from, QuorumReply answer)
     {
-        if (answer is not VoteAnswer vote)
+        if (answer is not VoteReply vote)
         {
             return false;
         }

@@ -27,7 +27,7 @@ internal sealed class ResignedState(QuorumCore core, int epoch, ImmutableArray<R
     public override long DeadlineMs => EarliestOf(Core.IsShuttingDown ? long.MaxValue : _electionDeadlineMs, _unacknowledged);
 
     /// <inheritdoc/>
-    public override bool OnAnswer(int from, QuorumAnswer answer) => answer is EndEpochAnswer && _unacknowledged.Remove(from);
+    public override bool OnAnswer(int from, QuorumReply answer) => answer is EndEpochReply && _unacknowledged.Remove(from);
 
     /// <inheritdoc/>
     public override void Poll()

@@ -7,7 +7,7 @@ namespace Compat.Replication.Quorum.Core;
 internal sealed partial class VoterChanges
 {
     /// <summary>Handles a node's supported levels, or the failure of the probe.</summary>
-    public void OnProbed(int from, ProbeVoterAnswer answer)
+    public void OnProbed(int from, ProbeVoterReply answer)
     {
         switch (_change)
         {
@@ -20,7 +20,7 @@ internal sealed partial class VoterChanges
         }
     }
 
-    private void FinishAdding(AddVoterRequest add, ProbeVoterAnswer answer)
+    private void FinishAdding(AddVoterRequest add, ProbeVoterReply answer)
     {
         short level = core.Voters.KRaftVersion;
         VersionRange levels = answer.KRaftVersions;
@@ -48,7 +48,7 @@ internal sealed partial class VoterChanges
         }
     }
 
-    private void FinishUpdating(UpdateVoterRequest update, ProbeVoterAnswer answer)
+    private void FinishUpdating(UpdateVoterRequest update, ProbeVoterReply answer)
     {
         VoterSet voters = core.Voters;
         var voter = new Voter(update.Voter.Id, update.Voter.DirectoryId, update.Endpoints) { KRaftVersions = update.KRaftVersions };

@@ -20,7 +20,7 @@ internal sealed partial class VoterChanges(QuorumCore core, LeaderState leader)
     public long DeadlineMs => _change?.DeadlineMs ?? long.MaxValue;
 
     /// <summary>Begins to add a voter, or refuses to.</summary>
-    public ChangeVotersAnswer? Add(long token, AddVoterRequest request)
+    public ChangeVotersReply? Add(long token, AddVoterRequest request)
     {
         if (!request.Voter.IsWhole)
         {
@@ -46,7 +46,7 @@ internal sealed partial class VoterChanges(QuorumCore core, LeaderState leader)
     }
 
     /// <summary>Removes a voter, or refuses to.</summary>
-    public ChangeVotersAnswer? Remove(long token, RemoveVoterRequest request)
+    public ChangeVotersReply? Remove(long token, RemoveVoterRequest request)
     {
         if (!request.Voter.IsWhole)
         {
@@ -67,7 +67,7 @@ internal sealed partial class VoterChanges(QuorumCore core, LeaderState leader)
     }
 
     /// <summary>Applies a voter's update of its own data, or rejects it. If the log does not store the voters, it is kept in memory for the epoch.</summary>
-    public UpdateVoterAnswer? Update(long token, UpdateVoterRequest request)
+    public UpdateVoterReply? Update(long token, UpdateVoterRequest request)
     {
         VersionRange levels = request.KRaftVersions;
         ErrorCode error = !request.Voter.IsWhole || levels.Min < 0 || levels.Max < levels.Min ? ErrorCode.InvalidRequest
@@ -81,9 +81,9 @@ internal sealed partial class VoterChanges(QuorumCore core, LeaderState leader)
 
     /// <summary>Raises kraft.version. The log stores the voters from then on.</summary>
     /// <param name="level">The new level.</param>
-    /// <param name="isTrial">True to only validate.</param>
+    /// <param name="validateOnly">True to only validate.</param>
     /// <returns>The reason for a failure, or null.</returns>
-    public string? Upgrade(short level, bool isTrial)
+    public string? Upgrade(short level, bool validateOnly)
     {
         if (level <= core.Voters.KRaftVersion)
         {
@@ -95,7 +95,7 @@ internal sealed partial class VoterChanges(QuorumCore core, LeaderState leader)
             return $"Invalid upgrade of {FeatureCatalog.KRaftVersion} to {level} because not all of the voters support it, or have not told the active controller yet that they do: "
                 + $"{string.Join(", ", lacking)}.";
         }
-        if (!isTrial)
+        if (!validateOnly)
         {
             Append(Introduced with { KRaftVersion = level });
         }
@@ -138,7 +138,7 @@ internal sealed partial class VoterChanges(QuorumCore core, LeaderState leader)
 
     private long DeadlineFromNowMs => core.NowMs + core.Options.RequestTimeoutMs;
 
-    private ChangeVotersAnswer? ReasonToWait(string what)
+    private ChangeVotersReply? ReasonToWait(string what)
     {
         long highWatermark = leader.HighWatermark;
         long lastChange = core.VoterHistory.LastOffset;
@@ -171,14 +171,14 @@ internal sealed partial class VoterChanges(QuorumCore core, LeaderState leader)
         core.AppendOwn(leader, ControlRecords.ChangeOfVoters(core.Log.EndOffset, core.Epoch, core.Now.UnixMs, voters, includeVersion));
     }
 
-    private UpdateVoterAnswer Answer(ErrorCode error) => new(error, core.NamedLeader, core.NamedLeaderEndpoint);
+    private UpdateVoterReply Answer(ErrorCode error) => new(error, core.NamedLeader, core.NamedLeaderEndpoint);
 
     private void Respond(ErrorCode error, string? message = null)
     {
         if (_change is { IsAnswered: false } change)
         {
             change.IsAnswered = true;
-            core.Emit(new SendAnswer(change.Token, change.Request is UpdateVoterRequest ? Answer(error) : new ChangeVotersAnswer(error, message)));
+            core.Emit(new SendReply(change.Token, change.Request is UpdateVoterRequest ? Answer(error) : new ChangeVotersReply(error, message)));
         }
     }
 

@@ -7,7 +7,7 @@ using static Compat.Replication.Tests.Metadata.Records;
 namespace Compat.Replication.Tests.Quorum;
 
 /// <summary>Devices without room: what cannot be written is refused or waits, no process ends, and all goes on with the room.</summary>
-public sealed class WithoutRoomTests
+public sealed class FullDiskTests
 {
     [Fact]
     public async Task An_only_voter_refuses_what_it_cannot_append_and_nothing_of_it_stays()
@@ -19,7 +19,7 @@ public sealed class WithoutRoomTests
 
         fixture.Storage.IsFull = true;
         Proposal refused = fixture.Quorum.Append(1, [Topic("refused", Id(2))]);
-        Assert.Equal(ProposalStatus.NoRoom, refused.Status);
+        Assert.Equal(ProposalStatus.NoSpace, refused.Status);
         Assert.Equal(ProposalOutcome.NotLeader, await fixture.Quorum.WaitAsync(refused));
         Assert.Throws<StorageFullException>(() => fixture.Quorum.CreateSnapshot(new OffsetAndEpoch(end, 1), 0));
         Assert.DoesNotContain(
@@ -46,7 +46,7 @@ public sealed class WithoutRoomTests
         fixture.Quorum.Append(1, [Topic("a", Id(1))]);
 
         fixture.Storage.IsFull = true;
-        Assert.Null(fixture.Quorum.UpgradeKRaftVersion(1, 1, isTrial: false));
+        Assert.Null(fixture.Quorum.UpgradeKRaftVersion(1, 1, validateOnly: false));
         Assert.False(fixture.Quorum.Leader.HasLeader);
         fixture.Storage.IsFull = false;
         fixture.Time.Advance(TimeSpan.FromSeconds(1));
@@ -74,13 +74,13 @@ public sealed class WithoutRoomTests
         KRaftQuorum next = cluster[others.Single(id => cluster[id].Leader.IsLeader(id))];
         Assert.Equal(ProposalOutcome.Committed, await next.WaitAsync(next.Append(next.Leader.Epoch, [Topic("b", Id(3))])));
         await Eventually.True(() => !cluster[full].Leader.HasLeader, "the one without room goes by nobody");
-        Assert.Equal(long.MaxValue, cluster[full].UninformedUntil);
+        Assert.Equal(long.MaxValue, cluster[full].MetadataStaleUntil);
         Assert.False(cluster[full].IsCurrent);
         Assert.Equal(others, others.Select(_ => cluster[full].GuessLeader().LeaderId).Order());
 
         cluster.Storages[full].IsFull = false;
         await cluster.TopicsAre(full, "a", "b");
-        Assert.InRange(cluster[full].UninformedUntil, 1, long.MaxValue - 1);
+        Assert.InRange(cluster[full].MetadataStaleUntil, 1, long.MaxValue - 1);
         Assert.Null(cluster.Running[full].Listener.Fatal);
     }
 

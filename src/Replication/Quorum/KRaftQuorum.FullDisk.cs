@@ -12,7 +12,7 @@ namespace Compat.Replication.Quorum;
 /// </content>
 public sealed partial class KRaftQuorum
 {
-    private static readonly TimeSpan RoomRetry = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan SpaceRetry = TimeSpan.FromMilliseconds(250);
 
     private volatile bool _isSuspended;
     private long _resumedAt;
@@ -22,7 +22,7 @@ public sealed partial class KRaftQuorum
     public bool IsSuspended => _isSuspended;
 
     /// <summary>The timestamp until which this node missed cluster changes; <see cref="long.MaxValue"/> while its disk is full.</summary>
-    public long UninformedUntil => _isSuspended ? long.MaxValue : Volatile.Read(ref _resumedAt);
+    public long MetadataStaleUntil => _isSuspended ? long.MaxValue : Volatile.Read(ref _resumedAt);
 
     /// <summary>The leader. A suspended node learns of no elections, so each call then returns the next of the other possible leaders.</summary>
     public LeaderAndEpoch GuessLeader()
@@ -57,7 +57,7 @@ public sealed partial class KRaftQuorum
         }
         if (_core.IsOnlyVoter)
         {
-            return Proposal.NoRoom(epoch);
+            return Proposal.NoSpace(epoch);
         }
         _core.Resign(epoch, Now);
         return Proposal.NotLeader(epoch);
@@ -67,7 +67,7 @@ public sealed partial class KRaftQuorum
     private void FlushLater()
     {
         _waiters.EndPending(ProposalOutcome.OutcomeUnknown);
-        _context.Later.Add(RoomRetry, _flusher.Signal);
+        _context.Later.Add(SpaceRetry, _flusher.Signal);
     }
 
     private void Suspend(StorageFullException cause)
@@ -82,7 +82,7 @@ public sealed partial class KRaftQuorum
             CancelPendingRequests();
             _waiters.EndPending(ProposalOutcome.OutcomeUnknown);
         }
-        _timer.Change(RoomRetry, Timeout.InfiniteTimeSpan);
+        _timer.Change(SpaceRetry, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Copies the fetched bytes of pending effects, because their frame is released after the response is handled.</summary>

@@ -6,7 +6,7 @@ using Compat.Wire;
 
 namespace Compat.Brokers.Tests.Transport;
 
-public class AnswerQueueTests
+public class ResponseQueueTests
 {
     [Theory]
     [InlineData(1)]
@@ -18,7 +18,7 @@ public class AnswerQueueTests
         for (int run = 0; run < 100; run++)
         {
             var channel = new MoodyChannel(random);
-            var queue = new AnswerQueue();
+            var queue = new ResponseQueue();
             List<byte> expected = [];
             for (int i = random.Next(1, 8); i > 0; i--)
             {
@@ -49,20 +49,20 @@ public class AnswerQueueTests
     public async Task A_client_that_reads_nothing_keeps_a_few_bytes_of_its_records_in_memory()
     {
         var channel = new MoodyChannel(new Random(1)) { Capacity = 100_000 };
-        var queue = new AnswerQueue();
+        var queue = new ResponseQueue();
         queue.Add(new byte[100]);
         queue.Add(new Records(new byte[50_000_000]));
 
         Assert.True(await queue.SendAsync(channel));
 
-        Assert.Equal(AnswerQueue.WaitingBytes, channel.MostWaited);
-        Assert.Equal(50_000_100 - 100_000 - AnswerQueue.WaitingBytes, queue.Bytes);
+        Assert.Equal(ResponseQueue.WaitingBytes, channel.MostWaited);
+        Assert.Equal(50_000_100 - 100_000 - ResponseQueue.WaitingBytes, queue.Bytes);
     }
 
     [Fact]
     public async Task A_channel_that_fails_ends_the_sending()
     {
-        var queue = new AnswerQueue();
+        var queue = new ResponseQueue();
         queue.Add(new Records(new byte[50]));
         Assert.False(await queue.SendAsync(new MoodyChannel(new Random(1)) { Capacity = IByteChannel.Failed }));
     }

@@ -10,14 +10,14 @@ namespace Compat.Brokers.Transport;
 internal sealed partial class Connection
 {
     /// <summary>The maximum number of in-flight requests per connection. At the limit, the connection stops receiving.</summary>
-    internal const int MaxRequestsUnderWay = 128;
+    internal const int MaxInFlightRequests = 128;
 
     /// <summary>The maximum size of the in-flight requests. A single request may exceed it.</summary>
     /// <remarks>
     /// Followers fetch what these requests have appended, and more of it than this has left the processor's cache by then. With 64 MiB,
     /// replication took a sixth more CPU time.
     /// </remarks>
-    internal const long MaxBytesUnderWay = 8 * 1024 * 1024;
+    internal const long MaxInFlightBytes = 8 * 1024 * 1024;
 
     /// <summary>Encoded responses are sent once they exceed this size, before more are encoded.</summary>
     internal const long FlushBytes = 1024 * 1024;
@@ -40,10 +40,10 @@ internal sealed partial class Connection
 
     private bool HasCapacityUnderLock =>
         !IsAny(ConnectionState.Closing | ConnectionState.Aborted) && _mutes == 0
-        && (_inFlight == 0 || (_inFlight < MaxRequestsUnderWay && _bytesInFlight < MaxBytesUnderWay && MayNextBegin));
+        && (_inFlight == 0 || (_inFlight < MaxInFlightRequests && _bytesInFlight < MaxInFlightBytes && MayNextBegin));
 
     // All in-flight requests may run concurrently with the newest, so checking the newest is enough. A request is in flight until its response is sent.
-    private bool MayNextBegin => _next is null || (_newest is not null && _next.MayRunBeside(_newest));
+    private bool MayNextBegin => _next is null || (_newest is not null && _next.MayRunConcurrentlyWith(_newest));
 
     // Only a receive detects that a throttled client has disconnected. So the next request's length is received, but not its body.
     private bool MayAwaitNext => _mutes > 0 && !Is(ConnectionState.Closing) && _reader.IsBetweenFrames;
@@ -99,7 +99,7 @@ internal sealed partial class Connection
             }
             else if (!isDropped)
             {
-                // DropAnswers is about to release the request, which must be released exactly once.
+                // DropResponses is about to release the request, which must be released exactly once.
                 return;
             }
         }
@@ -151,7 +151,7 @@ internal sealed partial class Connection
     }
 
     /// <summary>Whether the next request may start, or may be received if it is not buffered yet. The request that blocks it is notified.</summary>
-    private bool HasRoomFor(RequestKind? next)
+    private bool HasCapacityForRequest(RequestKind? next)
     {
         Action? onNext;
         lock (_lock)
@@ -194,7 +194,7 @@ internal sealed partial class Connection
     }
 
     /// <summary>Waits until the connection may have more requests in flight. False if there was no need to wait.</summary>
-    private async ValueTask<bool> WaitForRoomAsync()
+    private async ValueTask<bool> WaitForCapacityAsync()
     {
         AbortIfStopped();
         Task room;
@@ -215,7 +215,7 @@ internal sealed partial class Connection
         return true;
     }
 
-    private TaskCompletionSource? TakeWaiterIfRoom() =>
+    private TaskCompletionSource? TakeWaiterIfCapacity() =>
         _capacityAvailable is not null && HasCapacityUnderLock ? Interlocked.Exchange(ref _capacityAvailable, null) : null;
 
     private async Task UnmuteAsync(TimeSpan delay)
@@ -225,7 +225,7 @@ internal sealed partial class Connection
         lock (_lock)
         {
             _mutes--;
-            room = TakeWaiterIfRoom();
+            room = TakeWaiterIfCapacity();
         }
 
         room?.TrySetResult();
@@ -340,7 +340,7 @@ internal sealed partial class Connection
             _bytesInFlight -= bytes;
             isDone = _head is not { IsComplete: true };
             _state = isDone ? _state & ~ConnectionState.Draining : _state;
-            room = TakeWaiterIfRoom();
+            room = TakeWaiterIfCapacity();
         }
 
         room?.TrySetResult();
@@ -406,7 +406,7 @@ internal sealed partial class Connection
     }
 
     /// <summary>Releases the completed requests whose responses were not sent. The others release themselves when they complete.</summary>
-    private void DropAnswers()
+    private void DropResponses()
     {
         lock (_lock)
         {

@@ -32,13 +32,13 @@ public enum PeerFailure
 /// owns. Disposing it releases the frame's memory for reuse.
 /// </summary>
 /// <typeparam name="TResponse">The response type.</typeparam>
-public sealed class PeerAnswer<TResponse> : IDisposable
+public sealed class PeerResult<TResponse> : IDisposable
     where TResponse : class, IWireMessage<TResponse>
 {
     private readonly TResponse? _response;
     private IDisposable? _frame;
 
-    private PeerAnswer(TResponse? response, short version, PeerFailure failure, string? reason, IDisposable? frame)
+    private PeerResult(TResponse? response, short version, PeerFailure failure, string? reason, IDisposable? frame)
     {
         _response = response;
         Version = version;
@@ -64,11 +64,11 @@ public sealed class PeerAnswer<TResponse> : IDisposable
     public TResponse Response => _response ?? throw new InvalidOperationException($"There is no response: {Failure}, {Reason}");
 
     /// <summary>A result with a response.</summary>
-    public static PeerAnswer<TResponse> Of(TResponse response, short version, IDisposable? frame = null) =>
+    public static PeerResult<TResponse> Of(TResponse response, short version, IDisposable? frame = null) =>
         new(response, version, PeerFailure.None, null, frame);
 
     /// <summary>A result without a response.</summary>
-    public static PeerAnswer<TResponse> Failed(PeerFailure failure, string reason) => new(null, -1, failure, reason, null);
+    public static PeerResult<TResponse> Failed(PeerFailure failure, string reason) => new(null, -1, failure, reason, null);
 
     /// <summary>Releases the frame.</summary>
     public void Dispose() => Interlocked.Exchange(ref _frame, null)?.Dispose();

@@ -12,7 +12,7 @@ internal sealed partial class QuorumCore
     /// <param name="correlationId">The request's correlation id.</param>
     /// <param name="answer">The response.</param>
     /// <param name="now">The time.</param>
-    public void Receive(int from, long correlationId, QuorumAnswer answer, Moment now)
+    public void Receive(int from, long correlationId, QuorumReply answer, Moment now)
     {
         Now = now;
         if (Requests.TryEnd(from, correlationId, out bool isAside))
@@ -100,9 +100,9 @@ internal sealed partial class QuorumCore
     }
 
     /// <summary>True if the response made progress. Otherwise the next request backs off.</summary>
-    private bool Handle(int from, QuorumAnswer answer)
+    private bool Handle(int from, QuorumReply answer)
     {
-        if (answer is ChangeVotersAnswer or ProbeVoterAnswer)
+        if (answer is ChangeVotersReply or ProbeVoterReply)
         {
             // They name neither epoch nor leader.
             return _state.OnAnswer(from, answer);
@@ -123,7 +123,7 @@ internal sealed partial class QuorumCore
         return answer.Error switch
         {
             ErrorCode.None => _state.OnAnswer(from, answer),
-            ErrorCode.UnsupportedVersion when answer is UpdateVoterAnswer => _state.OnAnswer(from, answer),
+            ErrorCode.UnsupportedVersion when answer is UpdateVoterReply => _state.OnAnswer(from, answer),
             ErrorCode.SnapshotNotFound or ErrorCode.PositionOutOfRange => (_state as FollowerState)?.OnSnapshotLost() ?? false,
             _ => false,
         };

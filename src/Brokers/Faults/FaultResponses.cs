@@ -4,7 +4,7 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Faults;
 
 /// <summary>The responses of faults that fail a whole request.</summary>
-internal static class ErrorAnswers
+internal static class FaultResponses
 {
     /// <summary>The APIs that support such a response.</summary>
     public static IReadOnlyList<ApiKey> Apis { get; } =

@@ -3,10 +3,10 @@ using Compat.Wire;
 namespace Compat.Coordination.Shares;
 
 /// <summary>A share coordinator's response for one share partition.</summary>
-public sealed record ShareStateAnswer
+public sealed record ShareStateResult
 {
     /// <summary>Success without further data.</summary>
-    public static readonly ShareStateAnswer Done = new();
+    public static readonly ShareStateResult Done = new();
 
     /// <summary>The error, or None.</summary>
     public ErrorCode ErrorCode { get; init; }
@@ -30,5 +30,5 @@ public sealed record ShareStateAnswer
     public IReadOnlyList<DeliveredBatch> Batches { get; init; } = [];
 
     /// <summary>An error with its default message or a given one.</summary>
-    public static ShareStateAnswer Refused(ErrorCode error, string? message = null) => new() { ErrorCode = error, ErrorMessage = message ?? error.Message() };
+    public static ShareStateResult Refused(ErrorCode error, string? message = null) => new() { ErrorCode = error, ErrorMessage = message ?? error.Message() };
 }

@@ -11,7 +11,7 @@ namespace Compat.Replication.Partitions;
 /// </content>
 public sealed partial class PartitionRegistry
 {
-    private const int RoomRetryMs = 1_000;
+    private const int SpaceRetryMs = 1_000;
 
     // A repair reads the log first, which can be slow and blocks metadata updates. So the pause is a multiple of the last attempt's duration.
     private const int PauseFactor = 10;
@@ -36,23 +36,23 @@ public sealed partial class PartitionRegistry
     {
         if (_awaitingSpace.Add((topicId, name.Partition)))
         {
-            LogWithoutRoom(name, reason.Message);
+            LogWithoutSpace(name, reason.Message);
         }
-        AwaitRoom();
+        AwaitSpace();
     }
 
-    private void AwaitRoom()
+    private void AwaitSpace()
     {
         if (_isDisposed)
         {
             return;
         }
-        long pause = Math.Max(RoomRetryMs, _lastAttemptMs * PauseFactor);
-        _roomTimer ??= _environment.Time.CreateTimer(_ => OpenWithoutRoom(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        long pause = Math.Max(SpaceRetryMs, _lastAttemptMs * PauseFactor);
+        _roomTimer ??= _environment.Time.CreateTimer(_ => OpenWithoutSpace(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _roomTimer.Change(TimeSpan.FromMilliseconds(pause), Timeout.InfiniteTimeSpan);
     }
 
-    private void OpenWithoutRoom()
+    private void OpenWithoutSpace()
     {
         lock (_gate)
         {
@@ -62,19 +62,19 @@ public sealed partial class PartitionRegistry
                 // The entries of a deleted topic have already been removed.
                 if (_latest.Topics.TryGet(topicId, out TopicImage? topic))
                 {
-                    OpenWithoutRoom(topic, index);
+                    OpenWithoutSpace(topic, index);
                 }
             }
             _lastAttemptMs = _environment.NowMs - start;
             if (_awaitingSpace.Count > 0)
             {
-                AwaitRoom();
+                AwaitSpace();
             }
-            _listeners.ForEach(listener => listener.OnFollowed(_latest));
+            _listeners.ForEach(listener => listener.OnImageApplied(_latest));
         }
     }
 
-    private void OpenWithoutRoom(TopicImage topic, int index)
+    private void OpenWithoutSpace(TopicImage topic, int index)
     {
         var name = new TopicPartition(topic.Name, index);
         if (topic.Partition(index) is { } registration && registration.Replicas.Contains(options.BrokerId))
@@ -87,7 +87,7 @@ public sealed partial class PartitionRegistry
         }
     }
 
-    private void DeleteWithoutRoom(TopicImage topic)
+    private void DeleteWithoutSpace(TopicImage topic)
     {
         for (int index = 0; _awaitingSpace.Count > 0 && index < topic.Partitions.Length; index++)
         {
@@ -99,5 +99,5 @@ public sealed partial class PartitionRegistry
     }
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Opening the log of {Partition} waits for disk space: {Reason}")]
-    private partial void LogWithoutRoom(TopicPartition partition, string reason);
+    private partial void LogWithoutSpace(TopicPartition partition, string reason);
 }

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Compat.Log.Tests;
 
 /// <summary>A broker starts on a full device after a crash, with a log whose damaged records are to be copied aside.</summary>
-public class LogsWithoutRoomTests
+public class LogsOnFullDiskTests
 {
     private const string Segment = "/data/orders-0/00000000000000000000.log";
 
@@ -21,7 +21,7 @@ public class LogsWithoutRoomTests
     private bool _isFull = true;
     private string _refused = "damaged";
 
-    public LogsWithoutRoomTests()
+    public LogsOnFullDiskTests()
     {
         _disk = new MemoryStorage(_time);
         LogManager killed = Open();

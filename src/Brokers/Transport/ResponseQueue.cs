@@ -7,10 +7,10 @@ namespace Compat.Brokers.Transport;
 /// The responses to send, in order: bytes in memory and records in files. Records are read in slices sized to what the channel accepts, into a buffer
 /// that is returned before any wait. A slow client's records therefore use no memory: they stay in the page cache, and unsent bytes are read again.
 /// </summary>
-internal sealed class AnswerQueue
+internal sealed class ResponseQueue
 {
     /// <summary>The largest slice. A typical response of one megabyte fits into it.</summary>
-    internal const int MostSliceBytes = 2 * 1024 * 1024;
+    internal const int MaxSliceBytes = 2 * 1024 * 1024;
 
     /// <summary>The smallest slice for a channel that takes little at a time.</summary>
     internal const int MinSliceBytes = 64 * 1024;
@@ -25,7 +25,7 @@ internal sealed class AnswerQueue
     private int _piece;
     private int _source;
     private int _offset;
-    private int _sliceBytes = MostSliceBytes;
+    private int _sliceBytes = MaxSliceBytes;
 
     /// <summary>How many bytes are left to be sent.</summary>
     public long Bytes { get; private set; }
@@ -68,7 +68,7 @@ internal sealed class AnswerQueue
 
             if (sent < wanted)
             {
-                _sliceBytes = Math.Clamp(2 * sent, MinSliceBytes, MostSliceBytes);
+                _sliceBytes = Math.Clamp(2 * sent, MinSliceBytes, MaxSliceBytes);
                 return await SendWaitingAsync(channel);
             }
         }

@@ -19,7 +19,7 @@ public sealed partial class LogManager
     private void OpenLater(LogDirectory directory, TopicPartition partition, StorageFullException reason)
     {
         _awaitingSpace[partition] = directory;
-        LogMessages.LogWithoutRoom(_context.Logger, partition, directory.Path, reason.Message);
+        LogMessages.LogWithoutSpace(_context.Logger, partition, directory.Path, reason.Message);
     }
 
     /// <summary>The partitions of a directory whose logs are still closed.</summary>
