@@ -7,7 +7,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Seeding.Declarations;
 
-/// <summary>Creates the missing users, ACLs and quotas, and takes them back if the start fails.</summary>
+/// <summary>Creates the missing users, ACLs and quotas, and removes them again if the start fails.</summary>
 internal sealed class AccessApplier(DeclarationSet set, SeedTarget target)
 {
     private const int SaltBytes = 20;

@@ -47,7 +47,7 @@ internal static class Batches
         }
     }
 
-    /// <summary>Whether the result for one entry asks for a repetition.</summary>
+    /// <summary>Whether the result for one entry asks for a retry.</summary>
     /// <exception cref="SeedException">The controller has refused the entry.</exception>
     public static bool MustRepeat(ErrorCode code, string? message, string origin) => code switch
     {

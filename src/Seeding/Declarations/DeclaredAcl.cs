@@ -19,6 +19,6 @@ public sealed class DeclaredAcl(CreateAclsRequest.AclCreation rule, string origi
     internal static string KeyOf(AccessControlEntryRecord rule) =>
         KeyOf(rule.ResourceType, rule.PatternType, rule.Operation, rule.PermissionType, rule.ResourceName, rule.Principal, rule.Host);
 
-    private static string KeyOf(int type, int pattern, int operation, int permission, string name, string principal, string host) =>
+    internal static string KeyOf(int type, int pattern, int operation, int permission, string name, string principal, string host) =>
         $"{type} {pattern} {operation} {permission} {name.Length} {principal.Length} {name}{principal}{host}";
 }

@@ -78,7 +78,7 @@ internal sealed class OpenBatches(SeedTarget target, long nowMs) : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _output.Dispose();
 
-    // Clients choose at random where no key decides. Taking turns gives the same result at each start.
+    // Clients choose at random where no key decides. Round-robin gives the same result at each start.
     private int PartitionOf(ReadOnlyMemory<byte>? key, TopicBatches open) =>
         key is not { } bytes || (_usesCrc && bytes.IsEmpty) ? (int)(open.Turn++ % open.Builders.Length)
         : _usesCrc ? (int)(Crc32.HashToUInt32(bytes.Span) % open.Builders.Length)

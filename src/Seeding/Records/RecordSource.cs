@@ -45,9 +45,6 @@ internal sealed class RecordSource : ISeedSource
     public IEnumerable<string> Topics => _topics.Keys;
 
     /// <inheritdoc/>
-    public Task CreateTopicsAsync(SeedTarget target, CancellationToken cancellation) => Task.CompletedTask;
-
-    /// <inheritdoc/>
     public Task FillAsync(SeedTarget target, CancellationToken cancellation)
     {
         using var batches = new OpenBatches(target, _nowMs);

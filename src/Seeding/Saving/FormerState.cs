@@ -2,6 +2,7 @@ using Compat.Brokers.Hosting;
 using Compat.Log.States;
 using Compat.Platform;
 using Compat.Replication.Metadata;
+using Compat.Seeding.Declarations;
 using Compat.Seeding.Sources;
 using Compat.Seeding.States;
 using Compat.Wire.Messages;
@@ -48,9 +49,6 @@ internal sealed class FormerState(SavedState next, bool replacesUsers)
         throw new SeedException($"The former state cannot be removed: {who} has not responded for {SeedTarget.Patience.TotalSeconds} s");
     }
 
-    private static string KeyOf(sbyte resourceType, string name, sbyte patternType, string principal, string host, sbyte operation, sbyte permission) =>
-        $"{resourceType} {patternType} {operation} {permission} {name.Length} {principal.Length} {name}{principal}{host}";
-
     private List<MetadataRecord> RemovalsOf(MetadataImage image)
     {
         List<MetadataRecord> records = [];
@@ -74,13 +72,13 @@ internal sealed class FormerState(SavedState next, bool replacesUsers)
     // What the next state has too stays, because the brokers may need it to replicate.
     private void RemoveAccess(MetadataImage image, List<MetadataRecord> records)
     {
-        HashSet<string> acls = [.. next.Acls.Select(acl => KeyOf(acl.ResourceType, acl.ResourceName, acl.PatternType, acl.Principal, acl.Host, acl.Operation, acl.PermissionType))];
+        HashSet<string> acls = [.. next.Acls.Select(acl => DeclaredAcl.KeyOf(acl.ResourceType, acl.PatternType, acl.Operation, acl.PermissionType, acl.ResourceName, acl.Principal, acl.Host))];
         HashSet<string> users = [.. next.Credentials.Select(user => $"{user.Mechanism} {user.User}")];
         foreach (MetadataRecord record in image.Retained.ByKey.Values)
         {
             switch (record.Message)
             {
-                case AccessControlEntryRecord acl when !acls.Contains(KeyOf(acl.ResourceType, acl.ResourceName, acl.PatternType, acl.Principal, acl.Host, acl.Operation, acl.PermissionType)):
+                case AccessControlEntryRecord acl when !acls.Contains(DeclaredAcl.KeyOf(acl)):
                     records.Add(new MetadataRecord(new RemoveAccessControlEntryRecord { Id = acl.Id }, 0));
                     break;
                 case ClientQuotaRecord quota:

@@ -10,7 +10,7 @@ public interface ISeedSource
     IEnumerable<string> Topics { get; }
 
     /// <summary>Creates the missing topics, and returns when <see cref="SeedTarget.Image"/> has them.</summary>
-    Task CreateTopicsAsync(SeedTarget target, CancellationToken cancellation);
+    Task CreateTopicsAsync(SeedTarget target, CancellationToken cancellation) => Task.CompletedTask;
 
     /// <summary>Writes records, through <see cref="SeedTarget.Fill"/>, to topics for which <see cref="SeedTarget.IsNew"/> is true.</summary>
     Task FillAsync(SeedTarget target, CancellationToken cancellation) => Task.CompletedTask;

@@ -94,7 +94,7 @@ public sealed class PartitionFiller
         }
     }
 
-    /// <summary>Appends what is still missing, and has the device begin to write.</summary>
+    /// <summary>Extends the log to its start offset, and starts the flush.</summary>
     internal void Close()
     {
         EndAt(_startOffset);

@@ -39,7 +39,7 @@ public sealed class SeedTarget : IAsyncDisposable
     /// <summary>The brokers of this process.</summary>
     public IReadOnlyList<Broker> Brokers { get; }
 
-    /// <summary>The inside of each broker.</summary>
+    /// <summary>The internal components of each broker.</summary>
     public IReadOnlyList<SeedHost> Hosts { get; }
 
     /// <summary>The metadata of the first broker.</summary>
@@ -62,7 +62,7 @@ public sealed class SeedTarget : IAsyncDisposable
     /// <summary>Whether a topic of <see cref="ISeedSource.Topics"/> was missing when this start began. Only such a topic may be filled.</summary>
     public bool IsNew(string topic) => _missing.Contains(topic);
 
-    /// <summary>Registers how to take back a change if a later step fails. New topics need none.</summary>
+    /// <summary>Registers how to undo a change if a later step fails. New topics need none.</summary>
     public void OnFailure(Func<CancellationToken, Task> undo) => _undo.Add(undo);
 
     /// <summary>Sends a request to the active controller as a broker, and repeats it while no controller responds.</summary>

@@ -12,8 +12,6 @@ internal sealed class SeedFiles
     /// <summary>The most files of one start.</summary>
     public const int MaxFiles = 100_000;
 
-    private const int MostNamesInWarning = 10;
-
     private readonly HashSet<string> _seen = [];
     private readonly List<string> _ignored = [];
 
@@ -37,7 +35,7 @@ internal sealed class SeedFiles
 
     /// <summary>One line about all that is not loaded; null if there is nothing.</summary>
     public string? Warning => _ignored.Count == 0 ? null
-        : $"Not loaded: {string.Join(", ", _ignored.Limit(MostNamesInWarning))}{(_ignored.Count > MostNamesInWarning ? $" and {_ignored.Count - MostNamesInWarning} more" : "")}. "
+        : $"Not loaded: {SeedText.List(_ignored, max: 10)}. "
             + "Only files that end in .yaml, .yml, .json, .jsonl or .tar are loaded, the last two also with .gz or .zst. The broker itself runs no scripts, and a subfolder needs its own --from";
 
     public static Stream Open(string path)

@@ -1,6 +1,5 @@
 using Compat.Brokers.Hosting;
 using Compat.Client.Cluster;
-using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Seeding.Sources;
 using Compat.Wire;
@@ -40,7 +39,7 @@ internal sealed class SeedRun(SeedContext context, IReadOnlyList<Broker> brokers
             }
             catch (Exception) when (!stopping.IsCancellationRequested)
             {
-                await TakeBackAsync(target, stopping);
+                await UndoAsync(target, stopping);
                 throw;
             }
         }
@@ -83,7 +82,7 @@ internal sealed class SeedRun(SeedContext context, IReadOnlyList<Broker> brokers
         await target.WaitUntilAsync(image => target.Hosts.All(host => image.Cluster.IsActive(host.NodeId)), stopping);
         if (_marks.Read() is { Length: > 0 } unfinished)
         {
-            context.Warn($"The last start ended while it loaded seed data. Its incomplete topics are deleted: {Name(unfinished)}");
+            context.Warn($"The last start ended while it loaded seed data. Its incomplete topics are deleted: {SeedText.List(unfinished, max: 10)}");
             await DeleteAsync(target, unfinished, stopping);
         }
 
@@ -130,7 +129,7 @@ internal sealed class SeedRun(SeedContext context, IReadOnlyList<Broker> brokers
         _marks.Remove();
     }
 
-    private async Task TakeBackAsync(SeedTarget target, CancellationToken stopping)
+    private async Task UndoAsync(SeedTarget target, CancellationToken stopping)
     {
         try
         {
@@ -155,6 +154,4 @@ internal sealed class SeedRun(SeedContext context, IReadOnlyList<Broker> brokers
     }
 
     private bool IsAlone(MetadataImage image) => image.Cluster.Brokers.Values.Count(broker => !broker.Fenced) <= brokers.Count;
-
-    private static string Name(string[] topics) => topics.Length <= 10 ? string.Join(", ", topics) : $"{string.Join(", ", topics.Limit(10))} and {topics.Length - 10} more";
 }

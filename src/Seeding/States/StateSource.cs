@@ -47,9 +47,6 @@ internal sealed class StateSource : ISeedSource
     }
 
     /// <inheritdoc/>
-    public Task CreateTopicsAsync(SeedTarget target, CancellationToken cancellation) => Task.CompletedTask;
-
-    /// <inheritdoc/>
     public Task FillAsync(SeedTarget target, CancellationToken cancellation)
     {
         target.ReportExisting(_file, [.. Topics.Where(topic => !target.IsNew(topic))]);
