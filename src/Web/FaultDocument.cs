@@ -157,7 +157,8 @@ internal static class FaultDocument
         value.ValueKind == JsonValueKind.Number && value.TryGetInt32(out int number) && number >= least
             ? number : throw new FormatException(least == int.MinValue ? $"{name} is a whole number" : $"{name} is a whole number from {least} on");
 
-    private static ApiKey ParseApi(string name) => Enum.TryParse(name, out ApiKey api) && Enum.IsDefined(api) && !char.IsDigit(name[0])
+    // TryParse alone accepts numbers too, and combines the names of a list into another API.
+    private static ApiKey ParseApi(string name) => Enum.TryParse(name, out ApiKey api) && Enum.GetName(api) == name
         ? api : throw new FormatException($"{name} is not the name of an API, such as Produce or Fetch");
 
     private static ErrorCode ParseError(string name)

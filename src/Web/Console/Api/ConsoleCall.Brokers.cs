@@ -1,4 +1,5 @@
 using Compat.Replication.Metadata;
+using Compat.Wire;
 using static Compat.Wire.Messages.DescribeClusterRequest;
 using static Compat.Wire.Messages.DescribeClusterResponse;
 
@@ -55,6 +56,7 @@ internal sealed partial class ConsoleCall
 
     private static BrokerReply ToReply(int brokerId, RegistryResponse response) => new(brokerId, response.Problem is null ? response.Status : 503, response.Body, response.Problem);
 
-    private RegistryRequest Message(string method, string path, ReadOnlyMemory<byte> body) =>
-        new() { Method = method, Target = path, Body = body, User = caller.Principal.Name, ClientAddress = caller.Address.GetAddressBytes() };
+    private RegistryRequest Message(string method, string path, ReadOnlyMemory<byte> body) => path.Length > WireReader.MaxStringLength
+        ? throw ConsoleException.BadRequest($"A name in the request is too long. With percent-encoding, a path and its query may have {WireReader.MaxStringLength} bytes.")
+        : new() { Method = method, Target = path, Body = body, User = caller.Principal.Name, ClientAddress = caller.Address.GetAddressBytes() };
 }

@@ -66,7 +66,7 @@ internal sealed partial class ConsoleCall
     /// <summary>Counts the call among the streams until it ends, for a long export. Throws status 429 if there are too many.</summary>
     public void CountStream() => _isStream = _isStream || Limits.Streams.Enter();
 
-    /// <summary>Frees what the call has counted.</summary>
+    /// <summary>Releases the call's search and stream slots.</summary>
     public void End()
     {
         if (_isSearch)

@@ -9,8 +9,6 @@ namespace Compat.Web.Console.Api;
 /// <param name="message">What happened, and what the user can do.</param>
 internal sealed class ConsoleException(int status, string error, string message) : Exception(message)
 {
-    private const int MaxQuotedLength = 300;
-
     public int Status => status;
 
     public string Error => error;
@@ -31,7 +29,7 @@ internal sealed class ConsoleException(int status, string error, string message)
         new(StatusOf(error), error.KafkaName(), message ?? error.Message()) { Setting = setting };
 
     /// <summary>User text for a message: in quotes, and cut if it is long.</summary>
-    public static string Quote(string text) => text.Length <= MaxQuotedLength ? $"\"{text}\"" : $"\"{text[..MaxQuotedLength]}...\"";
+    public static string Quote(string text) => $"\"{Words.Clip(text)}\"";
 
     /// <summary>Writes the members of the response.</summary>
     public void Write(Utf8JsonWriter json)

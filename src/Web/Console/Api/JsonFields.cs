@@ -12,8 +12,9 @@ internal static class JsonFields
     {
         try
         {
-            JsonElement root = JsonDocument.Parse(text.Span.StartsWith(Encoding.UTF8.Preamble) ? text[3..] : text).RootElement;
-            CheckStrings(text.Span.StartsWith(Encoding.UTF8.Preamble) ? text.Span[3..] : text.Span);
+            text = text.Span.StartsWith(Encoding.UTF8.Preamble) ? text[3..] : text;
+            JsonElement root = JsonDocument.Parse(text).RootElement;
+            CheckStrings(text.Span);
             return root.ValueKind == JsonValueKind.Object ? root : throw ConsoleException.BadRequest($"{subject} must be a JSON object.");
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Compat.Brokers.Configuration;
 using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
@@ -60,7 +61,7 @@ internal static class BrokerRoutes
         {
             json.WriteString("name", endpoint.ListenerName);
             json.WriteString("protocol", SecurityProtocols.NameOf((SecurityProtocol)endpoint.SecurityProtocol));
-            json.WriteString("address", $"{(endpoint.Host.Contains(':') ? $"[{endpoint.Host}]" : endpoint.Host)}:{endpoint.Port}");
+            json.WriteString("address", $"{HostAndPort.WithBrackets(endpoint.Host)}:{endpoint.Port}");
         });
 
     private static void WriteReplicas(Utf8JsonWriter json, TopicsImage topics, int broker)

@@ -28,7 +28,7 @@ internal static class ClientRoutes
         (string? text, string? group, int limit) = (call.Query("q"), call.Query("group"), call.Limit(100));
         ClusterClients all = await ClusterClients.ReadAsync(call, new ClientQuery { Topic = call.Query("topic") });
         List<ClientSummary> clients = all.Clients.FindAll(client => (group is null || client.Groups.Contains(group))
-            && (text is null || Has(client.Identity, text) || client.Groups.Exists(name => Has(name, text)) || client.Topics.Exists(topic => Has(topic.Name, text))));
+            && (text is null || Has(client.Identity, text) || client.Groups.Any(name => Has(name, text)) || client.Topics.Exists(topic => Has(topic.Name, text))));
         await call.ReplyAsync(json =>
         {
             json.WriteObjects("clients", clients.Limit(limit), client => Write(json, client, MaxListedTopics));

@@ -19,7 +19,7 @@ internal sealed class ClientSummary(ClientIdentity identity)
     /// <summary>The sums over its connections, without positions.</summary>
     public List<TopicReport> Topics { get; } = [];
 
-    public List<string> Groups { get; } = [];
+    public HashSet<string> Groups { get; } = [];
 
     /// <summary>The most telling of its connections' waits; null if none waits.</summary>
     public WaitReport? Wait { get; private set; }
@@ -54,7 +54,7 @@ internal sealed class ClientSummary(ClientIdentity identity)
         RequestCount += connection.Requests;
         _failedOnConnections += connection.Failures;
         Wait = connection.Wait is { } wait && (Wait is null || Rank(wait) > Rank(Wait)) ? wait : Wait;
-        if (connection.Group is { } group && !Groups.Contains(group))
+        if (connection.Group is { } group)
         {
             Groups.Add(group);
         }

@@ -5,13 +5,13 @@ namespace Compat.Web.Console.Clients;
 
 /// <summary>What keeps a client from working.</summary>
 /// <param name="Reason">One of <see cref="Reasons"/>.</param>
-/// <param name="Summary">What the client suffers, as the predicate of a sentence about it.</param>
+/// <param name="Summary">The symptom, as the predicate of a sentence about it.</param>
 /// <param name="Message">Why, in one or two sentences.</param>
 /// <param name="Setting">The setting that decides.</param>
 /// <param name="IsWait">Whether it is the client's present wait, and not a failure.</param>
 internal sealed record Trouble(string Reason, string Summary, string Message, string? Setting, bool IsWait = false);
 
-/// <summary>Finds a client's trouble: a long wait, a recent failure that the client has not got over, or an address that it does not come to.</summary>
+/// <summary>Finds a client's trouble: a long wait, a recent failure without a later success, or an advertised address that it cannot reach.</summary>
 internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport> connections, long now)
 {
     /// <summary>How long a failure counts as a trouble.</summary>
@@ -57,7 +57,7 @@ internal sealed class ClientTroubles(MetadataImage image, List<ConnectionReport>
         ? request.Reason == Reasons.Login ? "cannot log in" : request.Reason == Reasons.Tls ? "cannot connect because of TLS" : "was disconnected"
         : $"got {request.Error ?? "no response"} on {Describe(request.Api, request.Topic, request.Group)}{(request.Count > 1 ? $" {Wording.Count(request.Count, "time")}" : "")}";
 
-    /// <summary>Whether the client still suffers from what happened to a request.</summary>
+    /// <summary>Whether a request's failure or throttling still affects the client.</summary>
     private bool Lasts(RequestReport request, ClientSummary client)
     {
         if (!request.IsFailed)

@@ -4,7 +4,6 @@ using Compat.Brokers.Clients;
 using Compat.Client.Redrive;
 using Compat.Platform;
 using Compat.Web.Console.Api;
-using Compat.Web.Console.Groups;
 using Compat.Wire;
 
 namespace Compat.Web.Console.DeadLetters;

@@ -37,6 +37,7 @@ internal static class GroupPage
             history.Add(group.Id, group.NowMs, known, isWatched: true);
         }
 
+        string? rebalance = group.Rebalance;
         List<GroupPartition> partitions = only is null ? all : all.FindAll(partition => partition.Topic == only);
         await call.ReplyAsync(json =>
         {
@@ -49,8 +50,8 @@ internal static class GroupPage
             json.WriteKnown("coordinator", call.Host.View.CoordinatorOf(group.Id));
             json.WriteNumber("now", group.NowMs);
             json.WriteKnown("lag", lag);
-            json.WriteString("rebalance", group.Rebalance);
-            json.WriteKnown("rebalanceEnds", group.Rebalance is null ? null : group.RebalanceEndsMs);
+            json.WriteString("rebalance", rebalance);
+            json.WriteKnown("rebalanceEnds", rebalance is null ? null : group.RebalanceEndsMs);
             WriteNames(json, "topics", all.Select(partition => partition.Topic).Distinct());
             WriteNames(json, "missingTopics", report.Topics.Where(topic => !call.Image.Topics.ByName.ContainsKey(topic) && call.Caller.MayTopic(AclOperation.Describe, topic)));
             json.WriteBoolean("mayMove", call.Caller.CanChange && call.Caller.MayGroup(AclOperation.Read, group.Id));
@@ -63,7 +64,7 @@ internal static class GroupPage
             json.WriteObjects("members", members.Limit(MaxMembers), member => Write(json, member));
             json.WriteNumber("offset", first);
             json.WriteNumber("partitionCount", partitions.Count);
-            json.WriteObjects("partitions", partitions.Drop(first).Limit(limit), partition => Write(json, group, partition, ends));
+            json.WriteObjects("partitions", partitions.Drop(first).Limit(limit), partition => Write(json, group, partition, ends, isRebalancing: rebalance is not null));
             json.WriteString("after", (long)first + limit < partitions.Count ? $"{first + limit}" : null);
             json.WriteStartArray("history");
             if (isComplete)
@@ -97,7 +98,7 @@ internal static class GroupPage
         json.WriteKnown("blockedUntil", member.BlockedUntilMs);
     }
 
-    private static void Write(Utf8JsonWriter json, GroupDetail group, GroupPartition partition, PartitionEnds ends)
+    private static void Write(Utf8JsonWriter json, GroupDetail group, GroupPartition partition, PartitionEnds ends, bool isRebalancing)
     {
         json.WriteString("topic", partition.Topic);
         json.WriteNumber("partition", partition.Index);
@@ -111,7 +112,7 @@ internal static class GroupPage
         // Any live member of a share group reads the partition, and the group also assigns it to members that join.
         Member? shown = partition.Holder;
         json.WriteString("next", partition.Next is { } next && !group.IsShare && next != shown ? KeyOf(next) : null);
-        json.WriteString("status", shown?.Status ?? (group.Rebalance is not null && group.Subscribed.Contains(partition.Topic) ? "rebalancing" : "no-holder"));
+        json.WriteString("status", shown?.Status ?? (isRebalancing && group.Subscribed.Contains(partition.Topic) ? "rebalancing" : "no-holder"));
         json.WriteKnown("blockedUntil", shown?.BlockedUntilMs);
         json.WriteString("missing", partition.Offset == GroupCoordinator.UnavailableOffset ? "Its share coordinator did not answer."
             : ends.EndOf(partition.Id) is null ? "Its leader did not answer." : null);

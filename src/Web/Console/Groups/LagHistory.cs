@@ -9,10 +9,13 @@ internal sealed class LagHistory
     public const long SpanMs = 5 * 60_000;
     private const long IntervalMs = 1000;
 
+    /// <summary>Concurrent polls arrive out of order, because each waits for other brokers. A larger step back is the clock's.</summary>
+    private const long MaxLateMs = 30_000;
+
     // Times and lags alternate.
     private readonly Dictionary<string, List<long>> _samples = [];
 
-    /// <summary>Takes a sample. When the table is full, only a group whose own page is open gets a place.</summary>
+    /// <summary>Takes a sample. When the table is full, only a group whose own page is open is added.</summary>
     public void Add(string group, long nowMs, long lag, bool isWatched)
     {
         lock (_samples)
@@ -27,7 +30,7 @@ internal sealed class LagHistory
                 _samples[group] = samples = [];
             }
 
-            if (samples.Count > 0 && nowMs < samples[^2])
+            if (samples.Count > 0 && nowMs < samples[^2] - MaxLateMs)
             {
                 samples.Clear();
             }

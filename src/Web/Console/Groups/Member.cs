@@ -1,4 +1,5 @@
 using Compat.Coordination.Groups.Common;
+using Compat.Web.Console.Api;
 using static Compat.Wire.Messages.ListGroupsResponse;
 
 namespace Compat.Web.Console.Groups;
@@ -45,7 +46,7 @@ internal sealed class Member
     /// <summary>The status in sentences whose subject is the member.</summary>
     public string Note { get; }
 
-    /// <summary>When the group removes a member that seems to be gone; -1 for a live one. Nobody else gets its partitions before.</summary>
+    /// <summary>When the group removes a member that seems to be gone; -1 for a live one. Its partitions are not reassigned before that.</summary>
     public long BlockedUntilMs { get; }
 
     /// <summary>How many partitions it holds that the caller may see.</summary>

@@ -17,7 +17,7 @@ internal static class RecordList
     {
         TopicImage topic = call.Topic(AclOperation.Read);
         var request = new ListRequest(call, topic);
-        var reader = new TopicScan(call, request, topic.Id);
+        var reader = new TopicScan(call, request, topic);
         if (request.IsSearch)
         {
             call.CountSearch();
@@ -25,7 +25,7 @@ internal static class RecordList
 
         if (request.Query.Format != RowFormat.List)
         {
-            await new RecordStream(call, topic, request, reader).SendAsync();
+            await new RecordStream(call, request, reader).SendAsync();
             return;
         }
 

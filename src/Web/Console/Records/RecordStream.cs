@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
-using Compat.Replication.Metadata;
 using Compat.Schemas.Filtering;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Records.Scanning;
@@ -10,7 +9,7 @@ using Compat.Wire;
 namespace Compat.Web.Console.Records;
 
 /// <summary>Answers with exact records as NDJSON, CSV or server-sent events. An export ends where the logs ended when it began.</summary>
-internal sealed class RecordStream(ConsoleCall call, TopicImage topic, ListRequest request, TopicScan reader) : IBufferWriter<byte>
+internal sealed class RecordStream(ConsoleCall call, ListRequest request, TopicScan reader) : IBufferWriter<byte>
 {
     private const int RoundRows = 20_000;
     private const int RoundBytes = 2 << 20;
@@ -104,11 +103,11 @@ internal sealed class RecordStream(ConsoleCall call, TopicImage topic, ListReque
         _rows = isCsv ? null : call.StartRows(Demand);
         if (!request.IsEvents)
         {
-            call.StartDownload($"{topic.Name}.{(isCsv ? "csv" : "jsonl")}", contentType: isCsv ? "text/csv; charset=utf-8" : "application/x-ndjson");
+            call.StartDownload($"{_query.Topic}.{(isCsv ? "csv" : "jsonl")}", contentType: isCsv ? "text/csv; charset=utf-8" : "application/x-ndjson");
         }
     }
 
-    private void Demand() => call.Caller.DemandTopic(AclOperation.Read, topic.Name);
+    private void Demand() => call.Caller.DemandTopic(AclOperation.Read, _query.Topic);
 
     /// <summary>Checks the login and the rights before the next rows.</summary>
     private Task CheckAsync() => _rows?.FlushAsync() ?? call.CheckLoginAsync();
@@ -133,7 +132,7 @@ internal sealed class RecordStream(ConsoleCall call, TopicImage topic, ListReque
         }
 
         _moved.Clear();
-        return cursor.Format(call, topic.Id);
+        return cursor.Format(call, reader.Topic.Id);
     }
 
     private void StartEvent(Row row, string? cursor)
@@ -154,11 +153,11 @@ internal sealed class RecordStream(ConsoleCall call, TopicImage topic, ListReque
     /// <summary>Sends the text while it is written, so that only the record's batch is in memory.</summary>
     private async Task WriteLargeAsync(Row row, string? cursor)
     {
-        using StoredRecord stored = await StoredRecord.LoadAsync(call, topic, row.Partition, row.Offset);
+        using StoredRecord stored = await StoredRecord.LoadAsync(call, reader.Topic, row.Partition, row.Offset);
         await CheckAsync();
         StartEvent(row, cursor);
         _mayBlock = true;
-        await Worker.Run(() => Scan.WriteLine(_query.CreateWriter()!, this, stored.Record, row.Partition, stored.States, new RecordText(new CallSchemas(call), topic.Name)));
+        await Worker.Run(() => Scan.WriteLine(_query.CreateWriter()!, this, stored.Record, row.Partition, stored.States, new RecordText(new CallSchemas(call), _query.Topic)));
         _mayBlock = false;
         this.Write(cursor is null ? default : "\n"u8);
         await FlushAsync();

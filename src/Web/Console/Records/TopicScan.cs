@@ -7,7 +7,7 @@ using Compat.Wire;
 namespace Compat.Web.Console.Records;
 
 /// <summary>Reads a topic in short rounds. In each, all leaders scan their partitions at once, and their rows are merged by time.</summary>
-internal sealed class TopicScan(ConsoleCall call, ListRequest request, Uuid topicId)
+internal sealed class TopicScan(ConsoleCall call, ListRequest request, TopicImage initial)
 {
     /// <summary>Short enough that no broker reads far beyond a page which another one has filled.</summary>
     private const int RoundMs = 200;
@@ -15,6 +15,9 @@ internal sealed class TopicScan(ConsoleCall call, ListRequest request, Uuid topi
     // By partition; null for those that are not selected.
     private readonly List<ScanRange?> _ranges = [];
     private readonly ScanQuery _query = request.Query;
+
+    /// <summary>The topic as of the last round. Partitions are added and leaders move while a stream runs.</summary>
+    public TopicImage Topic { get; private set; } = initial;
 
     public IEnumerable<ScanRange> Ranges => _ranges.OfType<ScanRange>();
 
@@ -36,14 +39,14 @@ internal sealed class TopicScan(ConsoleCall call, ListRequest request, Uuid topi
     /// <summary>Reads one round. It may find no rows although offsets are left.</summary>
     public async Task<List<Row>> NextAsync(int maxRows, int maxBytes, long maxMs = RoundMs)
     {
-        TopicImage topic = call.Topic(AclOperation.Read) is var current && current.Id == topicId ? current
+        Topic = call.Topic(AclOperation.Read) is var current && current.Id == Topic.Id ? current
             : throw ConsoleException.Of(ErrorCode.UnknownTopicId, $"The topic {_query.Topic} was deleted and created again.");
-        AddPartitions(topic);
+        AddPartitions();
         (_query.MaxRows, _query.MaxBytes, _query.MaxMs) = (maxRows, maxBytes, (int)Math.Clamp(maxMs, 1, RoundMs));
         Dictionary<int, LeaderScan> leaders = [];
         foreach (ScanRange range in Ranges.Where(IsOpen))
         {
-            int leader = topic.Partitions[range.Partition].Leader;
+            int leader = Topic.Partitions[range.Partition].Leader;
             (leaders.GetValueOrDefault(leader) ?? (leaders[leader] = new LeaderScan(leader))).Ranges.Add(range);
         }
 
@@ -100,9 +103,9 @@ internal sealed class TopicScan(ConsoleCall call, ListRequest request, Uuid topi
         return positions;
     }
 
-    private void AddPartitions(TopicImage topic)
+    private void AddPartitions()
     {
-        for (int partition = _ranges.Count; partition < topic.Partitions.Length; partition++)
+        for (int partition = _ranges.Count; partition < Topic.Partitions.Length; partition++)
         {
             long position = At(request.Start.Positions, partition, 0), bound = request.Until is { } until ? At(until.Positions, partition, 0) : ScanRange.Unknown;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Compat.Brokers.Clients;
 using Compat.Replication.Metadata;
-using Compat.Web.Console.Groups;
+using Compat.Web.Console.Api;
 using Compat.Wire;
 using static Compat.Wire.Messages.DescribeTransactionsResponse;
 

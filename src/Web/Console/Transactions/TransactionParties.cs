@@ -1,5 +1,6 @@
 using Compat.Brokers.Clients;
 using Compat.Client.Admin;
+using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Clients;
@@ -42,11 +43,8 @@ internal static class TransactionParties
             }
         }
 
-        List<string> FindReaders(string topic)
-        {
-            List<TopicReader> waiting = index.ReadersOf(call, topic).FindAll(reader => MayReadCommitted(reader.Entry.Report));
-            return waiting.GetRange(0, Math.Min(waiting.Count, MaxGroups)).ConvertAll(reader => reader.Group);
-        }
+        List<string> FindReaders(string topic) =>
+            [.. index.ReadersOf(call, topic).Where(reader => MayReadCommitted(reader.Entry.Report)).Limit(MaxGroups).Select(reader => reader.Group)];
 
         bool MayReadCommitted(GroupReport group) => group.Type == GroupView.Share
             ? call.Image.Configs.Of(new ConfigResource(ConfigResourceType.Group, group.Id)).GetValueOrDefault("share.isolation.level") == "read_committed"

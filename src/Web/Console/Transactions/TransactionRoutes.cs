@@ -1,6 +1,5 @@
 using Compat.Client.Cluster;
 using Compat.Web.Console.Api;
-using Compat.Web.Console.Groups;
 using Compat.Web.Console.Problems;
 using Compat.Wire;
 using Compat.Wire.Messages;

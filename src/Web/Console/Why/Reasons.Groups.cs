@@ -1,6 +1,7 @@
 using Compat.Brokers.Clients;
 using Compat.Coordination.Groups.Share;
 using Compat.Coordination.Shares.Delivery;
+using Compat.Web.Console.Api;
 using Compat.Web.Console.Groups;
 using Compat.Web.Console.Problems;
 

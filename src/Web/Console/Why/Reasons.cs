@@ -1,5 +1,6 @@
 using Compat.Brokers.Clients;
 using Compat.Log;
+using Compat.Web.Console.Api;
 using Compat.Web.Console.Groups;
 
 namespace Compat.Web.Console.Why;

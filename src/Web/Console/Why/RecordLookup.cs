@@ -1,5 +1,6 @@
 using Compat.Log;
 using Compat.Replication.Partitions;
+using Compat.Web.Console.Records.Scanning;
 using Compat.Wire;
 using Compat.Wire.Records;
 
@@ -52,7 +53,7 @@ internal static class RecordLookup
         try
         {
             using LogReadResult read = log.Read(offset, maxBytes: 1, FetchIsolation.LogEnd, minOneBatch: true);
-            if (read.ErrorCode != ErrorCode.None || read.Records.Source is not { } source)
+            if (read.ErrorCode != ErrorCode.None || BatchBuffer.HeaderOf(read) is not { } header)
             {
                 return read.ErrorCode switch
                 {
@@ -63,16 +64,14 @@ internal static class RecordLookup
             }
 
             // The header suffices unless compaction has thinned the batch out, and a batch may have many megabytes.
-            Span<byte> header = stackalloc byte[RecordBatch.HeaderSize];
-            source.Read(0, header);
-            batch = RecordBatchHeader.Read(header);
+            batch = header;
             if (batch.BaseOffset > offset || batch.RecordCount > batch.LastOffsetDelta)
             {
                 return batch.BaseOffset > offset ? Presence.Compacted : Presence.Present;
             }
 
             byte[] bytes = new byte[batch.SizeInBytes];
-            source.Read(0, bytes);
+            read.Records.Source!.Read(0, bytes);
             foreach (Record record in new RecordBatch(bytes).Records(log.Config.MaxDecompressedMessageBytes))
             {
                 if (record.Offset == offset)

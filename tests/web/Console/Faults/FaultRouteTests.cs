@@ -44,7 +44,8 @@ public class FaultRouteTests
         Assert.Equal(HttpStatusCode.NotFound, (await cluster.Http.AskAsync("DELETE", "faults/2")).Status);
 
         foreach (string bad in (string[])["", "[]", "{", """{"answer":"NO"}""", """{"answer":"NOT_CONTROLLER"}""", """{"hold":true,"drop":true}""", """{"hold":true,"broker":9}""",
-            """{"hold":true,"times":0}""", """{"hold":true,"probability":1e999}""", """{"hold":true,"topic":"\ud800"}"""])
+            """{"hold":true,"times":0}""", """{"hold":true,"probability":1e999}""", """{"hold":true,"topic":"\ud800"}""",
+            """{"hold":true,"api":"Produce,Fetch"}""", """{"hold":true,"api":"+1"}"""])
         {
             Assert.Equal((bad, HttpStatusCode.BadRequest), (bad, (await cluster.Http.AskAsync("POST", "faults", bad)).Status));
         }

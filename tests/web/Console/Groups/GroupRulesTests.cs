@@ -80,6 +80,25 @@ public sealed class GroupRulesTests
         })).RootElement.GetProperty("samples").GetArrayLength()));
     }
 
+    [Theory]
+    [InlineData(900, 3)]
+    [InlineData(3_600_000, 1)]
+    public void The_history_survives_a_late_poll_and_restarts_when_the_clock_is_set_back(long earlierMs, int samples)
+    {
+        var history = new LagHistory();
+        foreach (long ms in (long[])[0, 1000, 2000, 2000 - earlierMs])
+        {
+            history.Add("g", Start + ms, 1, isWatched: true);
+        }
+
+        Assert.Equal(samples, JsonDocument.Parse(JsonReply.ToBytes(json =>
+        {
+            json.WriteStartArray("samples");
+            history.Write(json, "g");
+            json.WriteEndArray();
+        })).RootElement.GetProperty("samples").GetArrayLength());
+    }
+
     private static MemberReport Holder(long heardMs) =>
         new() { Id = "m", Step = MemberSteps.Settled, HeardMs = heardMs, SessionEndsMs = heardMs + 45_000, Holds = [new() { Topic = "t", Indexes = [0] }] };
 

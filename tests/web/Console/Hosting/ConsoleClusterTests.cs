@@ -47,6 +47,21 @@ public class ConsoleClusterTests
         }
     }
 
+    [Fact]
+    public async Task A_name_that_is_too_long_to_pass_to_another_broker_is_refused()
+    {
+        await using ConsoleFixture kafka = await ConsoleFixture.StartAsync(2);
+
+        // Each of these characters takes three bytes when the console encodes it.
+        (HttpStatusCode status, JsonElement json) = await kafka.Http.AskAsync("GET", $"clients/{new string('!', 12_000)}");
+
+        Assert.True(status == HttpStatusCode.BadRequest, $"{status} {json}");
+    }
+
+    [Fact]
+    public void A_long_name_in_an_error_is_cut_between_characters() =>
+        Assert.Equal($"\"{new string('a', 299)}...\"", ConsoleException.Quote($"{new string('a', 299)}\U0001F600"));
+
     private static void AddRoutes(RouteTable routes)
     {
         routes.Get("here", call => call.ReplyAsync(json => json.WriteString("who", $"{call.Host.NodeId} {call.Caller.Principal.Name}"))).IsForBrokers = true;

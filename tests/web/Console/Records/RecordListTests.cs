@@ -135,6 +135,23 @@ public class RecordListTests
         Assert.Contains("TOPIC_AUTHORIZATION_FAILED", await first.NextAsync("data"));
     }
 
+    [Fact]
+    public async Task Events_include_a_large_record_of_a_partition_that_was_added_meanwhile()
+    {
+        await using ConsoleFixture kafka = await ConsoleFixture.StartAsync();
+        await kafka.CreateTopicAsync("t");
+        using StreamReader events = await kafka.Http.EventsAsync("");
+        await events.NextAsync("id");
+        string large = new('x', 100_000);
+
+        await kafka.Http.JsonAsync("PATCH", "topics/t", """{"partitions":2}""");
+        await Eventually.True(() => kafka.Brokers[0].Parts.Image.Topics.Partition(new TopicPartition("t", 1)) is not null);
+        await kafka.Http.JsonAsync("POST", "topics/t/records", new { partition = 1, value = large });
+
+        string row = await events.NextAsync("data");
+        Assert.True(JsonDocument.Parse(row).RootElement.Text() == large, row);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(3)]

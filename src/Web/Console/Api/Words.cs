@@ -1,4 +1,4 @@
-namespace Compat.Web.Console.Groups;
+namespace Compat.Web.Console.Api;
 
 /// <summary>Durations and names in sentences.</summary>
 internal static class Words
