@@ -36,9 +36,13 @@ public sealed class RegistrySettings
     {
         var settings = new ClientSettings(WithoutPrefix(values));
         string? authorization = AuthorizationOf(settings);
-        foreach (string text in values.GetValueOrDefault(UrlSetting, "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
+        string urls = values.GetValueOrDefault(UrlSetting, "");
+        foreach (string text in urls.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
         {
-            Uri url = UrlOf(text);
+            // The error must not show the part of a password before a comma.
+            Uri url = UrlOf(text) ?? throw new FormatException(!text.Contains('@') && urls.Contains('@')
+                ? $"Invalid value for configuration {UrlSetting}: use URLs such as http://localhost:{DefaultPort}, and write a comma in a password as %2C"
+                : $"Invalid value {text[(text.LastIndexOf('@') + 1)..]} for configuration {UrlSetting}: use a URL such as http://localhost:{DefaultPort}");
             string address = url.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/');
             Addresses.Add(new RegistryAddress(address, authorization ?? (url.UserInfo.Length > 0 ? Basic(Uri.UnescapeDataString(url.UserInfo)) : null)));
             Tls ??= url.Scheme == "https" ? TlsOf(settings, time) : null;
@@ -112,10 +116,8 @@ public sealed class RegistrySettings
         return result;
     }
 
-    private static Uri UrlOf(string text) =>
-        Uri.TryCreate(text.Contains("://", StringComparison.Ordinal) ? text : $"http://{text}", UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https"
-            ? url
-            : throw new FormatException($"Invalid value {text[(text.LastIndexOf('@') + 1)..]} for configuration {UrlSetting}: use a URL such as http://localhost:{DefaultPort}");
+    private static Uri? UrlOf(string text) =>
+        Uri.TryCreate(text.Contains("://", StringComparison.Ordinal) ? text : $"http://{text}", UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https" ? url : null;
 
     /// <summary>Credentials also apply without the setting that names their source.</summary>
     private static string? AuthorizationOf(ClientSettings settings)

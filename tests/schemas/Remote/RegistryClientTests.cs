@@ -39,6 +39,7 @@ public sealed class RegistryClientTests
     [Theory]
     [InlineData("", "", "schema.registry.url is empty")]
     [InlineData("ftp://a:secret@host", "", "Invalid value host for configuration schema.registry.url")]
+    [InlineData("http://a:secret,x@host", "", "write a comma in a password as %2C")]
     [InlineData("http://host", "basic.auth.credentials.source=USER_INFO", "needs basic.auth.user.info")]
     [InlineData("http://host", "basic.auth.credentials.source=SASL_INHERIT", "needs sasl.jaas.config")]
     [InlineData("http://host", "bearer.auth.credentials.source=OAUTHBEARER", "use one of STATIC_TOKEN")]
