@@ -54,6 +54,12 @@ internal sealed class ShareFetchHandler(
         Task acknowledging = support.AcknowledgeAsync(session!, acknowledged, request.IsRenewAck, context.SeesTopic);
         bool isLast = request.ShareSessionEpoch == ShareSessions.FinalEpoch;
         (List<ShareTarget> targets, List<ShareTarget> added) = isLast ? ([], []) : Update(session!, request);
+        if (targets.Count > ShareSession.MaxPartitions)
+        {
+            // The client's next request gets SHARE_SESSION_NOT_FOUND, and it opens a session with its current partitions.
+            (isLast, targets) = (true, []);
+        }
+
         bool reads = targets.Count > 0 && request.MaxRecords > 0 && request.MaxBytes > 0;
         ShareRead read = reads ? await ReadAsync(session!, targets, request, context) : new ShareRead();
         context.Resources = read;

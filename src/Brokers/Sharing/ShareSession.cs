@@ -9,6 +9,9 @@ namespace Compat.Brokers.Sharing;
 /// <param name="grant">Identifies the client that may fetch through the session; null without an authorizer.</param>
 internal sealed class ShareSession(string groupId, string memberId, object? grant)
 {
+    /// <summary>A session with more partitions ends. A client can add any number of unknown ones over time.</summary>
+    public const int MaxPartitions = 100_000;
+
     private readonly HashSet<ShareTarget> _known = [];
     private readonly List<ShareTarget> _targets = [];
     private volatile bool _isClosed;

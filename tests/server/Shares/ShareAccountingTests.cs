@@ -35,6 +35,32 @@ public class ShareAccountingTests
         Assert.Equal((5L * sent, sent), (partition.Counters.BytesIn, partition.Counters.BytesOut));
     }
 
+    [Theory]
+    [InlineData(ShareSession.MaxPartitions, ErrorCode.None)]
+    [InlineData(ShareSession.MaxPartitions + 1, ErrorCode.ShareSessionNotFound)]
+    public async Task A_session_ends_when_it_exceeds_its_limit(int partitions, ErrorCode next)
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync();
+        using TestClient client = await broker.ConnectAsync();
+        int epoch = 0;
+        async Task<ErrorCode> AddAsync(int[] indexes) => (await client.AskAsync<ShareFetchRequest, ShareFetchResponse>(
+            new()
+            {
+                GroupId = "g",
+                MemberId = "m",
+                ShareSessionEpoch = epoch++,
+                Topics = [new() { TopicId = new Uuid(7, 7), Partitions = [.. indexes.Select(index => new ShareFetchRequest.FetchPartition { PartitionIndex = index })] }],
+            },
+            2)).ErrorCode;
+
+        foreach (int[] indexes in Enumerable.Range(0, partitions).Chunk(10_000))
+        {
+            Assert.Equal(ErrorCode.None, await AddAsync(indexes));
+        }
+
+        Assert.Equal(next, await AddAsync([]));
+    }
+
     [Fact]
     public void A_session_forgets_a_million_partitions_in_one_pass()
     {
