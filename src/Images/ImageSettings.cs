@@ -80,10 +80,10 @@ public sealed partial class ImageSettings
     /// <summary>The topics to create.</summary>
     public IReadOnlyList<TopicEntry> Topics { get; }
 
-    /// <summary>One line for each thing that the start asks for and does not get.</summary>
+    /// <summary>One line for each requested feature that is missing.</summary>
     public IReadOnlyList<string> Warnings { get; }
 
-    /// <summary>One line for each thing that is ignored without a visible effect.</summary>
+    /// <summary>One line for each setting that is ignored without a visible effect.</summary>
     public IReadOnlyList<string> Notes { get; }
 
     /// <summary>Logs what is ignored, selects krb5.conf and runs CUSTOM_INIT_SCRIPT. A broker calls it before it starts, and a health check does not.</summary>

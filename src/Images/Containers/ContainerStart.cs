@@ -63,7 +63,7 @@ public sealed class ContainerStart : IDisposable
 
     /// <summary>
     /// Decides from a client's address and the dialled one whether the client is told localhost; null if the settings configure addresses. Without them,
-    /// Apache's image advertises localhost to everybody. Other containers cannot use that, so they are told the address that they dialled.
+    /// Apache's image advertises localhost to all clients. Other containers cannot use that, so they are told the address that they dialled.
     /// </summary>
     public Func<IPAddress, IPAddress, bool>? FindLocalClients(BrokerConfig config)
     {

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 
-// Like HostMachine, it is what the banned names are replaced by.
+// Like HostMachine, this class replaces the banned names.
 #pragma warning disable RS0030
 
 namespace Compat.Images.Containers;

@@ -59,7 +59,7 @@ internal static class Apache
     /// </summary>
     public static void DisableDefaultRegistry(Translation translation)
     {
-        if (translation.Peek("COMPAT_IMAGE") is not null)
+        if (translation.IsDefaultImage)
         {
             translation.Default(RegistryConfig.ListenersSetting, "", "the image");
         }

@@ -1,5 +1,6 @@
 using Compat.Brokers.Configuration.Sources;
 using Compat.Images.Commands;
+using Compat.Images.Containers;
 using Compat.Platform;
 using Compat.Platform.Settings;
 
@@ -13,7 +14,6 @@ internal static class Bitnami
     public const string Default = "default of Bitnami's image";
 
     private const string Installed = "/opt/bitnami/kafka/config";
-    private const string EarlierVolume = "/var/lib/compat";
 
     public static bool IsSetting(string variable) => variable.StartsWith(Prefix, StringComparison.Ordinal);
 
@@ -156,7 +156,7 @@ internal static class Bitnami
     private static void KeepStoredNodeId(Translation translation)
     {
         ConfigAssignment? id = translation.Find("node.id") ?? translation.Find("broker.id");
-        string path = $"{translation.ListOf("log.dirs").FirstOrDefault() ?? EarlierVolume}/meta.properties";
+        string path = $"{translation.ListOf("log.dirs").FirstOrDefault() ?? DataVolume.Own}/meta.properties";
         if (id is { Value: not "1" } && id.Origin.Contains(Prefix, StringComparison.Ordinal)
             && translation.ListOf("controller.quorum.voters").All(voter => voter.StartsWith($"{id.Value}@", StringComparison.Ordinal))
             && translation.Files.Exists(path) && JavaProperties.Read(translation.Files.ReadText(path)).Any(entry => entry is { Name: "node.id", Value: "1" }))

@@ -15,7 +15,7 @@ internal static class IgnoredVariables
         List<string> harmless = translation.Notes;
 
         // confluent-local and fast-data-dev need no variables, so a container cannot always tell that it replaces them.
-        if (translation.Peek("COMPAT_IMAGE") is not null && !lost.Exists(line => line.Contains("REST proxy", StringComparison.Ordinal)))
+        if (translation.IsDefaultImage && !lost.Exists(line => line.Contains("REST proxy", StringComparison.Ordinal)))
         {
             harmless.Add("This image has no REST proxy (port 8082), Kafka Connect or ZooKeeper, which confluent-local or fast-data-dev would also start");
         }

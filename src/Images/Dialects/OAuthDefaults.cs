@@ -10,7 +10,7 @@ internal static class OAuthDefaults
 
     public static void Apply(Translation translation)
     {
-        ConfigAssignment[] urls = translation.Peek("COMPAT_IMAGE") is null ? [] : [.. translation.All.Where(setting => IsUrl(setting) && translation.Find(setting.Name) == setting)];
+        ConfigAssignment[] urls = !translation.IsDefaultImage ? [] : [.. translation.All.Where(setting => IsUrl(setting) && translation.Find(setting.Name) == setting)];
         if (urls.Length == 0)
         {
             return;

@@ -9,7 +9,7 @@ internal static class OlderValues
 
     public static void Apply(Translation translation)
     {
-        if (translation.Peek("COMPAT_IMAGE") is null)
+        if (!translation.IsDefaultImage)
         {
             return;
         }

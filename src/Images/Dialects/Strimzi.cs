@@ -70,7 +70,7 @@ internal static class Strimzi
         is "oauth.jwks.endpoint.uri" or "oauth.valid.issuer.uri" or "oauth.check.issuer" or "oauth.check.audience" or "oauth.check.access.token.type"
         or "oauth.username.claim" or "oauth.token.endpoint.uri" or "oauth.client.id" or "oauth.client.secret" or "oauth.scope";
 
-    /// <summary>Whether the broker admits nobody else without the option.</summary>
+    /// <summary>Whether ignoring the option admits no additional client.</summary>
     private static bool IsHarmless(string option) => option
         is "oauth.jwks.expiry.seconds" or "oauth.jwks.refresh.seconds" or "oauth.jwks.refresh.min.pause.seconds" or "oauth.fail.fast" or "oauth.config.id"
         or "oauth.enable.metrics" or "oauth.connect.timeout.seconds" or "oauth.read.timeout.seconds" or "oauth.http.retries" or "oauth.http.retry.pause.millis"

@@ -21,10 +21,13 @@ internal sealed class Translation(ConfigInputs given, IReadOnlyDictionary<string
 
     public bool IsContainer => given.Host.IsContainer;
 
-    /// <summary>What the file asks for and does not get.</summary>
+    /// <summary>Whether this is the default image, which also replaces older versions of the other images.</summary>
+    public bool IsDefaultImage => Peek("COMPAT_IMAGE") is not null;
+
+    /// <summary>One line for each requested feature that is missing.</summary>
     public List<string> Warnings { get; } = [];
 
-    /// <summary>What is ignored without a visible effect.</summary>
+    /// <summary>One line for each setting that is ignored without a visible effect.</summary>
     public List<string> Notes { get; } = [];
 
     public List<TopicEntry> Topics { get; } = [];

@@ -131,10 +131,7 @@ public sealed class LegacyTool(IChannelDialer dialer, TimeProvider time, TextWri
         // An address on the loopback interface is meant for the host, and leads elsewhere in a container.
         foreach (Address endpoint in endpoints.Where(each => !IsLoopback(each)).Limit(MostProbes).Concat(endpoints.Where(IsLoopback).Limit(MostProbes)))
         {
-            using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(2), time);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, interrupted);
-            using IByteChannel? channel = (await dialer.DialAsync(endpoint.Host, endpoint.Port, either.Token)).Channel;
-            if (channel is not null)
+            if (await endpoint.ProbeAsync(dialer, time, interrupted) is null)
             {
                 return endpoint.ToString();
             }

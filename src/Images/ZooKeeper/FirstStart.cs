@@ -38,7 +38,6 @@ internal sealed partial class FirstStart(BrokerOptions options, Registry registr
     private static TimeSpan Pause => TimeSpan.FromMilliseconds(200);
     private static TimeSpan ReportAfter => TimeSpan.FromSeconds(1);
     private static TimeSpan HeadStart => TimeSpan.FromSeconds(1);
-    private static TimeSpan ProbeTimeout => TimeSpan.FromSeconds(2);
     private static TimeSpan ShortTimeout => TimeSpan.FromSeconds(3);
 
     /// <summary>A broker whose id is above 1 is probably one of several.</summary>
@@ -169,10 +168,11 @@ internal sealed partial class FirstStart(BrokerOptions options, Registry registr
         }
 
         // The znode of a crashed broker outlives it, and its disk may be gone. Only a controller that listens proves that the cluster exists.
-        string?[] problems = await Task.WhenAll(peers.Select(peer => ProbeAsync(peer, cancellation)));
+        string?[] problems = await Task.WhenAll(peers.Select(peer => peer.Route.ProbeAsync(dialer, _time, cancellation)));
         if (Array.TrueForAll(problems, problem => problem is not null))
         {
-            Report($"the controller of broker {string.Join(", ", problems)}; zookeeper.controller.address on that broker sets another address");
+            IEnumerable<string> failures = peers.Select((peer, index) => $"{peer.Id} at {peer.Route} ({problems[index]})");
+            Report($"the controller of broker {string.Join(", ", failures)}; zookeeper.controller.address on that broker sets another address");
             return null;
         }
 
@@ -193,15 +193,6 @@ internal sealed partial class FirstStart(BrokerOptions options, Registry registr
     /// <summary>In the other order, a second broker could read the new roster, find this broker empty, and found another cluster.</summary>
     private async Task<bool> TryEnterAsync(ClusterView view, Presence self, Roster roster) =>
         await registry.TryClaimAsync(self with { ClusterId = roster.ClusterId }) && await registry.TryWriteAsync(roster, view);
-
-    private async Task<string?> ProbeAsync(Peer peer, CancellationToken cancellation)
-    {
-        using var limit = new CancellationTokenSource(ProbeTimeout, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
-        DialResult dialled = await dialer.DialAsync(peer.Route.Host, peer.Route.Port, either.Token);
-        dialled.Channel?.Dispose();
-        return dialled.Channel is null ? $"{peer.Id} at {peer.Route} ({dialled.Reason})" : null;
-    }
 
     private BrokerStartException Refuse(string problem) => new($"zookeeper.connect: in ZooKeeper at {_settings.Connect}, {problem}");
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Compat.Brokers.Configuration;
+using Compat.Platform;
 
 namespace Compat.Images.ZooKeeper;
 
@@ -8,6 +9,16 @@ internal sealed record Address(string Host, int Port)
 {
     /// <exception cref="FormatException">The text is not host:port.</exception>
     public static Address Parse(string text) => HostAndPort.Parse(text) is { Host.Length: < 255 } address ? new Address(address.Host, address.Port) : throw new FormatException();
+
+    /// <summary>Connects and disconnects. Returns why that failed; null if something listens.</summary>
+    public async Task<string?> ProbeAsync(IChannelDialer dialer, TimeProvider time, CancellationToken cancellation)
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(2), time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
+        DialResult dialled = await dialer.DialAsync(Host, Port, either.Token);
+        dialled.Channel?.Dispose();
+        return dialled.Channel is null ? dialled.Reason ?? "" : null;
+    }
 
     public override string ToString() => $"{HostAndPort.WithBrackets(Host)}:{Port}";
 }

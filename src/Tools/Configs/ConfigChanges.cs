@@ -35,7 +35,7 @@ internal sealed record ConfigChanges(Dictionary<string, string> Added, List<stri
 
         return added.Keys.FirstOrDefault(name => !name.All(each => char.IsAsciiLetterOrDigit(each) || each is '$' or '.' or '_' or '-')) is { } invalid
             ? throw new ToolException($"Invalid character found for config key: {invalid}")
-            : new(added, [.. arguments.All("delete-config").SelectMany(names => names.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))]);
+            : new(added, [.. arguments.All("delete-config").SelectMany(SettingText.ListOf)]);
     }
 
     /// <summary>The command line for an error message. It ends in logs, so it has no secrets.</summary>

@@ -24,6 +24,12 @@ internal static class ConfigRequests
         return [.. response.Results.SelectMany(result => result.Configs).OrderBy(setting => setting.Name, StringComparer.Ordinal)];
     }
 
+    /// <summary>The request for all settings of some topics.</summary>
+    public static DescribeConfigsRequest OfTopics(IEnumerable<string> names) => new()
+    {
+        Resources = [.. names.Select(name => new DescribeConfigsRequest.DescribeConfigsResource { ResourceType = (sbyte)ConfigResourceType.Topic, ResourceName = name, ConfigurationKeys = null })],
+    };
+
     /// <summary>Whether a setting was set on the resource itself while the cluster ran.</summary>
     public static bool IsDynamic(ConfigResource resource, Setting setting) => resource.Type == ConfigResourceType.BrokerLogger || SourceName(setting.ConfigSource) == resource.Type switch
     {

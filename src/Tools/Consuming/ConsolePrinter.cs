@@ -57,7 +57,7 @@ internal sealed class ConsolePrinter
 
     public static int ReportFailure(ToolRun run, ToolException error)
     {
-        if (error.JavaClass == "java.nio.file.NoSuchFileException")
+        if (error.JavaClass == ToolException.NoSuchFile)
         {
             run.Error.WriteLine(ToolException.Uncaught(error));
         }
@@ -162,11 +162,7 @@ internal sealed class ConsolePrinter
             }
         }
 
-        foreach ((string name, string value) in arguments.Properties("formatter-property"))
-        {
-            properties[name] = value;
-        }
-
+        properties.SetAll(arguments.Properties("formatter-property"));
         string className = arguments.Text("formatter")!;
         return Formatters.Create(className, properties, run) ?? throw new UsageException(className) { Advice = Formatters.AdviceFor(className) };
     }

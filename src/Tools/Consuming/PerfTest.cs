@@ -105,12 +105,6 @@ internal sealed class PerfTest
             [$"{group}:records-consumed-rate"] = JavaText.Fixed(end.Records / seconds, 3),
             [$"{group}:records-consumed-total"] = JavaText.Fixed(end.Records, 3),
         };
-        string tags = $":{{client-id={clientId}}}";
-        int width = metrics.Keys.Max(name => name.Length) + tags.Length;
-        _run.Out.WriteLine($"\n{"Metric Name".PadRight(width)}   Value");
-        foreach ((string name, string value) in metrics)
-        {
-            _run.Out.WriteLine($"{(name + tags).PadRight(width)} : {value}");
-        }
+        _run.PrintMetrics(clientId, metrics);
     }
 }

@@ -30,8 +30,7 @@ internal sealed class VerifiableConsumerTool(ToolRun run, Consumer consumer, Con
             Option.Value("close-timeout", "MS", "the time for the last commit and for leaving the group").Integer().Default("30000"),
             Option.Value("reset-policy", "POLICY", "where to start without a committed offset: earliest, latest or none").Default("earliest").Suggests("earliest", "latest", "none"),
             Option.Value("assignment-strategy", "CLASS", "the assignor, for the classic protocol").Default("org.apache.kafka.clients.consumer.RangeAssignor"),
-            Option.Value("consumer.config", "FILE", "old name of --command-config")
-                .DeprecatedFor("command-config", "Option --consumer.config has been deprecated and will be removed in a future version. Use --command-config instead."),
+            Connection.OldCommandConfig("consumer.config"),
             Connection.CommandConfig(),
             Connection.BootstrapServer().Required(),
             Connection.BrokerList(),

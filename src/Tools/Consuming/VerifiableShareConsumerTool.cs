@@ -1,4 +1,5 @@
 using Compat.Client.Cluster;
+using Compat.Replication.Metadata;
 using Compat.Tools.Framework;
 using Compat.Tools.Membership;
 using Compat.Wire.Messages;
@@ -9,8 +10,6 @@ namespace Compat.Tools.Consuming;
 /// <summary>kafka-verifiable-share-consumer.</summary>
 internal sealed class VerifiableShareConsumerTool(ToolRun run, KafkaClient client, ShareConsumer consumer, ConsumerOptions options, List<string> pattern)
 {
-    private const sbyte GroupResource = 32;
-
     public static Command Declare() => new(Dialect.Argparse, "Reads a topic in a share group, and prints each read and acknowledgement as JSON.", RunAsync)
     {
         Name = "verifiable-share-consumer",
@@ -37,7 +36,7 @@ internal sealed class VerifiableShareConsumerTool(ToolRun run, KafkaClient clien
             throw new ToolException($"No enum constant org.apache.kafka.tools.VerifiableShareConsumer.AcknowledgementMode.{mode}") { Advice = "Use auto, sync or async." };
         }
 
-        List<string> pattern = [.. (arguments.Text("ack-pattern") ?? "").ToUpperInvariant().Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
+        List<string> pattern = [.. SettingText.ListOf(arguments.Text("ack-pattern")?.ToUpperInvariant())];
         pattern.ForEach(name => AcknowledgementOf(name));
         Dictionary<string, string> properties = run.ClientProperties();
         properties["group.id"] = arguments.Text("group-id")!;
@@ -73,7 +72,7 @@ internal sealed class VerifiableShareConsumerTool(ToolRun run, KafkaClient clien
     {
         var request = new IncrementalAlterConfigsRequest
         {
-            Resources = [new() { ResourceType = GroupResource, ResourceName = options.GroupId!, Configs = [new() { Name = "share.auto.offset.reset", Value = strategy }] }],
+            Resources = [new() { ResourceType = (sbyte)ConfigResourceType.Group, ResourceName = options.GroupId!, Configs = [new() { Name = "share.auto.offset.reset", Value = strategy }] }],
         };
         IncrementalAlterConfigsResponse response = await client.SendAsync(Destination.Controller, request, run.Interrupted);
         response.Responses.ForEach(result => ToolException.ThrowIfError(result.ErrorCode, result.ErrorMessage));

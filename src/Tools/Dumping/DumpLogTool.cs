@@ -10,7 +10,7 @@ internal static class DumpLogTool
     public static Command Declare() => new(Dialect.Jopt, "Prints segments, indexes and snapshots of a data directory.", run => Task.FromResult(Run(run)))
     {
         DescribeParseError = ToolException.Uncaught,
-        OnFailure = ReportFailure,
+        OnFailure = ToolException.ReportUncaught,
         Options =
         [
             Option.Value("files", "FILE", ".log, .index, .timeindex, .txnindex, .snapshot or .checkpoint files, separated by commas").Required(),
@@ -31,9 +31,6 @@ internal static class DumpLogTool
             Option.Output(),
         ],
     };
-
-    private static int ReportFailure(ToolRun run, ToolException error) =>
-        run.Fail(ToolException.Uncaught(error));
 
     private static int Run(ToolRun run)
     {

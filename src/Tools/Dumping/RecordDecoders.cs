@@ -17,14 +17,12 @@ internal static class RecordDecoders
 {
     private const string Package = "org.apache.kafka.tools.api.";
 
-    private delegate IStoredRecord? PartReader(short type, ref WireReader reader, short version);
-
     /// <summary>The decoder that the options select; null if they do not ask for the content of records.</summary>
     public static RecordDecoder? Select(ParsedArguments arguments) =>
-        arguments.Has("offsets-decoder") ? ForCoordinator(GroupsRecordTypes.ReadKey, GroupsRecordTypes.ReadValue)
-            : arguments.Has("transaction-log-decoder") ? ForCoordinator(TransactionsRecordTypes.ReadKey, TransactionsRecordTypes.ReadValue)
+        arguments.Has("offsets-decoder") ? ForCoordinator(CoordinatorRecords.Groups)
+            : arguments.Has("transaction-log-decoder") ? ForCoordinator(CoordinatorRecords.Transactions)
             : arguments.Has("cluster-metadata-decoder") ? DecodeMetadata
-            : arguments.Has("share-group-state-decoder") ? ForCoordinator(ShareRecordTypes.ReadKey, ShareRecordTypes.ReadValue)
+            : arguments.Has("share-group-state-decoder") ? ForCoordinator(CoordinatorRecords.ShareState)
             : arguments.Count("print-data-log", "key-decoder-class", "value-decoder-class") > 0
                 ? ForClasses(ClassOf(arguments.Text("key-decoder-class")), ClassOf(arguments.Text("value-decoder-class")))
             : null;
@@ -90,7 +88,7 @@ internal static class RecordDecoders
         }
     }
 
-    private static RecordDecoder ForCoordinator(PartReader readKey, PartReader readValue) => (in record) =>
+    private static RecordDecoder ForCoordinator(CoordinatorRecords records) => (in record) =>
     {
         if (record.IsKeyNull)
         {
@@ -99,23 +97,16 @@ internal static class RecordDecoders
 
         try
         {
-            var reader = new WireReader(record.Key.ToArray());
-            short type = reader.ReadInt16();
-            if (readKey(type, ref reader, 0) is not { } key)
+            byte[] key = record.Key.ToArray(), value = record.Value.ToArray();
+            short type = CoordinatorRecords.PrefixOf(key);
+            if (records.KeyJson(key) is not { } keyJson)
             {
                 return ($"Unknown record type {type} at offset {record.Offset}, skipping.", null);
             }
 
-            string keyText = $"{{\"type\":\"{type}\",\"data\":{WireJson.Of(key.ListFields(0))}}}";
-            if (record.IsValueNull)
-            {
-                return (keyText, "<DELETE>");
-            }
-
-            reader = new WireReader(record.Value.ToArray());
-            short version = reader.ReadInt16();
-            IStoredRecord value = readValue(type, ref reader, version)!;
-            return (keyText, $"{{\"version\":\"{version}\",\"data\":{WireJson.Of(value.ListFields(version), (name, field) => Explain(value, name, field))}}}");
+            return (
+                $"{{\"type\":\"{type}\",\"data\":{keyJson}}}",
+                record.IsValueNull ? "<DELETE>" : $"{{\"version\":\"{CoordinatorRecords.PrefixOf(value)}\",\"data\":{records.ValueJson(type, value, Explain)}}}");
         }
         catch (WireFormatException e)
         {
@@ -123,14 +114,11 @@ internal static class RecordDecoders
         }
     };
 
-    /// <summary>Replaces the fields that Kafka prints in a more readable form.</summary>
-    private static object? Explain(IStoredRecord value, string name, object? field) => (value, name, field) switch
-    {
-        (TransactionLogValue, "TransactionStatus", sbyte status and >= 0 and < 8) =>
-            "Empty Ongoing PrepareCommit PrepareAbort CompleteCommit CompleteAbort Dead PrepareEpochFence".Split(' ')[status],
-        (GroupMetadataValue { ProtocolType: "consumer" }, "Subscription" or "Assignment", ReadOnlyMemory<byte> bytes) => ConsumerProtocol(name == "Subscription", bytes) ?? field,
-        _ => field,
-    };
+    /// <summary>Kafka's dump decodes the subscriptions and assignments of classic consumers. Null keeps a field as it is.</summary>
+    private static FieldList? Explain(IStoredRecord value, string name, object? field) =>
+        value is GroupMetadataValue { ProtocolType: "consumer" } && name is "Subscription" or "Assignment" && field is ReadOnlyMemory<byte> bytes
+            ? ConsumerProtocol(name == "Subscription", bytes)
+            : null;
 
     private static FieldList? ConsumerProtocol(bool isSubscription, ReadOnlyMemory<byte> bytes)
     {

@@ -1,6 +1,6 @@
-using System.Globalization;
 using Compat.Platform;
 using Compat.Replication.Metadata;
+using Compat.Tools.Framework;
 
 namespace Compat.Tools.Features;
 
@@ -40,7 +40,7 @@ internal static class FeatureVersions
     /// <summary>Reads <c>NAME=LEVEL</c>.</summary>
     public static (string Name, short Level) ParseFeature(string text) =>
         text.Split('=', 2, StringSplitOptions.TrimEntries) is not [var name, var level] ? throw new FormatException($"Can't parse feature=level string {text}: equals sign not found.")
-            : short.TryParse(level, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out short number) ? (name, number)
+            : JavaText.TryParse(level, short.MinValue, short.MaxValue) is { } number ? (name, (short)number)
             : throw new FormatException($"Can't parse feature=level string {text}: unable to parse {level} as a short.");
 
     /// <summary>The level that a feature has in a new cluster of a metadata.version.</summary>
@@ -73,11 +73,7 @@ internal static class FeatureVersions
             throw new FormatException($"Invalid feature format: {featureAndLevel}. Expected format: 'feature=version' (e.g. 'group.version=1')");
         }
 
-        if (!short.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out short level))
-        {
-            throw new FormatException($"Invalid version format: {text} for feature {feature}");
-        }
-
+        short level = (short)(JavaText.TryParse(text, short.MinValue, short.MaxValue) ?? throw new FormatException($"Invalid version format: {text} for feature {feature}"));
         return feature == MetadataVersion.FeatureName
             ? [$"{feature}={level} ({ReleaseName(level) ?? throw new FormatException($"Unknown metadata.version {level}")}) has no dependencies."]
             : !FeatureCatalog.IsKnown(feature) ? throw new FormatException($"Unknown feature: {feature}")

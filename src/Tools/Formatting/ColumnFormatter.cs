@@ -29,7 +29,8 @@ internal sealed class ColumnFormatter : RecordFormatter
         int count = 0;
         for (var column = Column.Timestamp; column <= Column.Value; column++)
         {
-            if (properties.TryGetValue($"print.{names[(int)column]}", out string? text) ? text.Trim().Equals("true", StringComparison.OrdinalIgnoreCase) : column == Column.Value)
+            string property = $"print.{names[(int)column]}";
+            if (properties.ContainsKey(property) ? properties.IsTrue(property) : column == Column.Value)
             {
                 columns[count++] = column;
             }

@@ -1,5 +1,7 @@
+using Compat.Tools.Decoding;
 using Compat.Tools.Framework;
 using Compat.Tools.Registry;
+using Compat.Wire.Messages;
 using Compat.Wire.Records;
 
 namespace Compat.Tools.Formatting;
@@ -24,11 +26,11 @@ internal static class Formatters
         // The second one also logs each record, at a level that Kafka's tools do not show.
         Default or Package + "LoggingMessageFormatter" => new ColumnFormatter(properties, run, hasSchemas: false),
         Package + "NoOpMessageFormatter" => new SilentFormatter(),
-        Package + "OffsetsMessageFormatter" => new CoordinatorFormatter(CoordinatorFormatter.Offsets),
-        Package + "GroupMetadataMessageFormatter" => new CoordinatorFormatter(CoordinatorFormatter.ClassicGroups),
-        Package + "TransactionLogMessageFormatter" => new CoordinatorFormatter(CoordinatorFormatter.Transactions),
-        Package + "ShareGroupMessageFormatter" => new CoordinatorFormatter(CoordinatorFormatter.ShareGroups),
-        Package + "group.share.ShareGroupStateMessageFormatter" => new CoordinatorFormatter(CoordinatorFormatter.ShareState),
+        Package + "OffsetsMessageFormatter" => new CoordinatorFormatter(CoordinatorRecords.Groups, LegacyOffsetCommitKey.RecordType, OffsetCommitKey.RecordType),
+        Package + "GroupMetadataMessageFormatter" => new CoordinatorFormatter(CoordinatorRecords.Groups, GroupMetadataKey.RecordType, GroupMetadataKey.RecordType),
+        Package + "TransactionLogMessageFormatter" => new CoordinatorFormatter(CoordinatorRecords.Transactions, TransactionLogKey.RecordType, TransactionLogKey.RecordType),
+        Package + "ShareGroupMessageFormatter" => new CoordinatorFormatter(CoordinatorRecords.Groups, ShareGroupMemberMetadataKey.RecordType, ShareGroupStatePartitionMetadataKey.RecordType),
+        Package + "group.share.ShareGroupStateMessageFormatter" => new CoordinatorFormatter(CoordinatorRecords.ShareState, ShareSnapshotKey.RecordType, ShareUpdateKey.RecordType),
         _ => ConfluentClasses.Is(className, ConfluentClasses.Formatter, out _) ? new ColumnFormatter(properties, run, hasSchemas: true) : null,
     };
 

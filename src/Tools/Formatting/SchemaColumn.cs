@@ -33,10 +33,8 @@ internal sealed class SchemaColumn(RecordDecoder decoder, bool isKey, byte[]? id
             }
         }
 
-        var decoder = new RecordDecoder(run.RegistryOfConsole(own), isKey) { KeepsFieldNames = IsTrue("preserve.json.field.name") };
-        return new SchemaColumn(decoder, isKey, IsTrue("print.schema.ids") ? Encoding.UTF8.GetBytes(own.GetValueOrDefault("schema.id.separator", "\t")) : null);
-
-        bool IsTrue(string name) => "true".Equals(own.GetValueOrDefault(name)?.Trim(), StringComparison.OrdinalIgnoreCase);
+        var decoder = new RecordDecoder(run.RegistryOfConsole(own), isKey) { KeepsFieldNames = own.IsTrue("preserve.json.field.name") };
+        return new SchemaColumn(decoder, isKey, own.IsTrue("print.schema.ids") ? Encoding.UTF8.GetBytes(own.GetValueOrDefault("schema.id.separator", "\t")) : null);
     }
 
     /// <exception cref="FormatException">The record has no schema, or does not fit it.</exception>

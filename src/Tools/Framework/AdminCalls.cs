@@ -7,8 +7,9 @@ namespace Compat.Tools.Framework;
 /// <summary>What the administration tools share: the nodes of a cluster, and Kafka's wording of a failed call.</summary>
 internal static class AdminCalls
 {
+    public const sbyte ControllerEndpoints = 2;
+
     private const sbyte BrokerEndpoints = 1;
-    private const sbyte ControllerEndpoints = 2;
 
     /// <summary>Whether the client was created for <c>--bootstrap-controller</c>.</summary>
     public static bool TalksToControllers(this KafkaClient client) => client.Options.Directory is not null;

@@ -8,6 +8,9 @@ namespace Compat.Tools.Framework;
 /// <summary>The options that name a cluster, and the client that follows from them.</summary>
 public static class Connection
 {
+    /// <summary>The address that compat's own commands use by default.</summary>
+    public const string DefaultServer = "localhost:9092";
+
     private const string Servers = "bootstrap.servers";
     private const string Controllers = "bootstrap.controllers";
     private const string JaasFile = "java.security.auth.login.config";
@@ -22,12 +25,16 @@ public static class Connection
     /// <summary><c>--command-config</c>.</summary>
     public static Option CommandConfig() => Option.Value("command-config", "FILE", "properties file with client settings, such as those for TLS and SASL");
 
+    /// <summary>An old name of <c>--command-config</c>, with the warning that most tools print.</summary>
+    public static Option OldCommandConfig(string name) => Option.Value(name, "FILE", "old name of --command-config")
+        .DeprecatedFor("command-config", $"Option --{name} has been deprecated and will be removed in a future version. Use --command-config instead.");
+
     /// <summary><c>--command-property</c>.</summary>
     public static Option CommandProperty() => Option.Value("command-property", "NAME=VALUE", "client setting; overrides --command-config").Repeated();
 
     /// <summary>The options of compat's own commands, such as <c>compat read</c>, which need no address.</summary>
     public static Option[] OwnCommandOptions() =>
-        [Option.Value("bootstrap-server", "HOST:PORT", "brokers to connect to, separated by commas; default: localhost:9092").Short('b'), CommandConfig(), CommandProperty()];
+        [Option.Value("bootstrap-server", "HOST:PORT", $"brokers to connect to, separated by commas; default: {DefaultServer}").Short('b'), CommandConfig(), CommandProperty()];
 
     /// <summary>The removed <c>--zookeeper</c>.</summary>
     public static Option ZooKeeper() => Option.Removed("zookeeper", "use --bootstrap-server with a broker's address, such as localhost:9092");
@@ -40,11 +47,7 @@ public static class Connection
     {
         ParsedArguments arguments = run.Arguments;
         Dictionary<string, string> properties = TextOf("command-config") is { } file ? run.Files.ReadProperties(file) : [];
-        foreach ((string name, string value) in arguments.Declares("command-property") ? arguments.Properties("command-property") : [])
-        {
-            properties[name] = value;
-        }
-
+        properties.SetAll(arguments.Declares("command-property") ? arguments.Properties("command-property") : []);
         if (TextOf("bootstrap-controller") is { } controllers)
         {
             properties[Controllers] = controllers;
@@ -66,6 +69,14 @@ public static class Connection
         return properties;
 
         string? TextOf(string option) => arguments.Declares(option) ? arguments.Text(option) : null;
+    }
+
+    /// <summary>The client settings of a command with <see cref="OwnCommandOptions"/>.</summary>
+    public static Dictionary<string, string> OwnCommandProperties(this ToolRun run)
+    {
+        Dictionary<string, string> properties = run.ClientProperties();
+        properties.TryAdd(Servers, DefaultServer);
+        return properties;
     }
 
     /// <summary>A client that the run disposes of. It contacts a broker at its first request, and reports each cause of a failed connection once on stderr.</summary>
@@ -101,8 +112,7 @@ public static class Connection
         }
 
         // Controllers do not serve Metadata.
-        const sbyte ControllerEndpoints = 2;
-        DescribeClusterResponse cluster = await client.SendAsync(Destination.Any, client.Request(new DescribeClusterRequest { EndpointType = ControllerEndpoints }, minVersion: 1));
+        DescribeClusterResponse cluster = await client.SendAsync(Destination.Any, client.Request(new DescribeClusterRequest { EndpointType = AdminCalls.ControllerEndpoints }, minVersion: 1));
         ToolException.ThrowIfError(cluster.ErrorCode, cluster.ErrorMessage);
         var directory = new ControllerDirectory(cluster);
         return Create(options with { Directory = directory, OnRetry = options.OnRetry + (_ => directory.TryNext()) });
@@ -143,7 +153,7 @@ public static class Connection
 
     private static async Task<string?> FindAddressProblemAsync(ToolRun run, string key, string list)
     {
-        string[] addresses = list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        string[] addresses = SettingText.ListOf(list);
         if (addresses.Length == 0)
         {
             return $"You must set either {Servers} or {Controllers}";

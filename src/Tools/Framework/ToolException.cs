@@ -17,6 +17,12 @@ public class ToolException(string message, string javaClass = ToolException.Ille
     /// <summary>The Java class of other failures of a client.</summary>
     public const string Kafka = "org.apache.kafka.common.KafkaException";
 
+    /// <summary>The Java class of a refusal that Kafka's tools print without further text.</summary>
+    public const string Terse = "org.apache.kafka.tools.TerseException";
+
+    /// <summary>The Java class of a missing file.</summary>
+    public const string NoSuchFile = "java.nio.file.NoSuchFileException";
+
     /// <summary>The class of Kafka's exception.</summary>
     public string JavaClass => javaClass;
 
@@ -31,6 +37,9 @@ public class ToolException(string message, string javaClass = ToolException.Ille
 
     /// <summary>The first line of an exception that Kafka's tool does not catch.</summary>
     public static string Uncaught(ToolException error) => $"Exception in thread \"main\" {error.WithClass}";
+
+    /// <summary>A <see cref="Command.OnFailure"/> for a tool that catches nothing.</summary>
+    public static int ReportUncaught(ToolRun run, ToolException error) => run.Fail(Uncaught(error));
 
     /// <summary>A broker's error, with its message if it sent one.</summary>
     public static ToolException Of(ErrorCode error, string? message = null) =>

@@ -32,7 +32,7 @@ public sealed class ToolFiles(string workingDirectory = "")
         }
         catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
-            throw new ToolException(path, "java.nio.file.NoSuchFileException") { Advice = $"The file {FullPath(path)} does not exist." };
+            throw new ToolException(path, ToolException.NoSuchFile) { Advice = $"The file {FullPath(path)} does not exist." };
         }
     }
 
@@ -57,7 +57,7 @@ public sealed class ToolFiles(string workingDirectory = "")
     /// <summary>Writes or replaces a file, and creates its directory.</summary>
     public void WriteText(string path, string text) => File.WriteAllBytes(WithDirectory(path), Encoding.UTF8.GetBytes(text));
 
-    /// <summary>Lets everybody run a file, where the system has such a permission.</summary>
+    /// <summary>Makes a file executable for all users. It does nothing on Windows.</summary>
     public void MakeExecutable(string path)
     {
         if (!OperatingSystem.IsWindows())

@@ -109,6 +109,18 @@ public sealed class ToolRun
         }
     }
 
+    /// <summary>Prints the table of <c>--print-metrics</c>, from values by GROUP:NAME.</summary>
+    public void PrintMetrics(string clientId, Dictionary<string, string> metrics)
+    {
+        string tags = $":{{client-id={clientId}}}";
+        int width = metrics.Keys.Max(name => name.Length) + tags.Length;
+        Out.WriteLine($"\n{"Metric Name".PadRight(width)}   Value");
+        foreach ((string name, string value) in metrics)
+        {
+            Out.WriteLine($"{(name + tags).PadRight(width)} : {value}");
+        }
+    }
+
     /// <summary>Writes a line to stderr in the form of Kafka's log: "[time] WARN text".</summary>
     public void Warn(string text) => Log("WARN", text);
 

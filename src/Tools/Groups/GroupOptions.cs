@@ -107,7 +107,7 @@ internal static class GroupOptions
     public static string[] Filter(ParsedArguments arguments, string option, string[] valid, string singular, string plural)
     {
         string text = arguments.Text(option) ?? "";
-        string[] values = text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        string[] values = SettingText.ListOf(text);
         UsageException.ThrowIf(values.Except(valid, StringComparer.OrdinalIgnoreCase).Any(), $"Invalid {singular} list '{text}'. Valid {plural} are: {string.Join(", ", valid)}");
         return values;
     }

@@ -41,7 +41,7 @@ internal sealed class GroupSession(ToolRun run, KafkaClient client, GroupKind ki
     /// <summary>Reports a failure that ends the tool. Kafka's line includes the class of an exception that reaches it inside another one.</summary>
     public static int ReportFailure(ToolRun run, ToolException error, string type)
     {
-        bool isWrapped = error.Error != ErrorCode.None || error.JavaClass is "java.nio.file.NoSuchFileException" or "java.io.IOException" or IsoTime.ParseException;
+        bool isWrapped = error.Error != ErrorCode.None || error.JavaClass is ToolException.NoSuchFile or "java.io.IOException" or IsoTime.ParseException;
         string message = isWrapped ? error.WithClass
             : error.Message == NoBrokers && type != GroupView.Share ? $"java.util.concurrent.ExecutionException: {error.WithClass}"
             : error.Message;

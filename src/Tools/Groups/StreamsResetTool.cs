@@ -21,8 +21,7 @@ internal sealed class StreamsResetTool(ToolRun run, KafkaClient client, string a
             Option.Value("application-id", "GROUP", "the application.id").Required(byParser: true),
             Connection.BootstrapServer().Default("localhost:9092"),
             Connection.CommandConfig(),
-            Option.Value("config-file", "FILE", "old name of --command-config")
-                .DeprecatedFor("command-config", "Option --config-file has been deprecated and will be removed in a future version. Use --command-config instead."),
+            Connection.OldCommandConfig("config-file"),
             Option.Value("input-topics", "TOPIC", "topics whose offsets are reset, separated by commas; to the start unless another option says where").Repeated(),
             Option.Value("intermediate-topics", "TOPIC", "deprecated: topics whose offsets move to the end, separated by commas").Repeated(),
             Option.Value("internal-topics", "TOPIC", "delete only these internal topics, separated by commas").Repeated(),

@@ -28,8 +28,7 @@ internal static class LookTool
     private static async Task<int> RunAsync(ToolRun run)
     {
         string? name = run.Arguments.Words switch { [] => null, [var only] => only, _ => throw new UsageException("compat look takes at most one name of a topic or group") };
-        Dictionary<string, string> properties = run.ClientProperties();
-        properties.TryAdd("bootstrap.servers", "localhost:9092");
+        Dictionary<string, string> properties = run.OwnCommandProperties();
         properties.TryAdd("default.api.timeout.ms", "10000");
         KafkaClient client = await run.ConnectAsync(properties);
         await client.ConnectAsync();
@@ -72,7 +71,7 @@ internal static class LookTool
 
         return problems.Count == 0 ? 0 : 1;
 
-        // A cluster with a failed broker is the one that people most need to see.
+        // The overview must also work while a broker is down.
         async Task<T> OrAsync<T>(Task<T> part, T fallback, string subject)
         {
             try

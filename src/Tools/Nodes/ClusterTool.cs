@@ -15,8 +15,7 @@ internal static class ClusterTool
             Connection.BootstrapServer().Short('b').InGroup("bootstrap", required: true),
             Connection.BootstrapController().Short('C').InGroup("bootstrap", required: true),
             Connection.CommandConfig().Short('c'),
-            Option.Value("config", "FILE", "old name of --command-config")
-                .DeprecatedFor("command-config", "Option --config has been deprecated and will be removed in a future version. Use --command-config instead."),
+            Connection.OldCommandConfig("config"),
         ];
         Option id = Option.Value("id", "ID", "the node's id").Short('i').Integer().Required();
         return new(Dialect.Argparse, "Prints the id and the nodes of a cluster, and unregisters nodes.")

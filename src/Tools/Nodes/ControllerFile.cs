@@ -28,7 +28,7 @@ internal static class ControllerFile
             Listeners = names.Length == 0 ? throw Invalid("controller.listener.names was not found.") : [.. names.Select(name => FindListener(listeners, name.ToUpperInvariant()))],
         };
 
-        string[] ListOf(string name) => settings.GetValueOrDefault(name, "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        string[] ListOf(string name) => SettingText.ListOf(settings.GetValueOrDefault(name));
 
         string? First(string name) => ListOf(name).FirstOrDefault();
     }

@@ -14,8 +14,7 @@ internal static class LeaderElectionTool
         [
             Connection.BootstrapServer(),
             Connection.CommandConfig(),
-            Option.Value("admin.config", "FILE", "old name of --command-config")
-                .DeprecatedFor("command-config", "Option --admin.config has been deprecated and will be removed in a future version. Use --command-config instead."),
+            Connection.OldCommandConfig("admin.config"),
             Option.Value("election-type", "TYPE", "preferred for the first replica; unclean for any replica of a partition without a leader, which can lose records")
                 .Suggests("preferred", "unclean"),
             Option.Value("topic", "TOPIC", "the topic of --partition"),

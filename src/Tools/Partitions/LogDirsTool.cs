@@ -36,8 +36,8 @@ internal static class LogDirsTool
 
     private static async Task<int> RunAsync(ToolRun run)
     {
-        string[] topics = ListOf("topic-list");
-        List<int> wanted = [.. ListOf("broker-list").Select(JavaText.ParseInt).Distinct().Order()];
+        string[] topics = SettingText.ListOf(run.Arguments.Text("topic-list"));
+        List<int> wanted = [.. SettingText.ListOf(run.Arguments.Text("broker-list")).Select(JavaText.ParseInt).Distinct().Order()];
         KafkaClient client = await run.ConnectAsync();
         List<int> brokers = (await run.DescribeNodesAsync(client)).Brokers.ConvertAll(broker => broker.BrokerId);
         if (wanted.Except(brokers).ToList() is [_, ..] unknown)
@@ -64,8 +64,6 @@ internal static class LogDirsTool
         }
 
         return 0;
-
-        string[] ListOf(string option) => run.Arguments.Text(option)?.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];
     }
 
     private static Dictionary<string, object?> ToJson(LogDirectory directory, string[] topics) => new()

@@ -34,7 +34,7 @@ internal static class ReassignPartitionsTool
         DescribeParseError = ToolException.Uncaught,
         OnFailure = (run, error) =>
         {
-            run.Out.WriteLine(error.JavaClass == Reassignment.Refusal ? error.Message : $"Error: {error.Summary()}");
+            run.Out.WriteLine(error.JavaClass == ToolException.Terse ? error.Message : $"Error: {error.Summary()}");
             return 1;
         },
     };

@@ -9,9 +9,6 @@ namespace Compat.Tools.Partitions;
 /// <summary>The actions of kafka-reassign-partitions.</summary>
 internal sealed class Reassignment(ToolRun run, KafkaClient client)
 {
-    /// <summary>The Java class of a failure that is printed without "Error: ".</summary>
-    public const string Refusal = "org.apache.kafka.tools.TerseException";
-
     private readonly ReassignmentRequests _requests = new(run, client);
 
     public async Task ListAsync()
@@ -67,7 +64,7 @@ internal sealed class Reassignment(ToolRun run, KafkaClient client)
             throw new ToolException(
                 "Cannot execute because there is an existing partition assignment.  Use --additional to override this and create a new partition assignment in addition to "
                     + "the existing one. The --additional flag can also be used to change the throttle by resubmitting the current reassignment.",
-                Refusal);
+                ToolException.Terse);
         }
 
         List<Broker> brokers = (await run.DescribeNodesAsync(client)).Brokers;
@@ -89,7 +86,7 @@ internal sealed class Reassignment(ToolRun run, KafkaClient client)
         await Throttles.SetAsync(run, client, plan, current, ongoing);
         if (await _requests.AlterAsync(plan, cancel: false, mayChangeFactor: !run.Arguments.Has("disallow-replication-factor-change")) is [_, ..] errors)
         {
-            throw new ToolException($"Error reassigning partition(s):\n{string.Join('\n', errors)}", Refusal);
+            throw new ToolException($"Error reassigning partition(s):\n{string.Join('\n', errors)}", ToolException.Terse);
         }
 
         run.Out.WriteLine($"Successfully started partition reassignment{Plural(plan.Count)} for {NamesOf(plan)}");
@@ -140,7 +137,7 @@ internal sealed class Reassignment(ToolRun run, KafkaClient client)
         List<Assignment> active = plan.FindAll(each => ongoing.ContainsKey(each.Partition));
         if (active.Count > 0 && await _requests.AlterAsync(active, cancel: true) is [_, ..] errors)
         {
-            throw new ToolException($"Error cancelling partition reassignment{Plural(errors.Count)} for:\n{string.Join('\n', errors)}", Refusal);
+            throw new ToolException($"Error cancelling partition reassignment{Plural(errors.Count)} for:\n{string.Join('\n', errors)}", ToolException.Terse);
         }
 
         active.ForEach(each => run.Print(text: null, new() { ["topic"] = each.Partition.Topic, ["partition"] = each.Partition.Partition }));

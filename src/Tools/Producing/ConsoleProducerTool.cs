@@ -93,11 +93,7 @@ internal sealed class ConsoleProducerTool(ToolRun run, RecordSender sender, Line
         }
 
         Dictionary<string, string> readerProperties = arguments.Text("reader-config") is { } file ? run.Files.ReadProperties(file) : [];
-        foreach ((string name, string value) in arguments.Properties("reader-property"))
-        {
-            readerProperties[name] = value;
-        }
-
+        readerProperties.SetAll(arguments.Properties("reader-property"));
         var format = new LineFormat(readerProperties);
         string topic = readerProperties.GetValueOrDefault("topic") ?? arguments.Text("topic")!;
         RecordSerializer? serializer = hasSchemas ? RecordSerializer.ForConsole(run, readerProperties, type, topic, format.HasKeys) : null;

@@ -18,22 +18,16 @@ internal sealed class LineFormat
     public LineFormat(IReadOnlyDictionary<string, string> properties)
     {
         var values = new Dictionary<string, string> { ["key.separator"] = "\t", ["headers.delimiter"] = "\t", ["headers.separator"] = ",", ["headers.key.separator"] = ":" };
-        foreach ((string name, string value) in properties)
-        {
-            values[name] = value;
-        }
-
+        values.SetAll(properties);
         RefuseEqual("headers.delimiter", "headers.separator", "headers.key.separator");
         RefuseEqual("headers.separator", "headers.key.separator");
         RefuseEqual("null.marker", "key.separator", "headers.separator", "headers.delimiter", "headers.key.separator");
-        _keySeparator = IsTrue("parse.key") ? BytesOf("key.separator") : null;
-        _headersDelimiter = IsTrue("parse.headers") ? BytesOf("headers.delimiter") : null;
-        _headersSeparator = IsTrue("parse.headers") ? new BytePattern("headers.separator", values["headers.separator"]) : null;
+        _keySeparator = values.IsTrue("parse.key") ? BytesOf("key.separator") : null;
+        _headersDelimiter = values.IsTrue("parse.headers") ? BytesOf("headers.delimiter") : null;
+        _headersSeparator = values.IsTrue("parse.headers") ? new BytePattern("headers.separator", values["headers.separator"]) : null;
         _headerKeySeparator = BytesOf("headers.key.separator")!;
         _nullMarker = BytesOf("null.marker");
-        _ignoresErrors = IsTrue("ignore.error");
-
-        bool IsTrue(string name) => "true".Equals(values.GetValueOrDefault(name)?.Trim(), StringComparison.OrdinalIgnoreCase);
+        _ignoresErrors = values.IsTrue("ignore.error");
 
         byte[]? BytesOf(string name) => values.TryGetValue(name, out string? value) ? Encoding.UTF8.GetBytes(value) : null;
 

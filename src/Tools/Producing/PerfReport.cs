@@ -48,17 +48,14 @@ internal sealed class PerfReport(ToolRun run, RecordSender sender)
     public void PrintMetrics()
     {
         long nowMs = NowMs;
-        List<string[]> rows = [];
-        Add("record-error-rate", _total.PerSecond(Errors, nowMs));
-        Add("record-error-total", Errors);
-        Add("record-send-rate", _total.PerSecond(_total.Count, nowMs));
-        Add("record-send-total", _total.Count);
-        Add("record-size-avg", _total.Bytes / (double)_total.Count);
-        int width = rows[0][0].Length + 1;
-        run.Out.WriteLine($"\n{"Metric Name".PadRight(width)}   Value");
-        rows.ForEach(row => run.Out.WriteLine($"{row[0].PadRight(width)} : {row[1]}"));
-
-        void Add(string name, double value) => rows.Add([$"producer-metrics:{name}:{{client-id={sender.Client.Options.ClientId}}}", JavaText.Fixed(value, 3)]);
+        run.PrintMetrics(sender.Client.Options.ClientId, new()
+        {
+            ["producer-metrics:record-error-rate"] = JavaText.Fixed(_total.PerSecond(Errors, nowMs), 3),
+            ["producer-metrics:record-error-total"] = JavaText.Fixed(Errors, 3),
+            ["producer-metrics:record-send-rate"] = JavaText.Fixed(_total.PerSecond(_total.Count, nowMs), 3),
+            ["producer-metrics:record-send-total"] = JavaText.Fixed(_total.Count, 3),
+            ["producer-metrics:record-size-avg"] = JavaText.Fixed(_total.Bytes / (double)_total.Count, 3),
+        });
     }
 
     private Action<Delivery> NewCallback(long sentMs, int bytes, LatencyStatistics? steady) => delivery =>

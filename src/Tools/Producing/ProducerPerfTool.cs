@@ -12,7 +12,7 @@ internal static class ProducerPerfTool
 
     public static Command Declare() => new(Dialect.Argparse, "Measures the throughput and latency of a producer.", RunAsync)
     {
-        OnFailure = ReportUncaught,
+        OnFailure = ToolException.ReportUncaught,
         Options =
         [
             Connection.BootstrapServer(),
@@ -40,9 +40,6 @@ internal static class ProducerPerfTool
 
     /// <summary><c>--producer.config</c>.</summary>
     public static Option OldConfig() => Renamed(Option.Value("producer.config", "FILE", "old name of --command-config"), "command-config");
-
-    public static int ReportUncaught(ToolRun run, ToolException error) =>
-        run.Fail(ToolException.Uncaught(error));
 
     private static Option Renamed(Option old, string replacement) => old.DeprecatedFor(
         replacement,

@@ -41,7 +41,7 @@ internal sealed class RecordSender : IAsyncDisposable
     /// <summary>The producer, for transactions.</summary>
     public Producer Producer { get; }
 
-    /// <summary>No longer line can be sent.</summary>
+    /// <summary>The length of the longest line that can be sent.</summary>
     public int MaxLineBytes => Math.Min(_settings.Options.MaxRequestBytes, 1 << 30);
 
     /// <summary>Whether the time after Ctrl+C is over, so that all remaining records fail.</summary>

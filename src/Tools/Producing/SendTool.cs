@@ -60,8 +60,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         };
 
         // A person waits for this command, so it gives up sooner than Kafka's tools.
-        Dictionary<string, string> properties = run.ClientProperties();
-        properties.TryAdd("bootstrap.servers", "localhost:9092");
+        Dictionary<string, string> properties = run.OwnCommandProperties();
         properties.TryAdd("client.id", "compat-send");
         properties.TryAdd("max.block.ms", "10000");
         properties.TryAdd("delivery.timeout.ms", "30000");

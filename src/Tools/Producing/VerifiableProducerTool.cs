@@ -18,7 +18,7 @@ internal sealed class VerifiableProducerTool(ToolRun run, RecordSender sender)
     {
         Name = "verifiable-producer",
         FinishesAfterInterrupt = true,
-        OnFailure = ProducerPerfTool.ReportUncaught,
+        OnFailure = ToolException.ReportUncaught,
         Options =
         [
             Option.Value("topic", "TOPIC", "the topic to write").Required(),

@@ -37,7 +37,7 @@ internal sealed class PartitionCopy
 
     public Slice Slice { get; }
 
-    /// <summary>Whether it is of no use unless it is complete.</summary>
+    /// <summary>Whether a partial copy is an error, as for the registry's topic.</summary>
     public bool MustBeWhole => _rules is null;
 
     /// <summary>The offset to fetch.</summary>

@@ -56,8 +56,7 @@ internal static class PullTool
 
         var selection = new Selection(run);
         var limits = new PullLimits(arguments, run.Time);
-        Dictionary<string, string> properties = run.ClientProperties();
-        properties.TryAdd("bootstrap.servers", "localhost:9092");
+        Dictionary<string, string> properties = run.OwnCommandProperties();
 
         // A settings file may belong to an application, whose quota this command must not use up.
         properties["client.id"] = arguments.Properties("command-property").GetValueOrDefault("client.id", "compat-pull");

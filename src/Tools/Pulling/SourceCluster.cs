@@ -1,6 +1,7 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Log.States;
+using Compat.Tools.Configs;
 using Compat.Tools.Framework;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -11,7 +12,7 @@ namespace Compat.Tools.Pulling;
 internal sealed class SourceCluster(ToolRun run, KafkaClient client)
 {
     private const string OffsetsTopic = "__consumer_offsets";
-    private const sbyte TopicResource = 2, TopicSource = 1;
+    private const sbyte TopicSource = 1;
 
     private readonly Dictionary<string, SavedTopic> _topics = [];
 
@@ -30,21 +31,16 @@ internal sealed class SourceCluster(ToolRun run, KafkaClient client)
         }
 
         await client.DescribeTopicsAsync(names, run.Interrupted);
-        var request = new DescribeConfigsRequest();
         foreach (string name in names)
         {
             TopicMetadata topic = await client.FindTopicAsync(name, run.Interrupted)
                 ?? throw new ToolException($"topic {name} does not exist{(name == SchemasTopic ? "; --schemas URL asks a registry instead" : "")}");
             State.Topics.Add(_topics[name] = new SavedTopic(name, Math.Max(1, topic.Partitions is [var first, ..] ? first.ReplicaNodes.Count : 1)));
             _topics[name].Partitions.AddRange(topic.Partitions.Select(_ => new SavedPartition()));
-            request.Resources.Add(new() { ResourceType = TopicResource, ResourceName = name, ConfigurationKeys = null });
         }
 
         // Version 1 is the first that tells a topic's own settings from the broker's.
-        foreach (DescribeConfigsResponse.DescribeConfigsResult result in (await client.SendAsync(Destination.Any, client.Request(request, minVersion: 1), errorOf: null, run.Interrupted)).Results)
-        {
-            KeepSettings(result);
-        }
+        (await client.SendAsync(Destination.Any, client.Request(ConfigRequests.OfTopics(names), minVersion: 1), errorOf: null, run.Interrupted)).Results.ForEach(KeepSettings);
     }
 
     public async Task ReadGroupsAsync(IReadOnlyList<string> groups)

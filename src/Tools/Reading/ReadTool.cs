@@ -104,8 +104,7 @@ internal static class ReadTool
 
     private static Dictionary<string, string> PropertiesOf(ToolRun run)
     {
-        Dictionary<string, string> properties = run.ClientProperties();
-        properties.TryAdd("bootstrap.servers", "localhost:9092");
+        Dictionary<string, string> properties = run.OwnCommandProperties();
         properties.TryAdd("client.id", "compat-read");
         properties["isolation.level"] = run.Arguments.Text("isolation-level") ?? properties.GetValueOrDefault("isolation.level", "read_uncommitted");
 

@@ -14,7 +14,7 @@ internal static class InitialControllers
     public static VoterSet Parse(string list, string listenerName)
     {
         List<Voter> voters = [];
-        foreach (string entry in list.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+        foreach (string entry in SettingText.ListOf(list))
         {
             Voter voter = ParseVoter(entry, listenerName);
             voters.Add(voters.Exists(other => other.NodeId == voter.NodeId) ? throw new FormatException($"Node id {voter.NodeId} was specified more than once.") : voter);

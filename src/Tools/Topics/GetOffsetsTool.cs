@@ -9,8 +9,6 @@ namespace Compat.Tools.Topics;
 /// <summary>kafka-get-offsets.</summary>
 internal static class GetOffsetsTool
 {
-    private const string Terse = "org.apache.kafka.tools.TerseException";
-
     /// <summary>The names of the timestamps -1, -2 and so on.</summary>
     private static string[] SpecialTimes => ["latest", "earliest", "max-timestamp", "earliest-local", "latest-tiered", "earliest-pending-upload"];
 
@@ -29,7 +27,7 @@ internal static class GetOffsetsTool
             Connection.BrokerList(),
         ],
         DescribeParseError = error => $"Error occurred: {error.Message}",
-        OnFailure = (run, error) => run.Fail($"Error occurred: {(error.Error == ErrorCode.None ? error.Message : error.WithClass)}"),
+        OnFailure = (run, error) => run.Fail($"Error occurred: {error.Summary()}"),
     };
 
     private static async Task<int> RunAsync(ToolRun run)
@@ -37,7 +35,7 @@ internal static class GetOffsetsTool
         ParsedArguments arguments = run.Arguments;
         if (arguments.Has("topic-partitions") && arguments.Count("topic", "partitions") > 0)
         {
-            throw new ToolException("--topic-partitions cannot be used with --topic or --partitions", Terse);
+            throw new ToolException("--topic-partitions cannot be used with --topic or --partitions", ToolException.Terse);
         }
 
         long timestamp = ParseTime(arguments.Text("time")!);
@@ -54,7 +52,7 @@ internal static class GetOffsetsTool
 
         if (partitions.Count == 0)
         {
-            throw new ToolException("Could not match any topic-partitions with the specified filters", Terse);
+            throw new ToolException("Could not match any topic-partitions with the specified filters", ToolException.Terse);
         }
 
         run.Call = "listOffsets";
@@ -77,13 +75,13 @@ internal static class GetOffsetsTool
     }
 
     private static long ParseTime(string text) => Array.IndexOf(SpecialTimes, text) is >= 0 and var index ? -1 - index : JavaText.TryParse(text) ?? throw new ToolException(
-        $"Malformed time argument {text}. Please use {string.Join(" / ", SpecialTimes.Select((name, i) => $"{-1 - i} or {name}"))}, or a specified long format timestamp", Terse);
+        $"Malformed time argument {text}. Please use {string.Join(" / ", SpecialTimes.Select((name, i) => $"{-1 - i} or {name}"))}, or a specified long format timestamp", ToolException.Terse);
 
     private static Predicate<TopicPartition> RuleOf(string topics, string partitions)
     {
         Regex filter = JavaText.TopicFilter(topics);
         int[] indexes = partitions.Length == 0 ? [] : Array.ConvertAll(partitions.TrimEnd(',').Split(','), text => (int?)JavaText.TryParse(text, int.MinValue, int.MaxValue)
-            ?? throw new ToolException($"--partitions expects a comma separated list of numeric partition ids, but received: {partitions}", Terse));
+            ?? throw new ToolException($"--partitions expects a comma separated list of numeric partition ids, but received: {partitions}", ToolException.Terse));
         return partition => filter.IsMatch(partition.Topic) && (indexes.Length == 0 || indexes.Contains(partition.Partition));
     }
 
@@ -94,7 +92,7 @@ internal static class GetOffsetsTool
         string[] ends = parts[1..] is [var range] ? range.Split('-') : [""];
         if (parts.Length > 2 || ends.Length > 2 || Array.Exists(ends, end => !end.All(char.IsAsciiDigit)))
         {
-            throw new ToolException($"{Terse}: Invalid rule specification: {rule}", "java.lang.RuntimeException");
+            throw new ToolException($"{ToolException.Terse}: Invalid rule specification: {rule}", "java.lang.RuntimeException");
         }
 
         Regex filter = JavaText.TopicFilter(parts[0].Length == 0 ? ".*" : parts[0]);

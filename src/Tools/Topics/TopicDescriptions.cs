@@ -1,5 +1,6 @@
 using Compat.Client.Cluster;
 using Compat.Platform;
+using Compat.Tools.Configs;
 using Compat.Tools.Framework;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -11,7 +12,6 @@ namespace Compat.Tools.Topics;
 /// <summary><c>kafka-topics --describe</c>.</summary>
 internal static class TopicDescriptions
 {
-    private const sbyte TopicResource = 2;
     private const sbyte DefaultSource = 5;
 
     public static string[] PartitionFilters => ["under-replicated-partitions", "under-min-isr-partitions", "at-min-isr-partitions", "unavailable-partitions"];
@@ -25,11 +25,7 @@ internal static class TopicDescriptions
 
         run.Call = "describeTopics";
         Dictionary<string, List<Partition>> partitions = await PartitionsAsync(run, client, topics);
-        var request = new DescribeConfigsRequest
-        {
-            Resources = topics.ConvertAll(topic => new DescribeConfigsRequest.DescribeConfigsResource { ResourceType = TopicResource, ResourceName = topic.Name, ConfigurationKeys = null }),
-        };
-        var settings = (await client.SendAsync(Destination.Any, request)).Results.ToDictionary(result => result.ResourceName);
+        var settings = (await client.SendAsync(Destination.Any, ConfigRequests.OfTopics(topics.Select(topic => topic.Name)))).Results.ToDictionary(result => result.ResourceName);
         Dictionary<string, Move> moves = await MovesAsync(client);
         foreach (TopicMetadata topic in topics.Where(topic => partitions.ContainsKey(topic.Name)))
         {
