@@ -89,6 +89,13 @@ public sealed class DumpLogToolTests : IDisposable
             """{"producerId":0,"producerEpoch":0,.*"transactionStatus":"Ongoing",.*"clientTransactionVersion":2}}""", (await Run(transactions, "--transaction-log-decoder")).Succeeded());
     }
 
+    [Theory]
+    [InlineData(10485760, "1.048576E7")]
+    [InlineData(1e-20, "1.0E-20")]
+    [InlineData(double.NaN, "\"NaN\"")]
+    public void A_quota_is_printed_as_a_Java_double(double quota, string text) =>
+        Assert.Contains($"\"value\":{text},", Decoding.WireJson.Of(new ClientQuotaRecord { Value = quota }.ListFields(0)));
+
     [Fact]
     public async Task Snapshots_of_a_real_broker_are_printed()
     {

@@ -43,6 +43,7 @@ public sealed class PartitionToolsTests(SharedKafka shared)
     [Theory]
     [InlineData("{}", "Missing partitions field")]
     [InlineData("[]", "Expected JSON object, received []")]
+    [InlineData("""{"partitions":[{"topic":"\ud800","partition":0,"offset":1}]}""", "Expected `String` value, received \"\\ud800\"")]
     [InlineData("""{"partitions":""", "The input string is not a valid JSON")]
     [InlineData("""{"version":2,"partitions":[]}""", "Not supported version field value 2")]
     [InlineData("""{"partitions":[{"topic":"t","partition":0}]}""", "No such field exists: `offset`")]

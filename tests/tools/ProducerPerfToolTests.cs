@@ -25,6 +25,9 @@ public sealed class ProducerPerfToolTests(SharedKafka shared)
     }
 
     [Fact]
+    public void A_throughput_of_NaN_is_no_limit() => Assert.True(new Producing.Throttle(double.NaN, TimeProvider.System).WaitAsync(1, CancellationToken.None).IsCompleted);
+
+    [Fact]
     public async Task Warm_up_and_metrics_add_their_lines()
     {
         string output = (await Run(await shared.CreateTopicAsync(), "--record-size 5 --warmup-records 1 --print-metrics")).Succeeded();

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Compat.Images.Commands;
 
-/// <summary>Splits a shell script into commands and words. It knows quotes, backslashes and variables, and runs nothing.</summary>
+/// <summary>Splits a shell script into commands and words. It knows quotes, backslashes, comments and variables, and runs nothing.</summary>
 internal static class ShellWords
 {
     /// <summary>The commands of a script, each with its words.</summary>
@@ -26,8 +26,19 @@ internal static class ShellWords
             {
                 word.Append(Expand(script, ref i, variables));
             }
+            else if (c == '#' && quote == '\0' && word.Length == 0 && !script.AsSpan(i).StartsWith("#!"))
+            {
+                // A shebang is excepted, because printf writes whole scripts from one line.
+                i = (script.IndexOf('\n', i) is >= 0 and var lineEnd ? lineEnd : script.Length) - 1;
+            }
             else if (quote == '\0' && (char.IsWhiteSpace(c) || c is ';' or '&' or '|' or '<' or '>'))
             {
+                // The digit of a redirection such as 2>&1 is not an argument.
+                if (c is '<' or '>' && word.Length == 1 && char.IsAsciiDigit(word[0]))
+                {
+                    word.Clear();
+                }
+
                 EndWord();
                 if (c is not (' ' or '\t'))
                 {

@@ -88,11 +88,15 @@ public sealed record StartCommand
     // A backslash by itself continues a line of the compose file.
     private static string[] Split(string text) => Array.FindAll(text.Split((char[]?)null), word => word is not ("" or "\\"));
 
-    private static StartCommand OfServerStart(string[] words) => new()
+    private static StartCommand OfServerStart(string[] arguments)
     {
-        SettingsFile = words.TakeWhile(word => word != "--override").FirstOrDefault(word => !word.StartsWith('-')),
-        Overrides = [.. words.Where((_, index) => index > 0 && words[index - 1] == "--override")],
-    };
+        string[] words = [.. arguments.SelectMany(word => word.Split('=', 2) is ["--override", _] parts ? parts : [word])];
+        return new()
+        {
+            SettingsFile = words.TakeWhile(word => word != "--override").FirstOrDefault(word => !word.StartsWith('-')),
+            Overrides = [.. words.Where((_, index) => index > 0 && words[index - 1] == "--override")],
+        };
+    }
 
     private static bool IsScript(string word) => word
         is "/etc/confluent/docker/run" or "/etc/confluent/docker/launch" or "/etc/kafka/docker/run" or "/etc/kafka/docker/launch" or "/__cacert_entrypoint.sh"

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Globalization;
 using System.Text.Json;
+using Compat.Schemas.Values;
 using Compat.Tools.Framework;
 using Compat.Wire;
 
@@ -47,10 +48,10 @@ internal static class WireJson
                 json.WriteBooleanValue(flag);
                 break;
             case double number when double.IsFinite(number):
-                json.WriteRawValue(number.ToString("0.0###############", CultureInfo.InvariantCulture));
+                json.WriteRawValue(JavaNumber.Print(number));
                 break;
             case double number:
-                json.WriteStringValue(number.ToString(CultureInfo.InvariantCulture));
+                json.WriteStringValue(JavaNumber.Print(number));
                 break;
             default:
                 json.WriteNumberValue(Convert.ToInt64(value, CultureInfo.InvariantCulture));

@@ -41,7 +41,18 @@ internal static class JsonFile
     public static long AsLong(this JsonElement element) =>
         element.ValueKind == JsonValueKind.Number && element.TryGetInt64(out long number) ? number : throw Unexpected("`Long` value", element);
 
-    public static string AsText(this JsonElement element) => element.ValueKind == JsonValueKind.String ? element.GetString()! : throw Unexpected("`String` value", element);
+    public static string AsText(this JsonElement element)
+    {
+        try
+        {
+            return element.GetString() ?? throw Unexpected("`String` value", element);
+        }
+        catch (InvalidOperationException)
+        {
+            // The value has another type, or an unpaired surrogate.
+            throw Unexpected("`String` value", element);
+        }
+    }
 
     public static TopicPartition AsPartition(this JsonElement element) => new(element.Get("topic").AsText(), element.Get("partition").AsInt());
 

@@ -25,6 +25,18 @@ public class StartCommandTests
         Mounted = { ["/my.properties"] = "num.partitions=2\nbroker.rack=file" },
     }.Has("num.partitions=2", "broker.rack=r 1", "super.users=User:a;User:$b");
 
+    [Theory]
+    [InlineData("kafka-server-start.sh|/my.properties|--override=broker.rack=r")]
+    [InlineData("sh|-c|kafka-server-start.sh /my.properties --override broker.rack=r\n# kafka-server-start.sh /old.properties")]
+    [InlineData("sh|-c|# Don't wait\nkafka-server-start.sh /my.properties --override broker.rack=r # --override broker.rack=old")]
+    [InlineData("sh|-c|redpanda start --set rack=r 2>&1")]
+    public void Comments_redirections_and_attached_values_are_read_as_in_the_other_image(string command) =>
+        new Service { Command = command.Split('|'), Mounted = { ["/my.properties"] = "broker.rack=file" } }.Has("broker.rack=r");
+
+    [Fact]
+    public void A_number_sign_within_a_word_starts_no_comment() =>
+        new Service { Command = ["sh", "-c", "echo '#' a#b; kafka-server-start.sh server.properties --override broker.rack=r#2"] }.Has("broker.rack=r#2");
+
     [Fact]
     public void Only_the_image_s_own_file_may_be_missing()
     {
