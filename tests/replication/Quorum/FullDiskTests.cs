@@ -73,7 +73,7 @@ public sealed class FullDiskTests
         await Eventually.True(() => others.Any(id => cluster[id].Leader.IsLeader(id)), "another leads");
         KRaftQuorum next = cluster[others.Single(id => cluster[id].Leader.IsLeader(id))];
         Assert.Equal(ProposalOutcome.Committed, await next.WaitAsync(next.Append(next.Leader.Epoch, [Topic("b", Id(3))])));
-        await Eventually.True(() => !cluster[full].Leader.HasLeader, "the one without room goes by nobody");
+        await Eventually.True(() => cluster[full].IsSuspended && !cluster[full].Leader.HasLeader, "the full node is suspended and has no leader");
         Assert.Equal(long.MaxValue, cluster[full].MetadataStaleUntil);
         Assert.False(cluster[full].IsCurrent);
         Assert.Equal(others, others.Select(_ => cluster[full].GuessLeader().LeaderId).Order());

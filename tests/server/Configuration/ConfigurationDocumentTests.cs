@@ -63,7 +63,7 @@ public partial class ConfigurationDocumentTests
         Assert.DoesNotContain(
             SettingReader.Collect(UnusedSettings.Declare).Concat(SettingReader.Collect(TopicConfigs.DeclareUnused)), definition => definition.Effect.IsImplemented);
 
-    [GeneratedRegex(@"^    (?:public|internal|private) [^=\n]*?(\w+)(?: \{[^\n]*?\})? = [^;]*?\b[Rr]ead\.", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^    (?:public|internal|private) [^=\n]*?\b([A-Z_]\w+)(?: \{[^\n]*?\})? = [^;]*?\b[Rr]ead\.", RegexOptions.Multiline)]
     private static partial Regex Declaration();
 
     [GeneratedRegex(@"\b[A-Z_]\w+")]

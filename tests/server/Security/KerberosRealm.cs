@@ -33,13 +33,16 @@ public sealed class KerberosRealm : IDisposable
     /// <summary>Runs kcat with a user's keytab, and returns all that it prints.</summary>
     public async Task<string> KcatAsync(string user, int port, params string[] arguments)
     {
-        Dictionary<string, string> variables = Variables;
-        variables["KRB5_CLIENT_KTNAME"] = PathOf($"{user}.keytab");
-        variables["KRB5CCNAME"] = "MEMORY:kcat";
-        string[] settings = ["security.protocol=SASL_PLAINTEXT", "sasl.mechanisms=GSSAPI", "sasl.kerberos.min.time.before.relogin=0", "broker.address.family=v4"];
-        (_, string output, string error) = (await ChildProcess.RunAsync(
-            "kcat", ["-b", $"localhost:{port}", "-m", "60", .. settings.SelectMany(setting => new[] { "-X", setting }), .. arguments], variables))!.Value;
+        (_, string output, string error) = (await ChildProcess.RunAsync("kcat", KcatArguments(port, arguments), KcatVariables(user)))!.Value;
         return output + error;
+    }
+
+    /// <summary>Waits until kcat reports a refused login. It would go on trying until its time-out.</summary>
+    public async Task AssertRefusedAsync(string user, int port, params string[] arguments)
+    {
+        using ChildProcess kcat = ChildProcess.Start("kcat", KcatArguments(port, ["-C", "-t", "a", .. arguments]), environment: KcatVariables(user));
+        await Wait.UntilAsync(
+            () => kcat.ErrorText.Contains("invalid credentials with SASL mechanism GSSAPI", StringComparison.Ordinal), () => $"the login is refused; {kcat.Evidence}");
     }
 
     public void Dispose()
@@ -48,6 +51,14 @@ public sealed class KerberosRealm : IDisposable
         _directory.Dispose();
         _port.Dispose();
     }
+
+    private static string[] KcatArguments(int port, string[] arguments)
+    {
+        string[] settings = ["security.protocol=SASL_PLAINTEXT", "sasl.mechanisms=GSSAPI", "sasl.kerberos.min.time.before.relogin=0", "broker.address.family=v4"];
+        return ["-b", $"localhost:{port}", "-m", "60", .. settings.SelectMany(setting => new[] { "-X", setting }), .. arguments];
+    }
+
+    private Dictionary<string, string> KcatVariables(string user) => new(Variables) { ["KRB5_CLIENT_KTNAME"] = PathOf($"{user}.keytab"), ["KRB5CCNAME"] = "MEMORY:kcat" };
 
     private async Task<ChildProcess> StartAsync()
     {

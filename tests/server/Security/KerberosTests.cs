@@ -8,8 +8,6 @@ namespace Compat.Server.Tests.Security;
 
 public sealed class KerberosTests(KerberosRealm realm) : IClassFixture<KerberosRealm>, IDisposable
 {
-    private const string Refused = "invalid credentials with SASL mechanism GSSAPI";
-
     private readonly TemporaryDirectory _directory = new();
 
     [Fact]
@@ -35,13 +33,13 @@ public sealed class KerberosTests(KerberosRealm realm) : IClassFixture<KerberosR
         string keytab = Path.Combine(_directory.Path, "late.keytab");
         using ServerProcess broker = await StartAsync(1, keytab, "sasl.kerberos.principal.to.local.rules=RULE:[1:$1]");
         await UntilLoggedAsync(broker, "refuses Kerberos logins");
-        Assert.Contains(Refused, await realm.KcatAsync("alice", broker.Port, "-C", "-t", "a"), StringComparison.Ordinal);
+        await realm.AssertRefusedAsync("alice", broker.Port);
 
         File.Copy(realm.PathOf("broker.keytab"), keytab);
 
         Assert.Contains("1 brokers", await realm.KcatAsync("alice", broker.Port, "-L"), StringComparison.Ordinal);
-        Assert.Contains(Refused, await realm.KcatAsync("alice", broker.Port, "-C", "-t", "a", "-X", "sasl.kerberos.service.name=other"), StringComparison.Ordinal);
-        Assert.Contains(Refused, await realm.KcatAsync("etl", broker.Port, "-C", "-t", "a"), StringComparison.Ordinal);
+        await realm.AssertRefusedAsync("alice", broker.Port, "-X", "sasl.kerberos.service.name=other");
+        await realm.AssertRefusedAsync("etl", broker.Port);
         await UntilLoggedAsync(broker, "gives etl/host-7@COMPAT.TEST a user name");
     }
 

@@ -9,6 +9,9 @@ internal static class StableEnds
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
+    // The metadata names a killed leader for a while. By default, a request to it would wait for a minute, which is longer than any limit here.
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(4);
+
     /// <summary>Waits until no transaction is open in a topic; after the limit, says where it stands.</summary>
     public static async Task<IReadOnlyList<PartitionEnd>> WaitAsync(string bootstrap, string topic, int partitions, TimeSpan limit) =>
         (await WaitAsync(bootstrap, topic, partitions, limit, (_, now) => now.All(end => end.LastStableOffset == end.HighWatermark))).Now;
@@ -61,7 +64,7 @@ internal static class StableEnds
         {
             ListOffsetsResult found = await admin.ListOffsetsAsync(
                 Enumerable.Range(0, partitions).Select(partition => new TopicPartitionOffsetSpec { TopicPartition = new TopicPartition(topic, partition), OffsetSpec = OffsetSpec.Latest() }),
-                new ListOffsetsOptions { IsolationLevel = isolation });
+                new ListOffsetsOptions { IsolationLevel = isolation, RequestTimeout = RequestTimeout });
             return [.. found.ResultInfos.OrderBy(info => info.TopicPartitionOffsetError.Partition.Value).Select(info => info.TopicPartitionOffsetError.Offset.Value)];
         }
     }
