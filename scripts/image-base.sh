@@ -5,13 +5,31 @@
 set -euo pipefail
 store=$(realpath --canonicalize-missing "$1")
 cd "$(dirname "$0")/.."
-buildah=(buildah --storage-driver vfs --root "$store/images" --runroot "$store/run")
+buildah=(env CONTAINERS_STORAGE_CONF="$store/storage.conf" buildah)
+
+# Makes an empty store. The tests use the same configuration.
+create_store() {
+    # The tests leave containers mounted.
+    [ ! -f "$store/storage.conf" ] || "${buildah[@]}" umount --all >/dev/null 2>&1 || true
+    rm -rf "$store"
+    mkdir -p "$store"
+    cat >"$store/storage.conf" <<END
+[storage]
+driver = "$1"
+graphroot = "$store/images"
+runroot = "$store/run"
+[storage.options.overlay]
+skip_mount_home = "true"
+END
+}
 
 suite=$(sed --quiet 's/^VERSION_CODENAME=//p' /etc/os-release)
 # shellcheck disable=SC2016 # apt expands it.
 mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Origin: Debian' "Codename: $suite" | sed --quiet 1p)
 
-rm -rf "$store"
+# vfs copies all files for each container. overlay does not, but some file systems cannot hold it.
+create_store overlay
+"${buildah[@]}" images >/dev/null || create_store vfs
 container=$("${buildah[@]}" from scratch)
 root=$("${buildah[@]}" mount "$container")
 debootstrap --variant=minbase --include=ca-certificates,openssl "$suite" "$root" "${mirror:?apt has no Debian source; run apt-get update}"

@@ -3,6 +3,7 @@
 //
 //   dotnet run scripts/release.cs                      everything
 //   dotnet run scripts/release.cs -- win-x64 any       the archives and packages of these platforms
+//   dotnet run scripts/release.cs -- --quick ...       for tests only: the code for other platforms than this machine's is not optimized
 //
 // A binary is native where the SDK can compile it, and that is for its own operating system and C library only. On Linux with glibc those are linux-x64 and
 // linux-arm64 (one of them with Debian's gcc-aarch64-linux-gnu and libc6-dev-arm64-cross, or their x86-64 counterparts); the others contain the runtime and
@@ -20,38 +21,33 @@ string[] archived = ["linux-x64", "linux-arm64", "linux-musl-x64", "osx-x64", "o
 string[] packed = Property("ToolPackageRuntimeIdentifiers").Split(';');
 string version = Property("Version");
 
-string[] unknown = [.. args.Except(packed)];
+bool isQuick = args.Contains("--quick");
+string[] wanted = [.. args.Except(["--quick"])];
+string[] unknown = [.. wanted.Except(packed)];
 if (unknown.Length > 0)
 {
     Console.Error.WriteLine($"{string.Join(", ", unknown)}: not one of {string.Join(", ", packed)}");
     return 2;
 }
 
+// This machine's platform and the packages come first, so that their tests can run beside the rest. .ci/run waits for the lines with "finished".
+string[] platforms = wanted.Length > 0 ? wanted : packed;
+string own = Property("NETCoreSdkPortableRuntimeIdentifier");
+string first = platforms.Contains(own) ? own : platforms[0];
 Directory.CreateDirectory(output);
-foreach (string platform in packed.Where(platform => args.Length == 0 || args.Contains(platform)))
-{
-    if (archived.Contains(platform))
-    {
-        string published = Path.Combine(root, "artifacts", "publish", platform);
-        if (Directory.Exists(published))
-        {
-            Directory.Delete(published, recursive: true);
-        }
-
-        Build(["publish", .. Of(platform), "--output", published]);
-        Archive(published, platform);
-    }
-
-    Build(["pack", .. Of(platform), "--output", output]);
-}
+Release(first);
 
 // The package that is asked for by name; it sends the SDK to the one of its platform.
-Build(["pack", "--no-build", "--output", output]);
+Build("Server", ["pack", "--no-build", "--output", output]);
 
 // The broker for tests, and for the app hosts of Aspire.
-foreach (string project in new[] { "Testing", "Aspire" })
+Build("Testing", ["pack", "--output", output]);
+Build("Aspire", ["pack", "--output", output]);
+Console.WriteLine("finished the packages");
+
+foreach (string platform in platforms.Except([first]))
 {
-    Dotnet(["pack", Path.Combine(root, "src", project), "--configuration", "Release", "--verbosity", "quiet", "--nologo", "--output", output], capture: false);
+    Release(platform);
 }
 
 string[] files = [.. Directory.EnumerateFiles(output).Where(file => Path.GetFileName(file) != "SHA256SUMS").Order(StringComparer.Ordinal)];
@@ -63,8 +59,28 @@ foreach (string file in files)
 
 return 0;
 
-// A release contains no native debug symbols, so the compiler need not write them. Stack traces keep their method names.
-static string[] Of(string platform) => ["--runtime", platform, "--property:NativeDebugSymbols=false"];
+void Release(string platform)
+{
+    // A release contains no native debug symbols, so the compiler need not write them. Stack traces keep their method names.
+    bool isUnoptimized = isQuick && platform != own;
+    string[] options = ["--runtime", platform, "--property:NativeDebugSymbols=false", $"--property:Unoptimized={isUnoptimized}"];
+    bool isArchived = archived.Contains(platform);
+    if (isArchived)
+    {
+        string published = Path.Combine(root, "artifacts", "publish", platform);
+        if (Directory.Exists(published))
+        {
+            Directory.Delete(published, recursive: true);
+        }
+
+        Build("Server", ["publish", .. options, "--output", published]);
+        Console.WriteLine($"finished the binary for {platform}");
+        Archive(published, platform, isUnoptimized ? CompressionLevel.Fastest : CompressionLevel.SmallestSize);
+    }
+
+    // `publish` has built the libraries.
+    Build("Server", ["pack", .. options, $"--property:BuildProjectReferences={!isArchived}", "--output", output]);
+}
 
 static string Checksum(string file)
 {
@@ -76,11 +92,11 @@ static string ThisFile([CallerFilePath] string path = "") => path;
 
 string Property(string name) => Dotnet(["msbuild", Path.Combine(root, "src", "Server"), $"-getProperty:{name}"], capture: true).Trim();
 
-void Build(string[] command)
+// The compilers use all cores. A second MSBuild process would only add its start.
+void Build(string project, string[] command)
 {
-    Console.WriteLine($"dotnet {string.Join(' ', command)}");
-    string project = Path.Combine(root, "src", "Server");
-    Dotnet([command[0], project, "--configuration", "Release", "--verbosity", "quiet", "--nologo", .. command[1..]], capture: false);
+    Console.WriteLine($"dotnet {command[0]} src/{project} {string.Join(' ', command[1..])}");
+    Dotnet([command[0], Path.Combine(root, "src", project), "--configuration", "Release", "--verbosity", "quiet", "--nologo", "-maxCpuCount:1", .. command[1..]], capture: false);
 }
 
 string Dotnet(string[] arguments, bool capture)
@@ -97,7 +113,7 @@ string Dotnet(string[] arguments, bool capture)
     return text;
 }
 
-void Archive(string folder, string platform)
+void Archive(string folder, string platform, CompressionLevel compression)
 {
     // One time for all files, so that the same content is the same archive.
     DateTimeOffset time = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -115,7 +131,7 @@ void Archive(string folder, string platform)
         using ZipArchive zip = ZipFile.Open(path + ".zip", ZipArchiveMode.Create);
         foreach (string file in content)
         {
-            ZipArchiveEntry entry = zip.CreateEntry(Path.GetFileName(file), CompressionLevel.SmallestSize);
+            ZipArchiveEntry entry = zip.CreateEntry(Path.GetFileName(file), compression);
             entry.LastWriteTime = time;
             using Stream target = entry.Open();
             using FileStream source = File.OpenRead(file);
@@ -134,7 +150,7 @@ void Archive(string folder, string platform)
     }
 
     using FileStream archive = File.Create(path + ".tar.gz");
-    using GZipStream compressed = new(archive, CompressionLevel.SmallestSize);
+    using GZipStream compressed = new(archive, compression);
     using TarWriter tar = new(compressed, TarEntryFormat.Ustar);
     foreach (string file in content)
     {

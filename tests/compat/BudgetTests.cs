@@ -9,7 +9,7 @@ namespace Compat.Clients.Tests;
 /// Limits for the start of the native binary. They are counts, so a busy machine does not change them. Each limit is a few per cent above the figure in
 /// docs/PERFORMANCE.md.
 /// </summary>
-[Trait("Needs", "Release")]
+[Trait("Needs", "NativeBinary")]
 public partial class BudgetTests
 {
     private const long MaxInstructions = 30_500_000;

@@ -4,7 +4,7 @@ using Compat.Clients.Tests.Drivers;
 namespace Compat.Clients.Tests;
 
 /// <summary>Runs each file of browser tests in tests/console against the native binary.</summary>
-[Trait("Needs", "Release")]
+[Trait("Needs", "NativeBinary")]
 public class ConsoleTests
 {
     private static readonly string Folder = Path.Combine(Paths.Repository, "tests", "console");
@@ -22,10 +22,9 @@ public class ConsoleTests
     public async Task The_console_works_in_a_browser(string file)
     {
         string binary = BrokerBinary.Require(BrokerBinary.Native)!;
-        string chromium = Environment.GetEnvironmentVariable("COMPAT_CHROMIUM") ?? "/usr/bin/chromium";
-        if (!File.Exists(chromium))
+        if (Environment.GetEnvironmentVariable("COMPAT_CHROMIUM") is null && !File.Exists("/usr/bin/chromium-headless-shell") && !File.Exists("/usr/bin/chromium"))
         {
-            Installed.Missing("Chromium", $"there is no {chromium}; COMPAT_CHROMIUM can name another program");
+            Installed.Missing("Chromium", "install chromium-headless-shell or chromium, or name another program in COMPAT_CHROMIUM");
         }
 
         if (!Directory.Exists(Path.Combine(Folder, "node_modules", "playwright-core")))

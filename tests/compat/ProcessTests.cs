@@ -14,7 +14,7 @@ public partial class ProcessTests
 
     [Theory]
     [MemberData(nameof(Binaries))]
-    [Trait("Needs", "Release")]
+    [Trait("Needs", "NativeBinary")]
     public async Task The_start_line_says_version_address_data_directory_and_durability(string binary)
     {
         await using BrokerProcess broker = await BrokerProcess.StartAsync(binary: BrokerBinary.Require(binary));
@@ -32,7 +32,7 @@ public partial class ProcessTests
 
     [Theory]
     [MemberData(nameof(Binaries))]
-    [Trait("Needs", "Release")]
+    [Trait("Needs", "NativeBinary")]
     public async Task An_ephemeral_broker_leaves_nothing_behind(string binary)
     {
         ConcurrentQueue<string> lines = [];

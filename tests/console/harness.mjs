@@ -1,7 +1,7 @@
 // What the browser tests share: brokers, clients and pages that end with their test.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -18,6 +18,9 @@ const PAGE_SOURCE = fileURLToPath(new URL('../../src/Web/Console/Page', import.m
 
 /** Debian's Python, which has confluent_kafka. */
 export const PYTHON = '/usr/bin/python3';
+
+/** The headless shell has the same engine, and opens a page in a fraction of the time. */
+const CHROMIUMS = ['/usr/bin/chromium-headless-shell', '/usr/bin/chromium'];
 
 /** Only a failing test waits this long. */
 const PATIENCE_MS = 60_000;
@@ -136,7 +139,7 @@ let browser;
 function sharedBrowser() {
     // The name gives the tests an origin that is not secure. The broker accepts it through `console.hosts`.
     return browser ??= chromium.launch({
-        executablePath: process.env.COMPAT_CHROMIUM ?? '/usr/bin/chromium',
+        executablePath: process.env.COMPAT_CHROMIUM ?? CHROMIUMS.find(existsSync),
         args: ['--host-resolver-rules=MAP console.test 127.0.0.1'],
     });
 }

@@ -1,7 +1,7 @@
 namespace Compat.Testing.Tests;
 
 /// <summary>The package in a test project for .NET 8. Net8.props makes one of the tests beside this file.</summary>
-[Trait("Needs", "Release")]
+[Trait("Needs", "Packages")]
 public class PackageTests
 {
     [Fact]

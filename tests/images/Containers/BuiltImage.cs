@@ -10,7 +10,7 @@ internal sealed class BuiltImage(string name, JsonNode config)
     public static Task<BuiltImage> Default => DefaultImage.Value;
 
     /// <summary>The command line of buildah, up to its subcommand.</summary>
-    public static string[] Buildah => ["buildah", "--storage-driver", "vfs", "--root", $"{Store}/images", "--runroot", $"{Store}/run"];
+    public static string[] Buildah => ["env", $"CONTAINERS_STORAGE_CONF={Store}/storage.conf", "buildah"];
 
     public string Name => name;
 

@@ -1,7 +1,7 @@
 namespace Compat.Images.Tests.Containers;
 
 /// <summary>The commands, scripts and health checks of the built image.</summary>
-[Trait("Needs", "Release")]
+[Trait("Needs", "NativeBinary")]
 public class ImageTests
 {
     [Fact]

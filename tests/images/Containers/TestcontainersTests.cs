@@ -4,7 +4,7 @@ namespace Compat.Images.Tests.Containers;
 /// Replays what the Kafka module of each Testcontainers library does: the variables, the command that waits for a script, the script with the
 /// module's edits of the image, and the condition that it waits for.
 /// </summary>
-[Trait("Needs", "Release")]
+[Trait("Needs", "NativeBinary")]
 public class TestcontainersTests
 {
     private const string Id = "4L6g3nShT-eMCtK--X86sw";

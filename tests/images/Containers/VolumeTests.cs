@@ -1,7 +1,7 @@
 namespace Compat.Images.Tests.Containers;
 
 /// <summary>Where the built image keeps its data, which user runs the broker, and which mounted files it reads.</summary>
-[Trait("Needs", "Release")]
+[Trait("Needs", "NativeBinary")]
 public class VolumeTests
 {
     private const string Write = "echo kept | kafka-console-producer --strict --bootstrap-server localhost:9092 --topic t";
