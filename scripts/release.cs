@@ -64,8 +64,7 @@ void Release(string platform)
     // A release contains no native debug symbols, so the compiler need not write them. Stack traces keep their method names.
     bool isUnoptimized = isQuick && platform != own;
     string[] options = ["--runtime", platform, "--property:NativeDebugSymbols=false", $"--property:Unoptimized={isUnoptimized}"];
-    bool isArchived = archived.Contains(platform);
-    if (isArchived)
+    if (archived.Contains(platform))
     {
         string published = Path.Combine(root, "artifacts", "publish", platform);
         if (Directory.Exists(published))
@@ -78,8 +77,7 @@ void Release(string platform)
         Archive(published, platform, isUnoptimized ? CompressionLevel.Fastest : CompressionLevel.SmallestSize);
     }
 
-    // `publish` has built the libraries.
-    Build("Server", ["pack", .. options, $"--property:BuildProjectReferences={!isArchived}", "--output", output]);
+    Build("Server", ["pack", .. options, "--output", output]);
 }
 
 static string Checksum(string file)

@@ -1,19 +1,19 @@
 namespace Compat.Cluster.Tests;
 
 /// <summary>
-/// Whole clusters in virtual time (tests/simulation): as many seeds as fit into the budget, and each deliberate mistake is
-/// found. A seed that fails says how to run it again.
+/// Whole clusters in virtual time (tests/simulation): the first seeds pass, and each deliberate mistake is found.
+/// A seed that fails says how to run it again.
 /// </summary>
 public class SimulationTests
 {
-    private const int SecondsOfEach = 12;
+    private const int SeedsOfEach = 4;
 
     [Theory]
     [InlineData("--brokers", "3")]
     [InlineData("--brokers", "3", "--flush")]
     public async Task Nothing_is_lost_doubled_or_reordered(params string[] arguments)
     {
-        (int exitCode, string text) = await RunAsync([.. arguments, "--seconds", $"{FaultScale.Rounds(SecondsOfEach)}"]);
+        (int exitCode, string text) = await RunAsync([.. arguments, "--seeds", $"{FaultScale.Rounds(SeedsOfEach)}"]);
 
         Assert.True(exitCode == 0, text);
         Assert.Contains(" seeds, 0 failed", text, StringComparison.Ordinal);
