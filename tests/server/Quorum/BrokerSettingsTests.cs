@@ -68,7 +68,7 @@ public sealed class BrokerSettingsTests : IAsyncDisposable
         Fail("/untold");
 
         Exception reason = await parts.Fatal.WaitAsync(Patience, TestContext.Current.CancellationToken);
-        Assert.Contains("/untold has failed (log.dir.failure.timeout.ms)", reason.Message, StringComparison.Ordinal);
+        Assert.Contains("/untold could not be reported to a controller within 0.2 s (log.dir.failure.timeout.ms)", reason.Message, StringComparison.Ordinal);
 
         void Fail(string directory)
         {

@@ -115,6 +115,8 @@ public abstract class PipelinedRequests(int nodes) : IAsyncLifetime
     [Fact]
     public async Task Features()
     {
+        // As in Kafka, an update is refused until the other controllers have registered.
+        await Eventually.True(() => nodes == 1 || Cluster.Running.Values.All(node => node.Parts.Image.Cluster.Controllers.Count == nodes), () => "registered controllers");
         short level = 25;
         await OnEachAsync(
             async (_, client) =>
