@@ -22,12 +22,12 @@ public class TopicLifeTests
         await using ProcessCluster cluster = await StartAsync(deleteDelayMs: 500, brokers);
         await using TopicLoad load = new(cluster.Bootstrap, Topic);
         await RecreateAsync(cluster, load, rounds: 1);
-        int handles = Handles(cluster);
+        string[] handles = Handles(cluster);
 
         await RecreateAsync(cluster, load, FaultScale.Rounds(atLeast: brokers == 1 ? 5 : 2));
 
-        bool isTidy = await Wait.IsSoonAsync(() => Directories(cluster) == 0 && Handles(cluster) <= handles + (5 * brokers), TimeSpan.FromSeconds(30));
-        Assert.True(isTidy, $"handles and disk do not return: {Handles(cluster)} of {handles}, {Directories(cluster)} directories");
+        bool isTidy = await Wait.IsSoonAsync(() => Directories(cluster) == 0 && Handles(cluster).Length <= handles.Length + (5 * brokers), TimeSpan.FromSeconds(30));
+        Assert.True(isTidy, $"{Directories(cluster)} directories remain, and these handles are new: {string.Join(", ", Handles(cluster).Except(handles))}");
     }
 
     /// <summary>
@@ -161,5 +161,10 @@ public class TopicLifeTests
 
     private static int Directories(ProcessCluster cluster) => cluster.Nodes.Sum(node => Directory.GetDirectories(node.DataDirectory, $"{Topic}-*").Length);
 
-    private static int Handles(ProcessCluster cluster) => cluster.Nodes.Sum(node => Directory.GetFiles($"/proc/{node.ProcessId}/fd").Length);
+    // The runtime keeps two handles for each assembly, and may load one at any time.
+    private static string[] Handles(ProcessCluster cluster) =>
+    [
+        .. cluster.Nodes.SelectMany(node => Directory.GetFiles($"/proc/{node.ProcessId}/fd")).Select(handle => new FileInfo(handle).LinkTarget).OfType<string>()
+            .Where(target => Path.GetExtension(target) is not (".dll" or ".pdb")),
+    ];
 }
