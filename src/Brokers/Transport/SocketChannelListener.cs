@@ -13,9 +13,10 @@ internal sealed class SocketChannelListener : IChannelListener
 {
     /// <summary>
     /// The minimum backlog. Clients that overflow the operating system's queue retry only after one to three seconds. Measured:
-    /// 5,000 connections in 0.24 s, against 60 per second with a backlog of 50.
+    /// 5,000 connections in 0.24 s, against 60 per second with a backlog of 50. This is Linux's default maximum; 1,000 group members
+    /// that start together overflowed 512.
     /// </summary>
-    internal const int MinBacklog = 512;
+    internal const int MinBacklog = 4096;
 
     /// <summary>
     /// The highest file handles are reserved for logs and the runtime; the operating system allocates the lowest free one. The

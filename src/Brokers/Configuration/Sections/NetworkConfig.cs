@@ -16,7 +16,7 @@ public sealed class NetworkConfig(SettingReader read)
         "Socket receive buffer size in bytes; -1 lets the operating system choose.");
 
     public int ListenBacklog { get; } = read.Int("socket.listen.backlog.size", 50, AtLeast(1),
-        "Maximum number of connections waiting to be accepted.");
+        "Maximum number of connections waiting to be accepted. The broker uses at least 4096.");
 
     public int FetchSessionSlots { get; } = read.Int("max.incremental.fetch.session.cache.slots", 1000, AtLeast(0),
         "Maximum number of incremental fetch sessions (KIP-227).");
