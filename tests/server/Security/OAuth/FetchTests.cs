@@ -71,7 +71,7 @@ public sealed class FetchTests : IDisposable
     public async Task A_provider_that_fails_is_asked_again_and_its_former_keys_hold()
     {
         await using IdentityProvider provider = new() { Status = "503 Busy" };
-        FakeTimeProvider time = new();
+        WatchedTime time = new();
         using FetchedKeys keys = Fetch(provider, time);
         ValueTask<IReadOnlyList<SigningKey>> waiting = FindAsync(keys, provider.Sign());
         await Eventually.True(() => provider.CountOf("/keys") >= 1);
@@ -82,6 +82,7 @@ public sealed class FetchTests : IDisposable
 
         provider.Status = "302 Found";
         int asked = provider.CountOf("/keys");
+        await Eventually.True(() => time.HasRefreshTimer);
         time.Advance(TimeSpan.FromHours(1));
         await Eventually.True(() => keys.Problem is not null, time, TimeSpan.FromMilliseconds(10));
         Assert.True(provider.CountOf("/keys") > asked);
@@ -274,5 +275,22 @@ public sealed class FetchTests : IDisposable
             ["listeners=SASL_PLAINTEXT://:9092", "inter.broker.listener.name=SASL_PLAINTEXT", "sasl.enabled.mechanisms=OAUTHBEARER", $"sasl.oauthbearer.token.endpoint.url={url}",
                 $"{OAuthConfig.AllowedUrls}={url}", .. settings]).Security!.ByListener["SASL_PLAINTEXT"].Sasl!.OAuth!;
         return new OAuthParts("test", new SettingFiles(), time, NullLogger.Instance).TokensOf(config, null);
+    }
+
+    // The refresh timer starts after the keys are delivered. If the clock advanced before that, the refresh would never be due.
+    private sealed class WatchedTime : FakeTimeProvider
+    {
+        public bool HasRefreshTimer { get; private set; }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            ITimer timer = base.CreateTimer(callback, state, dueTime, period);
+            if (dueTime > TimeSpan.FromMinutes(2))
+            {
+                HasRefreshTimer = true;
+            }
+
+            return timer;
+        }
     }
 }
