@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using Compat.Platform;
 
 namespace Compat.Security.OAuth;
 
@@ -12,14 +13,7 @@ internal static class JsonText
         try
         {
             using JsonDocument document = JsonDocument.Parse(bytes);
-
-            // Parsing accepts strings that are not valid Unicode, and a later read of one would throw. So read them all here.
-            var reader = new Utf8JsonReader(bytes.Span);
-            while (reader.Read())
-            {
-                _ = reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName ? reader.GetString() : null;
-            }
-
+            JsonStrings.ThrowIfNotUnicode(bytes.Span);
             return document.RootElement.ValueKind == JsonValueKind.Object ? document.RootElement.Clone() : null;
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Compat.Platform;
 
 namespace Compat.Web.Console.Api;
 
@@ -14,7 +15,7 @@ internal static class JsonFields
         {
             text = text.Span.StartsWith(Encoding.UTF8.Preamble) ? text[3..] : text;
             JsonElement root = JsonDocument.Parse(text).RootElement;
-            CheckStrings(text.Span);
+            JsonStrings.ThrowIfNotUnicode(text.Span);
             return root.ValueKind == JsonValueKind.Object ? root : throw ConsoleException.BadRequest($"{subject} must be a JSON object.");
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
@@ -66,21 +67,4 @@ internal static class JsonFields
 
     private static bool Has(JsonElement member, JsonValueKind kind, string name, string type) =>
         member.ValueKind == kind || (member.ValueKind == JsonValueKind.Undefined ? false : throw ConsoleException.BadRequest($"{name} must be {type}."));
-
-    /// <summary>The parser accepts invalid UTF-8 and unpaired surrogates, and would throw only when a handler reads the string.</summary>
-    private static void CheckStrings(ReadOnlySpan<byte> text)
-    {
-        if (!System.Text.Unicode.Utf8.IsValid(text))
-        {
-            throw new JsonException("It is not UTF-8.");
-        }
-
-        for (var reader = new Utf8JsonReader(text); reader.Read();)
-        {
-            if (reader.ValueIsEscaped && (reader.ValueSpan.IndexOf(@"\ud"u8) >= 0 || reader.ValueSpan.IndexOf(@"\uD"u8) >= 0))
-            {
-                reader.GetString();
-            }
-        }
-    }
 }
