@@ -43,7 +43,7 @@ public sealed partial class FileSystemStorage : IStorage
                 throw new TooManyOpenFilesException(path);
             }
 
-            // ext4 starts a disk write when a truncated file is closed, even if the file was empty. That was a third of the time to create a partition.
+            // ext4 starts a disk write when a truncated file is closed, even if the file was empty.
             if (mode == StorageOpenMode.Truncate && RandomAccess.GetLength(handle) > 0)
             {
                 RandomAccess.SetLength(handle, 0);
