@@ -21,6 +21,10 @@ internal sealed class AssignedMember
     private readonly Task _running;
     private volatile bool _crashes;
 
+    // A closing librdkafka leaves the group after the first rebalance callback that it serves, even if that one is an assignment or a partial revocation
+    // from before the close. The callback that revokes the rest comes after the leave, or never.
+    private bool _isClosing;
+
     public AssignedMember(string name, string bootstrap, string topic, PartitionClaims claims, GroupProgress progress, Findings findings)
     {
         _name = name;
@@ -43,7 +47,7 @@ internal sealed class AssignedMember
         _running = Task.Factory.StartNew(() => Run(config), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
-    /// <summary>Ends it: it leaves, or is gone without a word.</summary>
+    /// <summary>Stops the member. It leaves the group unless it crashes.</summary>
     public async Task EndAsync(bool crashes)
     {
         _crashes = crashes;
@@ -60,12 +64,12 @@ internal sealed class AssignedMember
             .SetPartitionsRevokedHandler((each, partitions) =>
             {
                 Commit(each);
-                _claims.Release(_name, partitions.Select(partition => partition.Partition.Value));
+                Release(partitions);
             })
             .SetPartitionsLostHandler((_, partitions) =>
             {
                 _read.Clear();
-                _claims.Release(_name, partitions.Select(partition => partition.Partition.Value));
+                Release(partitions);
             })
             .Build();
         using FreedLater end = new(consumer);
@@ -91,6 +95,7 @@ internal sealed class AssignedMember
 
         if (!_crashes)
         {
+            _isClosing = true;
             consumer.Close();
         }
 
@@ -99,10 +104,28 @@ internal sealed class AssignedMember
 
     private void OnAssigned(List<TopicPartition> partitions)
     {
+        if (_isClosing)
+        {
+            _claims.ReleaseAll(_name);
+            return;
+        }
+
         _claims.Claim(_name, partitions.Select(partition => partition.Partition.Value));
         foreach (TopicPartition partition in partitions)
         {
             _mayBeginAt[partition.Partition] = _progress.Assign(partition.Partition);
+        }
+    }
+
+    private void Release(List<TopicPartitionOffset> partitions)
+    {
+        if (_isClosing)
+        {
+            _claims.ReleaseAll(_name);
+        }
+        else
+        {
+            _claims.Release(_name, partitions.Select(partition => partition.Partition.Value));
         }
     }
 
