@@ -14,7 +14,7 @@ internal sealed partial class AccessChecks
     {
         ConfigResourceType.Topic => rights.CheckTopic(operation, name),
         ConfigResourceType.Group => rights.CheckGroup(operation, name),
-        _ => rights.Check(operation, AclResourceType.Cluster, Rights.Cluster),
+        _ => rights.Check(operation, AclResourceType.Cluster, Permission.ClusterName),
     };
 
     private void AddCluster(bool isController)
@@ -38,7 +38,7 @@ internal sealed partial class AccessChecks
             }
 
             DescribeClusterResponse response = (await handler.HandleAsync(request, rights.Context))!;
-            response.ClusterAuthorizedOperations = rights.Limit(response.ClusterAuthorizedOperations, AclResourceType.Cluster, Rights.Cluster);
+            response.ClusterAuthorizedOperations = rights.Limit(response.ClusterAuthorizedOperations, AclResourceType.Cluster, Permission.ClusterName);
             return response;
         });
         Add<DescribeConfigsRequest, DescribeConfigsResponse>((request, rights, handler) => SplitAsync(

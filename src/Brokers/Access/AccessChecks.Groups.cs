@@ -25,7 +25,7 @@ internal sealed partial class AccessChecks
             }
 
             ListGroupsResponse response = (await handler.HandleAsync(request, rights.Context))!;
-            if (!rights.Sees(AclOperation.Describe, AclResourceType.Cluster, Rights.Cluster))
+            if (!rights.Sees(AclOperation.Describe, AclResourceType.Cluster, Permission.ClusterName))
             {
                 response.Groups.RemoveAll(group => !rights.Sees(AclOperation.Describe, AclResourceType.Group, group.GroupId));
             }

@@ -24,7 +24,7 @@ internal sealed partial class AccessChecks
         Add<ListOffsetsRequest, ListOffsetsResponse>((request, rights, handler) =>
             SplitAsync(request, rights, handler, request.Topics, topic => rights.CheckTopic(AclOperation.Describe, topic.Name)));
         Add<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>((request, rights, handler) =>
-            rights.Sees(AclOperation.ClusterAction, AclResourceType.Cluster, Rights.Cluster)
+            rights.Sees(AclOperation.ClusterAction, AclResourceType.Cluster, Permission.ClusterName)
                 ? handler.HandleAsync(request, rights.Context)
                 : SplitAsync(request, rights, handler, request.Topics, topic => rights.CheckTopic(AclOperation.Describe, topic.Topic)));
     }

@@ -51,7 +51,7 @@ internal sealed partial class AccessChecks
     private static ErrorCode CheckDeletion(Rights rights, string? name, Uuid id)
     {
         AclOperation needed = name is null || rights.Image.Topics.TryGet(name, out _) ? AclOperation.Delete : AclOperation.Describe;
-        return rights.Sees(AclOperation.Delete, AclResourceType.Cluster, Rights.Cluster) || rights.MayToTopic(needed, name, id) ? ErrorCode.None : OfTopic;
+        return rights.Sees(AclOperation.Delete, AclResourceType.Cluster, Permission.ClusterName) || rights.MayToTopic(needed, name, id) ? ErrorCode.None : OfTopic;
     }
 
     private static async ValueTask<MetadataResponse?> DescribeAsync(MetadataRequest request, Rights rights, ApiHandler<MetadataRequest, MetadataResponse> handler)
@@ -68,7 +68,7 @@ internal sealed partial class AccessChecks
 
         response.Topics.RemoveAll(topic => topic.Name is { Length: > 0 } name && !rights.Sees(AclOperation.Describe, AclResourceType.Topic, name));
         response.Topics.ForEach(topic => topic.TopicAuthorizedOperations = rights.Limit(topic.TopicAuthorizedOperations, AclResourceType.Topic, topic.Name ?? ""));
-        response.ClusterAuthorizedOperations = rights.Limit(response.ClusterAuthorizedOperations, AclResourceType.Cluster, Rights.Cluster);
+        response.ClusterAuthorizedOperations = rights.Limit(response.ClusterAuthorizedOperations, AclResourceType.Cluster, Permission.ClusterName);
         denied.ForEach((entry, denial) => response.Topics.Add(new() { Name = NameOf(entry), TopicId = entry.TopicId, ErrorCode = OfTopic }));
         return response;
 
@@ -81,5 +81,5 @@ internal sealed partial class AccessChecks
     }
 
     private static bool MayCreate(Rights rights, string topic) =>
-        rights.Sees(AclOperation.Create, AclResourceType.Cluster, Rights.Cluster) || rights.MayToTopic(AclOperation.Create, topic);
+        rights.Sees(AclOperation.Create, AclResourceType.Cluster, Permission.ClusterName) || rights.MayToTopic(AclOperation.Create, topic);
 }

@@ -70,7 +70,7 @@ internal sealed partial class AccessChecks
         ErrorCode Check(string key) => request.KeyType switch
         {
             ofTransactions => rights.Check(AclOperation.Describe, AclResourceType.TransactionalId, key),
-            ofShares => rights.Check(AclOperation.ClusterAction, AclResourceType.Cluster, Rights.Cluster),
+            ofShares => rights.Check(AclOperation.ClusterAction, AclResourceType.Cluster, Permission.ClusterName),
             _ => rights.CheckGroup(AclOperation.Describe, key),
         };
     }

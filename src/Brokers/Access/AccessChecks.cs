@@ -90,9 +90,9 @@ internal sealed partial class AccessChecks
     private static ErrorCode CheckCluster(Rights rights)
     {
         ImmutableArray<Permission> enough = ApiCatalog.Get(rights.Context.ApiKey).Permissions;
-        return enough.SkipLast(1).Any(permission => rights.Sees(permission.Operation, AclResourceType.Cluster, Rights.Cluster))
+        return enough.SkipLast(1).Any(permission => rights.Sees(permission.Operation, AclResourceType.Cluster, Permission.ClusterName))
             ? ErrorCode.None
-            : rights.Check(enough[^1].Operation, AclResourceType.Cluster, Rights.Cluster);
+            : rights.Check(enough[^1].Operation, AclResourceType.Cluster, Permission.ClusterName);
     }
 
     /// <summary>Requires each permission on the API's page, for each resource of that type that the request names. Returns the first denial.</summary>
@@ -109,7 +109,7 @@ internal sealed partial class AccessChecks
                 AclResourceType.Topic => names.Topics,
                 AclResourceType.Group => names.Groups,
                 AclResourceType.TransactionalId => names.TransactionalIds,
-                _ => [Rights.Cluster],
+                _ => [Permission.ClusterName],
             }
             select rights.Check(permission.Operation, permission.Resource, name)).FirstOrDefault(error => error != ErrorCode.None);
     }

@@ -12,9 +12,6 @@ namespace Compat.Brokers.Access;
 /// <param name="context">The request.</param>
 internal readonly struct Rights(AccessControl control, RequestContext context)
 {
-    /// <summary>The name of the cluster resource.</summary>
-    public const string Cluster = "kafka-cluster";
-
     public RequestContext Context => context;
 
     /// <summary>The current metadata.</summary>
@@ -62,7 +59,7 @@ internal readonly struct Rights(AccessControl control, RequestContext context)
     public ErrorCode CheckGroup(AclOperation operation, string name) => Check(operation, AclResourceType.Group, name);
 
     /// <summary>Whether an operation on the cluster is allowed.</summary>
-    public bool MayToCluster(AclOperation operation) => May(operation, AclResourceType.Cluster, Cluster);
+    public bool MayToCluster(AclOperation operation) => May(operation, AclResourceType.Cluster, Permission.ClusterName);
 
     /// <summary>
     /// The error for an operation on a topic given by name or id, or None if it is allowed. An unknown id is rejected too,

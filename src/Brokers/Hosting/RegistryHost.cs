@@ -1,5 +1,4 @@
 using System.Net;
-using Compat.Brokers.Access;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting.Modules;
 using Compat.Brokers.Http;
@@ -59,7 +58,7 @@ public sealed class RegistryHost
 
     /// <summary>Whether the ACLs allow an operation on a topic, or on the cluster if <paramref name="topic"/> is null.</summary>
     public bool Allows(Principal principal, IPAddress client, AclOperation operation, string? topic) =>
-        _parts.Authorizer?.Allows(principal, client, operation, topic is null ? AclResourceType.Cluster : AclResourceType.Topic, topic ?? Rights.Cluster) ?? true;
+        _parts.Authorizer?.Allows(principal, client, operation, topic is null ? AclResourceType.Cluster : AclResourceType.Topic, topic ?? Permission.ClusterName) ?? true;
 
     /// <summary>Sends a request to the registry of another broker, over the inter-broker listener.</summary>
     public Task<PeerResult<DescribeClusterResponse>> ForwardAsync(int brokerId, DescribeClusterRequest.RegistryRequest request, TimeSpan timeout) =>

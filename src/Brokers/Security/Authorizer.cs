@@ -27,7 +27,7 @@ internal sealed class Authorizer(Func<MetadataImage> image, AuthorizerConfig con
     private const string AnyUser = "User:*";
     private const string AnyHost = "*";
     private const sbyte All = 2;
-    private const sbyte Allow = 3;
+    private const sbyte Allow = (sbyte)AclPermissionType.Allow;
 
     private volatile Memory _memory = new(AccessRulesImage.Empty);
 

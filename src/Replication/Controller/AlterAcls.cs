@@ -12,9 +12,6 @@ namespace Compat.Replication.Controller;
 /// </summary>
 internal static class AlterAcls
 {
-    private const string ClusterName = "kafka-cluster";
-    private const sbyte Deny = 2;
-    private const sbyte Allow = 3;
     private const short AddressRangesLevel = 33;
 
     public static Decision<CreateAclsResponse> Decide(ControllerTurn turn, CreateAclsRequest request)
@@ -91,11 +88,11 @@ internal static class AlterAcls
 
     public static string? ProblemWith(Creation creation) =>
         creation.ResourceType is < (sbyte)AclResourceType.Topic or > (sbyte)AclResourceType.User ? "Invalid resourceType UNKNOWN"
-        : creation.ResourceType == (sbyte)AclResourceType.Cluster && creation.ResourceName != ClusterName ? $"The only valid name for the CLUSTER resource is {ClusterName}"
+        : creation.ResourceType == (sbyte)AclResourceType.Cluster && creation.ResourceName != Permission.ClusterName ? $"The only valid name for the CLUSTER resource is {Permission.ClusterName}"
         : creation.ResourceName.Length == 0 ? "Invalid empty resource name"
         : creation.ResourcePatternType is not ((sbyte)AclPatternType.Literal or (sbyte)AclPatternType.Prefixed) ? "Invalid patternType UNKNOWN"
         : creation.Operation is < 2 or > (sbyte)AclOperation.TwoPhaseCommit ? "Invalid operation UNKNOWN"
-        : creation.PermissionType is not (Deny or Allow) ? "Invalid permissionType UNKNOWN"
+        : (AclPermissionType)creation.PermissionType is not (AclPermissionType.Deny or AclPermissionType.Allow) ? "Invalid permissionType UNKNOWN"
         : !creation.Principal.Contains(':', StringComparison.Ordinal)
             ? $"Could not parse principal from `{creation.Principal}` (no colon is present separating the principal type from the principal name)"
         : creation.Host.Length == 0 ? "Host pattern cannot be null or empty"

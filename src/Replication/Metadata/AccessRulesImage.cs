@@ -3,16 +3,6 @@ using Compat.Wire.Messages;
 
 namespace Compat.Replication.Metadata;
 
-/// <summary>How the name of an access rule is matched, numbered as in requests and records.</summary>
-public enum AclPatternType : sbyte
-{
-    /// <summary>The resource with this name, or every resource for *.</summary>
-    Literal = 3,
-
-    /// <summary>Every resource whose name has this prefix.</summary>
-    Prefixed = 4,
-}
-
 /// <summary>The cluster's access rules, indexed by resource.</summary>
 public sealed class AccessRulesImage
 {

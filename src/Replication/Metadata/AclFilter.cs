@@ -1,3 +1,4 @@
+using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Replication.Metadata;
@@ -11,9 +12,9 @@ public readonly record struct AclFilter(
     // Matches all rules that apply to the named resource, including wildcard and prefixed ones.
     private const sbyte Match = 2;
 
-    private const sbyte LastResourceType = 7;
-    private const sbyte LastOperation = 15;
-    private const sbyte LastPermission = 3;
+    private const sbyte LastResourceType = (sbyte)AclResourceType.User;
+    private const sbyte LastOperation = (sbyte)AclOperation.TwoPhaseCommit;
+    private const sbyte LastPermission = (sbyte)AclPermissionType.Allow;
 
     /// <summary>Kafka's name for the invalid part of the filter; null if the filter is valid.</summary>
     public string? Unknown =>

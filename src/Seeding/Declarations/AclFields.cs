@@ -1,4 +1,3 @@
-using Compat.Replication.Metadata;
 using Compat.Schemas.Yaml;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -8,10 +7,7 @@ namespace Compat.Seeding.Declarations;
 /// <summary>Reads the parts of an ACL that all formats share. Each list of choices is in the order of the protocol's numbers.</summary>
 internal static class AclFields
 {
-    private const string ClusterName = "kafka-cluster";
     private const sbyte First = 2;
-    private const sbyte Deny = 2;
-    private const sbyte Allow = 3;
 
     public static AclResourceType Type(YamlNode node) =>
         (AclResourceType)(First + node.Choose("resource type", "topic", "group", "cluster", "transactionalId", "delegationToken", "user"));
@@ -24,7 +20,7 @@ internal static class AclFields
     public static bool IsDenial(YamlNode? node) => node?.Choose("permission", "allow", "deny") == 1;
 
     /// <summary>The name of a resource. The cluster needs none.</summary>
-    public static string Name(YamlNode resource, AclResourceType type) => type == AclResourceType.Cluster ? ClusterName : resource.Require("name").Text;
+    public static string Name(YamlNode resource, AclResourceType type) => type == AclResourceType.Cluster ? Permission.ClusterName : resource.Require("name").Text;
 
     public static DeclaredAcl Create(
         YamlNode origin, string principal, AclOperation operation, AclResourceType type, string name, bool isPrefix = false, bool isDenial = false, string? host = null) => new(
@@ -33,9 +29,9 @@ internal static class AclFields
             Principal = principal,
             Operation = (sbyte)operation,
             ResourceType = (sbyte)type,
-            ResourceName = type == AclResourceType.Cluster ? ClusterName : name,
+            ResourceName = type == AclResourceType.Cluster ? Permission.ClusterName : name,
             ResourcePatternType = (sbyte)(isPrefix && type != AclResourceType.Cluster ? AclPatternType.Prefixed : AclPatternType.Literal),
-            PermissionType = isDenial ? Deny : Allow,
+            PermissionType = (sbyte)(isDenial ? AclPermissionType.Deny : AclPermissionType.Allow),
             Host = host ?? "*",
         },
         origin.Origin);

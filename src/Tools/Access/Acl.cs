@@ -6,7 +6,7 @@ namespace Compat.Tools.Access;
 internal sealed record AclResource(AclResourceType Type, string? Name, sbyte PatternType)
 {
     public const sbyte Any = 1;
-    public const sbyte Literal = 3;
+    public const sbyte Literal = (sbyte)AclPatternType.Literal;
 
     /// <summary>The names by their numbers in the protocol.</summary>
     public static string[] PatternTypes => ["UNKNOWN", "ANY", "MATCH", "LITERAL", "PREFIXED"];
@@ -32,8 +32,8 @@ internal sealed record AclResource(AclResourceType Type, string? Name, sbyte Pat
 /// <summary>One access rule.</summary>
 internal sealed record Acl(AclResource Resource, string Principal, string Host, sbyte Operation, sbyte Permission)
 {
-    public const sbyte Deny = 2;
-    public const sbyte Allow = 3;
+    public const sbyte Deny = (sbyte)AclPermissionType.Deny;
+    public const sbyte Allow = (sbyte)AclPermissionType.Allow;
 
     /// <summary>The names by their numbers in the protocol.</summary>
     public static string[] Operations =>

@@ -28,7 +28,7 @@ internal static class AclSelection
         ];
         if (pattern == AclResource.Literal && arguments.Count("cluster", "idempotent") > 0)
         {
-            resources.Add(new(AclResourceType.Cluster, "kafka-cluster", AclResource.Literal));
+            resources.Add(new(AclResourceType.Cluster, Permission.ClusterName, AclResource.Literal));
         }
 
         return resources;

@@ -65,5 +65,29 @@ public enum AclResourceType : sbyte
     User = 7,
 }
 
+/// <summary>How the name of an access rule is matched, numbered as in requests and records.</summary>
+public enum AclPatternType : sbyte
+{
+    /// <summary>The resource with this name, or every resource for *.</summary>
+    Literal = 3,
+
+    /// <summary>Every resource whose name has this prefix.</summary>
+    Prefixed = 4,
+}
+
+/// <summary>Whether an access rule allows or denies, with the protocol codes.</summary>
+public enum AclPermissionType : sbyte
+{
+    /// <summary>The rule denies, and overrides the rules that allow.</summary>
+    Deny = 2,
+
+    /// <summary>The rule allows.</summary>
+    Allow = 3,
+}
+
 /// <summary>An operation on a type of resource.</summary>
-public readonly record struct Permission(AclOperation Operation, AclResourceType Resource);
+public readonly record struct Permission(AclOperation Operation, AclResourceType Resource)
+{
+    /// <summary>The only name that the cluster resource can have.</summary>
+    public const string ClusterName = "kafka-cluster";
+}

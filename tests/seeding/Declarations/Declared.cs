@@ -3,7 +3,6 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Platform;
 using Compat.Platform;
-using Compat.Replication.Metadata;
 using Compat.Seeding.Declarations;
 using Compat.Seeding.Sources;
 using Compat.Wire;

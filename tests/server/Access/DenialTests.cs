@@ -44,7 +44,7 @@ public class DenialTests
 
         Assert.Equal((ErrorCode.None, 0), await DescribeAsync(includeClients: false));
         Assert.Equal((ErrorCode.ClusterAuthorizationFailed, 0), await DescribeAsync(includeClients: true));
-        await AllowAsync(broker, AclResourceType.Cluster, Rights.Cluster, AclOperation.Describe);
+        await AllowAsync(broker, AclResourceType.Cluster, Permission.ClusterName, AclOperation.Describe);
         Assert.Equal((ErrorCode.None, 1), await DescribeAsync(includeClients: true));
 
         async Task<(ErrorCode, int)> DescribeAsync(bool includeClients)

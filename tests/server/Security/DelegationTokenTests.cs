@@ -1,5 +1,4 @@
 using System.Text;
-using Compat.Replication.Metadata;
 using Compat.Security.Sasl;
 using Compat.Server.Tests.Coverage;
 using Compat.Server.Tests.Hosting;

@@ -8,8 +8,6 @@ namespace Compat.Web.Console.Api;
 /// <summary>The user of a call. Each check reads the current ACLs. Without an authorizer everything is allowed.</summary>
 internal sealed class Caller(ConsoleHost host, Principal principal, IPAddress address)
 {
-    private const string Cluster = "kafka-cluster";
-
     public Principal Principal => principal;
 
     public IPAddress Address => address;
@@ -26,7 +24,7 @@ internal sealed class Caller(ConsoleHost host, Principal principal, IPAddress ad
 
     public bool MayGroup(AclOperation operation, string group) => May(operation, AclResourceType.Group, group);
 
-    public bool MayCluster(AclOperation operation) => May(operation, AclResourceType.Cluster, Cluster);
+    public bool MayCluster(AclOperation operation) => May(operation, AclResourceType.Cluster, Permission.ClusterName);
 
     /// <summary>Whether the operation is allowed on at least one resource of a type.</summary>
     public bool MayAny(AclOperation operation, AclResourceType type) => host.AllowsOnAny(principal, address, operation, type);
@@ -51,5 +49,5 @@ internal sealed class Caller(ConsoleHost host, Principal principal, IPAddress ad
 
     public void DemandGroup(AclOperation operation, string group) => Demand(operation, AclResourceType.Group, group);
 
-    public void DemandCluster(AclOperation operation) => Demand(operation, AclResourceType.Cluster, Cluster);
+    public void DemandCluster(AclOperation operation) => Demand(operation, AclResourceType.Cluster, Permission.ClusterName);
 }
