@@ -192,6 +192,9 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
                 return;
             }
             long lastOffset = baseOffset + records.Count - 1;
+
+            // If the device fails from here on, the batch may be in the log after a restart. WaitAsync then reports an unknown outcome.
+            proposal = new Proposal(ProposalStatus.Appended, epoch, lastOffset);
             if (Refusal(batch, epoch) is { } refusal)
             {
                 proposal = refusal;
@@ -199,9 +202,8 @@ public sealed partial class KRaftQuorum : IMetadataQuorum
             }
             _feed.AddOwn(new CommittedBatch(baseOffset, lastOffset, epoch, now.UnixMs, batch.Length, records));
             core.Propose(batch, now);
-            proposal = new Proposal(ProposalStatus.Appended, epoch, lastOffset);
         });
-        return _isStopped ? Proposal.NotLeader(epoch) : proposal;
+        return proposal;
     }
 
     /// <inheritdoc/>

@@ -29,6 +29,9 @@ internal sealed class LeverStorage : IStorage
     /// <summary>Whether no file can grow.</summary>
     public bool IsFull { get; set; }
 
+    /// <summary>Whether a write reports an error after it has changed the file.</summary>
+    public bool FailsAfterWrites { get; set; }
+
     public bool CanFlushVolume => false;
 
     /// <summary>What a killed process leaves.</summary>
@@ -108,6 +111,10 @@ internal sealed class LeverStorage : IStorage
         {
             storage.ThrowIfNoSpace(position + source.Length, inner.Length);
             inner.Write(source, position);
+            if (storage.FailsAfterWrites)
+            {
+                throw new IOException("The device failed.");
+            }
         }
 
         public void Truncate(long length) => inner.Truncate(length);

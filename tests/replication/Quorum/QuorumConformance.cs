@@ -219,4 +219,19 @@ public abstract class QuorumConformance : IAsyncLifetime
 
 public sealed class InMemoryQuorumConformance() : QuorumConformance(new InMemoryFixture());
 
-public sealed class KRaftQuorumConformance() : QuorumConformance(new KRaftFixture());
+public sealed class KRaftQuorumConformance() : QuorumConformance(new KRaftFixture())
+{
+    [Fact]
+    public async Task A_write_that_fails_has_an_unknown_outcome()
+    {
+        await using var fixture = new KRaftFixture();
+        fixture.Start();
+        fixture.Storage.FailsAfterWrites = true;
+
+        Proposal proposal = fixture.Quorum.Append(1, [Topic("a", Id(1))]);
+
+        Assert.Equal(ProposalOutcome.OutcomeUnknown, await fixture.Quorum.WaitAsync(proposal));
+        await fixture.RestartAsync();
+        await Eventually.True(() => fixture.Listener.Topics.Contains("a"), "the record that the failed write has left");
+    }
+}
