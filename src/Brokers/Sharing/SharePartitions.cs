@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Compat.Coordination.Shares;
 using Compat.Coordination.Shares.Delivery;
 using Compat.Replication.Partitions;
@@ -10,10 +9,10 @@ namespace Compat.Brokers.Sharing;
 /// <param name="findStart">Finds a group's start offset in a partition that it has never read.</param>
 internal sealed class SharePartitions(SharePartitionEnvironment environment, Func<string, Partition, long> findStart) : IPartitionListener, IDisposable
 {
-    private readonly ConcurrentDictionary<SharePartitionId, SharePartition> _partitions = new();
+    private readonly SharePartitionTable _partitions = new();
 
     /// <summary>All share partitions in memory.</summary>
-    public ICollection<SharePartition> All => _partitions.Values;
+    public IReadOnlyList<SharePartition> All => _partitions.All();
 
     /// <summary>A group's delivery limits.</summary>
     public DeliveryLimits LimitsOf(string groupId) => environment.LimitsOf(groupId);
@@ -24,7 +23,8 @@ internal sealed class SharePartitions(SharePartitionEnvironment environment, Fun
         var id = new SharePartitionId(groupId, partition.TopicId, partition.TopicPartition.Partition);
         while (true)
         {
-            if (_partitions.TryGetValue(id, out SharePartition? known) && !known.IsFenced)
+            SharePartition? known = _partitions.Find(id);
+            if (known is { IsFenced: false })
             {
                 return known;
             }
@@ -35,7 +35,7 @@ internal sealed class SharePartitions(SharePartitionEnvironment environment, Fun
             }
 
             var made = new SharePartition(id, partition.LeaderEpoch, () => findStart(groupId, partition), () => (partition.LeaderStartOffset, partition.Log.LogEndOffset), partition.NotifyWaiters, environment);
-            if (_partitions.TryAdd(id, made))
+            if (_partitions.TryAdd(made))
             {
                 _ = made.LoadAsync();
                 return made;
@@ -47,7 +47,7 @@ internal sealed class SharePartitions(SharePartitionEnvironment environment, Fun
 
     /// <summary>A group's share partition; null if no member has read it since this broker became the leader.</summary>
     public SharePartition? Find(string groupId, Partition partition) =>
-        _partitions.GetValueOrDefault(new SharePartitionId(groupId, partition.TopicId, partition.TopicPartition.Partition));
+        _partitions.Find(new SharePartitionId(groupId, partition.TopicId, partition.TopicPartition.Partition));
 
     /// <summary>A record's delivery state in a group; null if the group's state is unavailable. It activates no partition and writes nothing.</summary>
     public async Task<RecordDelivery?> FindDeliveryAsync(string groupId, Partition partition, long offset) =>
@@ -57,7 +57,7 @@ internal sealed class SharePartitions(SharePartitionEnvironment environment, Fun
     /// <summary>Makes partitions that stayed in memory without members check whether the group was reset meanwhile.</summary>
     public void Confirm(string groupId)
     {
-        foreach (SharePartition partition in _partitions.Values.Where(partition => partition.Id.GroupId == groupId))
+        foreach (SharePartition partition in _partitions.OfGroup(groupId))
         {
             _ = partition.ConfirmAsync();
         }
@@ -69,7 +69,7 @@ internal sealed class SharePartitions(SharePartitionEnvironment environment, Fun
     /// <param name="isLast">Whether it was the group's last session here. The partitions are then unloaded, unless a member has joined meanwhile.</param>
     public async Task ReleaseAsync(string groupId, string memberId, bool isLast)
     {
-        SharePartition[] partitions = [.. _partitions.Values.Where(partition => partition.Id.GroupId == groupId)];
+        SharePartition[] partitions = _partitions.OfGroup(groupId);
         await Task.WhenAll(partitions.Select(partition => partition.ReleaseAsync(memberId))).ConfigureAwait(false);
         foreach (SharePartition partition in partitions.Where(partition => isLast && partition.TryRetire()))
         {
@@ -86,7 +86,7 @@ internal sealed class SharePartitions(SharePartitionEnvironment environment, Fun
     /// <summary>Stops all share partitions.</summary>
     public void Dispose()
     {
-        foreach (SharePartition partition in _partitions.Values)
+        foreach (SharePartition partition in _partitions.All())
         {
             partition.Dispose();
         }
@@ -95,7 +95,7 @@ internal sealed class SharePartitions(SharePartitionEnvironment environment, Fun
     // The state of one leader epoch is invalid in another.
     private void Forget(Partition partition)
     {
-        foreach (SharePartition known in _partitions.Values.Where(each => each.Id.TopicId == partition.TopicId && each.Id.Partition == partition.TopicPartition.Partition))
+        foreach (SharePartition known in _partitions.OfPartition(partition.TopicId, partition.TopicPartition.Partition))
         {
             Remove(known);
         }
@@ -103,7 +103,7 @@ internal sealed class SharePartitions(SharePartitionEnvironment environment, Fun
 
     private void Remove(SharePartition partition)
     {
-        _partitions.TryRemove(new(partition.Id, partition));
+        _partitions.Remove(partition);
         partition.Dispose();
     }
 }
