@@ -24,7 +24,7 @@ internal sealed class ResetScenario
 {
     private readonly string _name;
     private readonly long _number;
-    private readonly List<PlannedOffset> _plan = [];
+    private readonly Dictionary<string, List<PlannedOffset>> _plan = [];
 
     /// <summary>Reads the scenario's option and its file.</summary>
     public ResetScenario(ToolRun run, bool hasSeveralGroups)
@@ -40,9 +40,11 @@ internal sealed class ResetScenario
             "by-duration" => Math.Max(0, run.Time.GetUtcNow().ToUnixTimeMilliseconds() - IsoTime.ParseDuration(arguments.Text(_name)!)),
             _ => 0,
         };
-        if (IsFromFile)
+        foreach (PlannedOffset row in IsFromFile ? OffsetFile.Read(run.Files, arguments.Text(_name)!, hasSeveralGroups) : [])
         {
-            _plan = OffsetFile.Read(run.Files, arguments.Text(_name)!, hasSeveralGroups);
+            // Only the file of a single group may leave the group out.
+            string group = row.Group ?? arguments.All("group")[0];
+            (_plan.GetValueOrDefault(group) ?? (_plan[group] = [])).Add(row);
         }
     }
 
@@ -77,7 +79,7 @@ internal sealed class ResetScenario
     public Dictionary<TopicPartition, long> PlanOf(string group)
     {
         Dictionary<TopicPartition, long> offsets = [];
-        _plan.FindAll(row => (row.Group ?? group) == group).ForEach(row => offsets[row.Partition] = row.Offset);
+        _plan.GetValueOrDefault(group)?.ForEach(row => offsets[row.Partition] = row.Offset);
         return offsets;
     }
 
