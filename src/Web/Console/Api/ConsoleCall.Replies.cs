@@ -60,6 +60,19 @@ internal sealed partial class ConsoleCall
         return Rows = new RowStream(this, demand);
     }
 
+    /// <summary>Throws unless the stream may send its next rows. The login and the rights can end while it runs.</summary>
+    /// <param name="demand">Demands the rights that the rows need.</param>
+    public async Task CheckStreamAsync(Action demand)
+    {
+        Aborted.ThrowIfCancellationRequested();
+        await CheckLoginAsync();
+        demand();
+        if (Http.Request.Method == "HEAD")
+        {
+            throw new ConsoleException(405, "METHOD_NOT_ALLOWED", "A stream takes GET.");
+        }
+    }
+
     /// <summary>Counts the call among the searches until it ends. Throws status 429 if there are too many.</summary>
     public void CountSearch() => _isSearch = _isSearch || Limits.Searches.Enter();
 

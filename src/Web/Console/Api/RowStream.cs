@@ -41,14 +41,7 @@ internal sealed class RowStream
     /// <summary>Sends the buffered rows. It waits while the client is slow, and throws when the client has gone. The rest is sent when the handler returns.</summary>
     public async Task FlushAsync()
     {
-        _call.Aborted.ThrowIfCancellationRequested();
-        await _call.CheckLoginAsync();
-        _demand();
-        if (_call.Http.Request.Method == "HEAD")
-        {
-            throw new ConsoleException(405, "METHOD_NOT_ALLOWED", "A stream takes GET.");
-        }
-
+        await _call.CheckStreamAsync(_demand);
         TimeProvider time = _call.Host.Time;
         if (_buffer.WrittenCount == 0 && IsEvents && time.GetElapsedTime(_sentAt).TotalSeconds >= HeartbeatSeconds)
         {

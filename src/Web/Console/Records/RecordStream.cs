@@ -110,7 +110,7 @@ internal sealed class RecordStream(ConsoleCall call, ListRequest request, TopicS
     private void Demand() => call.Caller.DemandTopic(AclOperation.Read, _query.Topic);
 
     /// <summary>Checks the login and the rights before the next rows.</summary>
-    private Task CheckAsync() => _rows?.FlushAsync() ?? call.CheckLoginAsync();
+    private Task CheckAsync() => _rows?.FlushAsync() ?? call.CheckStreamAsync(Demand);
 
     private async Task FlushAsync()
     {

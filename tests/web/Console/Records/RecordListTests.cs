@@ -135,6 +135,20 @@ public class RecordListTests
         Assert.Contains("TOPIC_AUTHORIZATION_FAILED", await first.NextAsync("data"));
     }
 
+    [Theory]
+    [InlineData("csv")]
+    [InlineData("ndjson")]
+    public async Task A_stream_refuses_HEAD(string format)
+    {
+        await using ConsoleFixture kafka = await ConsoleFixture.StartAsync();
+        await kafka.CreateTopicAsync("t");
+        using var request = new HttpRequestMessage(HttpMethod.Head, $"topics/t/records?format={format}&follow=true");
+
+        using HttpResponseMessage response = await kafka.Http.SendAsync(request);
+
+        Assert.Equal(HttpStatusCode.MethodNotAllowed, response.StatusCode);
+    }
+
     [Fact]
     public async Task Events_include_a_large_record_of_a_partition_that_was_added_meanwhile()
     {
