@@ -46,7 +46,15 @@ public sealed class RegistryClient(IRegistryConnection connection) : IDisposable
     {
         using JsonDocument json = connection.Send($"/schemas/guids/{Uri.EscapeDataString(guid)}/ids");
         JsonElement first = json.RootElement.ValueKind == JsonValueKind.Array && json.RootElement.GetArrayLength() > 0 ? json.RootElement[0] : default;
-        context = SubjectNames.PrefixOf(RemoteSchema.TextOf(first, "context") ?? ".");
+        try
+        {
+            context = SubjectNames.PrefixOf(RemoteSchema.TextOf(first, "context") ?? ".");
+        }
+        catch (JsonException e)
+        {
+            throw new RegistryClientException($"The response of {connection.Url} is not a list of ids: {e.Message}.", status: 200);
+        }
+
         return RemoteSchema.NumberOf(first, "id");
     }
 

@@ -52,6 +52,7 @@ public sealed class SchemaExport(RegistryClient client)
     }
 
     /// <summary>The records, in the order of their ids.</summary>
+    /// <exception cref="SchemaException">The registry has sent invalid metadata or rules.</exception>
     public List<RegistryRecord> Records()
     {
         List<RegistryRecord> records = [];
@@ -70,12 +71,22 @@ public sealed class SchemaExport(RegistryClient client)
         return records;
     }
 
-    private static SchemaContent ContentOf(RemoteSchema schema) => new(
-        SchemaParser.NameOf(schema.Type),
-        Encoding.UTF8.GetBytes(schema.Text),
-        schema.StoredReferences(),
-        schema.Metadata is null ? null : SchemaMetadata.Read(SchemaJson.Parse(schema.Metadata, "The metadata")),
-        schema.RuleSet is null ? null : new RuleSet(SchemaJson.Parse(schema.RuleSet, "The rule set")));
+    private static SchemaContent ContentOf(RemoteSchema schema)
+    {
+        try
+        {
+            return new(
+                SchemaParser.NameOf(schema.Type),
+                Encoding.UTF8.GetBytes(schema.Text),
+                schema.StoredReferences(),
+                schema.Metadata is null ? null : SchemaMetadata.Read(SchemaJson.Parse(schema.Metadata, "The metadata")),
+                schema.RuleSet is null ? null : new RuleSet(SchemaJson.Parse(schema.RuleSet, "The rule set")));
+        }
+        catch (Exception e) when (e is RegistryException or SchemaException)
+        {
+            throw new SchemaException($"The registry has invalid metadata or rules for schema {schema.Id}. {e.Message}");
+        }
+    }
 
     private void Keep(RemoteSchema schema, List<RemoteSchema> open)
     {

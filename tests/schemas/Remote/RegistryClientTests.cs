@@ -211,6 +211,29 @@ public sealed class RegistryClientTests
             export.Records().ConvertAll(record => Encoding.UTF8.GetString(record.Value!)));
     }
 
+    [Theory]
+    [InlineData("""{"schema":"1","metadata":{"tags":{"a":1}}}""")]
+    [InlineData("""{"schema":"1","metadata":{"properties":{"k":"\ud800"}}}""")]
+    [InlineData("""{"schema":"1","ruleSet":{"domainRules":[1]}}""")]
+    public void An_export_names_the_schema_with_invalid_metadata(string schema)
+    {
+        using var registry = new ScriptedRegistry(path => (200, path.Contains("/versions", StringComparison.Ordinal) ? "[]" : schema));
+        using RegistryClient client = Connect(registry.Url);
+        var export = new SchemaExport(client);
+
+        Assert.True(export.Add(new SchemaId(2), "t-value"));
+        Assert.StartsWith("The registry has invalid metadata or rules for schema 2.", Assert.Throws<SchemaException>(export.Records).Message);
+    }
+
+    [Fact]
+    public void A_context_that_is_not_Unicode_is_a_failure_of_the_registry()
+    {
+        using var registry = new ScriptedRegistry(_ => (200, """[{"context":"\ud800","id":1}]"""));
+        using RegistryClient client = Connect(registry.Url);
+
+        Assert.Contains("context is not valid Unicode", Assert.Throws<RegistryClientException>(() => client.NumberOf("g", out _)).Message);
+    }
+
     [Fact]
     public void An_endless_chain_of_references_is_refused()
     {
