@@ -4,7 +4,8 @@
 #   tests/load/measure.sh [--baseline BASELINE] [--rounds N] [--quick] PROGRAM [SCENARIO...]
 #
 # Each scenario gets new brokers and alternates between them, backwards in every other round. A figure is the median of the rounds. A ratio is
-# the median of the rounds' ratios, PROGRAM divided by the other, followed by their first and third quartile.
+# the median of the rounds' ratios, PROGRAM divided by the other, followed by the 95 % confidence interval of that median.
+# Many short rounds give a narrower interval than a few long ones, because the machine's speed drifts within seconds.
 # --rounds replaces each scenario's number of rounds. --quick only shows that the scenarios work.
 # It needs jq and openssl. COMPAT_LOAD names a built compat-load; without it, the script builds one.
 set -euo pipefail
@@ -149,8 +150,8 @@ row() {
         def digits: if . == null then "" elif . == 0 then 0 else pow(10; 2 - (log10 | floor)) as $scale
             | if $scale < 1 then (. * $scale | round) * (1 / $scale | round) else (. * $scale | round) / $scale end end;
         def of($target): map(select(.target == $target) | figure);
-        def quartiles: sort | ((length - 1) / 4 | round) as $at | if length < 4 then "" else " (\(.[$at] | digits) to \(.[-1 - $at] | digits))" end;
-        def ratio($target): [of("program"), of($target)] | transpose | map(select(.[0] != null and .[1] > 0) | .[0] / .[1]) | "\(median | digits)\(quartiles)";
+        def interval: sort | ([(length - 1) / 2 - 0.98 * (length | sqrt) | floor, 0] | max) as $at | if length < 6 then "" else " (\(.[$at] | digits) to \(.[-1 - $at] | digits))" end;
+        def ratio($target): [of("program"), of($target)] | transpose | map(select(.[0] != null and .[1] > 0) | .[0] / .[1]) | "\(median | digits)\(interval)";
         "| \($scenario) | \($name) | \(of("program") | median | digits) | \(of("baseline") | median | digits) | \(ratio("baseline")) "
             + "| \(of("bare") | median | digits) | \(ratio("bare")) |"' "$work/run/results"
 }
@@ -172,48 +173,48 @@ measure() {
     case $1 in
         produce)
             start_brokers 1 && start_bare
-            timed 6 1.5 2000 produce --size 1024
+            timed 12 1 1500 produce --size 1024
             throughput && peak_memory
             ;;
         small)
             start_brokers 1
-            timed 6 1.5 800 produce --size 100
+            timed 30 0.5 400 produce --size 100
             throughput
             ;;
         frames)
             start_brokers 1 && start_bare
-            timed 4 1.5 3000 frames --partitions 1 --together 1 --size 1024
+            timed 6 1.5 3000 frames --partitions 1 --together 1 --size 1024
             row 'MB/s' '.steps[0].bytes / .seconds / 1048576'
             row 'slowest request, ms' '.steps[0].latencyMs.p100'
             ;;
         consume)
             start_brokers 1
-            timed 4 2 0 consume --size 1024 --records "$(either 1000000 20000)"
+            timed 6 2 0 consume --size 1024 --records "$(either 1000000 20000)"
             throughput
             ;;
         roundtrip)
             start_brokers 1
-            timed 6 1.5 0 roundtrip
+            timed 60 0.25 0 roundtrip
             row 'records/s' '.steps[0].ratePerSecond' && latency
             ;;
         endtoend)
             start_brokers 1
-            timed 4 2 0 endtoend --rate 1000
+            timed 16 0.5 0 endtoend --rate 1000
             latency 1
             ;;
         transactions)
             start_brokers 1
-            timed 4 2 1000 produce --size 1024 --acks all --transaction 1000
+            timed 12 1 700 produce --size 1024 --acks all --transaction 1000
             throughput
             ;;
         commit)
             start_brokers 1
-            timed 4 2 0 commit
+            timed 16 0.5 0 commit
             latency
             ;;
         share)
             start_brokers 1
-            timed 4 1 0 share --copies 10 --records "$(either 6000000 1500000)"
+            timed 6 1 0 share --copies 10 --records "$(either 6000000 1500000)"
             throughput
             ;;
         groups)
@@ -223,7 +224,7 @@ measure() {
             ;;
         topics)
             # Each round has new brokers and deletes nothing: ext4 creates files more slowly after as many were deleted.
-            for _ in $(seq "$(rounds 4)"); do
+            for _ in $(seq "$(rounds 6)"); do
                 start_brokers 1
                 given_rounds=1 alternate 1 topics --topics "$(either 1000 20)" --partitions 10 --per-request 100 --keep
                 stop_servers
@@ -237,17 +238,17 @@ measure() {
             cat "$work/run/key.pem" "$work/run/certificate.pem" >"$work/run/keystore.pem"
             start_brokers 1 SSL --override ssl.keystore.type=PEM --override "ssl.keystore.location=$work/run/keystore.pem" \
                 --override ssl.truststore.type=PEM --override "ssl.truststore.location=$work/run/certificate.pem"
-            timed 4 1.5 2000 produce --topic tls --size 1024 --copies 2 --setting security.protocol=ssl --setting "ssl.ca.location=$work/run/certificate.pem"
+            timed 12 1 1500 produce --topic tls --size 1024 --copies 2 --setting security.protocol=ssl --setting "ssl.ca.location=$work/run/certificate.pem"
             throughput
             ;;
         replicated)
             start_brokers 3 && start_bare --replication 3 --partitions 6
-            timed 6 1.5 2500 produce --acks all --replication 3 --partitions 6 --size 1024
+            timed 10 1.5 2500 produce --acks all --replication 3 --partitions 6 --size 1024
             throughput && row 'p99, ms' '.steps[0].latencyMs.p99' && peak_memory
             ;;
         replicated-roundtrip)
             start_brokers 3 && start_bare --replication 3
-            timed 4 1.5 0 roundtrip --acks all --replication 3
+            timed 20 0.25 0 roundtrip --acks all --replication 3
             row 'records/s' '.steps[0].ratePerSecond' && latency
             ;;
         start)
@@ -256,7 +257,7 @@ measure() {
             row 'memory after it, MB' '.figures["idle MB"]'
             ;;
         restart)
-            alternate_starts 4 restart --topics "$(either 1000 20)" --partitions 10 --per-request 100
+            alternate_starts 6 restart --topics "$(either 1000 20)" --partitions 10 --per-request 100
             row 'until all have leaders, s' '.figures["seconds until ready"]'
             row 'memory, MB' '.figures["MB after"]'
             ;;
