@@ -5,7 +5,6 @@
 #
 # Each scenario gets new brokers and alternates between them, backwards in every other round. A figure is the median of the rounds. A ratio is
 # the median of the rounds' ratios, PROGRAM divided by the other, followed by the 95 % confidence interval of that median.
-# Many short rounds give a narrower interval than a few long ones, because the machine's speed drifts within seconds.
 # --rounds replaces each scenario's number of rounds. --quick only shows that the scenarios work.
 # It needs jq and openssl. COMPAT_LOAD names a built compat-load; without it, the script builds one.
 set -euo pipefail
