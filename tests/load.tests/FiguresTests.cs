@@ -1,8 +1,10 @@
 using System.Diagnostics;
 using System.Text.Json;
+using Compat.Load.CommandLine;
 using Compat.Load.Measure;
 using Compat.Load.Model;
 using Compat.Load.Report;
+using Spectre.Console;
 
 namespace Compat.Load.Tests;
 
@@ -87,6 +89,26 @@ public class FiguresTests
         Assert.Equal(500, document.RootElement.GetProperty("steps")[0].GetProperty("ratePerSecond").GetDouble());
     }
 
+    [Fact]
+    public async Task Records_that_are_acknowledged_after_the_measured_time_do_not_raise_the_rate()
+    {
+        var scenario = new BackloggedScenario();
+        var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(TextWriter.Null) });
+
+        var result = await ScenarioRunner.RunAsync(
+            scenario, "unused", Options.Parse([]), LoadSimulation.KeepConstant(1, TimeSpan.Zero, TimeSpan.Zero), new LiveLine("slow", console));
+
+        var step = scenario.Steps[0];
+        Assert.InRange(result.Count(step), 1, step.Count - BackloggedScenario.Backlog);
+        Assert.Equal(result.Count(step) / result.Elapsed.TotalSeconds, result.RatePerSecond(step));
+        Assert.StartsWith($"{result.Count(step)} records sent", PerfTestSummary.Of(result), StringComparison.Ordinal);
+        using var document = JsonDocument.Parse(JsonLine.Of("slow", result));
+        var reported = document.RootElement.GetProperty("steps")[0];
+        Assert.Equal(result.Count(step), reported.GetProperty("count").GetInt64());
+        Assert.InRange(reported.GetProperty("bytes").GetInt64(), 0, step.Bytes - BackloggedScenario.Backlog);
+        Assert.Equal(1, reported.GetProperty("failures").GetInt64());
+    }
+
     private static ScenarioResult Result()
     {
         var scenario = new CountingScenario();
@@ -94,7 +116,25 @@ public class FiguresTests
         return new ScenarioResult(scenario, TimeSpan.FromSeconds(2), null, null);
     }
 
-    private sealed class CountingScenario : Scenario
+    /// <summary>Like a producer with a full queue: most acknowledgements, and one failure, arrive after the stop.</summary>
+    private sealed class BackloggedScenario : CountingScenario
+    {
+        public const long Backlog = 100_000;
+
+        public override async Task RunAsync(LoadContext context, int copy)
+        {
+            while (!context.Stop.IsCancellationRequested)
+            {
+                Only.Add(1, 1);
+                await Task.Yield();
+            }
+
+            Only.Add(Backlog, Backlog);
+            Only.Fail("timed out");
+        }
+    }
+
+    private class CountingScenario : Scenario
     {
         public CountingScenario() => Only = AddStep("acknowledged");
 

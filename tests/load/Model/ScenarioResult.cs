@@ -2,14 +2,23 @@ using Compat.Load.Measure;
 
 namespace Compat.Load.Model;
 
-/// <summary>What one run showed.</summary>
-/// <param name="Scenario">The scenario, whose steps hold the figures.</param>
-/// <param name="Elapsed">The time that counted.</param>
+/// <summary>The result of one run. It is created at the end of the measured time.</summary>
+/// <param name="Scenario">The scenario, whose steps hold the latencies and failures.</param>
+/// <param name="Elapsed">The measured time.</param>
 /// <param name="BrokerCpuSeconds">CPU the broker used in that time; null when its process id was not given.</param>
 /// <param name="BrokerUsage">The broker's memory at the end.</param>
 internal sealed record ScenarioResult(Scenario Scenario, TimeSpan Elapsed, double? BrokerCpuSeconds, ProcessUsage? BrokerUsage)
 {
-    public double RatePerSecond(Step step) => step.Count / (step.Duration ?? Elapsed).TotalSeconds;
+    // The steps keep counting while a stopped producer empties its queue. Those records are outside the measured time and CPU time.
+    private readonly Dictionary<Step, (long Count, long Bytes)> _totals = Scenario.Steps.ToDictionary(step => step, step => (step.Count, step.Bytes));
 
-    public double MegabytesPerSecond(Step step) => step.Bytes / (1024.0 * 1024.0) / (step.Duration ?? Elapsed).TotalSeconds;
+    /// <summary>The operations that ended within the measured time.</summary>
+    public long Count(Step step) => _totals[step].Count;
+
+    /// <summary>The bytes of those operations.</summary>
+    public long Bytes(Step step) => _totals[step].Bytes;
+
+    public double RatePerSecond(Step step) => Count(step) / (step.Duration ?? Elapsed).TotalSeconds;
+
+    public double MegabytesPerSecond(Step step) => Bytes(step) / (1024.0 * 1024.0) / (step.Duration ?? Elapsed).TotalSeconds;
 }

@@ -24,8 +24,8 @@ internal static class JsonLine
             steps.Add(new JsonObject
             {
                 ["name"] = step.Name,
-                ["count"] = step.Count,
-                ["bytes"] = step.Bytes,
+                ["count"] = result.Count(step),
+                ["bytes"] = result.Bytes(step),
                 ["failures"] = step.Failures,
                 ["ratePerSecond"] = result.RatePerSecond(step),
                 ["latencyMs"] = latency,
