@@ -60,7 +60,7 @@ public sealed partial class PartitionLog
     public AppendResult AppendAsFollower(ReadOnlyMemory<byte> batches, int leaderEpoch = int.MaxValue)
     {
         LogConfig config = Config;
-        FollowerBatches validated = FollowerBatches.Validate(batches, leaderEpoch);
+        FollowerBatches validated = FollowerBatches.Validate(batches, leaderEpoch, LatestEpoch);
         if (validated.Problem is { } problem)
         {
             return AppendResult.Failed(problem.Code, problem.Message, LogStartOffset);

@@ -57,6 +57,9 @@ public interface IByteChannel : IDisposable
     /// </summary>
     int TrySend(ReadOnlySpan<byte> bytes);
 
+    /// <summary>Sends files without a copy; null if the channel transforms its bytes, or the platform has no such call.</summary>
+    IFileSender? FileSender => null;
+
     /// <summary>
     /// Sends all of <paramref name="segments"/>, gathered. Returns false when the stream has failed. The memory may be
     /// reused as soon as the task is complete.

@@ -18,6 +18,9 @@ public sealed class SocketChannel(Socket socket, SocketOptions options, SocketTr
     /// <inheritdoc/>
     public IPEndPoint RemoteEndPoint { get; private set; } = Unknown;
 
+    /// <inheritdoc/>
+    public IFileSender? FileSender => SocketFileSender.IsSupported ? new SocketFileSender(socket.SafeHandle) : null;
+
     private static IPEndPoint Unknown => new(IPAddress.None, 0);
 
     /// <inheritdoc/>

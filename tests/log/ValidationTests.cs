@@ -246,6 +246,16 @@ public class ValidationTests
     }
 
     [Fact]
+    public void A_follower_that_has_reached_its_leaders_epoch_refuses_an_earlier_one()
+    {
+        Assert.Equal(ErrorCode.None, _fixture.Log.AppendAsFollower((byte[])[.. Numbered(0, 3, "a"), .. Numbered(1, 5, "b")], leaderEpoch: 5).ErrorCode);
+
+        Assert.Equal(ErrorCode.CorruptMessage, _fixture.Log.AppendAsFollower(Numbered(2, 4, "c"), leaderEpoch: 5).ErrorCode);
+        Assert.Equal(ErrorCode.CorruptMessage, _fixture.Log.AppendAsFollower((byte[])[.. Numbered(2, 5, "c"), .. Numbered(3, 4, "d")], leaderEpoch: 5).ErrorCode);
+        Assert.Equal((2, 5), (_fixture.Log.LogEndOffset, _fixture.Log.LatestEpoch));
+    }
+
+    [Fact]
     public void A_quorum_leader_numbers_its_batches_itself()
     {
         Assert.Equal(ErrorCode.None, _fixture.Append([.. Numbered(0, 2, "a"), .. Numbered(1, 2, "b")], 2, AppendOrigin.RaftLeader).ErrorCode);

@@ -2,6 +2,7 @@ using Compat.Brokers.Cluster;
 using Compat.Log;
 using Compat.Log.Epochs;
 using Compat.Log.Segments;
+using Compat.Platform;
 using Compat.Replication.Partitions;
 using Compat.Replication.Throttling;
 using Compat.Wire;
@@ -135,6 +136,13 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
         {
             // This fetch may have advanced the high watermark since the log was read.
             data.HighWatermark = partition.HighWatermark;
+
+            // A truncation can change sent pages that the follower has not received yet. It verifies checksums, and once its log has
+            // reached the leader's epoch it accepts no other. Consumers do neither.
+            if (target.LastFetchedEpoch >= 0 && target.LastFetchedEpoch == target.CurrentLeaderEpoch)
+            {
+                data.Records = ZeroCopyRecords.Mark(data.Records);
+            }
         }
 
         return data;

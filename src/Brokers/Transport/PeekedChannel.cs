@@ -31,6 +31,8 @@ internal sealed class PeekedChannel : IByteChannel
 
     public string? Refusal => Inner.Refusal;
 
+    public IFileSender? FileSender => Inner.FileSender;
+
     public IPEndPoint LocalEndPoint => Inner.LocalEndPoint;
 
     public IPEndPoint RemoteEndPoint => Inner.RemoteEndPoint;

@@ -6,6 +6,7 @@ namespace Compat.Brokers.Transport;
 /// <summary>
 /// The responses to send, in order: bytes in memory and records in files. Records are read in slices sized to what the channel accepts, into a buffer
 /// that is returned before any wait. A slow client's records therefore use no memory: they stay in the page cache, and unsent bytes are read again.
+/// <see cref="ZeroCopyRecords"/> are not read at all if the channel can send files.
 /// </summary>
 internal sealed class ResponseQueue
 {
@@ -26,6 +27,7 @@ internal sealed class ResponseQueue
     private int _source;
     private int _offset;
     private int _sliceBytes = MaxSliceBytes;
+    private bool _mayAvoidCopies;
 
     /// <summary>How many bytes are left to be sent.</summary>
     public long Bytes { get; private set; }
@@ -45,6 +47,7 @@ internal sealed class ResponseQueue
             _records.Add((_pieces.Count, records));
             _pieces.Add(default);
             Bytes += records.Size;
+            _mayAvoidCopies |= records is ZeroCopyRecords;
         }
     }
 
@@ -59,8 +62,7 @@ internal sealed class ResponseQueue
 
         while (Bytes > 0)
         {
-            int wanted = (int)Math.Min(Bytes, _sliceBytes);
-            int sent = SendSlice(channel, wanted);
+            (int sent, int wanted) = SendNext(channel);
             if (sent < 0)
             {
                 return false;
@@ -82,15 +84,63 @@ internal sealed class ResponseQueue
         _pieces.Clear();
         _records.Clear();
         Bytes = _piece = _source = _offset = 0;
+        _mayAvoidCopies = false;
     }
 
-    private int SendSlice(IByteChannel channel, int bytes)
+    private (int Sent, int Wanted) SendNext(IByteChannel channel)
+    {
+        int wanted = (int)Math.Min(Bytes, _sliceBytes);
+        if (!_mayAvoidCopies || channel.FileSender is not { } files)
+        {
+            return (SendSlice(channel, wanted), wanted);
+        }
+
+        int before = BytesBeforeZeroCopy(wanted);
+        if (before > 0)
+        {
+            return (SendSlice(channel, before, before < wanted ? files : null), before);
+        }
+
+        // This passes over empty pieces.
+        Skip(0);
+        IFileRecords records = ((ZeroCopyRecords)_records[_source].Source).File;
+        wanted = records.Size - _offset;
+        int sent = records.TrySend(files, _offset);
+        if (sent < 0)
+        {
+            // The file or the socket has failed, or the file system cannot send files. The copy finds out which.
+            _mayAvoidCopies = false;
+            return SendNext(channel);
+        }
+
+        Skip(sent);
+        return (sent, wanted);
+    }
+
+    private int BytesBeforeZeroCopy(int limit)
+    {
+        long bytes = -_offset;
+        for (int piece = _piece, source = _source; bytes < limit; piece++)
+        {
+            IRecordsSource? records = IsRecords(piece, source) ? _records[source++].Source : null;
+            if (records is ZeroCopyRecords)
+            {
+                return (int)Math.Max(bytes, 0);
+            }
+
+            bytes += records?.Size ?? _pieces[piece].Length;
+        }
+
+        return limit;
+    }
+
+    private int SendSlice(IByteChannel channel, int bytes, IFileSender? prefixOf = null)
     {
         byte[] slice = LastUsedPool.Shared.Rent(bytes);
         try
         {
             Read(slice.AsSpan(0, bytes));
-            int sent = channel.TrySend(slice.AsSpan(0, bytes));
+            int sent = prefixOf?.TrySendPrefix(slice.AsSpan(0, bytes)) ?? channel.TrySend(slice.AsSpan(0, bytes));
             Skip(Math.Max(sent, 0));
             return sent;
         }

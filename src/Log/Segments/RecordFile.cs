@@ -1,5 +1,6 @@
 using Compat.Log.Configuration;
 using Compat.Log.Storage;
+using Compat.Platform;
 
 namespace Compat.Log.Segments;
 
@@ -256,6 +257,13 @@ internal sealed class RecordFile(LogContext context, SegmentFiles files, int siz
     {
         using SharedFile file = AcquireForResponse();
         return file.File.Read(destination, position);
+    }
+
+    /// <summary>Like <see cref="ReadForResponse"/>, but sends the bytes; see <see cref="IFileRecords.TrySend"/>.</summary>
+    public int TrySendForResponse(IFileSender sender, long position, int count)
+    {
+        using SharedFile file = AcquireForResponse();
+        return file.File.Handle is { } handle ? sender.TrySend(handle, position, count) : IByteChannel.Failed;
     }
 
     private SharedFile AcquireToWrite(LogConfig config) => Acquire(config.Preallocate ? config.SegmentBytes : 0);

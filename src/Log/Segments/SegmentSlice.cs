@@ -1,4 +1,4 @@
-using Compat.Wire;
+using Compat.Platform;
 
 namespace Compat.Log.Segments;
 
@@ -10,7 +10,7 @@ namespace Compat.Log.Segments;
 /// <param name="cuts">The file's truncation count (<see cref="RecordFile.Cuts"/>) when the batches were found.</param>
 /// <param name="position">Where the batches begin.</param>
 /// <param name="size">Their bytes.</param>
-internal sealed class SegmentSlice(RecordFile file, int cuts, int position, int size) : IRecordsSource, IDisposable
+internal sealed class SegmentSlice(RecordFile file, int cuts, int position, int size) : IFileRecords, IDisposable
 {
     private int _released;
 
@@ -20,12 +20,15 @@ internal sealed class SegmentSlice(RecordFile file, int cuts, int position, int 
     {
         ObjectDisposedException.ThrowIf(Volatile.Read(ref _released) != 0, this);
         int read = file.ReadForResponse(destination, position + offset);
+        ThrowIfTruncated(isShort: read < destination.Length);
+    }
 
-        // Check after the read, because truncated batches may have been replaced before it.
-        if (read < destination.Length || file.IsTruncatedBelow(position + size, cuts))
-        {
-            throw new IOException("A segment was truncated while a part of it was being sent.");
-        }
+    public int TrySend(IFileSender sender, int offset)
+    {
+        ObjectDisposedException.ThrowIf(Volatile.Read(ref _released) != 0, this);
+        int sent = file.TrySendForResponse(sender, position + offset, size - offset);
+        ThrowIfTruncated(isShort: false);
+        return sent;
     }
 
     public void Dispose()
@@ -33,6 +36,15 @@ internal sealed class SegmentSlice(RecordFile file, int cuts, int position, int 
         if (Interlocked.Exchange(ref _released, 1) == 0)
         {
             file.RemoveResponse();
+        }
+    }
+
+    // Call it after the transfer, because truncated batches may have been replaced before it.
+    private void ThrowIfTruncated(bool isShort)
+    {
+        if (isShort || file.IsTruncatedBelow(position + size, cuts))
+        {
+            throw new IOException("A segment was truncated while a part of it was being sent.");
         }
     }
 }

@@ -10,6 +10,8 @@ internal sealed class FileSystemFile(SafeFileHandle handle, string path) : IStor
 {
     public long Length => RandomAccess.GetLength(handle);
 
+    public SafeFileHandle Handle => handle;
+
     public bool IsDeleted => FileStatus.IsDeleted(handle, path);
 
     public int Read(Span<byte> destination, long position)

@@ -1,3 +1,5 @@
+using Microsoft.Win32.SafeHandles;
+
 namespace Compat.Log.Storage;
 
 /// <summary>
@@ -7,6 +9,9 @@ public interface IStorageFile : IDisposable
 {
     /// <summary>The length in bytes.</summary>
     long Length { get; }
+
+    /// <summary>The operating system's handle, for sending without a copy; null if the file has none.</summary>
+    SafeFileHandle? Handle => null;
 
     /// <summary>Reads at a position until the destination is full or the file ends; returns the bytes read.</summary>
     int Read(Span<byte> destination, long position);

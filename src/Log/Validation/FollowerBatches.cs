@@ -9,9 +9,14 @@ namespace Compat.Log.Validation;
 internal readonly record struct FollowerBatches(ReadOnlyMemory<byte> Batches, AppendProblem? Problem)
 {
     /// <summary>Checks checksums and that offsets only grow.</summary>
+    /// <remarks>
+    /// A leader that is deposed while it sends without a copy can send its successor's batches instead of its own. Those have
+    /// another epoch: a later one, or an earlier one that the successor had not replicated.
+    /// </remarks>
     /// <param name="batches">The records of the response.</param>
     /// <param name="leaderEpoch">The epoch in which they were fetched.</param>
-    public static FollowerBatches Validate(ReadOnlyMemory<byte> batches, int leaderEpoch)
+    /// <param name="lastEpoch">The latest epoch of the follower's log.</param>
+    public static FollowerBatches Validate(ReadOnlyMemory<byte> batches, int leaderEpoch, int lastEpoch)
     {
         long lastOffset = -1;
         int taken = 0;
@@ -22,6 +27,11 @@ internal readonly record struct FollowerBatches(ReadOnlyMemory<byte> Batches, Ap
                 if (batch.PartitionLeaderEpoch > leaderEpoch)
                 {
                     break;
+                }
+
+                if (lastEpoch == leaderEpoch && batch.PartitionLeaderEpoch < leaderEpoch)
+                {
+                    return Refused(ErrorCode.CorruptMessage, $"The batch at offset {batch.BaseOffset} has epoch {batch.PartitionLeaderEpoch}, but follows epoch {lastEpoch}.");
                 }
 
                 if (!batch.IsCrcValid())

@@ -2,7 +2,7 @@ using System.Net;
 using System.Runtime.InteropServices;
 using Compat.Brokers.Transport;
 using Compat.Platform;
-using Compat.Wire;
+using Microsoft.Win32.SafeHandles;
 
 namespace Compat.Brokers.Tests.Transport;
 
@@ -17,7 +17,7 @@ public class ResponseQueueTests
         var random = new Random(seed);
         for (int run = 0; run < 100; run++)
         {
-            var channel = new MoodyChannel(random);
+            var channel = new MoodyChannel(random) { SendsFiles = run % 3 > 0 };
             var queue = new ResponseQueue();
             List<byte> expected = [];
             for (int i = random.Next(1, 8); i > 0; i--)
@@ -31,7 +31,8 @@ public class ResponseQueueTests
                 }
                 else
                 {
-                    queue.Add(new Records(bytes));
+                    var records = new Records(bytes) { CanBeSent = random.Next(10) > 0 };
+                    queue.Add(random.Next(2) == 0 ? records : new ZeroCopyRecords(records));
                 }
             }
 
@@ -59,6 +60,35 @@ public class ResponseQueueTests
         Assert.Equal(50_000_100 - 100_000 - ResponseQueue.WaitingBytes, queue.Bytes);
     }
 
+    [Theory]
+    [InlineData(true, true, 0, 30)]
+    [InlineData(true, false, 200_000, 0)]
+    [InlineData(false, true, 200_000, 0)]
+    public async Task Records_are_not_read_if_they_are_marked_and_the_channel_sends_files(bool sendsFiles, bool isMarked, int readBytes, int prefixBytes)
+    {
+        var channel = new MoodyChannel(new Random(1)) { Capacity = int.MaxValue, SendsFiles = sendsFiles };
+        Records[] records = [new(new byte[100_000]), new(new byte[100_000])];
+        var queue = new ResponseQueue();
+        queue.Add(new byte[10]);
+        queue.Add(isMarked ? new ZeroCopyRecords(records[0]) : records[0]);
+        queue.Add(new byte[20]);
+        queue.Add(isMarked ? new ZeroCopyRecords(records[1]) : records[1]);
+        queue.Add(new byte[3]);
+
+        Assert.True(await queue.SendAsync(channel));
+
+        // The last bytes must not be a prefix, because the kernel would hold them back.
+        Assert.Equal((200_033, readBytes, prefixBytes), (channel.Sent.Count, records.Sum(each => each.ReadBytes), channel.PrefixBytes));
+    }
+
+    [Fact]
+    public async Task A_channel_that_fails_during_a_send_without_a_copy_ends_the_sending()
+    {
+        var queue = new ResponseQueue();
+        queue.Add(new ZeroCopyRecords(new Records(new byte[50])));
+        Assert.False(await queue.SendAsync(new MoodyChannel(new Random(1)) { Capacity = IByteChannel.Failed, SendsFiles = true }));
+    }
+
     [Fact]
     public async Task A_channel_that_fails_ends_the_sending()
     {
@@ -67,16 +97,32 @@ public class ResponseQueueTests
         Assert.False(await queue.SendAsync(new MoodyChannel(new Random(1)) { Capacity = IByteChannel.Failed }));
     }
 
-    private sealed class Records(byte[] bytes) : IRecordsSource
+    private sealed class Records(byte[] bytes) : IFileRecords
     {
+        public bool CanBeSent { get; init; } = true;
+
+        public int ReadBytes { get; private set; }
+
         public int Size => bytes.Length;
 
-        public void Read(int offset, Span<byte> destination) => bytes.AsSpan(offset, destination.Length).CopyTo(destination);
+        public void Read(int offset, Span<byte> destination)
+        {
+            bytes.AsSpan(offset, destination.Length).CopyTo(destination);
+            ReadBytes += destination.Length;
+        }
+
+        public int TrySend(IFileSender sender, int offset) => CanBeSent ? ((MoodyChannel)sender).TrySend(bytes.AsSpan(offset)) : IByteChannel.Failed;
     }
 
     /// <summary>Takes as much at once as it likes, or always the same.</summary>
-    private sealed class MoodyChannel(Random random) : IByteChannel
+    private sealed class MoodyChannel(Random random) : IByteChannel, IFileSender
     {
+        public bool SendsFiles { get; init; }
+
+        public IFileSender? FileSender => SendsFiles ? this : null;
+
+        public int PrefixBytes { get; private set; }
+
         public int? Capacity { get; init; }
 
         public List<byte> Sent { get; } = [];
@@ -97,6 +143,15 @@ public class ResponseQueueTests
             Sent.AddRange(bytes[..Math.Max(taken, 0)]);
             return taken;
         }
+
+        public int TrySendPrefix(ReadOnlySpan<byte> bytes)
+        {
+            int taken = TrySend(bytes);
+            PrefixBytes += taken;
+            return taken;
+        }
+
+        public int TrySend(SafeFileHandle file, long position, int count) => throw new NotSupportedException("The records of these tests have no file.");
 
         public ValueTask<bool> SendAsync(IReadOnlyList<ReadOnlyMemory<byte>> segments)
         {

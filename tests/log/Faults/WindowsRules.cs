@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Compat.Log.Storage;
+using Microsoft.Win32.SafeHandles;
 
 namespace Compat.Log.Tests.Faults;
 
@@ -302,6 +303,8 @@ internal sealed partial class WindowsRules(IStorage files) : IStorage
 
     private sealed class WindowsFile(WindowsRules rules, IStorageFile file, OpenFile open) : IStorageFile
     {
+        public SafeFileHandle? Handle => file.Handle;
+
         public long Length => file.Length;
 
         public int Read(Span<byte> destination, long position) => file.Read(destination, position);

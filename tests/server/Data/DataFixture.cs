@@ -49,6 +49,7 @@ internal sealed class DataFixture : IAsyncDisposable
         AddTopic(Topic, TopicId, partitions, config);
         _deadlines = new DeadlineQueue(Time);
         var lookup = new PartitionLookup(Registry, () => _image, (broker, _) => ($"host{broker}", 9000 + broker));
+        Reader = new FetchReader(lookup, preferred: null, throttle: null);
         Sessions = new FetchSessionCache(slots: 10, Time, new Random(1));
         _server = new TestServer(
             Time,
@@ -69,6 +70,8 @@ internal sealed class DataFixture : IAsyncDisposable
     public PartitionRegistry Registry { get; }
 
     public RecordingIsrChanges IsrChanges { get; } = new();
+
+    public FetchReader Reader { get; }
 
     public FetchSessionCache Sessions { get; }
 

@@ -1,5 +1,7 @@
+using Compat.Brokers.Fetching;
 using Compat.Log;
 using Compat.Log.Configuration;
+using Compat.Platform;
 using Compat.Replication.Partitions;
 using Compat.Server.Tests.Transport;
 using Compat.Wire;
@@ -47,6 +49,31 @@ public sealed class FollowerFetchTests
 
         Assert.InRange(data.Records.Size, batch.Length, 19 * batch.Length);
         Assert.Equal(0, data.Records.Size % batch.Length);
+    }
+
+    [Theory]
+    [InlineData(true, DataFixture.LeaderEpoch, 70_000, true)]
+    [InlineData(true, DataFixture.LeaderEpoch, 100, false)]
+    [InlineData(true, DataFixture.LeaderEpoch - 1, 70_000, false)]
+    [InlineData(true, -1, 70_000, false)]
+    [InlineData(false, DataFixture.LeaderEpoch, 70_000, false)]
+    public async Task Only_a_follower_that_has_reached_the_leaders_epoch_gets_large_records_without_a_copy(
+        bool isFollower, int lastEpoch, int valueBytes, bool isZeroCopy)
+    {
+        await using var fixture = new DataFixture();
+        Partition partition = Replicated(fixture, isr: [1]);
+        partition.AppendAsLeader(fixture.Batch(new string('x', valueBytes)), 1, AppendOrigin.Client);
+        var target = new FetchTarget(new FetchKey("", TopicId, 0), FetchOffset: 0, 1_000_000, DataFixture.LeaderEpoch, lastEpoch);
+        var plan = new FetchPlan([target], FetchIsolation.LogEnd, MinBytes: 1, 1_000_000, Version)
+        {
+            Replica = isFollower ? new FetchingReplica(Follower, 12, 1) : null,
+        };
+
+        using FetchRead read = fixture.Reader.Read(plan, isArrival: false);
+
+        RecordsPayload records = Assert.Single(read.Results).Data.Records;
+        Assert.True(records.Size > valueBytes);
+        Assert.Equal(isZeroCopy, records.Source is ZeroCopyRecords);
     }
 
     [Fact]
