@@ -34,6 +34,7 @@ internal sealed class SocketChannelListener : IChannelListener
     private readonly Socket _socket;
     private readonly SocketOptions _options;
     private readonly SocketTransferPool _senders = new();
+    private LocalPacing? _pacing;
 
     private SocketChannelListener(Socket socket, SocketOptions options)
     {
@@ -88,6 +89,7 @@ internal sealed class SocketChannelListener : IChannelListener
     public void Listen()
     {
         ShareAddress(_socket, isShared: true);
+        _pacing ??= LocalPacing.TryDisable(_socket);
         _socket.Listen(Math.Max(_options.BacklogSize, MinBacklog));
     }
 
@@ -105,6 +107,7 @@ internal sealed class SocketChannelListener : IChannelListener
                     return new AcceptResult(null, $"all but the last {ReservedHandles} file handles are in use");
                 }
 
+                _pacing?.OnAccepted(socket);
                 return new AcceptResult(new SocketChannel(socket, _options, _senders), null);
             }
             catch (ObjectDisposedException)

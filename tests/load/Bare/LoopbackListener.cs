@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Compat.Brokers.Transport;
 
 namespace Compat.Load.Bare;
 
@@ -14,6 +15,7 @@ internal sealed class LoopbackListener : IDisposable
     {
         _serve = serve;
         _listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        _ = LocalPacing.TryDisable(_listener);
         _listener.Listen(512);
         new Thread(Accept) { IsBackground = true, Name = "accept" }.Start();
     }
