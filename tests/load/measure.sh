@@ -3,9 +3,10 @@
 #
 #   tests/load/measure.sh [--baseline BASELINE] [--rounds N] [--quick] PROGRAM [SCENARIO...]
 #
-# Each scenario gets new brokers and alternates between them, backwards in every other round. A figure is the median of the rounds. A ratio is
-# the median of the rounds' ratios, PROGRAM divided by the other, followed by the 95 % confidence interval of that median.
-# --rounds replaces each scenario's number of rounds. --quick only shows that the scenarios work.
+# Each scenario runs in four passes with new brokers, because two processes of one binary can differ. A pass alternates between the brokers,
+# backwards in every other round. A figure is the median of all rounds. A ratio is the median of the rounds' ratios, PROGRAM divided by the
+# other, followed by the 95 % confidence interval of that median.
+# --rounds runs one pass with that number of rounds. --quick only shows that the scenarios work.
 # It needs jq and openssl. COMPAT_LOAD names a built compat-load; without it, the script builds one.
 set -euo pipefail
 
@@ -42,6 +43,8 @@ load=${COMPAT_LOAD:-$(dirname "$0")/bin/Release/net10.0/compat-load}
 work=$(mktemp --directory)
 port=$((20000 + RANDOM % 10000))
 status=0
+passes=4
+[ -z "$quick$given_rounds" ] || passes=1
 trap 'stop_servers; rm -rf "$work"' EXIT
 
 # Deleted topics leave the page cache at once. Brokers that run side by side cannot share the schema registry's port.
@@ -97,10 +100,10 @@ start_brokers() {
 }
 
 start_bare() {
-    "$load" bare --directory "$work/run/bare" "$@" >"$work/run/bare.log" 2>&1 &
+    "$load" bare --directory "$work/run/bare" "$@" >"$work/run/bare-$pass.log" 2>&1 &
     pids[bare]=$!
-    await '^127' "$work/run/bare.log"
-    addresses[bare]=$(head --lines=1 "$work/run/bare.log")
+    await '^127' "$work/run/bare-$pass.log"
+    addresses[bare]=$(head --lines=1 "$work/run/bare-$pass.log")
 }
 
 stop_servers() {
@@ -126,8 +129,9 @@ alternate() {
     run "${@:2}" --rounds "$(rounds "$1")" --json "${targets[@]}" >>"$work/run/results"
 }
 
-# timed ROUNDS SECONDS WARM_MEGABYTES ARGUMENT...
-timed() { alternate "$1" "${@:4}" --warmup "$(either 0.5 0.1)" --seconds "$(either "$2" 0.2)" --warm-memory "$(either "$3" 0)"; }
+# timed ROUNDS SECONDS ARGUMENT...
+# Rounds that write are short, so that they reuse the pages that the previous round's topic freed. A virtual machine's host takes idle pages back.
+timed() { alternate "$1" "${@:3}" --warmup "$(either 0.2 0.1)" --seconds "$(either "$2" 0.2)"; }
 
 # alternate_starts ROUNDS ARGUMENT... runs a scenario that starts its own broker, with each program in turn.
 alternate_starts() {
@@ -142,8 +146,9 @@ alternate_starts() {
     done
 }
 
-# row NAME FILTER prints one figure. FILTER is a jq expression for the JSON line of one round.
+# row NAME FILTER prints one figure after the last pass. FILTER is a jq expression for the JSON line of one round.
 row() {
+    [ "$pass" -eq "$passes" ] || return 0
     jq --slurp --raw-output --arg scenario "$scenario" --arg name "$1" "def figure: $2;"'
         def median: sort | if length == 0 then null else (.[(length - 1) / 2 | floor] + .[length / 2 | floor]) / 2 end;
         def digits: if . == null then "" elif . == 0 then 0 else pow(10; 2 - (log10 | floor)) as $scale
@@ -172,58 +177,58 @@ measure() {
     case $1 in
         produce)
             start_brokers 1 && start_bare
-            timed 12 1 1500 produce --size 1024
+            timed 8 0.5 produce --size 1024
             throughput && peak_memory
             ;;
         small)
             start_brokers 1
-            timed 30 0.5 400 produce --size 100
+            timed 14 0.5 produce --size 100
             throughput
             ;;
         frames)
             start_brokers 1 && start_bare
-            timed 6 1.5 3000 frames --partitions 1 --together 1 --size 1024
+            timed 8 0.5 frames --partitions 1 --together 1 --size 1024
             row 'MB/s' '.steps[0].bytes / .seconds / 1048576'
             row 'slowest request, ms' '.steps[0].latencyMs.p100'
             ;;
         consume)
             start_brokers 1
-            timed 6 2 0 consume --size 1024 --records "$(either 1000000 20000)"
+            timed 6 0.5 consume --size 1024 --records "$(either 500000 20000)"
             throughput
             ;;
         roundtrip)
             start_brokers 1
-            timed 60 0.25 0 roundtrip
+            timed 24 0.25 roundtrip
             row 'records/s' '.steps[0].ratePerSecond' && latency
             ;;
         endtoend)
             start_brokers 1
-            timed 16 0.5 0 endtoend --rate 1000
+            timed 6 0.5 endtoend --rate 1000
             latency 1
             ;;
         transactions)
             start_brokers 1
-            timed 12 1 700 produce --size 1024 --acks all --transaction 1000
+            timed 8 0.5 produce --size 1024 --acks all --transaction 1000
             throughput
             ;;
         commit)
             start_brokers 1
-            timed 16 0.5 0 commit
+            timed 6 0.5 commit
             latency
             ;;
         share)
             start_brokers 1
-            timed 6 1 0 share --copies 10 --records "$(either 6000000 1500000)"
+            timed 4 0.5 share --copies 10 --records "$(either 3000000 1500000)"
             throughput
             ;;
         groups)
             start_brokers 1
-            alternate 16 groups --groups "$(either 100 5)" --members 10
+            alternate 8 groups --groups "$(either 100 5)" --members 10
             row 'until all are assigned, s' '.figures["seconds until all had settled"]'
             ;;
         topics)
             # Each round has new brokers and deletes nothing: ext4 creates files more slowly after as many were deleted.
-            for _ in $(seq "$(rounds 6)"); do
+            for _ in $(seq "$(rounds 2)"); do
                 start_brokers 1
                 given_rounds=1 alternate 1 topics --topics "$(either 1000 20)" --partitions 10 --per-request 100 --keep
                 stop_servers
@@ -237,32 +242,32 @@ measure() {
             cat "$work/run/key.pem" "$work/run/certificate.pem" >"$work/run/keystore.pem"
             start_brokers 1 SSL --override ssl.keystore.type=PEM --override "ssl.keystore.location=$work/run/keystore.pem" \
                 --override ssl.truststore.type=PEM --override "ssl.truststore.location=$work/run/certificate.pem"
-            timed 12 1 1500 produce --topic tls --size 1024 --copies 2 --setting security.protocol=ssl --setting "ssl.ca.location=$work/run/certificate.pem"
+            timed 6 0.5 produce --topic tls --size 1024 --copies 2 --setting security.protocol=ssl --setting "ssl.ca.location=$work/run/certificate.pem"
             throughput
             ;;
         replicated)
             start_brokers 3 && start_bare --replication 3 --partitions 6
-            timed 10 1.5 2500 produce --acks all --replication 3 --partitions 6 --size 1024
+            timed 14 0.5 produce --acks all --replication 3 --partitions 6 --size 1024
             throughput && row 'p99, ms' '.steps[0].latencyMs.p99' && peak_memory
             ;;
         replicated-roundtrip)
             start_brokers 3 && start_bare --replication 3
-            timed 20 0.25 0 roundtrip --acks all --replication 3
+            timed 8 0.25 roundtrip --acks all --replication 3
             row 'records/s' '.steps[0].ratePerSecond' && latency
             ;;
         start)
-            alternate_starts 8 start --starts 1 --settle 0.15
+            alternate_starts 6 start --starts 1 --settle 0.15
             row 'until the first record, ms' '.steps[0].latencyMs.p50'
             row 'memory after it, MB' '.figures["idle MB"]'
             ;;
         restart)
-            alternate_starts 6 restart --topics "$(either 1000 20)" --partitions 10 --per-request 100
+            alternate_starts 2 restart --topics "$(either 1000 20)" --partitions 10 --per-request 100
             row 'until all have leaders, s' '.figures["seconds until ready"]'
             row 'memory, MB' '.figures["MB after"]'
             ;;
         failover)
             for label in "${labels[@]}"; do
-                run failover --command "${programs[$label]} ${common[*]}" --rounds "$(rounds 7)" >"$work/run/failover"
+                run failover --command "${programs[$label]} ${common[*]}" --rounds "$(rounds 2)" >"$work/run/failover"
                 sed --quiet "s/^round [0-9]*: \(.*\) s/{\"target\":\"$label\",\"seconds\":\1}/p" "$work/run/failover" >>"$work/run/results"
             done
             row 'kill -9 of a leader until the next record, s' .seconds
@@ -275,8 +280,10 @@ echo '|---|---|---|---|---|---|---|'
 for scenario; do
     mkdir "$work/run"
     began=$SECONDS
-    measure "$scenario"
-    stop_servers
+    for pass in $(seq "$passes"); do
+        measure "$scenario"
+        stop_servers
+    done
     rm -rf "$work/run"
     echo "measure.sh: $scenario took $((SECONDS - began)) s" >&2
 done
