@@ -23,7 +23,10 @@ public sealed partial class GroupCoordinator
 
         SharePartitionId[] ids = partitions is null ? [.. IdsOf(groupId, known.Partitions)] : [.. partitions.Select(each => new SharePartitionId(groupId, each.TopicId, each.Partition))];
         ShareStateResult[] states = await Task.WhenAll(ids.Select(_environment.ShareStates.SummarizeAsync)).ConfigureAwait(false);
-        return (ApiError.None, [.. ids.Zip(states)]);
+
+        // Members are assigned a partition before its initialization is confirmed. It is listed as soon as it has a start offset.
+        return (ApiError.None, [.. ids.Zip(states).Where(each =>
+            partitions is not null || each.Second.StartOffset != ShareState.NoStartOffset || !known.Unconfirmed.Contains(each.First.TopicId, each.First.Partition))]);
     }
 
     /// <summary>Sets the start offsets of an empty share group. It creates the group if necessary.</summary>

@@ -36,10 +36,9 @@ internal sealed partial class GroupShard
         };
     }
 
-    private SharePartitionsResult PartitionsOf(string groupId) => new(ApiError.None)
-    {
-        Partitions = _groups.ContainsKey(groupId) ? _progress.GetValueOrDefault(groupId)?.Started ?? PartitionSet<Uuid>.Empty : PartitionSet<Uuid>.Empty,
-    };
+    private SharePartitionsResult PartitionsOf(string groupId) => _groups.ContainsKey(groupId) && _progress.TryGetValue(groupId, out ShareProgress? progress)
+        ? new SharePartitionsResult(ApiError.None) { Partitions = progress.Started.Union(progress.Starting), Unconfirmed = progress.Starting }
+        : new SharePartitionsResult(ApiError.None);
 
     private SharePartitionsResult Alter(in ShareOffsetsCall call, Turn turn)
     {
@@ -99,6 +98,9 @@ internal sealed record SharePartitionsResult(ApiError Error)
 {
     /// <summary>The partitions.</summary>
     public PartitionSet<Uuid> Partitions { get; init; } = PartitionSet<Uuid>.Empty;
+
+    /// <summary>Those of the partitions whose state may not exist yet.</summary>
+    public PartitionSet<Uuid> Unconfirmed { get; init; } = PartitionSet<Uuid>.Empty;
 
     /// <summary>The group's epoch.</summary>
     public int Epoch { get; init; }

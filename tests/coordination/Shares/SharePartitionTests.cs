@@ -30,7 +30,7 @@ public sealed class SharePartitionTests : IDisposable
     public SharePartitionTests()
     {
         _deadlines = new DeadlineQueue(_time);
-        _states.StartAsync(new ShareStateStart(Id, 0, -1));
+        _ = _states.StartAsync(new ShareStateStart(Id, 0, -1));
     }
 
     public void Dispose()

@@ -12,6 +12,9 @@ internal sealed class TestShareStates : IShareStates
     /// <summary>What all calls are refused with.</summary>
     public ErrorCode Refusal { get; set; }
 
+    /// <summary>Delays the responses to initializations, but not their effect.</summary>
+    public Task StartResponses { get; set; } = Task.CompletedTask;
+
     /// <summary>How many calls were refused.</summary>
     public int Refused { get; private set; }
 
@@ -35,15 +38,12 @@ internal sealed class TestShareStates : IShareStates
         }
     }
 
-    public Task<ShareStateResult> StartAsync(ShareStateStart call) => Answer(() =>
+    public async Task<ShareStateResult> StartAsync(ShareStateStart call)
     {
-        if (!_states.TryGetValue(call.Id, out (ShareStateResult State, DeliveredBatches Batches) known) || known.State.StateEpoch < call.StateEpoch)
-        {
-            _states[call.Id] = (new ShareStateResult { StateEpoch = call.StateEpoch, LeaderEpoch = known.State?.LeaderEpoch ?? 0, StartOffset = call.StartOffset }, new DeliveredBatches());
-        }
-
-        return ShareStateResult.Done;
-    });
+        ShareStateResult result = await Answer(() => Start(call));
+        await StartResponses;
+        return result;
+    }
 
     public Task<ShareStateResult> ReadAsync(ShareStateRead call) => Answer(() =>
     {
@@ -90,6 +90,16 @@ internal sealed class TestShareStates : IShareStates
         _states.Remove(id);
         return ShareStateResult.Done;
     });
+
+    private ShareStateResult Start(ShareStateStart call)
+    {
+        if (!_states.TryGetValue(call.Id, out (ShareStateResult State, DeliveredBatches Batches) known) || known.State.StateEpoch < call.StateEpoch)
+        {
+            _states[call.Id] = (new ShareStateResult { StateEpoch = call.StateEpoch, LeaderEpoch = known.State?.LeaderEpoch ?? 0, StartOffset = call.StartOffset }, new DeliveredBatches());
+        }
+
+        return ShareStateResult.Done;
+    }
 
     private Task<ShareStateResult> Answer(Func<ShareStateResult> answer)
     {

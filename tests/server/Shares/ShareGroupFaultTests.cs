@@ -76,7 +76,7 @@ public class ShareGroupFaultTests
     [Fact]
     public async Task A_topic_that_is_created_again_is_a_new_one_to_the_group()
     {
-        await using MemoryBroker broker = await MemoryBroker.StartAsync();
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(Retention);
         using TestClient client = await broker.ConnectAsync();
         var member = new ShareMember(broker, client, "m");
         await member.ConfigureAsync(("share.auto.offset.reset", "earliest"));

@@ -19,8 +19,10 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
     // A group is created in epoch 1, and its first members raise the epoch to 2.
     private const int FirstAssignedEpoch = 2;
 
-    private PartitionSet<Uuid> _starting = PartitionSet<Uuid>.Empty;
     private ImmutableHashSet<Uuid> _deleting = [];
+
+    /// <summary>The partitions whose initialization is not confirmed. Members may read some of them already.</summary>
+    public PartitionSet<Uuid> Starting { get; private set; } = PartitionSet<Uuid>.Empty;
 
     /// <summary>The partitions whose state is initialized.</summary>
     public PartitionSet<Uuid> Started { get; private set; } = PartitionSet<Uuid>.Empty;
@@ -29,14 +31,14 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
     public bool IsDeleting => !_deleting.IsEmpty;
 
     /// <summary>Whether nothing is logged.</summary>
-    public bool IsEmpty => _starting.IsEmpty && Started.IsEmpty && _deleting.IsEmpty;
+    public bool IsEmpty => Starting.IsEmpty && Started.IsEmpty && _deleting.IsEmpty;
 
     private TopicsImage Topics => environment.Metadata.Image.Topics;
 
     /// <summary>Applies a record.</summary>
     public void Apply(ShareGroupStatePartitionMetadataValue? value)
     {
-        _starting = SetOf(value?.InitializingTopics);
+        Starting = SetOf(value?.InitializingTopics);
         Started = SetOf(value?.InitializedTopics);
         _deleting = [.. (value?.DeletingTopics ?? []).Select(topic => topic.TopicId)];
     }
@@ -49,9 +51,9 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
             turn.AfterCommit(new RestoreWork(this, epoch, Started));
         }
 
-        if (!_starting.IsEmpty)
+        if (!Starting.IsEmpty)
         {
-            turn.AfterCommit(new StartWork(this, epoch, _starting, _starting.Where((topicId, partition) => IsAdded(Started[topicId], partition, epoch))));
+            turn.AfterCommit(new StartWork(this, epoch, Starting, Starting.Where((topicId, partition) => IsAdded(Started[topicId], partition, epoch))));
         }
 
         if (!_deleting.IsEmpty)
@@ -70,9 +72,9 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
     /// <param name="turn">The turn.</param>
     public void Start(PartitionSet<Uuid> partitions, Func<Uuid, bool> isNewTopic, int epoch, Turn turn)
     {
-        PartitionSet<Uuid> known = Started.Union(_starting);
+        PartitionSet<Uuid> known = Started.Union(Starting);
         PartitionSet<Uuid> added = partitions.Except(known);
-        if (!added.IsEmpty && TryLog(_starting.Union(added), Started, _deleting, turn))
+        if (!added.IsEmpty && TryLog(Starting.Union(added), Started, _deleting, turn))
         {
             PartitionSet<Uuid> fromStart = added.Where((topicId, partition) => isNewTopic(topicId) || IsAdded(known[topicId], partition, epoch));
             turn.AfterCommit(new StartWork(this, epoch, added, fromStart));
@@ -80,20 +82,20 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
     }
 
     /// <summary>Records that the state of these partitions is initialized.</summary>
-    public void NoteStarted(PartitionSet<Uuid> partitions, Turn turn) => TryLog(_starting.Except(partitions), Started.Union(partitions), _deleting, turn);
+    public void NoteStarted(PartitionSet<Uuid> partitions, Turn turn) => TryLog(Starting.Except(partitions), Started.Union(partitions), _deleting, turn);
 
     /// <summary>Deletes the state of some topics.</summary>
     public void Delete(IReadOnlyCollection<Uuid> topicIds, Turn turn)
     {
-        PartitionSet<Uuid> deleted = Started.Union(_starting).Where((topicId, _) => topicIds.Contains(topicId));
-        if (!deleted.IsEmpty && TryLog(_starting.Except(deleted), Started.Except(deleted), _deleting.Union(topicIds), turn))
+        PartitionSet<Uuid> deleted = Started.Union(Starting).Where((topicId, _) => topicIds.Contains(topicId));
+        if (!deleted.IsEmpty && TryLog(Starting.Except(deleted), Started.Except(deleted), _deleting.Union(topicIds), turn))
         {
             turn.AfterCommit(new DeleteWork(this, topicIds, deleted));
         }
     }
 
     /// <summary>Deletes all state, because the group is deleted.</summary>
-    public void Delete(Turn turn) => Delete([.. Started.Union(_starting).Select(topic => topic.Key)], turn);
+    public void Delete(Turn turn) => Delete([.. Started.Union(Starting).Select(topic => topic.Key)], turn);
 
     /// <summary>Whether a partition was added to a topic that members have read. An administrator may have chosen some partitions for a group without members.</summary>
     private static bool IsAdded(ImmutableArray<int> known, int partition, int epoch) => epoch > FirstAssignedEpoch && !known.IsEmpty && partition > known[^1];
@@ -156,7 +158,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
         public override void Finish(Turn turn)
         {
             // Partitions deleted in the meantime have no state. The next group initializes them again.
-            PartitionSet<Uuid> begun = partitions.Intersect(progress._starting);
+            PartitionSet<Uuid> begun = partitions.Intersect(progress.Starting);
             if (!begun.IsEmpty)
             {
                 progress.NoteStarted(begun, turn);
@@ -220,7 +222,7 @@ internal sealed partial class ShareProgress(string groupId, GroupEnvironment env
         }
 
         public override void Finish(Turn turn) =>
-            progress.TryLog(progress._starting, progress.Started, progress._deleting.Except(topicIds), turn);
+            progress.TryLog(progress.Starting, progress.Started, progress._deleting.Except(topicIds), turn);
     }
 
     private IShareStates States => environment.ShareStates;

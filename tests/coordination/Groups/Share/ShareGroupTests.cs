@@ -35,6 +35,25 @@ public sealed class ShareGroupTests : IDisposable
         Assert.Equal(ErrorCode.UnknownMemberId, (await Heartbeat("d", 7, "nobody")).ErrorCode);
     }
 
+    /// <summary>A member can read a partition before the group coordinator has the responses of all share coordinators.</summary>
+    [Fact]
+    public async Task A_partition_that_was_read_is_described_before_its_initialization_is_logged()
+    {
+        var responses = new TaskCompletionSource();
+        _fixture.ShareStates.StartResponses = responses.Task;
+        int epoch = (await Heartbeat("a", 0)).MemberEpoch;
+        await TransactionFixture.UntilAsync(() => _fixture.ShareStates.Started.Count == 2);
+        Assert.Equal(0, await Described());
+
+        var read = new SharePartitionId("g", CoordinatorFixture.TopicId, 1);
+        await _fixture.ShareStates.WriteAsync(new ShareStateWrite(read, epoch, 0, 7, 0, []));
+        (_, List<(SharePartitionId Id, ShareStateResult State)> partitions) = await _fixture.Coordinator.DescribeShareOffsetsAsync("g", null);
+        Assert.Equal([(read, 7L)], partitions.Select(each => (each.Id, each.State.StartOffset)));
+
+        responses.SetResult();
+        await Eventually.True(async () => await Described() == 2);
+    }
+
     /// <summary>A broker may hear of a new topic a moment later than the group.</summary>
     [Fact]
     public async Task Progress_is_begun_again_where_the_topic_was_not_known_yet()
