@@ -1,6 +1,8 @@
+using System.Buffers.Binary;
 using System.Net;
 using Compat.Platform;
 using Compat.Server.Tests.Hosting;
+using Compat.Wire;
 
 namespace Compat.Server.Tests.Redriving;
 
@@ -10,7 +12,10 @@ internal sealed class MortalDialer(MemoryBroker broker, int requests = int.MaxVa
     private readonly TaskCompletionSource _death = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _left = requests;
 
-    /// <summary>Completes when the process is dead and its last request on its way. One that is sent later could fence those who come after it.</summary>
+    /// <summary>
+    /// Completes when the process is dead and its last request is sent. For InitProducerId it waits for the response, because the broker could
+    /// otherwise handle that request after the next process's, and fence the next process.
+    /// </summary>
     public Task Death => _death.Task;
 
     private bool IsDead => Volatile.Read(ref _left) <= 0;
@@ -20,6 +25,8 @@ internal sealed class MortalDialer(MemoryBroker broker, int requests = int.MaxVa
 
     private sealed class MortalChannel(MortalDialer process, IByteChannel channel) : IByteChannel
     {
+        private volatile bool _diesAtResponse;
+
         public IPEndPoint LocalEndPoint => channel.LocalEndPoint;
 
         public IPEndPoint RemoteEndPoint => channel.RemoteEndPoint;
@@ -29,6 +36,11 @@ internal sealed class MortalDialer(MemoryBroker broker, int requests = int.MaxVa
         public async ValueTask<int> ReceiveAsync(Memory<byte> buffer)
         {
             int received = await channel.ReceiveAsync(buffer);
+            if (_diesAtResponse)
+            {
+                process._death.TrySetResult();
+            }
+
             return process.IsDead ? IByteChannel.Failed : received;
         }
 
@@ -37,10 +49,15 @@ internal sealed class MortalDialer(MemoryBroker broker, int requests = int.MaxVa
         public async ValueTask<bool> SendAsync(IReadOnlyList<ReadOnlyMemory<byte>> segments)
         {
             int left = Interlocked.Decrement(ref process._left);
+            if (left == 0)
+            {
+                _diesAtResponse = (ApiKey)BinaryPrimitives.ReadInt16BigEndian(segments[0].Span[sizeof(int)..]) == ApiKey.InitProducerId;
+            }
+
             bool isSent = left >= 0 && await channel.SendAsync(segments);
 
             // The last request is carried out, and nobody hears the answer.
-            if (left == 0)
+            if (left == 0 && !_diesAtResponse)
             {
                 process._death.SetResult();
             }
