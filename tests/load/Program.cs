@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Compat.Load.Cluster;
 using Compat.Load.CommandLine;
 using Compat.Load.Failover;
@@ -29,4 +30,9 @@ catch (ArgumentException exception)
 {
     Console.Error.WriteLine($"compat-load: {exception.Message}");
     return 2;
+}
+catch (Exception exception) when (exception is SocketException or IOException)
+{
+    Console.Error.WriteLine($"compat-load: the run ended early: {exception.Message.TrimEnd('.')}. Check the broker's address and its log.");
+    return 3;
 }
