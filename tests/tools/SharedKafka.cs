@@ -23,7 +23,9 @@ public sealed class SharedKafka : IAsyncLifetime
         return name;
     }
 
-    public async ValueTask InitializeAsync() => Kafka = await TestKafka.StartAsync();
+    /// <summary>Many tests write records with timestamps of 1970. The retention check, which first runs after 30 s, would delete them.</summary>
+    public async ValueTask InitializeAsync() =>
+        Kafka = await TestKafka.StartAsync(new TestKafkaOptions { Settings = new Dictionary<string, string> { ["log.retention.ms"] = "-1" } });
 
     public ValueTask DisposeAsync() => Kafka.DisposeAsync();
 }
