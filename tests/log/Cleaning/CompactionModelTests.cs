@@ -34,7 +34,7 @@ public class CompactionModelTests
     [Fact]
     public void No_crash_at_any_step_of_a_cleaning_loses_or_moves_anything() => Sample(isLyingDevice: false);
 
-    /// <summary>A sample is random, and can lack a cleaning that rewrites a segment. So samples repeat until one finds the fault.</summary>
+    /// <summary>A sample is random and can miss the fault, so samples repeat until one finds it.</summary>
     [Fact]
     public void The_model_finds_a_cleaning_that_was_put_in_place_before_it_was_on_the_device() => Assert.ThrowsAny<CsCheckException>(() =>
     {
