@@ -8,6 +8,11 @@ namespace Compat.Log.Storage;
 /// <summary>A file of the operating system, by <c>pread</c> and <c>pwrite</c>.</summary>
 internal sealed class FileSystemFile(SafeFileHandle handle, string path) : IStorageFile
 {
+    private const long NothingWritten = long.MaxValue;
+
+    // The lowest position that this handle has written since its last flush. It only paces the flush, so a lost update is harmless.
+    private long _writtenFrom = NothingWritten;
+
     public long Length => RandomAccess.GetLength(handle);
 
     public SafeFileHandle Handle => handle;
@@ -36,6 +41,7 @@ internal sealed class FileSystemFile(SafeFileHandle handle, string path) : IStor
         try
         {
             RandomAccess.Write(handle, source, position);
+            _writtenFrom = Math.Min(_writtenFrom, position);
         }
         catch (IOException exception) when (FileSystemStorage.IsFull(exception))
         {
@@ -45,7 +51,15 @@ internal sealed class FileSystemFile(SafeFileHandle handle, string path) : IStor
 
     public void Truncate(long length) => RandomAccess.SetLength(handle, length);
 
-    public void Flush() => FileSystemStorage.Flush(handle, path);
+    public void Flush()
+    {
+        if (Interlocked.Exchange(ref _writtenFrom, NothingWritten) is not NothingWritten and long from)
+        {
+            SlicedFlush.Run(handle, path, from, Length);
+        }
+
+        FileSystemStorage.Flush(handle, path);
+    }
 
     public void StartFlush(long position, long length) => FileSystemStorage.StartFlush(handle, position, length);
 
