@@ -22,7 +22,7 @@ internal static class ApiHandlerList
     {
         BrokerConfig config = parts.Options.Config;
         ApiHandlers? handlers = null;
-        return handlers = Guard(parts, isController: false,
+        return handlers = new ApiHandlers(() => Guard(parts, isController: false,
         [
             .. Common(parts, ApiListeners.Broker, () => handlers!)
                 .Select(handler => ApiCatalog.Get(handler.Key).IsForwarded ? handler.ForwardedBy(parts.Requests.Forwarder) : handler),
@@ -46,14 +46,14 @@ internal static class ApiHandlerList
                 Listeners = ListenerChanges(parts),
             },
             new DescribeClusterHandler(ViewOf(parts), () => parts.Views.Clients.Connections, parts.Registry.OpenFor, parts.Console.AnswerBrokerAsync),
-        ]);
+        ]));
     }
 
     /// <summary>Creates the handlers of the controller listeners.</summary>
     public static ApiHandlers CreateForController(BrokerParts parts)
     {
         ApiHandlers? handlers = null;
-        return handlers = Guard(parts, isController: true,
+        return handlers = new ApiHandlers(() => Guard(parts, isController: true,
         [
             .. Common(parts, ApiListeners.Controller, () => handlers!),
             new ControllerFetchHandler(parts.Quorum),
@@ -64,22 +64,22 @@ internal static class ApiHandlerList
                 Listeners = ListenerChanges(parts),
             },
             new ControllerDescribeClusterHandler(ViewOf(parts), parts.Quorum),
-        ]);
+        ]));
     }
 
     private static ListenerChangeCheck? ListenerChanges(BrokerParts parts) => parts.Security is { } security ? new(parts.Config, security.FindProblem) : null;
 
     /// <summary>Wraps the handlers in authorization checks if there is an authorizer.</summary>
-    private static ApiHandlers Guard(BrokerParts parts, bool isController, IEnumerable<ApiHandler> handlers)
+    private static IEnumerable<ApiHandler> Guard(BrokerParts parts, bool isController, IEnumerable<ApiHandler> handlers)
     {
         if (parts.Authorizer is not { } authorizer)
         {
-            return new ApiHandlers(handlers);
+            return handlers;
         }
 
         var control = new AccessControl(
             authorizer, () => parts.Image, parts.Options.Config.Topics.AutoCreateEnable, parts.Options.Time, parts.Options.Loggers.CreateLogger<AccessControl>());
-        return new ApiHandlers(handlers.Select(new AccessChecks(control, isController).Guard));
+        return handlers.Select(new AccessChecks(control, isController).Guard);
     }
 
     /// <summary>The handlers that are the same on brokers and controllers, filtered by the listener type.</summary>

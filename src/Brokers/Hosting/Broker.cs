@@ -151,10 +151,8 @@ public sealed partial class Broker : IAsyncDisposable
 
             BrokerParts parts = _parts;
             _discovery?.OnOpened(parts.ClusterId, () => parts.Image);
-            // The handlers are built in parallel with the start. They need the parts to exist, but not to run.
-            Task<ApiHandlers> handlers = Task.Run(() => ApiHandlerList.Create(parts), CancellationToken.None);
             await parts.StartAsync(cancellationToken);
-            CreateClientServer(parts, _handlers = await handlers);
+            CreateClientServer(parts, _handlers = ApiHandlerList.Create(parts));
 
             // This must follow the registration: a controller takes a refused connection as proof that this broker's previous process has ended.
             if (_options.Gate is { } gate && PeerEndpoint is { } advertised && gate.Add(advertised) is { } replicas)
@@ -206,6 +204,9 @@ public sealed partial class Broker : IAsyncDisposable
             () => DurabilityPromise.Of(parts.Config.Current.Topics.Log));
         _discovery?.OnReady();
     }
+
+    /// <summary>Creates the request handlers in the background. The first request does that otherwise.</summary>
+    internal void PrepareHandlers() => _ = Task.Run(() => _handlers?.All);
 
     /// <summary>Logs the warnings about unknown settings. If several brokers share their settings, call it on only one.</summary>
     public void WarnOfUnknownSettings()
