@@ -17,13 +17,15 @@ internal sealed class WarningLimiter(TimeProvider time)
     /// <summary>The warnings of all clients in a minute. This also bounds the limiter's memory.</summary>
     internal const int WarningsOfAll = 200;
 
-    // Only a mistake's hash is kept, because a client chooses its length.
-    private readonly HashSet<(IPAddress Address, Principal? User, int Mistake)> _warned = [];
-    private readonly Dictionary<(IPAddress Address, Principal? User), int> _spent = [];
     private readonly Lock _lock = new();
     private long _hourStart = time.GetTimestamp();
     private long _minuteStart = time.GetTimestamp();
     private int _spentByAll;
+
+    // Only a mistake's hash is kept, because a client chooses its length. The first mistake creates both tables, under the lock.
+    private HashSet<(IPAddress Address, Principal? User, int Mistake)> Warned => field ??= [];
+
+    private Dictionary<(IPAddress Address, Principal? User), int> Spent => field ??= [];
 
     /// <summary>The level of a line about a client's mistake.</summary>
     /// <param name="address">The client's address.</param>
@@ -35,24 +37,24 @@ internal sealed class WarningLimiter(TimeProvider time)
         {
             if (time.GetElapsedTime(_hourStart) >= TimeSpan.FromHours(1))
             {
-                _warned.Clear();
+                Warned.Clear();
                 _hourStart = time.GetTimestamp();
             }
 
             if (time.GetElapsedTime(_minuteStart) >= TimeSpan.FromMinutes(1))
             {
-                _spent.Clear();
+                Spent.Clear();
                 _spentByAll = 0;
                 _minuteStart = time.GetTimestamp();
             }
 
-            int spent = _spent.GetValueOrDefault((address, user));
-            if (spent >= WarningsPerClient || _spentByAll >= WarningsOfAll || !_warned.Add((address, user, mistake.GetHashCode(StringComparison.Ordinal))))
+            int spent = Spent.GetValueOrDefault((address, user));
+            if (spent >= WarningsPerClient || _spentByAll >= WarningsOfAll || !Warned.Add((address, user, mistake.GetHashCode(StringComparison.Ordinal))))
             {
                 return LogLevel.Debug;
             }
 
-            _spent[(address, user)] = spent + 1;
+            Spent[(address, user)] = spent + 1;
             _spentByAll++;
             return LogLevel.Warning;
         }

@@ -16,7 +16,9 @@ internal sealed class RequestBatcher<TItem, TResult>(
     public const int MaxPartitions = 50_000;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<int, List<Pending>> _waiting = [];
+
+    // Created at the first use, under the lock, because each batcher's dictionary has types of its own to load.
+    private Dictionary<int, List<Pending>> Waiting => field ??= [];
 
     /// <summary>Sends an item to a broker.</summary>
     public Task<TResult> SendAsync(int brokerId, TItem item)
@@ -24,12 +26,12 @@ internal sealed class RequestBatcher<TItem, TResult>(
         var result = new Pending(item);
         lock (_gate)
         {
-            if (_waiting.TryGetValue(brokerId, out List<Pending>? next))
+            if (Waiting.TryGetValue(brokerId, out List<Pending>? next))
             {
                 next.Add(result);
                 return result.Task;
             }
-            _waiting.Add(brokerId, []);
+            Waiting.Add(brokerId, []);
         }
         _ = RunAsync(brokerId, [result]);
         return result.Task;
@@ -54,10 +56,10 @@ internal sealed class RequestBatcher<TItem, TResult>(
             }
             lock (_gate)
             {
-                batch = TakeNext(_waiting[brokerId]);
+                batch = TakeNext(Waiting[brokerId]);
                 if (batch.Count == 0)
                 {
-                    _waiting.Remove(brokerId);
+                    Waiting.Remove(brokerId);
                 }
             }
         }

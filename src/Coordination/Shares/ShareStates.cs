@@ -19,37 +19,26 @@ public sealed class ShareStates(int nodeId, ShareCoordinator coordinator, AutoTo
     private const short NewestWrite = 1;
     private const short NewestSummary = 1;
 
-    private readonly RequestBatcher<ShareStateStart, ShareStateResult> _starts = Batcher<ShareStateStart, InitializeShareGroupStateResponse>(
-        brokers, calls => PeerRequest.From(ApiKey.InitializeShareGroupState, 0, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.ResultsOf);
-
-    private readonly RequestBatcher<ShareStateRead, ShareStateResult> _reads = Batcher<ShareStateRead, ReadShareGroupStateResponse>(
-        brokers, calls => PeerRequest.From(ApiKey.ReadShareGroupState, 0, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.ResultsOf);
-
-    private readonly RequestBatcher<ShareStateWrite, ShareStateResult> _writes = Batcher<ShareStateWrite, WriteShareGroupStateResponse>(
-        brokers, calls => PeerRequest.From(ApiKey.WriteShareGroupState, NewestWrite, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.ResultsOf);
-
-    private readonly RequestBatcher<ShareStateCall, ShareStateResult> _summaries = Batcher<ShareStateCall, ReadShareGroupStateSummaryResponse>(
-        brokers, calls => PeerRequest.From(ApiKey.ReadShareGroupStateSummary, NewestSummary, timeout, _ => ShareStateMessages.ToSummaryRequest(calls)), ShareStateMessages.ResultsOf);
-
-    private readonly RequestBatcher<ShareStateCall, ShareStateResult> _deletions = Batcher<ShareStateCall, DeleteShareGroupStateResponse>(
-        brokers, calls => PeerRequest.From(ApiKey.DeleteShareGroupState, 0, timeout, _ => ShareStateMessages.ToDeleteRequest(calls)), ShareStateMessages.ResultsOf);
+    // Only calls to another broker need the batchers, so a single broker never loads their types.
+    private readonly Lazy<Batchers> _batchers = new(() => new Batchers(brokers, timeout));
 
     /// <inheritdoc/>
-    public Task<ShareStateResult> StartAsync(ShareStateStart call) => AskAsync(call, coordinator.StartAsync, _starts);
+    public Task<ShareStateResult> StartAsync(ShareStateStart call) => AskAsync(call, coordinator.StartAsync, static all => all.Starts);
 
     /// <inheritdoc/>
-    public Task<ShareStateResult> ReadAsync(ShareStateRead call) => AskAsync(call, coordinator.ReadAsync, _reads);
+    public Task<ShareStateResult> ReadAsync(ShareStateRead call) => AskAsync(call, coordinator.ReadAsync, static all => all.Reads);
 
     /// <inheritdoc/>
-    public Task<ShareStateResult> WriteAsync(ShareStateWrite call) => AskAsync(call, coordinator.WriteAsync, _writes);
+    public Task<ShareStateResult> WriteAsync(ShareStateWrite call) => AskAsync(call, coordinator.WriteAsync, static all => all.Writes);
 
     /// <inheritdoc/>
-    public Task<ShareStateResult> SummarizeAsync(SharePartitionId id) => AskAsync(new ShareStateCall(id), coordinator.SummarizeAsync, _summaries);
+    public Task<ShareStateResult> SummarizeAsync(SharePartitionId id) => AskAsync(new ShareStateCall(id), coordinator.SummarizeAsync, static all => all.Summaries);
 
     /// <inheritdoc/>
-    public Task<ShareStateResult> DeleteAsync(SharePartitionId id) => AskAsync(new ShareStateCall(id), coordinator.DeleteAsync, _deletions);
+    public Task<ShareStateResult> DeleteAsync(SharePartitionId id) => AskAsync(new ShareStateCall(id), coordinator.DeleteAsync, static all => all.Deletions);
 
-    private async Task<ShareStateResult> AskAsync<TCall>(TCall call, Func<TCall, ValueTask<ShareStateResult>> here, RequestBatcher<TCall, ShareStateResult> elsewhere)
+    private async Task<ShareStateResult> AskAsync<TCall>(
+        TCall call, Func<TCall, ValueTask<ShareStateResult>> here, Func<Batchers, RequestBatcher<TCall, ShareStateResult>> batcherOf)
         where TCall : ShareStateCall
     {
         long began = time.GetTimestamp();
@@ -63,7 +52,7 @@ public sealed class ShareStates(int nodeId, ShareCoordinator coordinator, AutoTo
             int? leader = coordinator.StateTopic.LeaderOf(call.Id.CoordinatorKey);
             ShareStateResult answer = leader is null ? ShareStateResult.Refused(ErrorCode.CoordinatorNotAvailable)
                 : leader == nodeId ? await here(call).ConfigureAwait(false)
-                : await elsewhere.SendAsync(leader.Value, call).ConfigureAwait(false);
+                : await batcherOf(_batchers.Value).SendAsync(leader.Value, call).ConfigureAwait(false);
             if (!IsMoving(answer.ErrorCode) || time.GetElapsedTime(began) >= timeout)
             {
                 return answer;
@@ -107,5 +96,23 @@ public sealed class ShareStates(int nodeId, ShareCoordinator coordinator, AutoTo
                 }
             }
         }
+    }
+
+    private sealed class Batchers(BrokerChannels brokers, TimeSpan timeout)
+    {
+        public RequestBatcher<ShareStateStart, ShareStateResult> Starts { get; } = Batcher<ShareStateStart, InitializeShareGroupStateResponse>(
+            brokers, calls => PeerRequest.From(ApiKey.InitializeShareGroupState, 0, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.ResultsOf);
+
+        public RequestBatcher<ShareStateRead, ShareStateResult> Reads { get; } = Batcher<ShareStateRead, ReadShareGroupStateResponse>(
+            brokers, calls => PeerRequest.From(ApiKey.ReadShareGroupState, 0, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.ResultsOf);
+
+        public RequestBatcher<ShareStateWrite, ShareStateResult> Writes { get; } = Batcher<ShareStateWrite, WriteShareGroupStateResponse>(
+            brokers, calls => PeerRequest.From(ApiKey.WriteShareGroupState, NewestWrite, timeout, _ => ShareStateMessages.ToRequest(calls)), ShareStateMessages.ResultsOf);
+
+        public RequestBatcher<ShareStateCall, ShareStateResult> Summaries { get; } = Batcher<ShareStateCall, ReadShareGroupStateSummaryResponse>(
+            brokers, calls => PeerRequest.From(ApiKey.ReadShareGroupStateSummary, NewestSummary, timeout, _ => ShareStateMessages.ToSummaryRequest(calls)), ShareStateMessages.ResultsOf);
+
+        public RequestBatcher<ShareStateCall, ShareStateResult> Deletions { get; } = Batcher<ShareStateCall, DeleteShareGroupStateResponse>(
+            brokers, calls => PeerRequest.From(ApiKey.DeleteShareGroupState, 0, timeout, _ => ShareStateMessages.ToDeleteRequest(calls)), ShareStateMessages.ResultsOf);
     }
 }

@@ -57,9 +57,7 @@ public sealed partial class LogManager
         _hasStartedLoading = true;
         if (found.Count > 0)
         {
-            ParallelOptions parallel = new() { MaxDegreeOfParallelism = Math.Max(1, RecoveryThreadsPerDataDir) * Directories.Count };
-            Parallel.ForEach(
-                found, parallel, each => Load(each.Directory, each.Name, duplicates.Contains(UsualName(each.Name)), log => outdated.Contains(log) ? null : configOf(log)));
+            LoadInParallel(found, duplicates, log => outdated.Contains(log) ? null : configOf(log));
         }
 
         foreach ((LogDirectory directory, string name) in found)
@@ -76,6 +74,13 @@ public sealed partial class LogManager
         }
 
         _hasLoaded = true;
+    }
+
+    // A separate method, so that a start without logs does not load the assembly of Parallel.
+    private void LoadInParallel(List<(LogDirectory Directory, string Name)> found, HashSet<string> duplicates, Func<FoundLog, LogConfig?> configOf)
+    {
+        ParallelOptions parallel = new() { MaxDegreeOfParallelism = Math.Max(1, RecoveryThreadsPerDataDir) * Directories.Count };
+        Parallel.ForEach(found, parallel, each => Load(each.Directory, each.Name, duplicates.Contains(UsualName(each.Name)), configOf));
     }
 
     // Data written to an empty mount point would be hidden when the disk is mounted again.

@@ -179,11 +179,14 @@ public sealed class FollowerFetchers : IPartitionListener, IAsyncDisposable
 
     private void EndIdle()
     {
-        foreach (((int, int, FollowerPace) key, LeaderFetcher fetcher) in _fetchers.Where(entry => entry.Value.Partitions.Count == 0).ToArray())
+        foreach (((int, int, FollowerPace) key, LeaderFetcher fetcher) in _fetchers)
         {
-            _fetchers.Remove(key);
-            _ending.RemoveAll(task => task.IsCompleted);
-            _ending.Add(fetcher.DisposeAsync().AsTask());
+            if (fetcher.Partitions.Count == 0)
+            {
+                _fetchers.Remove(key);
+                _ending.RemoveAll(task => task.IsCompleted);
+                _ending.Add(fetcher.DisposeAsync().AsTask());
+            }
         }
     }
 }

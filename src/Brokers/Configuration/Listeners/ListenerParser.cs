@@ -18,14 +18,13 @@ internal sealed class ListenerParser(string setting, IReadOnlyDictionary<string,
     public IReadOnlyList<ListenerEndpoint> Parse(IReadOnlyList<string> entries, bool distinctPorts)
     {
         ListenerEndpoint[] endpoints = [.. entries.Select(Parse)];
-        foreach (IGrouping<string, ListenerEndpoint> sameName in endpoints.GroupBy(endpoint => endpoint.Name).Where(group => group.Count() > 1))
+        if (endpoints.Length > 1)
         {
-            throw Refuse(string.Join(',', entries), $"Each listener must have a different name, and {sameName.Key} appears twice");
-        }
-
-        if (distinctPorts)
-        {
-            CheckPorts(endpoints, entries);
+            CheckNames(endpoints, entries);
+            if (distinctPorts)
+            {
+                CheckPorts(endpoints, entries);
+            }
         }
 
         return endpoints;
@@ -56,6 +55,14 @@ internal sealed class ListenerParser(string setting, IReadOnlyDictionary<string,
         return protocols.TryGetValue(name, out SecurityProtocol protocol)
             ? new ListenerEndpoint(name, protocol, host.Length == 0 ? null : host, port)
             : throw Refuse(entry, $"No security protocol defined for listener {name}; add it to listener.security.protocol.map");
+    }
+
+    private void CheckNames(IReadOnlyList<ListenerEndpoint> endpoints, IReadOnlyList<string> entries)
+    {
+        foreach (IGrouping<string, ListenerEndpoint> sameName in endpoints.GroupBy(endpoint => endpoint.Name).Where(group => group.Count() > 1))
+        {
+            throw Refuse(string.Join(',', entries), $"Each listener must have a different name, and {sameName.Key} appears twice");
+        }
     }
 
     private void CheckPorts(IReadOnlyList<ListenerEndpoint> endpoints, IReadOnlyList<string> entries)
