@@ -109,6 +109,7 @@ public sealed class KafkaBroker
         _configuredRegistryUrl = process.Broker.RegistryUrls is [var url, ..] ? url : null;
         Address = process.Broker.BootstrapServers;
         _consoleUrl = process.Broker.ConsoleUrl;
+        _kafka.ClusterId = process.Broker.ClusterId;
         _process = process;
     }
 

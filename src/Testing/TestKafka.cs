@@ -50,7 +50,7 @@ public sealed partial class TestKafka : IAsyncDisposable
     public string ConsoleUrl => Brokers[0].ConsoleUrl;
 
     /// <summary>The id of the cluster.</summary>
-    public string ClusterId { get; private set; } = "";
+    public string ClusterId { get; internal set; } = "";
 
     /// <summary>The brokers in the order of their ids.</summary>
     public IReadOnlyList<KafkaBroker> Brokers { get; }
@@ -89,30 +89,11 @@ public sealed partial class TestKafka : IAsyncDisposable
     /// <exception cref="BrokerStartException">The start failed, for example because a configured port is in use.</exception>
     /// <exception cref="Compat.Platform.Settings.ConfigException">A setting is not valid.</exception>
     [OverloadResolutionPriority(1)] // So that StartAsync(new() { ... }) means the options and not the number of brokers.
-    public static async Task<TestKafka> StartAsync(TestKafkaOptions? options = null, CancellationToken cancellationToken = default)
+    public static Task<TestKafka> StartAsync(TestKafkaOptions? options = null, CancellationToken cancellationToken = default)
     {
-        options ??= new TestKafkaOptions();
-        ArgumentOutOfRangeException.ThrowIfLessThan(options.Brokers, 1, nameof(options.Brokers));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.Brokers, LocalCluster.MaxBrokers, nameof(options.Brokers));
-        if (options.Racks.Count > options.Brokers)
-        {
-            throw new ArgumentException(
-                $"There are {options.Racks.Count} racks for {Report.Count(options.Brokers, "broker")}; {nameof(TestKafkaOptions.Brokers)} says how many brokers there are.", nameof(options));
-        }
-
+        // This method is not asynchronous, so that the warm-up begins before the runtime has loaded the types of the start.
         Rehearsal.Begin();
-        ProvideThreads();
-        var kafka = new TestKafka(options);
-        try
-        {
-            await kafka.StartFirstAsync(cancellationToken);
-            return kafka;
-        }
-        catch
-        {
-            await kafka.DisposeAsync();
-            throw;
-        }
+        return CreateAndStartAsync(options, cancellationToken);
     }
 
     /// <summary>The broker with an id.</summary>
@@ -155,9 +136,40 @@ public sealed partial class TestKafka : IAsyncDisposable
         }
     }
 
-    private async Task StartBrokersAsync(CancellationToken cancellationToken)
+    private static async Task<TestKafka> CreateAndStartAsync(TestKafkaOptions? options, CancellationToken cancellationToken)
     {
-        // The brokers start concurrently, because none becomes ready without a majority of the controllers.
+        options ??= new TestKafkaOptions();
+        ArgumentOutOfRangeException.ThrowIfLessThan(options.Brokers, 1, nameof(options.Brokers));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.Brokers, LocalCluster.MaxBrokers, nameof(options.Brokers));
+        if (options.Racks.Count > options.Brokers)
+        {
+            throw new ArgumentException(
+                $"There are {options.Racks.Count} racks for {Report.Count(options.Brokers, "broker")}; {nameof(TestKafkaOptions.Brokers)} says how many brokers there are.", nameof(options));
+        }
+
+        ProvideThreads();
+        var kafka = new TestKafka(options);
+        try
+        {
+            await kafka.StartFirstAsync(cancellationToken);
+
+            // The test's client needs some time to load and connect, and leaves a core idle meanwhile.
+            kafka.Brokers[0].Broker.PrepareHandlers();
+            return kafka;
+        }
+        catch
+        {
+            await kafka.DisposeAsync();
+            throw;
+        }
+    }
+
+    private Task StartBrokersAsync(CancellationToken cancellationToken) =>
+        Brokers is [var only] ? only.StartAsync(cancellationToken) : StartTogetherAsync(cancellationToken);
+
+    // The brokers start concurrently, because none becomes ready without a majority of the controllers.
+    private async Task StartTogetherAsync(CancellationToken cancellationToken)
+    {
         using var failed = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task[] starts = [.. Brokers.Select(broker => broker.StartAsync(failed.Token))];
         try
@@ -174,12 +186,8 @@ public sealed partial class TestKafka : IAsyncDisposable
             throw;
         }
 
-        ClusterId = Brokers[0].Broker.ClusterId;
-        if (Brokers.Count > 1)
-        {
-            // Wait until all brokers are unfenced, so that the first topic can have a replica on each.
-            await Task.WhenAll(Brokers.Select(broker => broker.Broker.Parts.Loader
-                .WaitUntilAsync(image => image.Cluster.Brokers.Values.Count(other => !other.Fenced) == Brokers.Count, cancellationToken).AsTask()));
-        }
+        // Wait until all brokers are unfenced, so that the first topic can have a replica on each.
+        await Task.WhenAll(Brokers.Select(broker => broker.Broker.Parts.Loader
+            .WaitUntilAsync(image => image.Cluster.Brokers.Values.Count(other => !other.Fenced) == Brokers.Count, cancellationToken).AsTask()));
     }
 }

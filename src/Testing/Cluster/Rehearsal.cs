@@ -21,25 +21,34 @@ namespace Compat.Testing.Cluster;
 /// </summary>
 internal static class Rehearsal
 {
-    private static readonly Lazy<Task> Run = new(() => Task.Run(RunAsync));
+    private static int _hasBegun;
 
     /// <summary>Starts the warm-up at the first call. Its completion and its failures are ignored.</summary>
     public static void Begin()
     {
-        if (Environment.ProcessorCount > 1)
+        if (Environment.ProcessorCount > 1 && Interlocked.Exchange(ref _hasBegun, 1) == 0)
         {
-            _ = Run.Value;
+            // The thread pool would take several milliseconds of the caller's time to initialize.
+            new Thread(static () => _ = RunAsync()) { IsBackground = true, Name = "warm-up" }.UnsafeStart();
         }
     }
 
     private static async Task RunAsync()
     {
         TimeProvider time = HostMachine.Time;
+        var storage = new MemoryStorage(time);
+        using var machine = new Machine(storage);
+        using var network = new ProcessNetwork(new ClusterNetwork(), machine, new ProcessGate(), new SocketOptions(-1, -1, 1));
+        using IChannelListener listener = network.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        listener.Listen();
+        await RunQuorumAsync(storage, time);
+    }
+
+    private static async Task RunQuorumAsync(IStorage storage, TimeProvider time)
+    {
         Random random = HostMachine.CreateRandom();
         Uuid id = Uuid.Create(random);
         string cluster = id.ToString();
-        var storage = new MemoryStorage(time);
-        Listen(storage);
         var context = new LogContext(storage, time, random, NullLogger.Instance);
         await using var quorum = new KRaftQuorum(new MetadataQuorumOptions { NodeId = 1, LogDirectory = "/data", DirectoryId = id }, context, random);
         QuorumController? active = null;
@@ -58,14 +67,8 @@ internal static class Rehearsal
         loader.AddPublisher(broker);
         quorum.Start(loader);
         await broker.StartAsync();
-    }
 
-    // It does not accept, because cancelling an accept would load error-handling code that a start does not need.
-    private static void Listen(IStorage disk)
-    {
-        using var machine = new Machine(disk);
-        using var network = new ProcessNetwork(new ClusterNetwork(), machine, new ProcessGate(), new SocketOptions(-1, -1, 1));
-        using IChannelListener listener = network.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        listener.Listen();
+        // Releasing these objects loads more code, which would compete with the start and the test's first requests.
+        await Task.Delay(TimeSpan.FromSeconds(1), time);
     }
 }
