@@ -21,16 +21,23 @@ namespace Compat.Testing.Cluster;
 /// </summary>
 internal static class Rehearsal
 {
-    private static int _hasBegun;
+    private static readonly Lazy<Thread> Runner = new(StartThread);
 
     /// <summary>Starts the warm-up at the first call. Its completion and its failures are ignored.</summary>
     public static void Begin()
     {
-        if (Environment.ProcessorCount > 1 && Interlocked.Exchange(ref _hasBegun, 1) == 0)
+        if (Environment.ProcessorCount > 1)
         {
-            // The thread pool would take several milliseconds of the caller's time to initialize.
-            new Thread(static () => _ = RunAsync()) { IsBackground = true, Name = "warm-up" }.UnsafeStart();
+            _ = Runner.Value;
         }
+    }
+
+    // The thread pool would take several milliseconds of the caller's time to initialize.
+    private static Thread StartThread()
+    {
+        var thread = new Thread(static () => _ = RunAsync()) { IsBackground = true, Name = "warm-up" };
+        thread.UnsafeStart();
+        return thread;
     }
 
     private static async Task RunAsync()
