@@ -17,7 +17,8 @@ internal sealed class BarePartition : IDisposable
 
     public BarePartition(string path, bool flushes)
     {
-        _file = new FileStream(path, FileMode.Create, FileAccess.ReadWrite, FileShare.Delete, 0, FileOptions.DeleteOnClose);
+        // FileMode.Create would truncate the file, and ext4 writes a truncated file to the disk when it is closed. That would disturb the next round.
+        _file = new FileStream(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.Delete, 0, FileOptions.DeleteOnClose);
         _flushes = flushes;
     }
 
