@@ -18,7 +18,7 @@ internal sealed class BarePartition : IDisposable
     public BarePartition(string path, bool flushes)
     {
         // FileMode.Create would truncate the file, and ext4 writes a truncated file to the disk when it is closed. That would disturb the next round.
-        _file = new FileStream(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.Delete, 0, FileOptions.DeleteOnClose);
+        _file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Delete, 0, FileOptions.DeleteOnClose);
         _flushes = flushes;
     }
 
