@@ -13,7 +13,7 @@ internal sealed class SocketNetwork : INetwork
     public SocketNetwork(SocketOptions options)
     {
         _options = options with { Poller = _poller };
-        // The runtime receives the responses of peers. The poller was no faster for them, and a slow disk could occupy all its threads.
+        // The runtime receives the responses of peers, because a slow disk could occupy all threads of the poller.
         _dialer = new SocketChannelDialer(_options with { Poller = null });
     }
 
