@@ -5,6 +5,12 @@ namespace Compat.Platform;
 /// <summary>Connects to other nodes: over sockets, or in memory for tests.</summary>
 public interface IChannelDialer
 {
+    /// <summary>
+    /// The dialer for the few connections that receive a continuous stream of records. Each may get a thread that receives only from it,
+    /// so its user must end a receive before it disposes the channel.
+    /// </summary>
+    IChannelDialer Streaming => this;
+
     /// <summary>Connects to a listener. An unreachable node is normal, so failures are returned as values.</summary>
     ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation);
 }

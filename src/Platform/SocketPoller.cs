@@ -23,7 +23,7 @@ public sealed unsafe partial class SocketPoller : IDisposable
     private const int InlineWaitMilliseconds = 20;
 
     private readonly int _epoll;
-    private readonly int _stopEvent;
+    private readonly int _stopEvent = -1;
     private readonly string _name;
 
     // The owner and every receiver that may still be armed. The threads run until all are released.
@@ -31,31 +31,43 @@ public sealed unsafe partial class SocketPoller : IDisposable
     private int _threads;
     private int _unstartedThreads;
 
-    // How many more threads may wait for a single client. Half of the threads always stay available to all clients.
+    // How many more threads may wait for a single client. Half of the threads, rounded down, stay available to all clients.
     private int _freeInlineWaits;
 
     private SocketPoller(int threads, string name, bool startsAtOnce)
     {
         _name = name;
         _epoll = Checked(Epoll.Create(Epoll.CloseOnExec));
-        _stopEvent = Checked(Epoll.CreateEvent(0, Epoll.CloseOnExec));
-        Checked(Epoll.Control(_epoll, Epoll.Add, _stopEvent, Epoll.Readable, Stop));
+        try
+        {
+            _stopEvent = Checked(Epoll.CreateEvent(0, Epoll.CloseOnExec));
+            Checked(Epoll.Control(_epoll, Epoll.Add, _stopEvent, Epoll.Readable, Stop));
+        }
+        catch (IOException)
+        {
+            Close();
+            throw;
+        }
+
         _threads = _unstartedThreads = threads;
-        _freeInlineWaits = threads / 2;
+        _freeInlineWaits = (threads + 1) / 2;
         if (startsAtOnce)
         {
             StartThreads();
         }
     }
 
+    /// <summary>Whether the system has epoll.</summary>
+    public static bool IsSupported => OperatingSystem.IsLinux();
+
     /// <summary>How many threads a broker serves its connections with.</summary>
     public static int DefaultThreads => Math.Max(MinThreads, 2 * Environment.ProcessorCount);
 
     /// <summary>Starts the threads; null on systems without epoll, which use the runtime's own sockets.</summary>
-    public static SocketPoller? TryStart(int threads) => OperatingSystem.IsLinux() ? new SocketPoller(threads, ThreadName, startsAtOnce: true) : null;
+    public static SocketPoller? TryStart(int threads) => IsSupported ? new SocketPoller(threads, ThreadName, startsAtOnce: true) : null;
 
     /// <summary>Like <see cref="TryStart"/>, but the threads have another name and start with the first receiver.</summary>
-    public static SocketPoller? TryPrepare(int threads, string name) => OperatingSystem.IsLinux() ? new SocketPoller(threads, name, startsAtOnce: false) : null;
+    public static SocketPoller? TryPrepare(int threads, string name) => IsSupported ? new SocketPoller(threads, name, startsAtOnce: false) : null;
 
     /// <summary>Counts a receiver that may be armed from now on.</summary>
     public void AddUser()

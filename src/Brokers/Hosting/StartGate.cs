@@ -65,6 +65,8 @@ public sealed class StartGate(Random random, bool connectsReplicas)
 
     private sealed class Dialer(StartGate gate, IChannelDialer network) : IChannelDialer
     {
+        public IChannelDialer Streaming => new Dialer(gate, network.Streaming);
+
         public async ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation)
         {
             Entry? entry = gate.Find(host, port);

@@ -13,8 +13,8 @@ internal sealed class SocketNetwork : INetwork
     public SocketNetwork(SocketOptions options)
     {
         _options = options with { Poller = _poller };
-        // The runtime receives the responses of peers, because a slow disk could occupy all threads of the poller.
-        _dialer = new SocketChannelDialer(_options with { Poller = null });
+        // The poller does not receive the responses of peers, because a slow disk could occupy all its threads.
+        _dialer = new SocketChannelDialer(options);
     }
 
     public IChannelDialer Dialer => _dialer;

@@ -50,6 +50,11 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
         {
             reason = $"its response is malformed: {e.Message}";
         }
+        catch (IOException e)
+        {
+            // The operating system refuses to watch another socket.
+            reason = e.Message;
+        }
 
         Break(reason);
         _reader.ReleaseBuffer();

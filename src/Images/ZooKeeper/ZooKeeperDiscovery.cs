@@ -66,6 +66,9 @@ public sealed partial class ZooKeeperDiscovery : IClusterDiscovery
         _announcing = Task.Run(() => AnnounceAsync(image));
     }
 
+    /// <summary>Only controllers have routes, and records do not come from them.</summary>
+    public IChannelDialer Streaming => _dialer.Streaming;
+
     /// <inheritdoc/>
     public void OnReady() => _ready.TrySetResult();
 

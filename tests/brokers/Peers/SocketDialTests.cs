@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Compat.Brokers.Transport;
 using Compat.Platform;
 
@@ -12,12 +13,14 @@ public sealed class SocketDialTests : IDisposable
 
     public void Dispose() => _dialer.Dispose();
 
-    [Fact]
-    public async Task A_listener_is_reached_by_its_name()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_listener_is_reached_by_its_name(bool isStreaming)
     {
         using var listener = SocketChannelListener.Bind(new IPEndPoint(IPAddress.Loopback, 0), Options);
         listener.Listen();
-        DialResult dialled = await _dialer.DialAsync("localhost", listener.EndPoint.Port, default);
+        DialResult dialled = await Dialer(isStreaming).DialAsync("localhost", listener.EndPoint.Port, default);
         using IByteChannel client = dialled.Channel!;
         using IByteChannel? server = (await listener.AcceptAsync()).Channel;
         Assert.True(server!.TryOpen());
@@ -28,15 +31,20 @@ public sealed class SocketDialTests : IDisposable
         Assert.Equal(7, received[0]);
     }
 
-    [Fact]
-    public async Task A_port_that_nobody_listens_on_is_a_reason()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_port_that_nobody_listens_on_is_a_reason(bool isStreaming)
     {
         var listener = SocketChannelListener.Bind(new IPEndPoint(IPAddress.Loopback, 0), Options);
         listener.Listen();
         int port = listener.EndPoint.Port;
         listener.Dispose();
-        DialResult dialled = await _dialer.DialAsync("127.0.0.1", port, default);
+        DialResult dialled = await Dialer(isStreaming).DialAsync("127.0.0.1", port, default);
         Assert.Null(dialled.Channel);
         Assert.NotEmpty(dialled.Reason!);
+        Assert.Equal(SocketError.ConnectionRefused, dialled.Error);
     }
+
+    private IChannelDialer Dialer(bool isStreaming) => isStreaming ? _dialer.Streaming : _dialer;
 }

@@ -64,8 +64,13 @@ internal sealed class NodeContext
     public void Fail(Exception reason) => _fatal.TrySetResult(reason);
 
     /// <summary>The network to other nodes, with its requests counted.</summary>
-    public PeerNetwork ConnectPeers(PeerTraffic? traffic) =>
-        new(_dialer, new PeerOptions { ClientId = $"{NodeId}", SoftwareVersion = StartLine.Version, Traffic = traffic }, Time, Security is null ? null : Security.Secure);
+    public PeerNetwork ConnectPeers(PeerTraffic? traffic) => Connect(_dialer, traffic);
+
+    /// <summary>The network over which followers fetch from leaders.</summary>
+    public PeerNetwork ConnectLeaders() => Connect(_dialer.Streaming, traffic: null);
 
     public ILogger<T> Logger<T>() => Options.Loggers.CreateLogger<T>();
+
+    private PeerNetwork Connect(IChannelDialer dialer, PeerTraffic? traffic) =>
+        new(dialer, new PeerOptions { ClientId = $"{NodeId}", SoftwareVersion = StartLine.Version, Traffic = traffic }, Time, Security is null ? null : Security.Secure);
 }

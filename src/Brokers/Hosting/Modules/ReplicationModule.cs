@@ -37,7 +37,7 @@ internal sealed class ReplicationModule
         Throttle = new ReplicationThrottle(node.NodeId, NewQuota(config), NewQuota(config));
         Followers = new FollowerFetchers(
             fetches with { Throttle = Throttle },
-            node.Peers,
+            node.ConnectLeaders(),
             metadata.AddressOfBroker,
             () => lifecycle.BrokerEpoch,
             node.Time,
