@@ -173,18 +173,7 @@ public sealed class SocketPollerTests : IDisposable
         Assert.True(HasThread($"{Name} 1"));
     }
 
-    private static bool HasThread(string name) => Directory.GetDirectories("/proc/self/task").Any(thread =>
-    {
-        try
-        {
-            return File.ReadAllText($"{thread}/comm").TrimEnd() == name;
-        }
-        catch (IOException)
-        {
-            // The thread has ended.
-            return false;
-        }
-    });
+    private static bool HasThread(string name) => ProcessThreads.Count(Environment.ProcessId, name) > 0;
 
     private static async Task FloodAsync(Socket client, CancellationToken stop)
     {

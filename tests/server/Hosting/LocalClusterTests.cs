@@ -125,27 +125,14 @@ public sealed class LocalClusterTests : IDisposable
         using ServerProcess process = await StartAsync(
             ["--brokers", "3", "--override", "listeners=PLAINTEXT://127.0.0.1:0", "--override", $"log.dirs={_directory.Path}/data"]);
         using SocketClient client = await ConnectAsync(process.Port);
-        Assert.Equal(0, CountThreads(process, "stream 1"));
+        Assert.Equal(0, ProcessThreads.Count(process.Id, "stream 1"));
 
         await CreateAsync(client);
 
-        await process.UntilAsync(() => CountThreads(process, "stream 1") == 2, "a thread for each follower");
+        await process.UntilAsync(() => ProcessThreads.Count(process.Id, "stream 1") == 2, "a thread for each follower");
     }
 
     public void Dispose() => _directory.Dispose();
-
-    private static int CountThreads(ServerProcess process, string name) => Directory.GetDirectories($"/proc/{process.Id}/task").Count(thread =>
-    {
-        try
-        {
-            return File.ReadAllText($"{thread}/comm").TrimEnd() == name;
-        }
-        catch (IOException)
-        {
-            // The thread has ended.
-            return false;
-        }
-    });
 
     private static (int Id, string Host, int Port)[] AddressesIn(MetadataResponse metadata) =>
         [.. metadata.Brokers.Select(broker => (broker.NodeId, broker.Host, broker.Port)).Order()];
