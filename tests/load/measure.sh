@@ -187,7 +187,8 @@ measure() {
             ;;
         frames)
             start_brokers 1 && start_bare
-            timed 8 0.5 frames --partitions 1 --together 1 --size 1024
+            # Single rounds differ by a factor of two, so this scenario needs more of them.
+            timed 32 0.5 frames --partitions 1 --together 1 --size 1024
             row 'MB/s' '.steps[0].bytes / .seconds / 1048576'
             row 'slowest request, ms' '.steps[0].latencyMs.p100'
             ;;
@@ -203,7 +204,8 @@ measure() {
             ;;
         endtoend)
             start_brokers 1
-            timed 6 0.5 endtoend --rate 1000
+            # In a short round, one garbage collection decides the p99, and it falls into the same round of every pass.
+            timed 6 3 endtoend --rate 1000
             latency 1
             ;;
         transactions)
