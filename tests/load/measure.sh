@@ -131,6 +131,7 @@ alternate() {
 
 # timed ROUNDS SECONDS ARGUMENT...
 # Rounds that write are short, so that they reuse the pages that the previous round's topic freed. A virtual machine's host takes idle pages back.
+# Rounds with few operations are longer, because one garbage collection would decide their p99.
 timed() { alternate "$1" "${@:3}" --warmup "$(either 0.2 0.1)" --seconds "$(either "$2" 0.2)"; }
 
 # alternate_starts ROUNDS ARGUMENT... runs a scenario that starts its own broker, with each program in turn.
@@ -204,7 +205,6 @@ measure() {
             ;;
         endtoend)
             start_brokers 1
-            # In a short round, one garbage collection decides the p99, and it falls into the same round of every pass.
             timed 6 3 endtoend --rate 1000
             latency 1
             ;;
@@ -215,7 +215,7 @@ measure() {
             ;;
         commit)
             start_brokers 1
-            timed 6 0.5 commit
+            timed 6 3 commit
             latency
             ;;
         share)
