@@ -110,7 +110,7 @@ internal sealed class Forwarder(QuorumController local, IControllerChannel contr
         where TResponse : class, IWireMessage<TResponse>
     {
         // Copied, because the controller's frame returns to its pool before the client's response is encoded.
-        var reader = new WireReader(data.ToArray());
+        var reader = WireReader.ForClusterData(data.ToArray());
         ResponseHeader.Read(ref reader, key, version);
         return TResponse.Read(ref reader, version);
     }

@@ -12,7 +12,7 @@ internal abstract class PeerExchange(ApiKey key, short requestVersion, int corre
     {
         try
         {
-            var reader = new WireReader(frame.Memory);
+            var reader = WireReader.ForClusterData(frame.Memory);
             ResponseHeader header = ResponseHeader.Read(ref reader, key, requestVersion);
             if (header.CorrelationId != correlationId)
             {

@@ -22,7 +22,7 @@ internal abstract class CoordinatorRecord
         }
 
         // The message rejects a version that it does not have.
-        var reader = new WireReader(bytes);
+        var reader = WireReader.ForClusterData(bytes);
         return T.Read(ref reader, reader.ReadInt16());
     }
 

@@ -28,7 +28,7 @@ public static class MetadataRecordSerde
     /// <exception cref="WireFormatException">The bytes are not a record that this broker knows.</exception>
     public static MetadataRecord Read(ReadOnlyMemory<byte> value)
     {
-        var reader = new WireReader(value);
+        var reader = WireReader.ForClusterData(value);
         uint frameVersion = reader.ReadUnsignedVarint();
         if (frameVersion != FrameVersion)
         {

@@ -27,7 +27,7 @@ internal sealed class CoordinatorRecords(CoordinatorRecords.PartReader readKey, 
     /// <summary>A value's fields as JSON. <paramref name="explain"/> may replace a field by a more readable form.</summary>
     public string ValueJson(short type, byte[] value, Func<IStoredRecord, string, object?, object?>? explain = null)
     {
-        var reader = new WireReader(value);
+        var reader = WireReader.ForClusterData(value);
         short version = reader.ReadInt16();
         IStoredRecord read = readValue(type, ref reader, version)!;
         return WireJson.Of(read.ListFields(version), (name, field) => name == nameof(TransactionLogValue.TransactionStatus) && field is sbyte status and >= 0 and < 8

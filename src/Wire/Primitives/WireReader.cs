@@ -13,7 +13,10 @@ public ref partial struct WireReader
     /// The bytes that decoding a frame may allocate beyond twice its size. A valid frame of many small elements needs more memory as
     /// objects than as bytes.
     /// </summary>
-    public const int AllocationAllowance = 4 << 20;
+    public const int AllocationAllowance = 16 << 20;
+
+    /// <summary>The multiple of its size that <see cref="ForClusterData"/> lets a message allocate.</summary>
+    public const int ClusterDataFactor = 32;
 
     private readonly ReadOnlyMemory<byte> _memory;
     private readonly ReadOnlySpan<byte> _span;
@@ -44,6 +47,13 @@ public ref partial struct WireReader
 
     /// <summary>True when every byte was read. A request with bytes left over is malformed.</summary>
     public readonly bool IsAtEnd => _position == _span.Length;
+
+    /// <summary>
+    /// A reader for a response or a stored record. These grow with the cluster, and their objects take several times their bytes, so the
+    /// limit for requests would refuse valid ones.
+    /// </summary>
+    public static WireReader ForClusterData(ReadOnlyMemory<byte> frame) =>
+        new(frame, ((long)ClusterDataFactor * frame.Length) + AllocationAllowance);
 
     /// <summary>Reads an int8.</summary>
     public sbyte ReadInt8() => (sbyte)Take(1)[0];
