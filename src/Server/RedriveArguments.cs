@@ -3,6 +3,7 @@ using System.Globalization;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
+using Compat.Client.Lines;
 using Compat.Client.Redrive;
 using Compat.Platform;
 using Compat.Tools.Redrive;
@@ -37,9 +38,7 @@ internal static class RedriveArguments
             return null;
         }
 
-        long[] range = result.Last(offsets) is not { } text ? [0, long.MaxValue]
-            : text.Split('-') is { Length: <= 2 } ends ? Array.ConvertAll(ends, end => ParseNumber(offsets.Name, end))
-            : throw new FormatException($"{offsets.Name} is in the form FIRST-LAST and not {text}");
+        long[] range = ParseRange(offsets.Name, result.Last(offsets));
         return new RedriveOptions
         {
             Topic = result.GetValue(topic) is { Length: > 0 } name ? name : throw new FormatException("redrive needs the name of a dead-letter topic"),
@@ -56,6 +55,22 @@ internal static class RedriveArguments
             BeforeMs = result.Last(before) is { } until ? ParseTime(before.Name, until) : long.MaxValue,
             Limit = result.Last(limit) is { } count ? ParseNumber(limit.Name, count) : long.MaxValue,
         };
+    }
+
+    private static long[] ParseRange(string name, string? text)
+    {
+        if (text is null)
+        {
+            return [0, long.MaxValue];
+        }
+
+        long[] ends = Array.ConvertAll(text.Split('-'), end => ParseNumber(name, end));
+        if (ends.Length > 2 || ends[0] > ends[^1])
+        {
+            throw new FormatException($"{name} is in the form FIRST-LAST and not {text}");
+        }
+
+        return ends;
     }
 
     private static Dictionary<string, string> ReadSettings(string file)
@@ -83,7 +98,5 @@ internal static class RedriveArguments
             : throw new FormatException($"{name} takes a number and not {value}");
 
     private static long ParseTime(string name, string value) =>
-        DateTimeOffset.TryParse(value, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
-            ? time.ToUnixTimeMilliseconds()
-            : throw new FormatException($"{name} takes a time such as 2026-05-01T12:00Z and not {value}");
+        TimeBound.Parse(value) ?? throw new FormatException($"{name} takes a time such as 2026-05-01T12:00Z and not {value}");
 }

@@ -86,6 +86,7 @@ public sealed class ConsumerGroupsToolTests(SharedKafka shared) : IAsyncDisposab
     [InlineData("--to-datetime 2020-01-01T00:01:30.000", 2, 2, "")]
     [InlineData("--to-datetime 2020-01-01T01:02:30.000+01:00", 3, 3, "")]
     [InlineData("--to-datetime 2019-12-31T23:00:00.001-01", 1, 1, "")]
+    [InlineData("--to-datetime 2020-01-01T05:31:30.000000+0530", 2, 2, "")]
     [InlineData("--by-duration PT5M", 4, 4, "Falling back to latest known offset.")]
     [InlineData("--by-duration P90000DT1H2M3.5S", 0, 0, "")]
     public async Task A_reset_changes_offsets_only_with_execute(string scenario, long first, long second, string warning)
@@ -102,6 +103,40 @@ public sealed class ConsumerGroupsToolTests(SharedKafka shared) : IAsyncDisposab
         Assert.Equal([$"{group} {topic} 0 {first}", $"{group} {topic} 1 {second}"], Rows(result.Out)[^2..]);
         Assert.Contains(warning, result.Out + result.Error);
         Assert.Equal([first, second], await _setup.OffsetsAsync(group));
+    }
+
+    [Theory]
+    [InlineData("2020-01-01T00:00:10.654321Z")]
+    [InlineData("2020-01-01T00:00:10.000321Z")]
+    [InlineData("2020-01-01T00:00:10.654321987")]
+    [InlineData("2020-02-31T00:00:00.000")]
+    [InlineData("2020-01-01T25:00:00.000")]
+    [InlineData("2020-01-01T00:00:60.000")]
+    [InlineData("2020-01-01T00:00:00.000+25:00")]
+    [InlineData("2020-01-01T00:00:00.000+01:60")]
+    [InlineData("20-01-01T00:00:00.000")]
+    public async Task A_reset_to_an_invalid_time_changes_no_offset(string time)
+    {
+        string topic = await _setup.TopicAsync();
+        string group = await _setup.IdleGroupAsync(topic);
+
+        ToolResult result = await Run("--reset-offsets", "--group", group, "--topic", topic, "--to-datetime", time, "--execute");
+
+        Assert.Contains($"java.text.ParseException: Unparseable date: \"{time}", result.Error);
+        Assert.Equal([1L, 3], await _setup.OffsetsAsync(group));
+    }
+
+    [Fact]
+    public async Task A_streams_reset_with_a_wrong_internal_topic_changes_no_offset()
+    {
+        string topic = await _setup.TopicAsync();
+        string group = await _setup.IdleGroupAsync(topic);
+
+        ToolResult result = await shared.RunAsync(
+            "streams-application-reset", "--application-id", group, "--input-topics", topic, "--internal-topics", "misspelt");
+
+        Assert.Contains("Invalid topic specified in the --internal-topics option", result.Error);
+        Assert.Equal([1L, 3], await _setup.OffsetsAsync(group));
     }
 
     [Fact]
@@ -122,6 +157,7 @@ public sealed class ConsumerGroupsToolTests(SharedKafka shared) : IAsyncDisposab
     [Theory]
     [InlineData("\uFEFF\"T\", 0, 2,\r\n,,,\r\nT,1,2", null)]
     [InlineData("T,0,2\nT,1", "Line 2 of plan.csv must be TOPIC,PARTITION,OFFSET.")]
+    [InlineData("T,0,2\nT,1,-1", "Invalid negative offset")]
     [InlineData("T;0;2", "invalid topic")]
     [InlineData("T,0,2\nT,7,2", "-7\" do not exist")]
     [InlineData("T,0,2\nnowhere,0,2", "This server does not host this topic-partition.")]

@@ -5,13 +5,13 @@ using Compat.Tools.Framework;
 namespace Compat.Tools.Groups;
 
 /// <summary>Times and durations in the forms that Kafka's resets accept.</summary>
-internal static class IsoTime
+internal static partial class IsoTime
 {
     public const string ParseException = "java.text.ParseException";
 
     private const string TimeAdvice = "Write the time with milliseconds, such as 2026-01-31T12:00:00.000 for UTC or 2026-01-31T12:00:00.000+01:00.";
 
-    /// <summary>Milliseconds since 1970. As in Java, a field beyond its range carries into the next one.</summary>
+    /// <summary>Milliseconds since 1970. As in Kafka, the digits after the point count milliseconds, and each field must be in range.</summary>
     public static long ParseTime(string text)
     {
         if (text.Split('T') is not [_, [_, ..] time, ..])
@@ -19,17 +19,22 @@ internal static class IsoTime
             throw new ToolException("Error parsing timestamp. It does not contain a 'T' according to ISO8601 format", ParseException) { Advice = TimeAdvice };
         }
 
-        text += time.AsSpan().ContainsAny('+', '-', 'Z') ? "" : "Z";
-        const string Field = "([0-9]{1,4})";
-        Match match = Regex.Match(text, $@"\A{Field}-{Field}-{Field}T{Field}:{Field}:{Field}\.([0-9]{{1,9}})(?:Z|([+-])([0-9]{{2}})(?::?([0-9]{{2}}))?)\z");
-        if (!match.Success || NumberOf(match, 1) is < 2 or > 9000)
+        string zoned = time.AsSpan().ContainsAny('+', '-', 'Z') ? text : $"{text}Z";
+        Match match = TimePattern().Match(zoned);
+        if (!match.Success)
         {
-            throw new ToolException($"Unparseable date: \"{text}\"", ParseException) { Advice = TimeAdvice };
+            throw Unparseable(zoned);
         }
 
-        double zoneMinutes = (match.Groups[8].Value == "-" ? -1 : 1) * ((NumberOf(match, 9) * 60) + NumberOf(match, 10));
-        return new DateTimeOffset((int)NumberOf(match, 1), 1, 1, 0, 0, 0, TimeSpan.Zero).AddMonths((int)NumberOf(match, 2) - 1).AddDays(NumberOf(match, 3) - 1)
-            .AddHours(NumberOf(match, 4)).AddMinutes(NumberOf(match, 5) - zoneMinutes).AddSeconds(NumberOf(match, 6)).ToUnixTimeMilliseconds() + (long)NumberOf(match, 7);
+        if (!DateTime.TryParseExact(match.Groups[1].Value, "yyyy-M-d'T'H:m:s", CultureInfo.InvariantCulture, default, out DateTime local))
+        {
+            throw Unparseable(zoned);
+        }
+
+        TimeSpan sinceEpoch = local - DateTime.UnixEpoch + TimeSpan.FromMilliseconds(NumberOf(match, 2));
+        TimeSpan zone = TimeSpan.FromHours(NumberOf(match, 4)) + TimeSpan.FromMinutes(NumberOf(match, 5));
+        TimeSpan utc = match.Groups[3].Value == "-" ? sinceEpoch + zone : sinceEpoch - zone;
+        return utc.Ticks / TimeSpan.TicksPerMillisecond;
     }
 
     /// <summary>The milliseconds of a duration such as P1DT2H30M.</summary>
@@ -48,6 +53,12 @@ internal static class IsoTime
         double seconds = (NumberOf(match, 2) * 86_400) + (NumberOf(match, 3) * 3_600) + (NumberOf(match, 4) * 60) + NumberOf(match, 5);
         return (long)Math.Round(seconds * (match.Groups[1].Value == "-" ? -1000 : 1000));
     }
+
+    // A longer fraction would be misread as milliseconds, unless it is zero.
+    [GeneratedRegex(@"\A([0-9-]+T[0-9:]+)\.([0-9]{1,3}|0+)(?:Z|([+-])([01][0-9]|2[0-3])(?::?([0-5][0-9]))?)\z")]
+    private static partial Regex TimePattern();
+
+    private static ToolException Unparseable(string text) => new($"Unparseable date: \"{text}\"", ParseException) { Advice = TimeAdvice };
 
     private static double NumberOf(Match match, int group) =>
         match.Groups[group].Success ? double.Parse(match.Groups[group].Value.Replace(',', '.'), CultureInfo.InvariantCulture) : 0;

@@ -33,11 +33,28 @@ internal static class OffsetFile
         for (int i = 0; i < lines.Length; i++)
         {
             // Spreadsheets save an empty row as commas, and may add empty columns.
-            if (lines[i].TrimEnd(',', ' ', '\t') is [_, ..] line)
+            string line = lines[i].TrimEnd(',', ' ', '\t');
+            if (line.Length == 0)
             {
-                List<string> fields = FieldsOf(line);
-                rows.Add(ParseRow(fields, needsGroup) ?? throw Invalid(fields, $"Line {i + 1} of {path} must be {(needsGroup ? "GROUP," : "")}TOPIC,PARTITION,OFFSET."));
+                continue;
             }
+
+            string place = $"Line {i + 1} of {path}";
+            List<string> fields = FieldsOf(line);
+            if (ParseRow(fields, needsGroup) is not { } row)
+            {
+                throw Invalid(fields, $"{place} must be {(needsGroup ? "GROUP," : "")}TOPIC,PARTITION,OFFSET.");
+            }
+
+            if (row.Offset < 0)
+            {
+                throw new UsageException("Invalid negative offset")
+                {
+                    Advice = $"{place} has the offset {row.Offset}. Use --to-earliest or --to-latest for an end of the log.",
+                };
+            }
+
+            rows.Add(row);
         }
 
         return rows;

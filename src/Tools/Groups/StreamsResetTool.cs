@@ -62,12 +62,16 @@ internal sealed class StreamsResetTool(ToolRun run, KafkaClient client, string a
         PrintIf(_inputs.Count > 0, $"Reset-offsets for input topics {Bracketed(_inputs)}");
         PrintIf(_intermediates.Count > 0, $"Seek-to-end for intermediate topics {Bracketed(_intermediates)}");
         List<TopicPartition> inputs = PartitionsOf(_inputs, "input"), intermediates = PartitionsOf([.. _intermediates.Except(_inputs)], "intermediate");
+        List<string> inferred = topics.Keys.Except(_inputs).Except(_intermediates).Where(IsInternal).Sorted();
+
+        // A mistake in --internal-topics must not leave the application with reset offsets and its former state.
+        CheckInternalTopics(inferred);
         if (inputs.Count + intermediates.Count > 0)
         {
             await MoveOffsetsAsync(scenario, inputs, intermediates);
         }
 
-        await DeleteInternalTopicsAsync([.. topics.Keys.Except(_inputs).Except(_intermediates).Where(topic => StreamsTopics.IsInternal(application, topic)).Order(StringComparer.Ordinal)]);
+        await DeleteInternalTopicsAsync(inferred);
         return _inputs.Concat(_intermediates).All(topics.ContainsKey) ? 0 : 1;
 
         List<TopicPartition> PartitionsOf(List<string> names, string role)
@@ -137,15 +141,21 @@ internal sealed class StreamsResetTool(ToolRun run, KafkaClient client, string a
         run.Out.WriteLine("Done.");
     }
 
-    private async Task DeleteInternalTopicsAsync(List<string> inferred)
+    private bool IsInternal(string topic) => StreamsTopics.IsInternal(application, topic);
+
+    private void CheckInternalTopics(List<string> inferred)
     {
-        List<string> specified = ListOf(run, "internal-topics"), topics = specified.Count > 0 ? specified : inferred;
-        if (specified.Except(inferred).Any())
+        if (ListOf(run, "internal-topics").Except(inferred).Any())
         {
             throw new ToolException("Invalid topic specified in the --internal-topics option. Ensure that the topics specified are all internal topics. "
                 + "Do a dry run without the --internal-topics option to see the list of all internal topics that can be deleted.");
         }
+    }
 
+    private async Task DeleteInternalTopicsAsync(List<string> inferred)
+    {
+        List<string> specified = ListOf(run, "internal-topics");
+        List<string> topics = specified.Count > 0 ? specified : inferred;
         run.Out.WriteLine($"Deleting {(specified.Count > 0 ? "specified" : "inferred")} internal topics {Bracketed(topics)}");
         if (!_isDryRun && topics.Count > 0 && (await client.DeleteTopicsAsync(topics)).FindAll(result => result.ErrorCode != ErrorCode.None) is [_, ..] failed)
         {

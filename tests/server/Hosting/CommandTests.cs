@@ -80,6 +80,8 @@ public sealed class CommandTests : IDisposable
     [InlineData("--limit needs a value", "a", "--limit")]
     [InlineData("--partition takes a number and not 2147483648", "a", "--partition=2147483648")]
     [InlineData("--offsets is in the form FIRST-LAST and not 1-2-3", "a", "--offsets=1-2-3")]
+    [InlineData("--offsets is in the form FIRST-LAST and not 9-3", "a", "--offsets=9-3")]
+    [InlineData("--before takes a time such as 2026-05-01T12:00Z and not 01/05/2026", "a", "--before=01/05/2026")]
     [InlineData("--since takes a time such as 2026-05-01T12:00Z and not soon", "a", "--since=soon")]
     [InlineData("--bootstrap-server is in the form HOST:PORT and not here", "a", "--bootstrap-server=here")]
     public Task An_argument_of_redrive_that_is_wrong_is_named(string expected, params string[] arguments) => AssertRefusedAsync(expected, ["redrive", .. arguments]);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Compat.Brokers.Clients;
+using Compat.Client.Lines;
 using Compat.Client.Redrive;
 using Compat.Platform;
 using Compat.Web.Console.Api;
@@ -98,9 +99,16 @@ internal sealed class RedriveCall(ConsoleCall call)
         return value;
     }
 
-    private long? Time(string name) => Option(name) is not { } text ? null
-        : DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time) ? time.ToUnixTimeMilliseconds()
-        : throw ConsoleException.BadRequest($"{name} must be a time such as 2026-05-01T12:00Z, not {ConsoleException.Quote(text)}.");
+    private long? Time(string name)
+    {
+        if (Option(name) is not { } text)
+        {
+            return null;
+        }
+
+        return TimeBound.Parse(text)
+            ?? throw ConsoleException.BadRequest($"{name} must be a time such as 2026-05-01T12:00Z, not {ConsoleException.Quote(text)}.");
+    }
 
     /// <summary>The brokers would refuse the same later. Asking first makes the preview fail where the action would.</summary>
     private void DemandRights(RedriveOptions options)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Compat.Client.Admin;
+using Compat.Client.Lines;
 using Compat.Web.Console.Api;
 
 namespace Compat.Web.Console.Groups;
@@ -8,8 +9,6 @@ namespace Compat.Web.Console.Groups;
 /// <summary>Where the body of <c>POST groups/G/offsets</c> moves offsets.</summary>
 internal sealed class OffsetMove
 {
-    private const long MaxTimeMs = 253_402_300_799_999;
-
     private readonly string _to;
     private readonly long _number;
 
@@ -77,9 +76,6 @@ internal sealed class OffsetMove
         return isSkipped ? -1 : Math.Min(Math.Max(wanted, start), end);
     }
 
-    private static long ParseTime(string text) =>
-        long.TryParse(text.TrimStart('@'), NumberStyles.None, CultureInfo.InvariantCulture, out long ms) && ms <= MaxTimeMs ? ms
-        : text.Length >= 10 && text[4] == '-' && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
-            ? Math.Max(0, time.ToUnixTimeMilliseconds())
-        : throw ConsoleException.BadRequest($"time must be like 2026-01-31T12:00:00Z, or milliseconds since 1970, not {ConsoleException.Quote(text)}.");
+    private static long ParseTime(string text) => TimeBound.Parse(text) ?? throw ConsoleException.BadRequest(
+        $"time must be like 2026-01-31T12:00:00Z, or milliseconds since 1970, not {ConsoleException.Quote(text)}.");
 }
