@@ -51,7 +51,7 @@ internal static class ConsumerSetup
 
         string pattern = arguments.Text("include")!;
         string problem = pattern is ['*' or '+' or '?', ..] ? $"Dangling meta character '{pattern[0]}' near index 0" : "Invalid regular expression";
-        return new Subscription((JavaText.WholeMatch(pattern) ?? throw new ToolException($"{problem}\n{pattern}", "java.util.regex.PatternSyntaxException")).IsMatch);
+        return new Subscription(JavaText.WholeMatch(pattern) ?? throw new ToolException($"{problem}\n{pattern}", "java.util.regex.PatternSyntaxException"));
     }
 
     /// <summary>How long a consumer may take to commit and leave.</summary>

@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
+using Compat.Coordination.Patterns;
 using Compat.Schemas.Values;
 using Compat.Wire;
 
@@ -23,23 +23,19 @@ public static class JavaText
     /// <summary><c>Long.parseLong</c>, with its error.</summary>
     public static long ParseLong(string text) => TryParse(text) ?? throw NotANumber(text);
 
-    /// <summary>A pattern that must match a whole name; null if it is invalid.</summary>
-    public static Regex? WholeMatch(string pattern)
+    /// <summary>Tests whole names against a pattern in Java's syntax; null if the pattern is invalid.</summary>
+    public static Func<string, bool>? WholeMatch(string text)
     {
-        try
-        {
-            // The first check keeps a pattern such as "a)(b" from becoming valid inside the group.
-            _ = new Regex(pattern);
-            return new Regex($@"\A(?:{pattern})\z");
-        }
-        catch (ArgumentException)
+        if (!UserPattern.TryParse(text, PatternDialect.Java, out UserPattern? pattern, out _))
         {
             return null;
         }
+
+        return name => pattern.Matches(name) ?? throw new ToolException($"The pattern {text} takes too long for {name}. Simplify it.");
     }
 
     /// <summary>Kafka's filter for topic names: a pattern in which a comma means "or", and blanks and outer quotes are dropped.</summary>
-    public static Regex TopicFilter(string text)
+    public static Func<string, bool> TopicFilter(string text)
     {
         string pattern = text.Trim().Replace(',', '|').Replace(" ", "", StringComparison.Ordinal).Trim('"', '\'');
         return WholeMatch(pattern) ?? throw new ToolException($"{pattern} is an invalid regex.", "java.lang.RuntimeException");

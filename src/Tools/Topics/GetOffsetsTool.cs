@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Tools.Framework;
@@ -79,10 +78,10 @@ internal static class GetOffsetsTool
 
     private static Predicate<TopicPartition> RuleOf(string topics, string partitions)
     {
-        Regex filter = JavaText.TopicFilter(topics);
+        Func<string, bool> isMatch = JavaText.TopicFilter(topics);
         int[] indexes = partitions.Length == 0 ? [] : Array.ConvertAll(partitions.TrimEnd(',').Split(','), text => (int?)JavaText.TryParse(text, int.MinValue, int.MaxValue)
             ?? throw new ToolException($"--partitions expects a comma separated list of numeric partition ids, but received: {partitions}", ToolException.Terse));
-        return partition => filter.IsMatch(partition.Topic) && (indexes.Length == 0 || indexes.Contains(partition.Partition));
+        return partition => isMatch(partition.Topic) && (indexes.Length == 0 || indexes.Contains(partition.Partition));
     }
 
     /// <summary>TOPIC, TOPIC:N or TOPIC:FROM-UNTIL, where each part may be empty.</summary>
@@ -95,9 +94,9 @@ internal static class GetOffsetsTool
             throw new ToolException($"{ToolException.Terse}: Invalid rule specification: {rule}", "java.lang.RuntimeException");
         }
 
-        Regex filter = JavaText.TopicFilter(parts[0].Length == 0 ? ".*" : parts[0]);
+        Func<string, bool> isMatch = JavaText.TopicFilter(parts[0].Length == 0 ? ".*" : parts[0]);
         int first = ends[0].Length == 0 ? 0 : JavaText.ParseInt(ends[0]);
         int last = ends[^1].Length == 0 ? int.MaxValue : JavaText.ParseInt(ends[^1]) - (ends.Length - 1);
-        return partition => filter.IsMatch(partition.Topic) && partition.Partition >= first && partition.Partition <= last;
+        return partition => isMatch(partition.Topic) && partition.Partition >= first && partition.Partition <= last;
     }
 }

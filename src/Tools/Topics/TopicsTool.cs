@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Platform;
@@ -239,9 +238,9 @@ internal static class TopicsTool
         ParsedArguments arguments = run.Arguments;
         Uuid id = arguments.Has("describe") && arguments.Text("topic-id") is { } text ? ParseId(text) : Uuid.Zero;
         string? name = id == Uuid.Zero ? arguments.Text("topic") : null;
-        Regex? filter = name is null ? null : JavaText.TopicFilter(name);
+        Func<string, bool> isMatch = name is null ? _ => true : JavaText.TopicFilter(name);
         List<TopicMetadata> topics = await client.DescribeTopicsAsync(null);
-        topics.RemoveAll(topic => (id != Uuid.Zero && topic.Id != id) || filter?.IsMatch(topic.Name) == false || (topic.IsInternal && arguments.Has("exclude-internal")));
+        topics.RemoveAll(topic => (id != Uuid.Zero && topic.Id != id) || !isMatch(topic.Name) || (topic.IsInternal && arguments.Has("exclude-internal")));
         topics.SortInPlace((one, other) => string.CompareOrdinal(one.Name, other.Name));
         return topics.Count > 0 || arguments.Count("list", "if-exists") > 0 || (id == Uuid.Zero && string.IsNullOrEmpty(name))
             ? topics
