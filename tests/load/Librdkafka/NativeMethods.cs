@@ -58,9 +58,6 @@ internal static unsafe partial class NativeMethods
     public static partial int rd_kafka_flush(IntPtr client, int timeoutMs);
 
     [LibraryImport("librdkafka")]
-    public static partial int rd_kafka_outq_len(IntPtr client);
-
-    [LibraryImport("librdkafka")]
     public static partial int rd_kafka_poll_set_consumer(IntPtr client);
 
     [LibraryImport("librdkafka")]

@@ -17,6 +17,7 @@ internal sealed unsafe class NativeProducer : IDisposable
     private readonly IntPtr _topic;
     private readonly Thread? _poller;
     private volatile bool _stopping;
+    private long _settled;
 
     public NativeProducer(IReadOnlyDictionary<string, string> settings, string topic, Step step)
     {
@@ -46,6 +47,7 @@ internal sealed unsafe class NativeProducer : IDisposable
             if (NativeMethods.rd_kafka_produce(_topic, partition, Flags, payload, (nuint)value.Length, null, 0, (IntPtr)intendedTimestamp) != 0)
             {
                 _step.Fail(NativeMethods.ErrorText(NativeMethods.rd_kafka_last_error()));
+                Interlocked.Increment(ref _settled);
             }
         }
     }
@@ -60,8 +62,8 @@ internal sealed unsafe class NativeProducer : IDisposable
     /// <summary>Waits until all records of the transaction are acknowledged, and commits them.</summary>
     public void CommitTransaction() => Check(NativeMethods.rd_kafka_commit_transaction(_client, TransactionMs));
 
-    /// <summary>Records that wait for their acknowledgement.</summary>
-    public int InFlight => NativeMethods.rd_kafka_outq_len(_client);
+    /// <summary>The records of this producer that were acknowledged or have failed. Unlike a step, it is never shared or reset.</summary>
+    public long Settled => Interlocked.Read(ref _settled);
 
     /// <summary>Waits for every acknowledgement, then closes the client.</summary>
     public void Dispose()
@@ -101,9 +103,12 @@ internal sealed unsafe class NativeProducer : IDisposable
         if (message->Error != 0)
         {
             producer._step.Fail(NativeMethods.ErrorText(message->Error));
-            return;
+        }
+        else
+        {
+            producer._step.Record((long)message->Opaque, (long)message->Length);
         }
 
-        producer._step.Record((long)message->Opaque, (long)message->Length);
+        Interlocked.Increment(ref producer._settled);
     }
 }

@@ -21,7 +21,7 @@ internal sealed class EndToEndScenario : Scenario
 
     public override string Name => "endtoend";
 
-    public override string Summary => "endtoend --size 100 --acks 1 --rate 1000: from the send to the waiting consumer (copies 1)";
+    public override string Summary => "endtoend --size 100 --acks 1 --rate 1000: from the send to the waiting consumer; each copy is a producer";
 
     public override async Task PrepareAsync(LoadContext context)
     {
@@ -32,7 +32,8 @@ internal sealed class EndToEndScenario : Scenario
 
     public override async Task RunAsync(LoadContext context, int copy)
     {
-        var consuming = Task.Factory.StartNew(() => Consume(context), TaskCreationOptions.LongRunning);
+        // A consumer for each copy would count every record several times.
+        var consuming = copy == 0 ? Task.Factory.StartNew(() => Consume(context), TaskCreationOptions.LongRunning) : Task.CompletedTask;
         await _consuming.Task;
         await Task.Factory.StartNew(() => Produce(context), TaskCreationOptions.LongRunning);
         await consuming;

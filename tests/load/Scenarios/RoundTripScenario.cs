@@ -24,11 +24,10 @@ internal sealed class RoundTripScenario : Scenario
             context, ("acks", context.Options.Text("acks", "1")), ("linger.ms", "0"), ("enable.idempotence", "false"));
         using var producer = new NativeProducer(settings, _topic, _acknowledged);
         var pacer = context.NewPacer();
-        while (!context.Stop.IsCancellationRequested)
+        for (long sent = 1; !context.Stop.IsCancellationRequested; sent++)
         {
-            var settled = _acknowledged.Count + _acknowledged.Failures;
             producer.Produce(0, payload, pacer.WaitForNext());
-            while (producer.InFlight > 0 && settled == _acknowledged.Count + _acknowledged.Failures)
+            while (producer.Settled < sent && !context.Stop.IsCancellationRequested)
             {
                 // Polled by the delivery thread; yielding keeps the second core free for the broker.
                 Thread.Yield();

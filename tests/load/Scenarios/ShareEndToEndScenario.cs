@@ -13,6 +13,7 @@ internal sealed class ShareEndToEndScenario : Scenario
     private const int PollMs = 100;
     private readonly Step _consumed;
     private readonly Step _worked;
+    private readonly Step _acknowledged;
     private readonly TaskCompletionSource _consuming = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _working = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private string _topic = "";
@@ -22,12 +23,13 @@ internal sealed class ShareEndToEndScenario : Scenario
     {
         _consumed = AddStep("consumer");
         _worked = AddStep("worker");
+        _acknowledged = AddStep("acknowledged");
     }
 
     public override string Name => "share-endtoend";
 
     public override string Summary =>
-        "share-endtoend --size 100 --acks 1 --rate 1000 [--workers 1]: from the send to a waiting consumer and to one of the waiting workers of a share group, in turn (copies 1)";
+        "share-endtoend --size 100 --acks 1 --rate 1000 [--workers 1]: from the send to a waiting consumer and to one of the waiting workers of a share group, in turn; each copy is a producer";
 
     public override async Task PrepareAsync(LoadContext context)
     {
@@ -43,10 +45,16 @@ internal sealed class ShareEndToEndScenario : Scenario
 
     public override async Task RunAsync(LoadContext context, int copy)
     {
+        // Readers for each copy would count every record of the topic several times.
+        if (copy > 0)
+        {
+            await ProduceWhenReadyAsync(context);
+            return;
+        }
+
         var consuming = Task.Factory.StartNew(() => Consume(context), TaskCreationOptions.LongRunning);
         var working = Enumerable.Range(0, context.Options.Number("workers", 1)).Select(_ => Task.Factory.StartNew(() => Work(context), TaskCreationOptions.LongRunning)).ToArray();
-        await Task.WhenAll(_consuming.Task, _working.Task);
-        await Task.Factory.StartNew(() => Produce(context), TaskCreationOptions.LongRunning);
+        await ProduceWhenReadyAsync(context);
         await consuming;
         await Task.WhenAll(working);
         Figures["p50 of the worker above the consumer's, ms"] = _worked.Milliseconds(50) - _consumed.Milliseconds(50);
@@ -58,14 +66,19 @@ internal sealed class ShareEndToEndScenario : Scenario
         await Topics.DeleteAsync(context, _queue);
     }
 
+    private async Task ProduceWhenReadyAsync(LoadContext context)
+    {
+        await Task.WhenAll(_consuming.Task, _working.Task);
+        await Task.Factory.StartNew(() => Produce(context), TaskCreationOptions.LongRunning);
+    }
+
     private void Produce(LoadContext context)
     {
         var payload = Topics.Payload(Math.Max(sizeof(long), context.Options.Number("size", 100)));
         var settings = Topics.ClientSettings(
             context, ("acks", context.Options.Text("acks", "1")), ("linger.ms", context.Options.Text("linger", "0")), ("enable.idempotence", "false"));
-        var acknowledged = new Step("acknowledged");
-        using var toConsumer = new NativeProducer(settings, _topic, acknowledged);
-        using var toWorker = new NativeProducer(settings, _queue, acknowledged);
+        using var toConsumer = new NativeProducer(settings, _topic, _acknowledged);
+        using var toWorker = new NativeProducer(settings, _queue, _acknowledged);
         var pacer = context.NewPacer();
         for (var isForWorker = false; !context.Stop.IsCancellationRequested; isForWorker = !isForWorker)
         {

@@ -1,0 +1,55 @@
+using Compat.Load.CommandLine;
+using Compat.Load.Model;
+using Compat.Load.Scenarios;
+using Compat.Testing;
+
+namespace Compat.Load.Tests;
+
+public class LatencyScenarioTests
+{
+    private const int Copies = 3;
+    private const int Records = 200;
+
+    [Fact]
+    public async Task Roundtrip_with_several_copies_sends_each_record_in_its_own_request()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync();
+        var scenario = new RoundTripScenario();
+
+        await RunAsync(scenario, kafka, rate: 0);
+
+        Assert.Equal(0, scenario.Steps[0].Failures);
+        Assert.Equal(scenario.Steps[0].Count, kafka.Traffic.Count(request => request.Api == Api.Produce && request.Errors.Count == 0));
+    }
+
+    [Fact]
+    public async Task Endtoend_with_several_copies_counts_each_record_once()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync();
+        var scenario = new EndToEndScenario();
+
+        await RunAsync(scenario, kafka, rate: 600);
+
+        long acknowledged = scenario.Steps[0].Count;
+        Assert.InRange(scenario.Steps[1].Count, Records, acknowledged);
+    }
+
+    private static async Task RunAsync(Scenario scenario, TestKafka kafka, double rate)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "the packaged librdkafka is looked up for Linux only");
+        using var stop = new CancellationTokenSource();
+        var simulation = LoadSimulation.Inject(Copies, rate, TimeSpan.Zero, TimeSpan.Zero);
+        var context = new LoadContext(kafka.BootstrapServers, Options.Parse([]), simulation, stop.Token);
+        await scenario.PrepareAsync(context);
+        Task[] copies = [.. Enumerable.Range(0, Copies).Select(copy => Task.Run(() => scenario.RunAsync(context, copy)))];
+        try
+        {
+            await Wait.UntilAsync(() => scenario.Steps.All(step => step.Count >= Records), () => $"{Records} records in each step");
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await Task.WhenAll(copies);
+        }
+    }
+}
