@@ -50,7 +50,7 @@ internal static class Arguments
         for (int i = 0; i < result.Tokens.Count; i++)
         {
             if (result.Tokens[i] is { Type: TokenType.Option, Value: var name } && result.Tokens.ElementAtOrDefault(i + 1)?.Type != TokenType.Argument
-                && command.Options.Any(option => option.Name == name && option is Option<string[]>))
+                && command.Options.Any(option => (option.Name == name || option.Aliases.Contains(name)) && option is Option<string[]>))
             {
                 throw new FormatException($"{name} needs a value");
             }

@@ -106,7 +106,8 @@ internal static class BrokerProcess
         }
         catch (BrokerStartException e) when (IsTakenByAnother(e))
         {
-            int other = line.Port == PortOption.Suggested ? PortOption.Suggested + 100 : PortOption.Suggested;
+            int ports = configs.Sum(config => config.Listeners.Listeners.Count + config.Listeners.ControllerListeners.Count);
+            int other = PortOption.Suggest(line.Port, ports, PortOption.IsFree);
             throw new BrokerStartException($"{e.Message.TrimEnd('.')}. To run a second broker, use --port {other}: each port has its own data directory unless log.dirs is set", e);
         }
 

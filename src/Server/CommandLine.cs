@@ -10,7 +10,7 @@ namespace Compat.Server;
 internal sealed record CommandLine
 {
     private const string Description = """
-        A broker that speaks the Kafka protocol. Without options it is a single node on localhost:9092 that creates topics on demand.
+        Without a command, compat runs the broker.
         It keeps its data in $XDG_DATA_HOME/compat/data, or in ~/.local/share/compat/data if that variable is not set.
         """;
 
@@ -57,9 +57,11 @@ internal sealed record CommandLine
         Option<bool> health = command.AddFlag("--health", "exit with 0 if the broker of this configuration is ready, with 1 if not");
         Option<bool> version = command.AddFlag("--version", "print the version");
         int own = StartCommand.IndexIn(arguments, name => command.Options.Any(option => option is Option<string[]> && option.Name == name));
-        if (Arguments.Parse(command, [.. arguments.Limit(own)], output, unknown => DescribeUnknown(unknown, arguments.Contains(secure.Name))) is not { } result)
+        bool isSecure = arguments.Contains(secure.Name);
+        var help = new StringWriter();
+        if (Arguments.Parse(command, [.. arguments.Take(own)], help, unknown => DescribeUnknown(unknown, command, isSecure)) is not { } result)
         {
-            ToolProcess.ListTools(output);
+            ProgramHelp.Write(output, help.ToString());
             return null;
         }
 
@@ -91,10 +93,17 @@ internal sealed record CommandLine
         return line;
     }
 
-    // With --secure, an argument with a colon may be a user with a password, which the message must not repeat.
-    private static string DescribeUnknown(string argument, bool isSecure) => isSecure && argument.Contains(':', StringComparison.Ordinal)
-        ? $"{(argument.StartsWith('-') ? $"{argument.Split('=', ':')[0]}=..." : "NAME:PASSWORD")} is not an argument; a user is given by --user NAME:PASSWORD"
-        : $"{argument} is not an argument; --help lists them";
+    private static string DescribeUnknown(string argument, Command command, bool isSecure)
+    {
+        if (!isSecure || !argument.Contains(':', StringComparison.Ordinal))
+        {
+            return Suggestions.DescribeUnknownForBroker(argument, command);
+        }
+
+        // The argument may be a user with a password, which the message must not repeat.
+        string shown = argument.StartsWith('-') ? $"{argument.Split('=', ':')[0]}=..." : "NAME:PASSWORD";
+        return $"{shown} is not an argument; a user is given by --user NAME:PASSWORD";
+    }
 
     // An empty name comes from a variable that a script has not set.
     private static string ParseFile(string option, string text) => text.Length > 0 ? text : throw new FormatException($"{option} needs a value");

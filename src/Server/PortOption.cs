@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Configuration.Sources;
@@ -8,13 +10,37 @@ namespace Compat.Server;
 /// <summary><c>--port</c>: moves the first client listener, and gives each port a default data directory of its own, so that brokers can run side by side.</summary>
 internal static class PortOption
 {
-    /// <summary>The port that messages suggest for a second broker.</summary>
-    public const int Suggested = 9192;
+    private const int SuggestionStep = 100;
+    private const int MostSuggestions = 100;
 
     // The data directory of this port has no suffix.
     private const int Default = 9092;
 
     private const string Origin = "--port";
+
+    /// <summary>The first of <paramref name="count"/> consecutive free ports, for a second broker or cluster.</summary>
+    /// <param name="refused">The port of the failed start, whose data directory may be in use although the port is free.</param>
+    /// <param name="count">The number of ports that the process needs.</param>
+    /// <param name="isFree">Whether a port can be bound.</param>
+    /// <returns>0, which selects free ports, if no such range was found.</returns>
+    public static int Suggest(int? refused, int count, Func<int, bool> isFree) => Enumerable.Range(1, MostSuggestions)
+        .Select(step => Default + (step * SuggestionStep))
+        .FirstOrDefault(first => first != refused && Enumerable.Range(first, count).All(isFree));
+
+    /// <summary>Whether a port of the loopback interface can be bound now.</summary>
+    public static bool IsFree(int port)
+    {
+        try
+        {
+            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
 
     /// <summary>The inputs of the same broker on another port.</summary>
     /// <exception cref="FormatException">The node has no client listener.</exception>

@@ -13,6 +13,8 @@ namespace Compat.Server;
 /// <summary>The command line of <c>compat redrive</c>.</summary>
 internal static class RedriveArguments
 {
+    public const string Description = "Sends the dead letters of share groups back to their topics, each once.";
+
     /// <summary>Runs the subcommand and returns whether it succeeded.</summary>
     /// <exception cref="FormatException">An argument is wrong.</exception>
     public static async Task<bool> RunAsync(IReadOnlyList<string> arguments, TextWriter output) =>
@@ -21,8 +23,9 @@ internal static class RedriveArguments
     private static RedriveOptions? Parse(IReadOnlyList<string> arguments, TextWriter output)
     {
         var topic = new Argument<string>("TOPIC") { Description = "the dead-letter topic", Arity = ArgumentArity.ZeroOrOne };
-        var command = new Command("redrive", "Sends the dead letters of share groups back to their topics, each once.") { topic };
+        var command = new Command("redrive", Description) { topic };
         Option<string[]> servers = command.AddValue("--bootstrap-server", "HOST:PORT", "a broker of the cluster, or several separated by commas; localhost:9092 by default");
+        servers.Aliases.Add("-b");
         Option<string[]> config = command.AddValue("--command-config", "FILE", "Kafka's client settings for TLS and logins");
         Option<bool> dryRun = command.AddFlag("--dry-run", "list the dead letters and send nothing");
         Option<string[]> source = command.AddValue("--source", "TOPIC", "only records from this topic");
@@ -33,7 +36,7 @@ internal static class RedriveArguments
         Option<string[]> since = command.AddValue("--since", "TIME", "only dead letters with this timestamp or a later one, such as 2026-05-01T12:00Z");
         Option<string[]> before = command.AddValue("--before", "TIME", "only dead letters with an earlier timestamp");
         Option<string[]> limit = command.AddValue("--limit", "N", "at most N");
-        if (Arguments.Parse(command, arguments, output, unknown => $"{unknown} is not an argument of redrive; redrive --help lists them") is not { } result)
+        if (Arguments.Parse(command, arguments, output, unknown => Suggestions.DescribeUnknown(unknown, command)) is not { } result)
         {
             return null;
         }

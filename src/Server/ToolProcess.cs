@@ -18,30 +18,32 @@ internal static class ToolProcess
     private const int TerminatedExitCode = 143;
     private const int SameSignalMs = 500;
 
-    /// <summary>Starts the tool that the program's name or its first argument selects; null if neither does.</summary>
-    public static Task<int>? Start(string programName, string[] arguments) =>
-        (programName.StartsWith("kafka-", StringComparison.OrdinalIgnoreCase) ? StartNamed(programName, arguments) : null)
-        ?? (arguments is [[not '-', ..] first, .. var rest] ? StartNamed(first, rest) : null);
+    /// <summary>Starts the tool of a link such as kafka-topics; null for another name.</summary>
+    public static Task<int>? StartByName(string programName, string[] arguments) =>
+        programName.StartsWith("kafka-", StringComparison.OrdinalIgnoreCase) ? Start(programName, arguments, isHelp: false) : null;
 
-    /// <summary>Writes the tools' part of <c>compat --help</c>.</summary>
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    public static void ListTools(TextWriter output)
-    {
-        output.WriteLine("Tools (compat TOOL --help lists the options, and compat links DIRECTORY adds Kafka's names such as kafka-topics):");
-        IEnumerable<string[]> rows = ToolList.All().Select(tool => new[] { tool.Name, tool.Declare().Description.Split('\n')[0] })
-            .Append(["redrive", "Sends the dead letters of share groups back to their topics."])
-            .Append(["restore", StateArguments.RestoreDescription])
-            .Append(["save", StateArguments.SaveDescription]);
-        foreach (string[] row in rows.OrderBy(row => row[0], StringComparer.Ordinal))
-        {
-            output.WriteLine($"  {row[0],-26} {row[1]}");
-        }
-    }
+    /// <summary>Starts the tool that the first argument names, or prints its help; null if it names none.</summary>
+    public static Task<int>? StartByCommand(string[] arguments, bool isHelp) =>
+        arguments is [[not '-', ..] first, .. var rest] ? Start(first, rest, isHelp) : null;
 
     // Inlining would make every broker load the tools' assembly.
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static Task<int>? StartNamed(string name, string[] arguments) =>
-        ToolList.Find(ToolList.NameOfLink(name) ?? name) is { } tool ? RunAsync(context => RunAsync(tool, arguments, context)) : null;
+    private static Task<int>? Start(string name, string[] arguments, bool isHelp)
+    {
+        if (ToolList.Find(ToolList.NameOfLink(name) ?? name) is not { } tool)
+        {
+            return null;
+        }
+
+        // Most of Kafka's tools answer --help on stderr with exit code 1.
+        if (isHelp)
+        {
+            Console.Out.Write(tool.DescribeUsage(arguments[0]));
+            return Task.FromResult(0);
+        }
+
+        return RunAsync(context => RunAsync(tool, arguments, context));
+    }
 
     private static Task<int> RunAsync(Tool tool, string[] arguments, ToolContext context) => LegacyTool.Applies(arguments, context.Variable)
         ? new LegacyTool(context.Dialer, context.Time, Console.Out, Console.Error).RunAsync(tool.Name, arguments, current => tool.RunAsync(current, context), context.Interrupted)

@@ -29,6 +29,13 @@ public sealed record Tool(string Name, Func<Command> Declare, bool IsKafkaTool =
     /// <summary>The name in messages.</summary>
     public string Program => IsKafkaTool ? $"kafka-{Name}" : $"compat {Name}";
 
+    /// <summary>The help of the named subcommand, or of the tool if it has no such subcommand.</summary>
+    public string DescribeUsage(string subcommand)
+    {
+        Command tool = Declare();
+        return HelpText.Of($"compat {Name}", tool, tool.Subcommands.FirstOrDefault(each => each.Name == subcommand));
+    }
+
     /// <summary>Runs the tool and returns its exit code.</summary>
     public Task<int> RunAsync(IReadOnlyList<string> arguments, ToolContext context) => ToolRunner.RunAsync(Program, Declare(), arguments, context);
 }

@@ -196,7 +196,7 @@ public sealed class ConsumerGroupsToolTests(SharedKafka shared) : IAsyncDisposab
         string[] groups = await Task.WhenAll(Enumerable.Range(0, 12).Select(_ => setup.IdleGroupAsync(topic)));
         int lookups = Lookups();
 
-        ToolResult result = await ToolCall.RunAsync("consumer-groups", "--bootstrap-server", kafka.Brokers[0].Address, "--describe", "--all-groups");
+        ToolResult result = await ToolCall.RunAsync("consumer-groups", "-b", kafka.Brokers[0].Address, "--describe", "--all-groups");
 
         Assert.Equal(groups.Order(StringComparer.Ordinal).Select(group => $"{group} {topic} 1 3 4 1 - - -"), Rows(result.Out).Where(row => row.Contains($"{topic} 1 ")));
         Assert.Equal((true, lookups), (lookups > 0, Lookups()));

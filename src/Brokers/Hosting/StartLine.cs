@@ -15,10 +15,22 @@ internal static class StartLine
         string listeners = string.Join(", ", broker.Listeners.Concat(broker.ControllerListeners));
         string data = string.Join(", ", broker.Config.Storage.LogDirs);
         string monitoring = broker.MetricsPort is { } port ? string.Create(CultureInfo.InvariantCulture, $"; metrics and health on port {port}") : string.Empty;
-        string registry = broker.RegistryUrls.Count > 0 ? $"; schema registry on {string.Join(", ", broker.RegistryUrls)}" : string.Empty;
+        string registry = RegistryOf(broker);
         string startMs = age.TotalMilliseconds.ToString("F0", CultureInfo.InvariantCulture);
         return $"compat {Version} is ready on {listeners} after {startMs} ms{monitoring}{registry}; cluster {broker.ClusterId}{RolesOf(broker)}, data in {data}; "
             + DurabilityPromise.Of(broker.Parts.Config.Current.Topics.Log) + (broker.ConsoleUrl is { } url ? $"; console {url}" : string.Empty);
+    }
+
+    private static string RegistryOf(Broker broker)
+    {
+        if (broker.RegistryUrls.Count == 0)
+        {
+            return string.Empty;
+        }
+
+        // The user did not ask for the default port, and many applications want it.
+        string remedy = broker.Config.Registry.IsOptional ? "; --override schema.registry.listeners= frees that port" : string.Empty;
+        return $"; schema registry on {string.Join(", ", broker.RegistryUrls)}{remedy}";
     }
 
     /// <summary>The node's roles and its quorum; empty for a standalone node.</summary>

@@ -59,7 +59,7 @@ internal static class ArgparseParser
             return (exact, attached);
         }
 
-        if (known.Find(option => option.Arity != Arity.None && option.ShortName == word[1..2]) is { } joined)
+        if (known.Find(option => option.Arity != Arity.None && !option.IsShortNameAddition && option.ShortName == word[1..2]) is { } joined)
         {
             return (joined, word[2..]);
         }

@@ -17,7 +17,8 @@ public static class Connection
     private const int MaxWarnings = 100;
 
     /// <summary><c>--bootstrap-server</c>.</summary>
-    public static Option BootstrapServer() => Option.Value("bootstrap-server", "HOST:PORT", "brokers to connect to, separated by commas");
+    public static Option BootstrapServer() =>
+        Option.Value("bootstrap-server", "HOST:PORT", "brokers to connect to, separated by commas").Short('b', isAddition: true);
 
     /// <summary><c>--bootstrap-controller</c>.</summary>
     public static Option BootstrapController() => Option.Value("bootstrap-controller", "HOST:PORT", "controllers to connect to instead of brokers, separated by commas");

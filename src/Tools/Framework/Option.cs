@@ -54,6 +54,9 @@ public sealed class Option
 
     internal string? ShortName { get; private set; }
 
+    /// <summary>Whether Kafka lacks the short name. Errors then omit it, and no value can be joined to it.</summary>
+    internal bool IsShortNameAddition { get; private set; }
+
     internal string? DefaultValue { get; private set; }
 
     internal bool IsRequired { get; private set; }
@@ -88,7 +91,7 @@ public sealed class Option
     internal string? RemovalAdvice { get; private init; }
 
     /// <summary>The option as argparse4j names it in errors.</summary>
-    internal string Label => ShortName is null ? $"--{Name}" : $"--{Name}/-{ShortName}";
+    internal string Label => ShortName is null || IsShortNameAddition ? $"--{Name}" : $"--{Name}/-{ShortName}";
 
     /// <summary>An option without a value.</summary>
     public static Option Flag(string name, string help) => new(name, Arity.None, "", help);
@@ -110,8 +113,13 @@ public sealed class Option
 
     internal static Option Strict() => new("strict", Arity.None, "", "exit with 1 after errors for which Kafka's tool exits with 0; also set by COMPAT_STRICT=1") { IsAddition = true };
 
-    /// <summary>Adds a name of one letter.</summary>
-    public Option Short(char letter) => With(ShortName = letter.ToString());
+    /// <summary>Adds a name of one letter. <paramref name="isAddition"/> says that Kafka's tool lacks it.</summary>
+    public Option Short(char letter, bool isAddition = false)
+    {
+        ShortName = letter.ToString();
+        IsShortNameAddition = isAddition;
+        return this;
+    }
 
     /// <summary>Sets the value of an option that is not given.</summary>
     public Option Default(string value) => With(DefaultValue = value);

@@ -30,6 +30,15 @@ public sealed class CommandTests : IDisposable
     [InlineData("--nothing", "--nothing is not an argument")]
     [InlineData("serve", "serve is not an argument")]
     [InlineData("--ephemeral=yes", "--ephemeral=yes is not an argument")]
+    [InlineData("topic", "did you mean compat topics?")]
+    [InlineData("sned", "did you mean compat send?")]
+    [InlineData("--ephemral", "did you mean --ephemeral?")]
+    [InlineData("--broker=3", "did you mean --brokers?")]
+    [InlineData("9192", "did you mean --port 9192?")]
+    [InlineData("--num.partitions=3", "--override num.partitions=VALUE")]
+    [InlineData("server.properties", "--config FILE")]
+    [InlineData("topics.yaml", "--from PATH")]
+    [InlineData("stop", "Ctrl+C")]
     [InlineData("--config", "--config needs a value")]
     [InlineData("--override", "--override needs a value")]
     [InlineData("--override=num.partitions", "--override num.partitions is not in the form name=value")]
@@ -55,6 +64,24 @@ public sealed class CommandTests : IDisposable
     [InlineData("compat is not an argument", "compat", "--version")]
     [InlineData("--nothing is not an argument", "--help", "--nothing")]
     public Task An_option_takes_exactly_the_next_argument(string expected, params string[] arguments) => AssertRefusedAsync(expected, arguments);
+
+    [Fact]
+    public async Task The_help_begins_with_what_a_new_user_needs()
+    {
+        (_, string output, _) = await RunAsync(ProgramHelp.ExpandAliases(["help"]));
+
+        string firstScreen = string.Join('\n', output.Split('\n').Take(20));
+        string[] expected = ["compat send", "compat read", "compat look", "http://localhost:9092", "http://localhost:8081"];
+        Assert.All(expected, text => Assert.Contains(text, firstScreen, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_suggested_port_begins_a_free_range()
+    {
+        Assert.Equal(9192, PortOption.Suggest(refused: null, count: 1, port => port != 9195));
+        Assert.Equal(9292, PortOption.Suggest(refused: 9190, count: 6, port => port != 9195));
+        Assert.Equal(9292, PortOption.Suggest(refused: 9192, count: 1, _ => true));
+    }
 
     [Fact]
     public void Values_keep_their_equals_signs_and_colons()
@@ -100,7 +127,7 @@ public sealed class CommandTests : IDisposable
     {
         await using BrokerFixture fixture = await BrokerFixture.StartAsync();
         string server = fixture.Broker.Listeners[0].ToString()!.Split("//")[1];
-        await AssertRefusedAsync("there is no topic nowhere", "redrive", "nowhere", "--bootstrap-server", server);
+        await AssertRefusedAsync("there is no topic nowhere", "redrive", "nowhere", "-b", server);
     }
 
     [Theory]
@@ -141,7 +168,7 @@ public sealed class CommandTests : IDisposable
         string said = await AssertRefusedAsync(
             $"{name} (--override): ", [.. others, "--override", $"log.dirs={_directory.Path}", "--override", setting.Replace("{0}", port, StringComparison.Ordinal)]);
         Assert.Contains(port, said, StringComparison.Ordinal);
-        Assert.Equal(name == "listeners", said.Contains("--port 9192", StringComparison.Ordinal));
+        Assert.Equal(name == "listeners", said.Contains("use --port ", StringComparison.Ordinal));
         Assert.Empty(Directory.GetFileSystemEntries(_directory.Path));
     }
 

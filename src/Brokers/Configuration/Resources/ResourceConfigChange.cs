@@ -89,10 +89,14 @@ public static class ResourceConfigChange
             (long? least, long? most) = (broker.ValueOf(definition.Minimum), broker.ValueOf(definition.Maximum));
             if (values.TryGetValue(definition.Name, out string? text) && definition.Parse(text) is int value && (value < least || value > most))
             {
-                string range = least is null ? $"must be less than or equal to {most}"
-                    : most is null ? $"must be greater than or equal to {least}"
-                    : $"must be in the range {least} to {most} inclusive.";
-                return ConfigProblem.Config($"{definition.Name} {range}");
+                string range = (least, most) switch
+                {
+                    (null, _) => $"must be less than or equal to {most}",
+                    (_, null) => $"must be greater than or equal to {least}",
+                    _ => $"must be in the range {least} to {most} inclusive",
+                };
+                ConfigDefinition bound = value < least ? definition.Minimum! : definition.Maximum!;
+                return ConfigProblem.Config($"{definition.Name} {range}. The broker setting {bound.Name} changes this limit.");
             }
         }
 
