@@ -15,6 +15,7 @@ using Compat.Platform.Settings;
 using Compat.Web;
 using Compat.Web.Console.Hosting;
 using Compat.Web.Registry.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -92,10 +93,13 @@ internal static class BrokerProcess
         var levels = new LoggerLevels(LogLevel.Information);
         using var log = new LineLoggerProvider(output, HostMachine.Time, levels);
         IReadOnlyList<Broker> brokers = CreateBrokers(configs, image, container, seed?.Gate, temporary is not null, log, levels, onMachine ?? (options => options));
-        using var host = new ProcessHost();
-        var service = new BrokerService(brokers, host.Lifetime, host.Signals, log.CreateLogger<BrokerService>(), log, image, secure, container) { Seed = seed, LayoutWarning = layoutWarning };
-        host.Add(service);
-        host.Lifetime.ApplicationStarted.Register(ProcessMemory.ReleaseStartPages);
+        using IHost host = CreateHost((lifetime, signals) =>
+            new BrokerService(brokers, lifetime, signals, log.CreateLogger<BrokerService>(), log, image, secure, container)
+            {
+                Seed = seed,
+                LayoutWarning = layoutWarning,
+            });
+        BrokerService service = host.Services.GetRequiredService<BrokerService>();
         try
         {
             await host.RunAsync();
@@ -112,6 +116,20 @@ internal static class BrokerProcess
         }
 
         return service.Failure is null;
+    }
+
+    private static IHost CreateHost(Func<IHostApplicationLifetime, SignalLifetime, BrokerService> createService)
+    {
+        // The empty builder reads no appsettings.json and no DOTNET_ variables, which belong to the user's application.
+        // The broker has no content files, but the host requires a directory that the user can access.
+        var settings = new HostApplicationBuilderSettings { ContentRootPath = Path.GetPathRoot(AppContext.BaseDirectory) };
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings);
+        builder.Services.AddSingleton<SignalLifetime>();
+        builder.Services.AddSingleton<IHostLifetime>(services => services.GetRequiredService<SignalLifetime>());
+        builder.Services.AddSingleton(services =>
+            createService(services.GetRequiredService<IHostApplicationLifetime>(), services.GetRequiredService<SignalLifetime>()));
+        builder.Services.AddHostedService(services => services.GetRequiredService<BrokerService>());
+        return builder.Build();
     }
 
     private static bool IsTakenByAnother(BrokerStartException failure) => failure.GetBaseException() switch

@@ -21,15 +21,6 @@ internal static partial class ProcessMemory
         }
     }
 
-    /// <summary>Unmaps the code and constants that the start has read. Only the native binary for Linux has the function (Advice.c).</summary>
-    public static unsafe void ReleaseStartPages()
-    {
-        if (OperatingSystem.IsLinux() && NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "compat_release_start_pages", out nint release))
-        {
-            ((delegate* unmanaged<void>)release)();
-        }
-    }
-
     // The C library gives each thread its own arena, which grows to that thread's peak use, for example during JIT compilation.
     // Managed code allocates so little native memory that one arena is enough.
     private static void ShareNativeHeap()

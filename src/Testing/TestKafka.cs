@@ -89,11 +89,32 @@ public sealed partial class TestKafka : IAsyncDisposable
     /// <exception cref="BrokerStartException">The start failed, for example because a configured port is in use.</exception>
     /// <exception cref="Compat.Platform.Settings.ConfigException">A setting is not valid.</exception>
     [OverloadResolutionPriority(1)] // So that StartAsync(new() { ... }) means the options and not the number of brokers.
-    public static Task<TestKafka> StartAsync(TestKafkaOptions? options = null, CancellationToken cancellationToken = default)
+    public static async Task<TestKafka> StartAsync(TestKafkaOptions? options = null, CancellationToken cancellationToken = default)
     {
-        // This method is not asynchronous, so that the warm-up begins before the runtime has loaded the types of the start.
-        Rehearsal.Begin();
-        return CreateAndStartAsync(options, cancellationToken);
+        options ??= new TestKafkaOptions();
+        ArgumentOutOfRangeException.ThrowIfLessThan(options.Brokers, 1, nameof(options.Brokers));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.Brokers, LocalCluster.MaxBrokers, nameof(options.Brokers));
+        if (options.Racks.Count > options.Brokers)
+        {
+            throw new ArgumentException(
+                $"There are {options.Racks.Count} racks for {Report.Count(options.Brokers, "broker")}; {nameof(TestKafkaOptions.Brokers)} says how many brokers there are.", nameof(options));
+        }
+
+        ProvideThreads();
+        var kafka = new TestKafka(options);
+        try
+        {
+            await kafka.StartFirstAsync(cancellationToken);
+
+            // The test's client needs some time to load and connect, and leaves a core idle meanwhile.
+            kafka.Brokers[0].Broker.PrepareHandlers();
+            return kafka;
+        }
+        catch
+        {
+            await kafka.DisposeAsync();
+            throw;
+        }
     }
 
     /// <summary>The broker with an id.</summary>
@@ -133,34 +154,6 @@ public sealed partial class TestKafka : IAsyncDisposable
         if (workers < MinThreads)
         {
             ThreadPool.SetMinThreads(MinThreads, completions);
-        }
-    }
-
-    private static async Task<TestKafka> CreateAndStartAsync(TestKafkaOptions? options, CancellationToken cancellationToken)
-    {
-        options ??= new TestKafkaOptions();
-        ArgumentOutOfRangeException.ThrowIfLessThan(options.Brokers, 1, nameof(options.Brokers));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.Brokers, LocalCluster.MaxBrokers, nameof(options.Brokers));
-        if (options.Racks.Count > options.Brokers)
-        {
-            throw new ArgumentException(
-                $"There are {options.Racks.Count} racks for {Report.Count(options.Brokers, "broker")}; {nameof(TestKafkaOptions.Brokers)} says how many brokers there are.", nameof(options));
-        }
-
-        ProvideThreads();
-        var kafka = new TestKafka(options);
-        try
-        {
-            await kafka.StartFirstAsync(cancellationToken);
-
-            // The test's client needs some time to load and connect, and leaves a core idle meanwhile.
-            kafka.Brokers[0].Broker.PrepareHandlers();
-            return kafka;
-        }
-        catch
-        {
-            await kafka.DisposeAsync();
-            throw;
         }
     }
 

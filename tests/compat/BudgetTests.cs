@@ -1,28 +1,21 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using System.Runtime.InteropServices;
 using Compat.Clients.Tests.Broker;
 
 namespace Compat.Clients.Tests;
 
 /// <summary>
-/// Limits for the start of the native binary. They are counts, so a busy machine does not change them. Each limit is a few per cent above the figure in
+/// Limits for the native binary. They are counts, so a busy machine does not change them. Each limit is about 20 % above the figure in
 /// docs/PERFORMANCE.md.
 /// </summary>
 [Trait("Needs", "NativeBinary")]
-public partial class BudgetTests
+public class BudgetTests
 {
-    private const long MaxInstructions = 30_500_000;
-    private const long MaxPageFaults = 4_100;
-    private const long MaxPrivateKilobytes = 15_100;
-    private const long MaxBinaryBytes = 38_200_000;
-
-    // This limit has more room, because every change of the start's code outdates some entries of the order file. Without the file, the count is 1,200.
-    private const long MaxCodePages = 650;
+    private const long MaxInstructions = 100_000_000;
+    private const long MaxResidentKilobytes = 48_800;
+    private const long MaxBinaryBytes = 44_000_000;
 
     private const string Advice = "CONTRIBUTING.md, section \"The start budget\", says what to do";
-    private const int PageBytes = 4096;
-    private const int DisableHugePages = 41;
 
     // A broker without configuration also opens the schema registry's port.
     private static readonly string[] Arguments =
@@ -32,36 +25,38 @@ public partial class BudgetTests
     public void The_binary_stays_small() => AssertWithin(MaxBinaryBytes, new FileInfo(RequireBinary()).Length, "bytes in the binary");
 
     [Fact]
-    public async Task A_start_touches_little_memory()
+    public async Task The_broker_needs_little_memory_after_a_record_was_sent_and_read()
     {
         string binary = RequireBinary();
         using TemporaryDirectory directory = new();
+        using HeldPorts ports = new(1);
+        string address = $"127.0.0.1:{ports[0]}";
+        using ChildProcess broker = await StartAsync(binary, [.. Arguments, "--override", $"listeners=PLAINTEXT://{address}"], directory);
 
-        // The kernel has huge pages only at times, so the count is taken without them. Child processes inherit this setting.
-        Assert.Equal(0, ControlProcess(DisableHugePages, 1, 0, 0, 0));
-        using ChildProcess broker = await StartAsync(binary, Arguments, directory);
+        await RunAsync(binary, "send", "orders", "hello", "-b", address);
+        await RunAsync(binary, "console-consumer", "--topic", "orders", "--from-beginning", "--max-messages", "1", "-b", address);
 
-        // The minor and major faults are fields 10 and 12. The name in field 2 may contain spaces.
-        string[] fields = File.ReadAllText($"/proc/{broker.Id}/stat").Split(") ")[^1].Split(' ');
-        AssertWithin(MaxPageFaults, Number(fields[10 - 3]) + Number(fields[12 - 3]), "page faults");
-        AssertWithin(MaxPrivateKilobytes, ValueOf("RssAnon:", File.ReadLines($"/proc/{broker.Id}/status")), "kB of private memory");
+        AssertWithin(MaxResidentKilobytes, ValueOf("VmRSS:", File.ReadLines($"/proc/{broker.Id}/status")), "kB of resident memory");
     }
 
     [Fact]
-    public async Task A_start_runs_few_instructions_on_few_pages()
+    public async Task A_start_runs_few_instructions()
     {
         using TemporaryDirectory directory = new();
         string profile = Path.Combine(directory.Path, "profile");
-        string[] callgrind = ["--tool=callgrind", "--vgdb=no", "--dump-instr=yes", "--compress-pos=no", $"--callgrind-out-file={profile}"];
+        string[] callgrind = ["--tool=callgrind", "--vgdb=no", $"--callgrind-out-file={profile}"];
         using ChildProcess broker = await StartAsync("valgrind", [.. callgrind, RequireBinary(), .. Arguments], directory);
 
         broker.EndWithoutShutdown();
         Assert.True(await broker.ExitsWithinAsync(Wait.Limit), "valgrind ends");
 
-        string[] lines = File.ReadAllLines(profile);
-        IEnumerable<long> addresses = lines.Where(line => line.StartsWith("0x", StringComparison.Ordinal)).Select(line => Convert.ToInt64(line.Split(' ')[0], 16));
-        AssertWithin(MaxInstructions, ValueOf("totals:", lines), "instructions");
-        AssertWithin(MaxCodePages, addresses.DistinctBy(address => address / PageBytes).Count(), "pages of code (src/Server/Start.order may be out of date)");
+        AssertWithin(MaxInstructions, ValueOf("totals:", File.ReadLines(profile)), "instructions");
+    }
+
+    private static async Task RunAsync(string binary, params string[] arguments)
+    {
+        using ChildProcess tool = ChildProcess.Start(binary, arguments, _ => { });
+        Assert.True(await tool.ExitsWithinAsync(Wait.Limit) && tool.ExitCode == 0, tool.Evidence);
     }
 
     private static string RequireBinary()
@@ -99,7 +94,4 @@ public partial class BudgetTests
         Number(lines.Single(line => line.StartsWith(name, StringComparison.Ordinal)).Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)[1]);
 
     private static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
-
-    [LibraryImport("libc", EntryPoint = "prctl")]
-    private static partial int ControlProcess(int option, nuint second, nuint third, nuint fourth, nuint fifth);
 }

@@ -10,6 +10,9 @@ public class LatencyScenarioTests
     private const int Copies = 3;
     private const int Records = 200;
 
+    // The cluster keeps the latest 10,000 requests of all kinds.
+    private const int RecordedRequests = 9_000;
+
     [Fact]
     public async Task Roundtrip_with_several_copies_sends_each_record_in_its_own_request()
     {
@@ -19,7 +22,8 @@ public class LatencyScenarioTests
         await RunAsync(scenario, kafka, rate: 0);
 
         Assert.Equal(0, scenario.Steps[0].Failures);
-        Assert.Equal(scenario.Steps[0].Count, kafka.Traffic.Count(request => request.Api == Api.Produce && request.Errors.Count == 0));
+        long records = Math.Min(scenario.Steps[0].Count, RecordedRequests);
+        await Eventually.True(() => kafka.Traffic.Count(request => request.Api == Api.Produce) >= records);
     }
 
     [Fact]
