@@ -10,6 +10,25 @@ namespace Compat.Tools.Tests;
 
 public sealed class ConfigsToolTests(SharedKafka shared)
 {
+    [Theory]
+    [InlineData("failed", true)]
+    [InlineData("dlq.failed", false)]
+    public async Task A_dead_letter_topic_without_the_prefix_gets_a_warning(string topic, bool isWarned)
+    {
+        ToolResult result = await Run($"--alter --group to-{topic} --add-config errors.deadletterqueue.topic.name={topic}");
+
+        Assert.Equal(0, result.ExitCode);
+        Assert.Equal(isWarned, result.Error.Contains("will get no dead letters"));
+    }
+
+    [Fact]
+    public async Task A_group_setting_out_of_range_names_the_broker_setting_of_its_limit()
+    {
+        ToolResult result = await Run("--alter --group short-locks --add-config share.record.lock.duration.ms=2000");
+
+        Assert.Contains("The broker setting group.share.min.record.lock.duration.ms changes this limit.", result.Error);
+    }
+
     [Fact]
     public async Task Topic_settings_are_added_described_and_deleted()
     {

@@ -62,7 +62,7 @@ public sealed class ManualTests
         {
             foreach (ManualExample example in ManualExample.Of(ClustersPage))
             {
-                if (example.Words is ["dotnet", _, "--config", var path])
+                if (example.Words is ["compat", "--config", var path])
                 {
                     string copy = Path.Combine(directory.Path, Path.GetFileName(path));
                     File.WriteAllText(copy, files[path]);

@@ -149,9 +149,8 @@ internal sealed partial class DeadLetterQueue(
     /// <summary>Why the topic cannot take dead letters, or null. It creates a missing topic if that is allowed.</summary>
     private async Task<string?> FindProblemAsync(string topic, CancellationToken stopped)
     {
-        // The default prefix is "dlq.", and a single dead-letter topic is commonly named "dlq".
         ShareGroupConfig shares = broker.Current.Groups.Share;
-        if (!$"{topic}.".StartsWith(shares.DeadLetterPrefix, StringComparison.Ordinal))
+        if (!ShareGroupConfig.HasDeadLetterPrefix(topic, shares.DeadLetterPrefix))
         {
             return $"its name does not begin with '{shares.DeadLetterPrefix}'; choose another topic or change errors.deadletterqueue.topic.name.prefix";
         }

@@ -54,6 +54,7 @@ internal static class ResourceConfigs
         }
 
         await ConfigRequests.AlterAsync(run, client, resource, changes.Added, changes.Deleted);
+        await DeadLetterCheck.WarnAsync(run, client, changes.Added);
     }
 
     private static void Print(ToolRun run, string type, string name, Setting setting)

@@ -9,6 +9,9 @@ namespace Compat.Coordination.Groups.Share;
 /// <summary>The settings of a share group (KIP-932).</summary>
 public sealed record ShareGroupConfig(SettingReader Read = default) : SettingSet
 {
+    public const string DeadLetterTopicSetting = "errors.deadletterqueue.topic.name";
+    public const string DeadLetterPrefixSetting = "errors.deadletterqueue.topic.name.prefix";
+
     private const string ByDuration = "by_duration:";
 
     public int SessionTimeoutMs { get; init; } = Read.PerGroup(
@@ -46,10 +49,10 @@ public sealed record ShareGroupConfig(SettingReader Read = default) : SettingSet
     public bool CreatesDeadLetterTopics { get; init; } = Read.ClusterWide.Bool("errors.deadletterqueue.auto.create.topics.enable", false,
         "Whether a missing dead-letter topic is created (KIP-1191).");
 
-    public string DeadLetterPrefix { get; init; } = Read.ClusterWide.Text("errors.deadletterqueue.topic.name.prefix", "dlq.", null,
+    public string DeadLetterPrefix { get; init; } = Read.ClusterWide.Text(DeadLetterPrefixSetting, "dlq.", null,
         "Required prefix for the names of dead-letter topics; empty allows any name.");
 
-    public string DeadLetterTopic { get; init; } = Read.Group().Text("errors.deadletterqueue.topic.name", "", null,
+    public string DeadLetterTopic { get; init; } = Read.Group().Text(DeadLetterTopicSetting, "", null,
         "Dead-letter topic for a share group's undeliverable records; empty disables it.");
 
     public bool KeepsDeadLetters { get; init; } = Read.Group().Bool("errors.deadletterqueue.keep.record.enable", false,
@@ -70,4 +73,7 @@ public sealed record ShareGroupConfig(SettingReader Read = default) : SettingSet
 
     private static TimeSpan? DurationOf(string reset) =>
         reset.StartsWith(ByDuration, StringComparison.Ordinal) && IsoDuration.TryRead(reset[ByDuration.Length..], out TimeSpan age) ? age : null;
+
+    /// <summary>The default prefix is "dlq.", and a single dead-letter topic is commonly named "dlq", so that name counts too.</summary>
+    public static bool HasDeadLetterPrefix(string topic, string prefix) => $"{topic}.".StartsWith(prefix, StringComparison.Ordinal);
 }
