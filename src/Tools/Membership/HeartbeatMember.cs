@@ -54,7 +54,7 @@ internal sealed class HeartbeatMember : Member
     protected override Task LeaveAsync(CancellationToken cancellation) =>
         Epoch == 0 ? Task.CompletedTask : SendAsync(_isShare || Options.InstanceId is null ? LeaveEpoch : StaticLeaveEpoch, cancellation);
 
-    private string? NameOf(TopicShare share) => _subscription.Topics.Find(topic => topic.Id == share.TopicId)?.Name;
+    private string? NameOf(TopicShare share) => _subscription.NameOf(share.TopicId);
 
     // Every heartbeat carries the full state, so a lost response needs no special handling.
     private async Task<Reply> SendAsync(int epoch, CancellationToken cancellation)

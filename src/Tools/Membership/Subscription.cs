@@ -12,6 +12,7 @@ internal sealed class Subscription
 
     private readonly string? _name;
     private readonly Func<string, bool>? _matches;
+    private Dictionary<Uuid, string> _namesById = [];
     private long? _refreshedAt;
     private int _misses;
 
@@ -27,6 +28,9 @@ internal sealed class Subscription
 
     /// <summary>Whether the named topic does not exist yet.</summary>
     public bool IsWaiting => _name is not null && Topics.Count == 0;
+
+    /// <summary>The name of one of the <see cref="Topics"/>; null for another id.</summary>
+    public string? NameOf(Uuid topicId) => _namesById.GetValueOrDefault(topicId);
 
     /// <summary>Refreshes <see cref="Topics"/> if that is due or forced, and returns whether it did.</summary>
     public async Task<bool> RefreshAsync(KafkaClient client, ConsumerOptions options, bool force, CancellationToken cancellation)
@@ -55,7 +59,11 @@ internal sealed class Subscription
 
         topics.RemoveAll(topic => topic.Error != ErrorCode.None || (_matches is not null && ((topic.IsInternal && options.ExcludesInternalTopics) || !_matches(topic.Name))));
         topics.SortInPlace((a, b) => string.CompareOrdinal(a.Name, b.Name));
-        (Topics, _refreshedAt) = (topics, client.Time.GetTimestamp());
+        Topics = topics;
+
+        // Old brokers report the same empty id for every topic.
+        _namesById = topics.DistinctBy(topic => topic.Id).ToDictionary(topic => topic.Id, topic => topic.Name);
+        _refreshedAt = client.Time.GetTimestamp();
         return true;
     }
 }

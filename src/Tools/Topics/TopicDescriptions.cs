@@ -14,6 +14,9 @@ internal static class TopicDescriptions
 {
     private const sbyte DefaultSource = 5;
 
+    // The settings of a topic take about 2 kB in a response.
+    private const int TopicsPerRequest = 500;
+
     public static string[] PartitionFilters => ["under-replicated-partitions", "under-min-isr-partitions", "at-min-isr-partitions", "unavailable-partitions"];
 
     public static async Task PrintAsync(ToolRun run, KafkaClient client, List<TopicMetadata> topics)
@@ -25,13 +28,17 @@ internal static class TopicDescriptions
 
         run.Call = "describeTopics";
         Dictionary<string, List<Partition>> partitions = await PartitionsAsync(run, client, topics);
-        var settings = (await client.SendAsync(Destination.Any, ConfigRequests.OfTopics(topics.Select(topic => topic.Name)))).Results.ToDictionary(result => result.ResourceName);
         Dictionary<string, Move> moves = await MovesAsync(client);
-        foreach (TopicMetadata topic in topics.Where(topic => partitions.ContainsKey(topic.Name)))
+        foreach (TopicMetadata[] chunk in topics.Where(topic => partitions.ContainsKey(topic.Name)).Chunk(TopicsPerRequest))
         {
-            DescribeConfigsResponse.DescribeConfigsResult result = settings[topic.Name];
-            ToolException.ThrowIfError(result.ErrorCode, result.ErrorMessage);
-            Print(run, client, topic, result.Configs, [.. partitions[topic.Name].OrderBy(partition => partition.PartitionIndex)], moves);
+            DescribeConfigsResponse response = await client.SendAsync(Destination.Any, ConfigRequests.OfTopics(chunk.Select(topic => topic.Name)));
+            var settings = response.Results.ToDictionary(result => result.ResourceName);
+            foreach (TopicMetadata topic in chunk)
+            {
+                DescribeConfigsResponse.DescribeConfigsResult result = settings[topic.Name];
+                ToolException.ThrowIfError(result.ErrorCode, result.ErrorMessage);
+                Print(run, client, topic, result.Configs, [.. partitions[topic.Name].OrderBy(partition => partition.PartitionIndex)], moves);
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
+using Compat.Wire;
 
 namespace Compat.Coordination.Groups.Assigned;
 
@@ -171,5 +172,14 @@ internal abstract partial class AssignedGroup<TKey, TMember>
             : configuredMs;
 
     // A generous estimate: the fixed part, each key, and each partition with its epoch.
-    private static int SizeInRecord(PartitionSet<TKey> target) => 512 + (target.Count * 256) + (target.PartitionCount * 2 * sizeof(int));
+    private static int SizeInRecord(PartitionSet<TKey> target)
+    {
+        const int FixedBytes = 512;
+        const int SubtopologyBytes = 256;
+
+        // A topic's id and list headers take up to 32 bytes, once among the assigned and once among the revoked partitions.
+        const int TopicBytes = 64;
+        int keyBytes = typeof(TKey) == typeof(Uuid) ? TopicBytes : SubtopologyBytes;
+        return FixedBytes + (target.Count * keyBytes) + (target.PartitionCount * 2 * sizeof(int));
+    }
 }
