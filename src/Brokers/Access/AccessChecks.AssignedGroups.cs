@@ -10,11 +10,13 @@ internal sealed partial class AccessChecks
 
     private static bool MayDescribeAll(Rights rights, IEnumerable<string> topics) => topics.All(topic => rights.MayToTopic(AclOperation.Describe, topic));
 
-    private static IEnumerable<string> TopicsOf(ConsumerGroupDescribeResponse.DescribedGroup group) => group.Members.SelectMany(member =>
-        member.SubscribedTopicNames.Concat(member.Assignment.TopicPartitions.Concat(member.TargetAssignment.TopicPartitions).Select(topic => topic.TopicName)));
+    // As in Kafka, only assigned topics count. A subscription may name a topic that does not exist.
+    private static IEnumerable<string> TopicsOf(ConsumerGroupDescribeResponse.DescribedGroup group) => group.Members
+        .SelectMany(member => member.Assignment.TopicPartitions.Concat(member.TargetAssignment.TopicPartitions))
+        .Select(topic => topic.TopicName);
 
     private static IEnumerable<string> TopicsOf(ShareGroupDescribeResponse.DescribedGroup group) =>
-        group.Members.SelectMany(member => member.SubscribedTopicNames.Concat(member.Assignment.TopicPartitions.Select(topic => topic.TopicName)));
+        group.Members.SelectMany(member => member.Assignment.TopicPartitions).Select(topic => topic.TopicName);
 
     private static IEnumerable<string> TopicsOf(StreamsGroupDescribeResponse.DescribedGroup group) => (group.Topology?.Subtopologies ?? []).SelectMany(part =>
         part.SourceTopics.Concat(part.RepartitionSinkTopics).Concat(part.StateChangelogTopics.Concat(part.RepartitionSourceTopics).Select(topic => topic.Name)));

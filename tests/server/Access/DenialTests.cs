@@ -37,6 +37,24 @@ public class DenialTests
     }
 
     [Fact]
+    public async Task Group_descriptions_need_no_right_on_a_topic_that_is_only_subscribed()
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer);
+        await AllowAsync(broker, AclResourceType.Group, "g", AclOperation.Describe);
+        ILogger<AccessControl> logger = broker.Loggers.CreateLogger<AccessControl>();
+        var control = new AccessControl(broker.Parts.Authorizer!, () => broker.Parts.Image, createsTopics: false, broker.Clock, logger);
+        var checks = new AccessChecks(control, isController: false);
+        await using var server = new TestServer(broker.Clock, null, [checks.Guard(new Subscriber()), checks.Guard(new ShareSubscriber())]);
+        using TestClient client = await server.ConnectAsync();
+
+        var consumer = await client.AskAsync<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(new() { GroupIds = ["g"] }, 1);
+        var share = await client.AskAsync<ShareGroupDescribeRequest, ShareGroupDescribeResponse>(new() { GroupIds = ["g"] }, 1);
+
+        Assert.Single(consumer.Groups[0].Members);
+        Assert.Single(share.Groups[0].Members);
+    }
+
+    [Fact]
     public async Task Listing_a_broker_s_clients_needs_Describe_on_the_cluster()
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer);
@@ -127,6 +145,28 @@ public class DenialTests
             PermissionType = 3,
         };
         await broker.Parts.Controller.HandleAsync(new CreateAclsRequest { Creations = [rule] });
+    }
+
+    private sealed class Subscriber()
+        : ApiHandler<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(ConsumerGroupDescribeRequest.UpToV1)
+    {
+        public override ValueTask<ConsumerGroupDescribeResponse?> HandleAsync(ConsumerGroupDescribeRequest request, RequestContext context)
+        {
+            var response = new ConsumerGroupDescribeResponse();
+            response.Groups.Add(new() { GroupId = "g", Members = [new() { SubscribedTopicNames = ["hidden"] }] });
+            return new(response);
+        }
+    }
+
+    private sealed class ShareSubscriber()
+        : ApiHandler<ShareGroupDescribeRequest, ShareGroupDescribeResponse>(ShareGroupDescribeRequest.UpToV1)
+    {
+        public override ValueTask<ShareGroupDescribeResponse?> HandleAsync(ShareGroupDescribeRequest request, RequestContext context)
+        {
+            var response = new ShareGroupDescribeResponse();
+            response.Groups.Add(new() { GroupId = "g", Members = [new() { SubscribedTopicNames = ["hidden"] }] });
+            return new(response);
+        }
     }
 
     private sealed class GroupWithTarget() : ApiHandler<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(ConsumerGroupDescribeRequest.UpToV1)
