@@ -72,6 +72,7 @@ internal sealed partial class GroupShard
         {
             StreamsGroup => ApiError.None,
             _ when request.MemberEpoch == 0 => CreateStreamsGroup(request, turn),
+            _ when request.MemberEpoch > 0 => MissingGroupError(request.GroupId, StreamsGroup.Type, request.MemberEpoch),
             null => new ApiError(ErrorCode.GroupIdNotFound, $"Streams group {request.GroupId} not found."),
             _ => NotFound(request.GroupId, StreamsGroup.Type),
         };

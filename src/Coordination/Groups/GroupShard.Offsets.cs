@@ -1,5 +1,6 @@
 using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Runtime;
+using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -55,6 +56,13 @@ internal sealed partial class GroupShard
         }
         else if (request.GenerationIdOrMemberEpoch >= 0)
         {
+            // A restore drops groups under their running members. UNKNOWN_MEMBER_ID makes those rejoin, and GROUP_ID_NOT_FOUND does not.
+            bool wasOffsetsTopicReplaced = environment.Metadata.Image.FirstLeaderEpochs.Of(TopicName.ConsumerOffsets) > 0;
+            if (wasOffsetsTopicReplaced && call.Context.ApiVersion >= GroupIdNotFoundVersion)
+            {
+                return request.Refuse(ErrorCode.UnknownMemberId);
+            }
+
             return request.Refuse(NoGroup(call.Context.ApiVersion >= GroupIdNotFoundVersion));
         }
 
