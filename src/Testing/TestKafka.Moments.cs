@@ -1,4 +1,5 @@
 using Compat.Log.Storage;
+using Compat.Seeding.Saving;
 
 namespace Compat.Testing;
 
@@ -27,7 +28,7 @@ public sealed partial class TestKafka
     /// <summary>
     /// Kills all brokers and restarts them from a snapshot. Full or broken disks are repaired, and isolation ends. Addresses, the
     /// clock and faults are unchanged. Clients lose their connections. Recreate those that have read or written since the
-    /// snapshot, because their state is ahead of the brokers'.
+    /// snapshot, because their state is ahead of the brokers'. Their producer ids and schema ids are not given out again.
     /// </summary>
     /// <exception cref="ArgumentException">The snapshot belongs to another <see cref="TestKafka"/>.</exception>
     public async Task RestoreAsync(KafkaMoment moment, CancellationToken cancellationToken = default)
@@ -38,6 +39,12 @@ public sealed partial class TestKafka
         }
 
         await Task.WhenAll(Brokers.Select(broker => broker.KillAsync()));
+        var issued = new IssuedIds();
+        for (int index = 0; index < Brokers.Count; index++)
+        {
+            issued.Note(Brokers[index].Machine.Device, _configs[index]);
+        }
+
         foreach ((KafkaBroker broker, MemoryStorage disk) in Brokers.Zip(moment.Disks))
         {
             // The disk is copied, so that the snapshot can be restored again.
@@ -46,7 +53,13 @@ public sealed partial class TestKafka
             broker.Rejoin();
         }
 
-        await StartBrokersAsync(cancellationToken);
+        if (issued.IsEmpty)
+        {
+            await StartBrokersAsync(cancellationToken);
+            return;
+        }
+
+        await StartHiddenAsync(issued.ReserveAsync, cancellationToken);
     }
 
     private void ThrowIfNotInMemory()

@@ -16,6 +16,9 @@ public sealed class StartGate(Random random, bool connectsReplicas)
     /// <summary>While true, the controllers of this process delete topics in spite of delete.topic.enable=false.</summary>
     public bool IsRemoving { get; set; }
 
+    /// <summary>While a restore loads its state, the ids that the controllers of this process give to topics with these names.</summary>
+    public IReadOnlyDictionary<string, Uuid>? TopicIds { get; set; }
+
     /// <summary>The principal of <see cref="SeedHost.CreateClient"/>, a super user. Its name is random, so no login can have it.</summary>
     internal Principal Principal { get; } = new("Seed", Uuid.Create(random).ToString());
 

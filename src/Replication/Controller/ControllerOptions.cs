@@ -1,5 +1,6 @@
 using Compat.Platform.Settings;
 using Compat.Replication.Metadata;
+using Compat.Wire;
 using static Compat.Platform.Settings.ConfigRule;
 using static Compat.Platform.Settings.ConfigTime;
 
@@ -15,6 +16,9 @@ public sealed record ControllerOptions(SettingReader Read = default) : TopicDefa
 
     /// <summary>Whether this process is removing seed data that no client has seen. delete.topic.enable does not protect that.</summary>
     public Func<bool>? IsRemovingSeedData { get; init; }
+
+    /// <summary>The former ids of the topics that a restore is creating again; null at any other time.</summary>
+    public Func<IReadOnlyDictionary<string, Uuid>?> RestoredTopicIds { get; init; } = () => null;
 
     /// <summary>Whether the node is also a broker. That broker's previous process has ended when this one starts.</summary>
     public bool IsBroker { get; init; } = true;

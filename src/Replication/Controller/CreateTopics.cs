@@ -11,6 +11,7 @@ internal sealed class CreateTopics(ControllerTurn turn, CreateTopicsRequest requ
     public const int MaxPartitionsPerRequest = 10_000;
 
     private readonly List<MetadataRecord> _records = [];
+    private readonly HashSet<Uuid> _reusedIds = [];
 
     public static Decision<CreateTopicsResponse> Decide(ControllerTurn turn, CreateTopicsRequest request) =>
         new CreateTopics(turn, request).Decide();
@@ -105,7 +106,7 @@ internal sealed class CreateTopics(ControllerTurn turn, CreateTopicsRequest requ
         SortedDictionary<string, string> configs,
         IReadOnlyList<PartitionRegistration> partitions)
     {
-        Uuid id = Uuid.Create(turn.Random);
+        Uuid id = ChooseId(name);
         _records.Add(new MetadataRecord(new TopicRecord { Name = name, TopicId = id }, 0));
         // Configurations come before the partitions, so that a partition begins with them.
         foreach ((string key, string value) in configs)
@@ -125,6 +126,17 @@ internal sealed class CreateTopics(ControllerTurn turn, CreateTopicsRequest requ
             ReplicationFactor = (short)partitions[0].Replicas.Length,
             Configs = [.. turn.Configs.EffectiveTopicConfigs(turn.Image, configs).Select(ToResponse)],
         };
+    }
+
+    // Some clients refuse a topic whose id changes. The higher leader epochs tell them that the log was replaced.
+    private Uuid ChooseId(string name)
+    {
+        Uuid former = turn.Options.RestoredTopicIds()?.GetValueOrDefault(name) ?? Uuid.Zero;
+        if (former != Uuid.Zero && !turn.Image.Topics.ById.ContainsKey(former) && _reusedIds.Add(former))
+        {
+            return former;
+        }
+        return Uuid.Create(turn.Random);
     }
 
     private static CreateTopicsResponse.CreatableTopicConfigs ToResponse(EffectiveConfig config) => new()

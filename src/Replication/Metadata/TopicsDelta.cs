@@ -29,7 +29,8 @@ public sealed class TopicsDelta(TopicsImage before)
 
     internal void ClearEligibleLeaderReplicas(ClearElrRecord record)
     {
-        foreach (Uuid id in _changed.Keys.Union(before.ById.Keys).Where(id => !_deleted.ContainsKey(id)).ToArray())
+        // A topic that a restore has created again is both deleted and changed.
+        foreach (Uuid id in _changed.Keys.Union(before.ById.Keys.Where(id => !_deleted.ContainsKey(id))).ToArray())
         {
             string name = _changed.TryGetValue(id, out TopicDelta? changed) ? changed.Name : before.ById.GetValueOrDefault(id)!.Name;
             if (record.TopicName.Length == 0 || record.TopicName == name)

@@ -18,7 +18,7 @@ internal sealed class AccessApplier(DeclarationSet set, SeedTarget target)
     public void WarnIfUnenforced()
     {
         BrokerConfig config = Context.Config;
-        if (set.Users.FirstOrDefault(user => !IsOffered(user.Hash)) is { } user)
+        if (set.Users.FirstOrDefault(user => !Context.Offers(user.Hash)) is { } user)
         {
             Context.Warn($"{user.Origin}: the user {user.Name} cannot log in, because no listener offers {user.Hash.Name}; "
                 + $"start with --secure, or add a SASL listener with {user.Hash.Name} in sasl.enabled.mechanisms");
@@ -28,9 +28,6 @@ internal sealed class AccessApplier(DeclarationSet set, SeedTarget target)
         {
             Context.Warn($"{acl.Origin}: ACLs are not enforced or stored, because the broker has no authorizer; set authorizer.class.name={BrokerConfig.AuthorizerClass}");
         }
-
-        bool IsOffered(ScramHash hash) => config.Listeners.Listeners.Any(listener =>
-            config.HasMechanism(listener.Name, hash.Name));
     }
 
     public Task ApplyQuotasAsync(CancellationToken cancellation)
@@ -128,9 +125,6 @@ internal sealed class AccessApplier(DeclarationSet set, SeedTarget target)
         return upsertion;
     }
 
-    private static bool HasPassword(DeclaredUser user, UserScramCredentialRecord present) => present.StoredKey.Span.SequenceEqual(
-        (user.Credential?.StoredKey ?? ScramCredential.Of(user.Hash, user.Password!, present.Salt, present.Iterations).StoredKey).Span);
-
     private Task ApplyUsersAsync(ScramHash hash, CancellationToken cancellation)
     {
         List<DeclaredUser> missing = [];
@@ -141,7 +135,7 @@ internal sealed class AccessApplier(DeclarationSet set, SeedTarget target)
             {
                 missing.Add(user);
             }
-            else if (!HasPassword(user, present))
+            else if (!user.Matches(present))
             {
                 Context.Warn($"{user.Origin}: the user {user.Name} exists and keeps another password");
             }

@@ -73,8 +73,19 @@ public sealed class DeclarationSet
         Refuse(topic.Origin, _partitions > MaxPartitions ? $"more than {MaxPartitions} partitions are declared" : null);
     }
 
-    /// <summary>Adds a user.</summary>
-    public void Add(DeclaredUser user)
+    /// <summary>Replaces the declaration of a topic.</summary>
+    public void Replace(DeclaredTopic topic)
+    {
+        if (_topics.Remove(TopicName.UnifyCollisionCharacters(topic.Name), out DeclaredTopic? earlier))
+        {
+            _partitions -= Math.Max(earlier.Partitions, 1);
+        }
+
+        Add(topic);
+    }
+
+    /// <summary>Adds a user, and returns the declaration that counts.</summary>
+    public DeclaredUser Add(DeclaredUser user)
     {
         bool isUsable = user.Credential is { } stored
             ? stored.Mechanism == user.Hash.Mechanism && stored.StoredKey.Length == user.Hash.Bytes && stored.ServerKey.Length == user.Hash.Bytes
@@ -86,6 +97,7 @@ public sealed class DeclarationSet
         // A saved state may have the credential of a declared user. The first one counts.
         Refuse(user.Origin, first.Password is null || user.Password is null || first.Password == user.Password ? null
             : $"the user {user.Name} has another password at {first.Origin}; remove one, or make them equal");
+        return first;
     }
 
     /// <summary>Adds an ACL.</summary>

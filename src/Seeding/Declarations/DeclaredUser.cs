@@ -22,4 +22,11 @@ public sealed class DeclaredUser(string name, string origin)
 
     /// <summary>The mechanism. It defaults to that of the credential, or else SCRAM-SHA-512.</summary>
     public ScramHash Hash { get => field ?? ScramHash.Find(Credential?.Mechanism ?? 0) ?? ScramHash.Sha512; init; }
+
+    /// <summary>Whether a stored credential has this password. Two credentials with different salts never match.</summary>
+    internal bool Matches(UserScramCredentialRecord stored)
+    {
+        ReadOnlyMemory<byte> key = Credential?.StoredKey ?? ScramCredential.Of(Hash, Password!, stored.Salt, stored.Iterations).StoredKey;
+        return key.Span.SequenceEqual(stored.StoredKey.Span);
+    }
 }

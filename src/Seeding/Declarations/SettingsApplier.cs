@@ -113,7 +113,7 @@ internal sealed class SettingsApplier
         }
     }
 
-    private static string NameOf(ConfigResource resource) => resource.Type switch
+    public static string NameOf(ConfigResource resource) => resource.Type switch
     {
         ConfigResourceType.Group => $"the group {resource.Name}",
         ConfigResourceType.ClientMetrics => $"the client metrics {resource.Name}",

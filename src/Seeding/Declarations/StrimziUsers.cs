@@ -54,7 +54,11 @@ internal sealed class StrimziUsers(DeclarationSet set, SeedContext context)
             int type = authentication.Require("type").Choose("authentication type", "scram-sha-512", "scram-sha-256", "tls", "tls-external");
             if (type < 2)
             {
-                set.Add(new DeclaredUser(user, name.Origin) { Password = FindPassword(metadata, authentication), Hash = type == 0 ? ScramHash.Sha512 : ScramHash.Sha256 });
+                ScramHash hash = type == 0 ? ScramHash.Sha512 : ScramHash.Sha256;
+                if (FindPassword(metadata, authentication, hash) is { } password)
+                {
+                    set.Add(new DeclaredUser(user, name.Origin) { Password = password, Hash = hash });
+                }
             }
             else
             {
@@ -81,7 +85,8 @@ internal sealed class StrimziUsers(DeclarationSet set, SeedContext context)
         }
     }
 
-    private string FindPassword(YamlNode metadata, YamlNode authentication)
+    /// <summary>Null, after a warning, if the password is missing and no listener would ask for it.</summary>
+    private string? FindPassword(YamlNode metadata, YamlNode authentication, ScramHash hash)
     {
         YamlNode? reference = authentication.Find("password")?.Allow("valueFrom").Require("valueFrom").Allow("secretKeyRef").Require("secretKeyRef").Allow("name", "key", "optional");
         YamlNode name = (reference ?? metadata).Require("name");
@@ -102,7 +107,15 @@ internal sealed class StrimziUsers(DeclarationSet set, SeedContext context)
             }
         }
 
-        throw name.Error($"the user {metadata.Require("name").Text} has no password; add the file {SecretsFolder}{name.Text}, or the document "
+        // Strimzi's operator generates the Secret, so a project's files seldom have it.
+        string user = metadata.Require("name").Text;
+        if (!context.Offers(hash))
+        {
+            context.Warn($"{name.Origin}: the user {user} is not created, because it has no password and no listener offers {hash.Name}");
+            return null;
+        }
+
+        throw name.Error($"the user {user} has no password; add the file {SecretsFolder}{name.Text}, or the document "
             + $"{{apiVersion: v1, kind: Secret, metadata: {{name: {name.Text}}}, stringData: {{{key}: PASSWORD}}}}");
     }
 

@@ -15,8 +15,6 @@ namespace Compat.Seeding.Saving;
 /// </summary>
 internal sealed class FormerState(SavedState next, bool replacesUsers)
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(5);
-
     public static async Task RemoveAsync(SeedTarget target, SavedState next, bool hasUsers, CancellationToken cancellation)
     {
         // Brokers that log in to each other would be locked out by the users of another cluster.
@@ -31,23 +29,8 @@ internal sealed class FormerState(SavedState next, bool replacesUsers)
             .Select(partition => RepeatAsync(target, "a transaction coordinator", host => host.Transactions.ForbidCommitsAsync(partition), cancellation)));
     }
 
-    /// <summary>Tries a step on each broker until it succeeds on one.</summary>
-    private static async Task RepeatAsync(SeedTarget target, string who, Func<SeedHost, Task<bool>> step, CancellationToken cancellation)
-    {
-        TimeProvider time = target.Context.Time;
-        for (long start = time.GetTimestamp(); time.GetElapsedTime(start) < SeedTarget.Patience; await Task.Delay(RetryDelay, time, cancellation))
-        {
-            foreach (SeedHost host in target.Hosts)
-            {
-                if (await step(host))
-                {
-                    return;
-                }
-            }
-        }
-
-        throw new SeedException($"The former state cannot be removed: {who} has not responded for {SeedTarget.Patience.TotalSeconds} s");
-    }
+    private static Task RepeatAsync(SeedTarget target, string who, Func<SeedHost, Task<bool>> step, CancellationToken cancellation) =>
+        target.RepeatAsync($"The former state cannot be removed: {who} has not responded", step, cancellation);
 
     private List<MetadataRecord> RemovalsOf(MetadataImage image)
     {

@@ -1,8 +1,11 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Log.States;
+using Compat.Schemas.Registry.Merging;
 using Compat.Seeding.Sources;
 using Compat.Seeding.Start;
+using Compat.Seeding.States;
+using Compat.Wire.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Seeding.Saving;
@@ -31,24 +34,60 @@ public sealed class RestorePlan
     /// <summary>The file's description.</summary>
     public SavedState State { get; }
 
+    /// <summary>Compares the file's schemas with the brokers', and returns a line for each warning. It changes nothing.</summary>
+    /// <param name="present">The batches of the brokers' topic <c>_schemas</c>.</param>
+    /// <param name="cancellation">Stops the comparison.</param>
+    /// <exception cref="BrokerStartException">Added records would be decoded with the wrong schema.</exception>
+    public List<string> CompareSchemas(IEnumerable<RecordBatch> present, CancellationToken cancellation = default)
+    {
+        List<string> warnings = [];
+        StateSource state = _plan.Sources.OfType<StateSource>().Single();
+        var schemas = SchemaSet.Read(present);
+        if (!schemas.HasIds)
+        {
+            return warnings;
+        }
+
+        try
+        {
+            if (_mode == RestoreMode.Add)
+            {
+                SchemaSource.Add(schemas, state, warnings.Add, cancellation);
+            }
+            else if (FormerIds.WarningOf(SchemaMerge.KeepReadable(state.CopySchemas(cancellation), schemas)) is { } warning)
+            {
+                warnings.Add(warning);
+            }
+        }
+        catch (SeedException e)
+        {
+            throw new BrokerStartException(e.Message, e);
+        }
+
+        return warnings;
+    }
+
     /// <summary>Applies the file to started brokers that serve no client yet. After an error or a kill it has to be applied again.</summary>
     /// <exception cref="BrokerStartException">It cannot be applied.</exception>
     public async Task ApplyAsync(IReadOnlyList<Broker> brokers, CancellationToken stopping)
     {
-        if (_mode != RestoreMode.Add)
+        if (_mode == RestoreMode.Add)
         {
-            try
-            {
-                await using var target = new SeedTarget(_plan.Context, brokers, []);
-                await FormerState.RemoveAsync(target, State, hasUsers: _mode == RestoreMode.Undo || State.Credentials.Count > 0, stopping);
-                new TopicMarks(brokers[0].Options).Remove();
-            }
-            catch (SeedException e)
-            {
-                throw new BrokerStartException(e.Message, e);
-            }
+            await _plan.ApplyAsync(brokers, stopping);
+            return;
         }
 
-        await _plan.ApplyAsync(brokers, stopping);
+        try
+        {
+            await using var target = new SeedTarget(_plan.Context, brokers, []);
+            var ids = FormerIds.Note(target);
+            await FormerState.RemoveAsync(target, State, hasUsers: _mode == RestoreMode.Undo || State.Credentials.Count > 0, stopping);
+            new TopicMarks(brokers[0].Options).Remove();
+            await ids.KeepThroughAsync(() => _plan.ApplyAsync(brokers, stopping), stopping);
+        }
+        catch (Exception e) when (e is SeedException or IOException)
+        {
+            throw new BrokerStartException(e.Message, e);
+        }
     }
 }

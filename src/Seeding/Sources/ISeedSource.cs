@@ -9,6 +9,11 @@ public interface ISeedSource
     /// <summary>Every topic that it may create. The missing ones are marked first, and deleted again if the start fails or is killed.</summary>
     IEnumerable<string> Topics { get; }
 
+    /// <summary>Refuses files that contradict what the brokers have. It runs before the first change.</summary>
+    void Compare(SeedTarget target, CancellationToken cancellation)
+    {
+    }
+
     /// <summary>Creates the missing topics, and returns when <see cref="SeedTarget.Image"/> has them.</summary>
     Task CreateTopicsAsync(SeedTarget target, CancellationToken cancellation) => Task.CompletedTask;
 

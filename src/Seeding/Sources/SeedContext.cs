@@ -2,6 +2,7 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
 using Compat.Platform;
+using Compat.Security.Sasl;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Seeding.Sources;
@@ -20,6 +21,9 @@ public sealed record SeedContext(BrokerConfig Config, int Brokers, bool IsWholeC
 
     /// <summary>Whether a state's users, ACLs, quotas and settings of groups and brokers are left out, as by <c>restore --add</c>.</summary>
     public bool AddsOnlyTopics { get; init; }
+
+    /// <summary>Whether a listener offers a SCRAM mechanism.</summary>
+    public bool Offers(ScramHash hash) => Config.Listeners.Listeners.Any(listener => Config.HasMechanism(listener.Name, hash.Name));
 
     /// <summary>Logs one line at the level Warning, with control characters escaped.</summary>
     public void Warn(string line) => SeedLog.Write(Logger, LogLevel.Warning, line);

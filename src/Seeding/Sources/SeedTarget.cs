@@ -18,6 +18,7 @@ public sealed class SeedTarget : IAsyncDisposable
     private const int ManyPartitions = 64;
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan StepDelay = TimeSpan.FromMilliseconds(5);
 
     private readonly HashSet<string> _missing;
     private readonly Dictionary<string, PartitionFiller> _fillers = [];
@@ -120,11 +121,8 @@ public sealed class SeedTarget : IAsyncDisposable
         {
             if (!_fillers.TryGetValue(key, out PartitionFiller? filler))
             {
-                Partition[] replicas = [.. Hosts.Select(host => host.FindReplica(topic, partition)).OfType<Partition>()];
-                _fillers[key] = filler = new PartitionFiller(
-                    Array.Find(replicas, replica => replica.IsLeader) ?? throw new SeedException($"The topic {topic} has no partition {partition} with a leader"),
-                    replicas,
-                    Brokers[0].Options.IsEphemeral);
+                filler = CreateFiller(topic, partition);
+                _fillers[key] = filler;
             }
 
             return filler;
@@ -164,6 +162,41 @@ public sealed class SeedTarget : IAsyncDisposable
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _client?.DisposeAsync() ?? default;
+
+    internal Partition[] ReplicasOf(string topic, int partition) =>
+        [.. Hosts.Select(host => host.FindReplica(topic, partition)).OfType<Partition>()];
+
+    /// <summary>A filler that the caller commits and flushes. The topic need not be new.</summary>
+    internal PartitionFiller CreateFiller(string topic, int partition)
+    {
+        Partition[] replicas = ReplicasOf(topic, partition);
+        if (Array.Find(replicas, replica => replica.IsLeader) is not { } leader)
+        {
+            throw new SeedException($"The topic {topic} has no partition {partition} with a leader");
+        }
+
+        return new PartitionFiller(leader, replicas, Brokers[0].Options.IsEphemeral);
+    }
+
+    /// <summary>Tries a step on each broker until it succeeds on one.</summary>
+    internal async Task RepeatAsync(string failure, Func<SeedHost, Task<bool>> step, CancellationToken cancellation)
+    {
+        long start = WaitTime.GetTimestamp();
+        while (WaitTime.GetElapsedTime(start) < Patience)
+        {
+            foreach (SeedHost host in Hosts)
+            {
+                if (await step(host))
+                {
+                    return;
+                }
+            }
+
+            await Task.Delay(StepDelay, WaitTime, cancellation);
+        }
+
+        throw new SeedException($"{failure} after {Patience.TotalSeconds} s");
+    }
 
     private void Flush(bool byVolume)
     {

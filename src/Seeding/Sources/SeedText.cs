@@ -1,4 +1,4 @@
-using Compat.Platform;
+using Compat.Brokers.Platform;
 
 namespace Compat.Seeding.Sources;
 
@@ -6,7 +6,8 @@ namespace Compat.Seeding.Sources;
 internal static class SeedText
 {
     /// <summary>The first names, and how many others there are.</summary>
-    public static string List(IReadOnlyCollection<string> names, int max) => string.Join(", ", names.Limit(max)) + (names.Count > max ? $" and {names.Count - max} more" : "");
+    public static string List(IReadOnlyCollection<string> names, int max) =>
+        LogText.Escape(string.Join(", ", names.Take(max))) + (names.Count > max ? $" and {names.Count - max} more" : "");
 
     /// <summary>Logs one line about the topics of a file that existed before this start, if there are any.</summary>
     public static void ReportExisting(this SeedTarget target, SeedFile file, List<string> topics)

@@ -14,10 +14,14 @@ internal sealed class SeedFiles
 
     private readonly HashSet<string> _seen = [];
     private readonly List<string> _ignored = [];
+    private readonly string? _scriptFolder;
 
+    /// <param name="paths">The files and folders.</param>
+    /// <param name="scriptFolder">A folder whose <c>.sh</c> files another program runs, so that they need no warning.</param>
     /// <exception cref="SeedException">A path does not exist, or a folder cannot be read.</exception>
-    public SeedFiles(IEnumerable<string> paths)
+    public SeedFiles(IEnumerable<string> paths, string? scriptFolder = null)
     {
+        _scriptFolder = scriptFolder;
         foreach (string path in paths)
         {
             if (Directory.Exists(path))
@@ -115,9 +119,12 @@ internal sealed class SeedFiles
         {
             Found.Add(new SeedFile(path, kind, Path.GetFileNameWithoutExtension(name), () => Open(path)));
         }
-        else
+        else if (!IsStartScript(path))
         {
             _ignored.Add(path);
         }
     }
+
+    private bool IsStartScript(string path) =>
+        Path.GetExtension(path) == ".sh" && Path.GetDirectoryName(Path.GetFullPath(path)) == _scriptFolder;
 }

@@ -12,6 +12,9 @@ namespace Compat.Seeding.Start;
 /// </summary>
 public sealed class SeedPlan
 {
+    // The image's start script sets it to the folder whose scripts it runs. The image without a shell runs none.
+    private const string ScriptFolderVariable = "COMPAT_SCRIPT_FOLDER";
+
     private readonly IReadOnlyList<BrokerConfig> _configs;
     private readonly SeedFiles _files;
     private readonly IReadOnlyList<TopicEntry> _topics;
@@ -30,7 +33,7 @@ public sealed class SeedPlan
         _topics = [.. ofSetting.Concat(topics).DistinctBy(topic => topic.Name)];
         try
         {
-            _files = new SeedFiles(paths);
+            _files = new SeedFiles(paths, Environment.GetEnvironmentVariable(ScriptFolderVariable));
         }
         catch (SeedException e)
         {
@@ -51,6 +54,8 @@ public sealed class SeedPlan
     internal bool AddsOnlyTopics { get; init; }
 
     internal List<SeedFile> Files => _files.Found;
+
+    internal IReadOnlyList<ISeedSource> Sources => _sources;
 
     internal SeedContext Context => _context ?? throw new InvalidOperationException("The plan is not checked.");
 
@@ -77,7 +82,7 @@ public sealed class SeedPlan
 
             _sources = SourceList.Check(_files.Found, _context, cancellation);
         }
-        catch (SeedException e)
+        catch (Exception e) when (e is SeedException or IOException)
         {
             throw new BrokerStartException(e.Message, e);
         }

@@ -33,6 +33,11 @@ internal sealed class SeedRun(SeedContext context, IReadOnlyList<Broker> brokers
             }
 
             await using var target = new SeedTarget(context, brokers, sources.SelectMany(source => source.Topics));
+            foreach (ISeedSource source in sources)
+            {
+                source.Compare(target, stopping);
+            }
+
             try
             {
                 await ApplyAsync(target, stopping);

@@ -16,8 +16,8 @@ internal static class SourceList
         DeclarationSet declared = DeclarationFiles.Read(files, context, cancellation);
 
         // States come before records, which then follow a state's last offset.
-        List<ISeedSource> states = StateSource.Check(files.Where(file => file.Kind == SeedKind.State), declared, context, cancellation);
+        List<StateSource> states = StateSource.Check(files.Where(file => file.Kind == SeedKind.State), declared, context, cancellation);
         var records = new RecordSource(files.Where(file => file.Kind == SeedKind.Records), declared, context, cancellation);
-        return [new DeclarationSource(declared, context), .. states, records];
+        return [new DeclarationSource(declared, context), .. states, records, new SchemaSource(states, cancellation)];
     }
 }

@@ -11,44 +11,91 @@ internal sealed class StateDeclarations(DeclarationSet set, SeedContext context)
 {
     private readonly Dictionary<ConfigResource, DeclaredSettings> _settings = [];
 
-    public void Add(SavedState state, string file)
+    /// <summary>Declares a state's topic. An earlier declaration wins where it names a value, and the state supplies the rest.</summary>
+    public void AddTopic(SavedTopic topic, string file)
     {
-        foreach (SavedTopic topic in state.Topics)
+        int saved = topic.Partitions.Count;
+        if (set.Find(topic.Name) is not { } declared)
         {
-            if (set.Find(topic.Name) is not { } declared)
+            set.Add(new DeclaredTopic(topic.Name, file) { Partitions = saved, Replicas = topic.ReplicationFactor, Configs = topic.Settings });
+            return;
+        }
+
+        int partitions = declared.Partitions == DeclaredTopic.Default ? saved : declared.Partitions;
+        if (partitions < saved)
+        {
+            throw SeedException.At(file, 0, $"The topic {topic.Name} has {saved} partitions, but {declared.Origin} gives it {partitions}. "
+                + "Raise that number, or remove the declaration.");
+        }
+
+        if (partitions > saved)
+        {
+            context.Warn($"{file}: {declared.Origin} gives {topic.Name} {partitions} partitions instead of {saved}. "
+                + "A key's new records may go to another partition than its saved ones");
+        }
+
+        var configs = new Dictionary<string, string>(declared.Configs);
+        foreach ((string name, string value) in topic.Settings)
+        {
+            if (!configs.TryAdd(name, value) && !TopicSettings.IsSame(name, configs[name], value))
             {
-                set.Add(new DeclaredTopic(topic.Name, file) { Partitions = topic.Partitions.Count, Replicas = topic.ReplicationFactor, Configs = topic.Settings });
-            }
-            else if ((declared.Partitions > 0 ? declared.Partitions : context.Config.Topics.DefaultPartitions) is var partitions && partitions < topic.Partitions.Count)
-            {
-                throw SeedException.At(file, 0, $"The topic {topic.Name} has {topic.Partitions.Count} partitions, but {declared.Origin} gives it {partitions}. Raise that number, or remove the declaration.");
+                context.Warn($"{file}: {declared.Origin} gives {topic.Name} {name}={configs[name]} instead of {value}");
             }
         }
 
+        set.Replace(new DeclaredTopic(topic.Name, $"{declared.Origin} and {file}")
+        {
+            Partitions = partitions,
+            Replicas = declared.Replicas == DeclaredTopic.Default ? topic.ReplicationFactor : declared.Replicas,
+            Configs = configs,
+        });
+    }
+
+    public void AddSettingsAndAccess(SavedState state, string file)
+    {
         if (context.AddsOnlyTopics)
         {
             return;
         }
 
-        AddSettings(ConfigResource.BrokerDefault, state.ClusterSettings);
-        state.Groups.ForEach(group => AddSettings(new ConfigResource(ConfigResourceType.Group, group.Id), group.Settings));
+        AddSettings(ConfigResource.BrokerDefault, state.ClusterSettings, file);
+        state.Groups.ForEach(group => AddSettings(new ConfigResource(ConfigResourceType.Group, group.Id), group.Settings, file));
         state.Acls.ForEach(acl => set.Add(new DeclaredAcl(RuleOf(acl), file)));
         state.Quotas.ForEach(quota => set.Add(new DeclaredQuota(RecordOf(quota), file)));
-        state.Credentials.ForEach(credential => set.Add(new DeclaredUser(credential.User, file) { Credential = RecordOf(credential) }));
+        state.Credentials.ForEach(credential => AddUser(RecordOf(credential), file));
+    }
 
-        void AddSettings(ConfigResource resource, Dictionary<string, string> settings)
+    private void AddUser(UserScramCredentialRecord credential, string file)
+    {
+        var user = new DeclaredUser(credential.Name, file) { Credential = credential };
+        DeclaredUser first = set.Add(user);
+        if (!first.Matches(credential))
         {
-            if (_settings.TryGetValue(resource, out DeclaredSettings? earlier))
+            context.Warn($"{file}: the user {user.Name} gets the password of {first.Origin} instead of the saved one");
+        }
+    }
+
+    private void AddSettings(ConfigResource resource, Dictionary<string, string> settings, string file)
+    {
+        if (settings.Count == 0)
+        {
+            return;
+        }
+
+        if (!_settings.TryGetValue(resource, out DeclaredSettings? earlier))
+        {
+            _settings[resource] = new DeclaredSettings(resource, settings, file);
+            set.Add(_settings[resource]);
+            return;
+        }
+
+        // A request may name a resource only once. The first state's value stays, as an existing value does.
+        foreach ((string name, string value) in settings)
+        {
+            if (!earlier.Values.TryAdd(name, value) && earlier.Values[name] != value)
             {
-                // A request may name a resource only once. The first state's value stays, as an existing value does.
-                foreach ((string name, string value) in settings)
-                {
-                    earlier.Values.TryAdd(name, value);
-                }
-            }
-            else if (settings.Count > 0)
-            {
-                set.Add(_settings[resource] = new DeclaredSettings(resource, settings, file));
+                // Without the values, because a broker setting may be a password.
+                context.Warn($"{file}: {SettingsApplier.NameOf(resource)} keeps an earlier state's value for {name}");
             }
         }
     }

@@ -1,4 +1,6 @@
+using Compat.Brokers.Configuration;
 using Compat.Log.States;
+using Compat.Schemas.Registry.Merging;
 using Compat.Seeding.Declarations;
 using Compat.Seeding.Sources;
 
@@ -9,17 +11,28 @@ internal sealed class StateSource : ISeedSource
 {
     private readonly SeedFile _file;
     private readonly StateReader _reader;
+    private readonly bool _fillsSchemas;
+    private SchemaSet? _schemas;
 
-    private StateSource(SeedFile file, StateReader reader) => (_file, _reader) = (file, reader);
+    private StateSource(SeedFile file, StateReader reader, bool fillsSchemas)
+    {
+        _file = file;
+        _reader = reader;
+        _fillsSchemas = fillsSchemas;
+    }
+
+    public string Path => _file.Path;
+
+    public bool HasSchemas => Topics.Contains(SchemasTopic.Name);
 
     /// <inheritdoc/>
     public IEnumerable<string> Topics => _reader.State.Topics.Select(topic => topic.Name);
 
-    /// <summary>Checks the files, and adds what they declare. A topic that the set has already keeps that declaration.</summary>
+    /// <summary>Checks the files, and adds what they declare.</summary>
     /// <exception cref="SeedException">A file is invalid, or does not fit the others.</exception>
-    public static List<ISeedSource> Check(IEnumerable<SeedFile> files, DeclarationSet declarations, SeedContext context, CancellationToken cancellation)
+    public static List<StateSource> Check(IEnumerable<SeedFile> files, DeclarationSet declarations, SeedContext context, CancellationToken cancellation)
     {
-        List<ISeedSource> sources = [];
+        List<StateSource> sources = [];
         Dictionary<string, string> owners = [];
         var declared = new StateDeclarations(declarations, context);
         foreach (SeedFile file in files)
@@ -34,37 +47,62 @@ internal sealed class StateSource : ISeedSource
                 throw SeedException.At(file.Path, 0, e.Message, e);
             }
 
-            if (reader.State.Topics.Find(topic => !owners.TryAdd(topic.Name, file.Path)) is { } shared)
+            // Several states may have schemas. SchemaSource merges those of the later ones.
+            bool fillsSchemas = !owners.ContainsKey(SchemasTopic.Name);
+            var source = new StateSource(file, reader, fillsSchemas);
+            List<SavedTopic> topics = reader.State.Topics.FindAll(source.Owns);
+            foreach (SavedTopic topic in topics)
             {
-                throw SeedException.At(file.Path, 0, $"The topic {shared.Name} is also in {owners[shared.Name]}. Load only one of the two states.");
+                if (!owners.TryAdd(topic.Name, file.Path))
+                {
+                    string reason = $"The topic {topic.Name} is also in {owners[topic.Name]}. Load only one of the two states.";
+                    throw SeedException.At(file.Path, 0, reason);
+                }
+
+                declared.AddTopic(topic, file.Path);
             }
 
-            declared.Add(reader.State, file.Path);
-            sources.Add(new StateSource(file, reader));
+            declared.AddSettingsAndAccess(reader.State, file.Path);
+            sources.Add(source);
         }
 
         return sources;
     }
 
+    /// <summary>The state's schemas. The first call reads the file again.</summary>
+    public SchemaSet ReadSchemas(CancellationToken cancellation) => _schemas ??= CopySchemas(cancellation);
+
+    /// <summary>Reads the state's schemas into a set that the caller may change.</summary>
+    public SchemaSet CopySchemas(CancellationToken cancellation)
+    {
+        var schemas = new SchemaSet();
+        if (HasSchemas)
+        {
+            Load(Replay, nowMs: 0, cancellation);
+        }
+
+        return schemas;
+
+        void Replay(SavedTopic topic, int partition, Memory<byte> batches)
+        {
+            if (topic.Name == SchemasTopic.Name && partition == 0)
+            {
+                SchemasLog.Replay(batches, schemas);
+            }
+        }
+    }
+
     /// <inheritdoc/>
     public Task FillAsync(SeedTarget target, CancellationToken cancellation)
     {
-        target.ReportExisting(_file, [.. Topics.Where(topic => !target.IsNew(topic))]);
-        List<SavedTopic> topics = _reader.State.Topics.FindAll(topic => target.IsNew(topic.Name));
+        target.ReportExisting(_file, [.. Topics.Where(topic => !target.IsNew(topic) && topic != SchemasTopic.Name)]);
+        List<SavedTopic> topics = _reader.State.Topics.FindAll(topic => Owns(topic) && target.IsNew(topic.Name));
         if (topics.Count == 0)
         {
             return Task.CompletedTask;
         }
 
-        try
-        {
-            _reader.Load(Append, target.Context.Time.GetUtcNow().ToUnixTimeMilliseconds(), cancellation);
-        }
-        catch (IOException e)
-        {
-            throw SeedException.At(_file.Path, 0, e.Message, e);
-        }
-
+        Load(Append, target.Context.Time.GetUtcNow().ToUnixTimeMilliseconds(), cancellation);
         foreach (SavedTopic topic in topics)
         {
             for (int index = 0; index < topic.Partitions.Count; index++)
@@ -81,7 +119,7 @@ internal sealed class StateSource : ISeedSource
 
         void Append(SavedTopic topic, int partition, Memory<byte> batches)
         {
-            if (target.IsNew(topic.Name))
+            if (Owns(topic) && target.IsNew(topic.Name))
             {
                 target.Fill(topic.Name, partition).Append(batches);
             }
@@ -90,4 +128,18 @@ internal sealed class StateSource : ISeedSource
 
     /// <inheritdoc/>
     public Task FinishAsync(SeedTarget target, CancellationToken cancellation) => GroupPositions.ApplyAsync(_reader.State.Groups, _file.Path, target, cancellation);
+
+    private bool Owns(SavedTopic topic) => _fillsSchemas || topic.Name != SchemasTopic.Name;
+
+    private void Load(BatchSink sink, long nowMs, CancellationToken cancellation)
+    {
+        try
+        {
+            _reader.Load(sink, nowMs, cancellation);
+        }
+        catch (IOException e)
+        {
+            throw SeedException.At(_file.Path, 0, e.Message, e);
+        }
+    }
 }

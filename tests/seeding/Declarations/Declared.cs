@@ -16,6 +16,8 @@ internal sealed class Declared : SettingFiles
 
     public Dictionary<string, byte[]> Files { get; } = [];
 
+    public BrokerConfig Config { get; init; } = Defaults;
+
     public ListLogger Log { get; } = new();
 
     public string this[string path] { set => Files[path] = Encoding.UTF8.GetBytes(value); }
@@ -32,7 +34,7 @@ internal sealed class Declared : SettingFiles
 
     public DeclarationSet Read() => DeclarationFiles.Read(
         [.. Files.Where(file => Path.GetExtension(file.Key) is ".yaml" or ".json").Select(file => new SeedFile(file.Key, SeedKind.Declarations, "", () => new MemoryStream(file.Value)))],
-        ContextOf(Defaults),
+        ContextOf(Config),
         CancellationToken.None);
 
     public string[] Topics() =>
@@ -42,7 +44,7 @@ internal sealed class Declared : SettingFiles
         $"{rule.Principal}{(rule.Host == "*" ? "" : $"@{rule.Host}")} {(rule.PermissionType == 3 ? "" : "not ")}{(rule.Operation == 2 ? "All" : (AclOperation)rule.Operation)} "
         + $"{(AclResourceType)rule.ResourceType} {rule.ResourceName}{(rule.ResourcePatternType == (sbyte)AclPatternType.Prefixed ? "..." : "")}")];
 
-    public string Error() => Assert.Throws<SeedException>(() => new DeclarationSource(Read(), ContextOf(Defaults))).Message;
+    public string Error() => Assert.Throws<SeedException>(() => new DeclarationSource(Read(), ContextOf(Config))).Message;
 
     public override bool Exists(string path) => Files.ContainsKey(path);
 

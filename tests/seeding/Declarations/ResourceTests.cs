@@ -75,9 +75,20 @@ public sealed class ResourceTests
     }
 
     [Fact]
+    public void A_user_without_a_password_is_a_warning_if_no_listener_offers_SCRAM()
+    {
+        var declared = Declared.Yaml(User);
+        DeclarationSet set = declared.Read();
+        Assert.Empty(set.Users);
+        Assert.NotEmpty(set.Acls);
+        Assert.Contains("the user ann is not created", Assert.Single(declared.Log.Lines), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_error_for_a_missing_password_has_the_document_to_add()
     {
-        string error = Declared.Yaml(User).Error();
+        var config = Declared.ConfigOf("listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT", "sasl.enabled.mechanisms=SCRAM-SHA-512");
+        string error = new Declared { Config = config, ["a.yaml"] = User }.Error();
         Assert.StartsWith("a.yaml:3: the user ann has no password", error, StringComparison.Ordinal);
         Assert.Equal("PASSWORD", Assert.Single(Declared.Yaml($"{User}---\n{error[error.IndexOf('{', StringComparison.Ordinal)..]}").Read().Users).Password);
     }

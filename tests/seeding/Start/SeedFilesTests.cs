@@ -47,6 +47,14 @@ public sealed class SeedFilesTests : IDisposable
     }
 
     [Fact]
+    public void Only_scripts_outside_the_image_s_script_folder_are_a_warning()
+    {
+        Create("init.sh");
+        Assert.Null(new SeedFiles([_folder.Path], scriptFolder: _folder.Path).Warning);
+        Assert.NotNull(new SeedFiles([_folder.Path], scriptFolder: "/other").Warning);
+    }
+
+    [Fact]
     public void A_missing_path_stops_the_start() => Assert.Equal(
         "nowhere.yaml: there is no such file or folder to load", Assert.Throws<BrokerStartException>(() => Plan("nowhere.yaml")).Message);
 

@@ -28,6 +28,7 @@ internal sealed class MetadataModule : IBrokerIdentity
                 IsBroker = node.Config.Node.IsBroker,
                 ClusterId = node.ClusterId,
                 IsRemovingSeedData = node.Options.Gate is { } gate ? () => gate.IsRemoving : null,
+                RestoredTopicIds = () => node.Options.Gate?.TopicIds,
                 IsReplicationFactorSet = isFactorSet,
 
                 // The size of a discovered cluster is unknown at the start, and the setting of a single broker should not report three replicas.
