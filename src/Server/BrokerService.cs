@@ -4,6 +4,7 @@ using Compat.Brokers.Platform;
 using Compat.Images;
 using Compat.Images.Containers;
 using Compat.Images.Dialects;
+using Compat.Seeding.Saving;
 using Compat.Web;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -121,13 +122,13 @@ internal sealed partial class BrokerService : IHostedService
     }
 
     /// <summary>Starts new brokers after <see cref="EndAsync"/>. They apply a pending restore before they serve.</summary>
-    public async Task StartAgainAsync(BrokerOptions[] options)
+    public async Task StartAgainAsync(BrokerOptions[] options, PendingRestore? restore)
     {
-        var seed = SeedStart.FindRestore(Array.ConvertAll(options, each => each.Config));
+        SeedStart? seed = restore is null ? null : SeedStart.ForRestore(Array.ConvertAll(options, each => each.Config), restore);
         seed?.Check(_log, _lifetime.ApplicationStopping);
         _brokers = Array.ConvertAll(options, each => new Broker(each with { Gate = seed?.Gate }));
         await StartBrokersAsync(seed, _lifetime.ApplicationStopping);
-        LogReady(seed is null ? "Serving again, because the restore has failed" : "Serving the restored state");
+        LogReady(restore is null or { IsRollback: true } ? "Serving again, because the restore has failed" : "Serving the restored state");
     }
 
     /// <summary>Stops the brokers.</summary>
@@ -163,8 +164,8 @@ internal sealed partial class BrokerService : IHostedService
         try
         {
             _control = ControlSocket.Open(
-                SeedStart.HomeOf([.. _brokers.Select(broker => broker.Config)]),
-                _brokers[0].Listeners is [var first, ..] ? first.Port : 0,
+                Path.GetFullPath(_brokers[0].Config.Storage.LogDirs[0]),
+                _brokers.SelectMany(broker => broker.Listeners).Select(listener => listener.Port),
                 channel => new StateService(this, channel, _lifetime.ApplicationStopping).Serve(),
                 usesPort: !OperatingSystem.IsLinux());
         }

@@ -31,12 +31,12 @@ internal sealed class ControlSocket : IDisposable
 
     /// <summary>Starts to listen. Nothing runs until a command connects.</summary>
     /// <param name="directory">The data directory.</param>
-    /// <param name="clientPort">The port of the first client listener, which tells ephemeral brokers apart.</param>
+    /// <param name="clientPorts">The ports of the client listeners, by which a command selects a broker.</param>
     /// <param name="serve">Serves a command that has shown the secret, on a thread of its own.</param>
     /// <param name="usesPort">Whether to use a loopback port.</param>
     /// <exception cref="IOException">The file cannot be written.</exception>
     /// <exception cref="SocketException">The system has no such sockets.</exception>
-    public static ControlSocket Open(string directory, int clientPort, Action<ControlChannel> serve, bool usesPort)
+    public static ControlSocket Open(string directory, IEnumerable<int> clientPorts, Action<ControlChannel> serve, bool usesPort)
     {
         string address = usesPort ? "0" : $"compat-{NewId()}";
         var control = new ControlSocket(NewSocket(address, out EndPoint endPoint), Path.Combine(directory, FileName), $"{NewId()}{NewId()}", serve);
@@ -45,7 +45,8 @@ internal sealed class ControlSocket : IDisposable
             control._socket.Bind(endPoint);
             control._socket.Listen(MaxConnections);
             address = usesPort ? $"{((IPEndPoint)control._socket.LocalEndPoint!).Port}" : address;
-            new SettingFiles().Write(control._path, Encoding.UTF8.GetBytes($"{address} {control._secret} {clientPort}"), isSecret: true);
+            string text = $"{address} {control._secret} {string.Join(',', clientPorts)}";
+            new SettingFiles().Write(control._path, Encoding.UTF8.GetBytes(text), isSecret: true);
         }
         catch
         {
@@ -61,7 +62,12 @@ internal sealed class ControlSocket : IDisposable
     /// <exception cref="UnauthorizedAccessException">The directory is another user's.</exception>
     public static ControlChannel? TryConnect(IStorage storage, string directory, int? clientPort = null)
     {
-        if (storage.ReadAllText(Path.Combine(directory, FileName))?.Split(' ') is not [var address, var secret, var port] || (clientPort is not null && port != $"{clientPort}"))
+        if (storage.ReadAllText(Path.Combine(directory, FileName))?.Split(' ') is not [var address, var secret, var ports])
+        {
+            return null;
+        }
+
+        if (clientPort is not null && !ports.Split(',').Contains($"{clientPort}"))
         {
             return null;
         }

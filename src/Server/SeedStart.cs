@@ -13,15 +13,18 @@ namespace Compat.Server;
 internal sealed class SeedStart
 {
     private readonly SeedPlan? _plan;
-    private readonly bool _restores;
+    private readonly bool _hasMarker;
+    private readonly IReadOnlyList<BrokerConfig> _configs;
+    private PendingRestore? _restore;
     private ILogger? _logger;
 
     private SeedStart(IReadOnlyList<BrokerConfig> configs, IReadOnlyList<string>? paths, IReadOnlyList<TopicEntry> topics)
     {
+        _configs = configs;
         _plan = paths is null ? null : new SeedPlan(configs, paths, topics);
-        _restores = HasPendingRestore(configs);
+        _hasMarker = HasRestoreMarker(configs);
         Paths = [.. _plan?.Paths ?? []];
-        Gate = new StartGate(HostMachine.CreateRandom(), connectsReplicas: (_restores || _plan?.HasRecords == true) && configs.Count > 1);
+        Gate = new StartGate(HostMachine.CreateRandom(), connectsReplicas: (_hasMarker || _plan?.HasRecords == true) && configs.Count > 1);
     }
 
     /// <summary>The files that will be read.</summary>
@@ -35,30 +38,29 @@ internal sealed class SeedStart
     {
         BrokerConfig config = configs[0];
         IReadOnlyList<string> paths = from.Count > 0 ? from : container is null || config.IsSet(SeedConfig.FromSetting) ? config.Seed.From : ContainerStart.FindInitFolder();
-        return config.Node.IsBroker && (paths.Count > 0 || image.Topics.Count > 0 || SeedHost.HasWork(config, HostMachine.CreateStorage()) || HasPendingRestore(configs))
+        return config.Node.IsBroker && (paths.Count > 0 || image.Topics.Count > 0 || SeedHost.HasWork(config, HostMachine.CreateStorage()) || HasRestoreMarker(configs))
             ? new SeedStart(configs, paths, image.Topics)
             : null;
     }
 
     /// <summary>The start that follows a restore in the same process. It loads nothing else.</summary>
-    public static SeedStart? FindRestore(IReadOnlyList<BrokerConfig> configs) => HasPendingRestore(configs) ? new SeedStart(configs, null, []) : null;
-
-    /// <summary>The directory by which save and restore know the brokers: the first log directory, which is the parent of each broker's with <c>--brokers N</c>.</summary>
-    public static string HomeOf(IReadOnlyList<BrokerConfig> configs) =>
-        Path.GetFullPath(configs.Count == 1 ? configs[0].Storage.LogDirs[0] : Path.Combine(configs[0].Storage.LogDirs[0], ".."));
+    public static SeedStart ForRestore(IReadOnlyList<BrokerConfig> configs, PendingRestore restore) => new(configs, null, []) { _restore = restore };
 
     public void Check(ILoggerFactory loggers, CancellationToken cancellation)
     {
         _logger = loggers.CreateLogger<SeedPlan>();
         _plan?.Check(HostMachine.Time, _logger, cancellation);
+        if (_hasMarker)
+        {
+            _restore ??= PendingRestore.Prepare(HostMachine.CreateStorage(), _configs, HostMachine.Time, _logger, cancellation);
+        }
     }
 
     public async Task ApplyAndListenAsync(IReadOnlyList<Broker> brokers, CancellationToken stopping)
     {
-        if (_restores)
+        if (_restore is not null)
         {
-            BrokerConfig[] configs = [.. brokers.Select(broker => broker.Config)];
-            await new DataDirectory(HostMachine.CreateStorage(), HomeOf(configs), configs, HostMachine.Time).ApplyAsync(brokers, _logger!, stopping);
+            await _restore.ApplyAsync(brokers, _logger!, stopping);
         }
 
         await (_plan?.ApplyAsync(brokers, stopping) ?? Task.CompletedTask);
@@ -68,5 +70,15 @@ internal sealed class SeedStart
         }
     }
 
-    private static bool HasPendingRestore(IReadOnlyList<BrokerConfig> configs) => HostMachine.CreateStorage().FileExists(Path.Combine(HomeOf(configs), RestoreFiles.MarkerName));
+    // A marker in the parent directory of --brokers N may be a single broker's. PendingRestore decides that.
+    private static bool HasRestoreMarker(IReadOnlyList<BrokerConfig> configs)
+    {
+        List<string> directories = [.. configs[0].Storage.LogDirs];
+        if (configs.Count > 1)
+        {
+            directories.Add(Path.GetDirectoryName(directories[0])!);
+        }
+
+        return directories.Exists(directory => HostMachine.CreateStorage().FileExists(Path.Combine(directory, RestoreFiles.MarkerName)));
+    }
 }

@@ -19,9 +19,14 @@ internal static class StateCommand
         {
             if (StateArguments.Parse(name, arguments, output) is { } parsed)
             {
-                string[] lines = (parsed.Request.Mode is { } mode ? Restore(parsed, mode) : Save(parsed)).Split('\n');
-                Array.ForEach(lines[1..], warning => error.WriteLine($"compat: warning: {LogText.Escape(warning)}"));
-                (parsed is { Request.Mode: null, File: null } ? error : output).WriteLine(LogText.Escape(lines[0]));
+                StateReport report = parsed.Request.Mode is { } mode ? Restore(parsed, mode) : Save(parsed);
+                foreach (string warning in report.Warnings)
+                {
+                    error.WriteLine($"compat: warning: {LogText.Escape(warning)}");
+                }
+
+                bool isOutputTaken = parsed is { Request.Mode: null, File: null };
+                (isOutputTaken ? error : output).WriteLine(LogText.Escape(report.Summary));
             }
 
             return Task.FromResult(true);
@@ -32,7 +37,7 @@ internal static class StateCommand
         }
     }
 
-    private static string Save(StateArguments arguments)
+    private static StateReport Save(StateArguments arguments)
     {
         StateRequest request = arguments.Request;
         if (arguments.File is null && !Console.IsOutputRedirected)
@@ -40,7 +45,7 @@ internal static class StateCommand
             throw new FormatException("save - writes a binary file to standard output, which is a terminal. Redirect it, and leave out -t with docker exec");
         }
 
-        using var broker = FoundBroker.Find(arguments.Broker, creates: false);
+        using FoundBroker broker = new BrokerFinder(arguments.Broker, arguments.Server).Find(creates: false);
         DataDirectory? directory = broker.Stopped is null ? null : Open(broker);
         if (broker.Stopped is { IsUnused: true } && !directory!.HasPendingRestore)
         {
@@ -50,31 +55,42 @@ internal static class StateCommand
         using PendingFile? file = arguments.File is null ? null : new PendingFile(arguments.File);
         using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => file?.Dispose());
         using PosixSignalRegistration terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => file?.Dispose());
+        using PosixSignalRegistration hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, _ => file?.Dispose());
+        using PosixSignalRegistration quit = PosixSignalRegistration.Create(PosixSignal.SIGQUIT, _ => file?.Dispose());
         Stream output = file?.Stream ?? StandardStream.Open(1);
-        string report = directory?.Save(broker.Stopped!, output, request.Compression, request.WithPasswords)
+        StateReport report = directory?.Save(broker.Stopped!, output, request.Options)
             ?? Ask(broker.Running!, request, input: null, output, "The broker stopped before the state was complete.");
-        return Report(report, "Saved", $"of {broker.Directory}{(file is null ? "" : $" to {arguments.File} ({file.Complete()} bytes)")}");
+        long? length = file?.Complete();
+        string target = length is null ? "" : $" to {arguments.File} ({length} bytes)";
+        return report with { Summary = $"Saved {report.Summary} of {broker.Directory}{target}." };
     }
 
-    private static string Restore(StateArguments arguments, RestoreMode mode)
+    private static StateReport Restore(StateArguments arguments, RestoreMode mode)
     {
-        using Stream? input = mode == RestoreMode.Undo ? null : arguments.File is { } path ? OpenFile(path) : StandardStream.Open(0);
-        using var broker = FoundBroker.Find(arguments.Broker, creates: mode != RestoreMode.Undo);
+        StateRequest request = arguments.Request;
+        using Stream input = mode == RestoreMode.Undo ? Stream.Null : OpenInput(arguments.File);
+        using FoundBroker broker = new BrokerFinder(arguments.Broker, arguments.Server).Find(creates: mode != RestoreMode.Undo);
         string undo = $"The former state is in {Path.Combine(broker.Directory, RestoreFiles.UndoName)}, and restore --undo goes back to it";
         string verb = mode == RestoreMode.Add ? "Added what was missing of" : "Restored";
         if (broker.Running is { } channel)
         {
             const string Lost = "The broker stopped during the restore. Its next start has either the former state or the restored one, each complete.";
-            return Report(Ask(channel, arguments.Request, input, output: null, Lost), verb, $"to the running broker. {undo}");
+            StateReport response = Ask(channel, request, input, output: null, Lost);
+            return response with { Summary = $"{verb} {response.Summary} to the running broker. {undo}." };
         }
 
         DataDirectory directory = Open(broker);
-        string summary = directory.Receive(mode, arguments.Request.Name, file => input!.CopyTo(file), CancellationToken.None);
-        return Report(string.Join('\n', [summary, .. directory.Commit(broker.Stopped, mode)]), verb, $"to the stopped broker, whose next start applies it. {undo}");
+        bool cancels = mode == RestoreMode.Undo && directory.HasPendingRestore;
+        var wanted = new RestoreRequest(mode, request.Name, input.CopyTo, request.Options.AllowsIncomplete);
+        StateReport report = directory.Restore(broker.Stopped!, wanted);
+        string summary = cancels
+            ? $"Cancelled the pending restore of {broker.Directory}. The broker's next start has its former state."
+            : $"{verb} {report.Summary} to the stopped broker, whose next start applies it. {undo}.";
+        return report with { Summary = summary };
     }
 
     /// <summary>Sends a request, and the file when the broker asks for it. Returns the broker's report.</summary>
-    private static string Ask(ControlChannel channel, StateRequest request, Stream? input, Stream? output, string ifLost)
+    private static StateReport Ask(ControlChannel channel, StateRequest request, Stream? input, Stream? output, string ifLost)
     {
         string response;
         try
@@ -100,18 +116,31 @@ internal static class StateCommand
             throw new IOException(ifLost, e);
         }
 
-        return response[0] == StateRequest.Done ? response[1..] : throw new IOException(response[1..]);
+        if (response[0] != StateRequest.Done)
+        {
+            throw new IOException(response[1..]);
+        }
+
+        string[] lines = response[1..].Split('\n');
+        return new StateReport(lines[0], lines[1..]);
     }
 
-    private static string Report(string report, string verb, string rest) => report.Split('\n', 2) is var lines && lines.Length > 1
-        ? $"{verb} {lines[0]} {rest}.\n{lines[1]}"
-        : $"{verb} {report} {rest}.";
+    private static DataDirectory Open(FoundBroker broker) =>
+        new(HostMachine.CreateStorage(), broker.Directory, broker.Configs, HostMachine.Time, CancellationToken.None);
 
-    private static DataDirectory Open(FoundBroker broker) => new(HostMachine.CreateStorage(), broker.Directory, broker.Configs, HostMachine.Time);
-
-    private static Stream OpenFile(string path)
+    private static Stream OpenInput(string? path)
     {
+        if (path is null)
+        {
+            return StandardStream.Open(0);
+        }
+
         var files = new ToolFiles();
-        return files.Exists(path) || files.DirectoryExists(path) ? files.OpenRead(path) : throw new IOException($"{path}: there is no such file");
+        if (!files.Exists(path) && !files.DirectoryExists(path))
+        {
+            throw new IOException($"{path}: there is no such file");
+        }
+
+        return files.OpenRead(path);
     }
 }

@@ -1,4 +1,3 @@
-using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
 using Compat.Seeding.Saving;
@@ -18,7 +17,11 @@ internal sealed class StateService(BrokerService service, ControlChannel channel
         try
         {
             var request = StateRequest.Decode(channel.Receive());
-            response = StateRequest.Done + (request.Mode is { } mode ? Restore(mode, request.Name) : Save(request));
+            StateReport report = request.Mode is { } mode ? Restore(mode, request) : Save(request);
+
+            // A warning may quote a client id, which must not become a line of its own.
+            IEnumerable<string> warnings = report.Warnings.Select(warning => warning.Replace('\n', ' '));
+            response = StateRequest.Done + string.Join('\n', warnings.Prepend(report.Summary));
         }
         catch (Exception e)
         {
@@ -29,7 +32,7 @@ internal sealed class StateService(BrokerService service, ControlChannel channel
         channel.Send(response);
     }
 
-    private string Save(StateRequest request)
+    private StateReport Save(StateRequest request)
     {
         FrozenCluster cluster;
         service.Turn.Wait(stopping);
@@ -44,66 +47,22 @@ internal sealed class StateService(BrokerService service, ControlChannel channel
 
         using (cluster)
         {
-            return DataDirectory.Save(cluster, channel, request.Compression, request.WithPasswords, HostMachine.Time, stopping);
+            return DataDirectory.Save(cluster, channel, request.Options, HostMachine.Time, stopping);
         }
     }
 
-    private string Restore(RestoreMode mode, string name)
+    private StateReport Restore(RestoreMode mode, StateRequest request)
     {
         service.Turn.Wait(stopping);
         try
         {
-            // This refuses a cluster of several processes.
-            FrozenCluster.Of(service.Brokers).Dispose();
-            BrokerOptions[] options = [.. service.Brokers.Select(broker => broker.OptionsForRestart())];
-            BrokerConfig[] configs = Array.ConvertAll(options, each => each.Config);
-            DataDirectory directory = Open(configs);
-            string summary = directory.Receive(mode, name, ReceiveFile, stopping);
-            service.EndAsync().GetAwaiter().GetResult();
-            return string.Join('\n', [summary, .. Replace(directory, mode, options, configs)]);
+            var restore = new RunningRestore(new RunningBrokers(service), HostMachine.CreateStorage(), HostMachine.Time, stopping);
+            var wanted = new RestoreRequest(mode, request.Name, ReceiveFile, request.Options.AllowsIncomplete);
+            return restore.RunAsync(wanted).GetAwaiter().GetResult();
         }
         finally
         {
             service.Turn.Release();
-        }
-    }
-
-    /// <summary>Commits the received state and starts the brokers. If that fails they start with the former state.</summary>
-    private string[] Replace(DataDirectory directory, RestoreMode mode, BrokerOptions[] options, BrokerConfig[] configs)
-    {
-        bool isCommitted = false;
-        try
-        {
-            string[] warnings;
-            using (StoppedCluster cluster = StoppedCluster.TryLock(HostMachine.CreateStorage(), configs) ?? throw new IOException("Another process has taken the data directory."))
-            {
-                warnings = directory.Commit(cluster, mode);
-            }
-
-            isCommitted = true;
-            service.StartAgainAsync(options).GetAwaiter().GetResult();
-            return warnings;
-        }
-        catch (Exception e) when (!stopping.IsCancellationRequested)
-        {
-            try
-            {
-                if (isCommitted)
-                {
-                    directory = Open(configs);
-                    directory.Receive(RestoreMode.Undo, "", ReceiveFile, stopping);
-                    directory.Commit(null, RestoreMode.Undo);
-                }
-
-                service.StartAgainAsync(options).GetAwaiter().GetResult();
-            }
-            catch (Exception again) when (!stopping.IsCancellationRequested)
-            {
-                service.Fail(again);
-                throw new IOException($"{e.Message.TrimEnd('.')}. The broker has stopped: {again.Message}", e);
-            }
-
-            throw new IOException($"{(isCommitted ? e.InnerException ?? e : e).Message.TrimEnd('.')}. The broker runs with its former state.", e);
         }
     }
 
@@ -113,5 +72,15 @@ internal sealed class StateService(BrokerService service, ControlChannel channel
         channel.Receive(file);
     }
 
-    private static DataDirectory Open(BrokerConfig[] configs) => new(HostMachine.CreateStorage(), SeedStart.HomeOf(configs), configs, HostMachine.Time);
+    // BrokerService does not implement the interface itself, because every start would then load src/Seeding.
+    private sealed class RunningBrokers(BrokerService service) : IRunningBrokers
+    {
+        public IReadOnlyList<Broker> Brokers => service.Brokers;
+
+        public Task EndAsync() => service.EndAsync();
+
+        public Task StartAgainAsync(BrokerOptions[] options, PendingRestore? restore) => service.StartAgainAsync(options, restore);
+
+        public void Fail(Exception failure) => service.Fail(failure);
+    }
 }

@@ -16,12 +16,19 @@ public sealed partial class TestKafka
     /// <param name="withPasswords">Whether the file has the SCRAM credentials.</param>
     /// <param name="cancellationToken">Stops the copy, and leaves no file.</param>
     /// <exception cref="InvalidOperationException">A broker is stopped or paused.</exception>
-    /// <exception cref="IOException">The file cannot be written.</exception>
+    /// <exception cref="IOException">The file cannot be written, or records are unreadable, as on a broken disk.</exception>
     public async Task SaveAsync(string path, bool withPasswords = false, CancellationToken cancellationToken = default)
     {
         Broker[] brokers = [.. Brokers.Select(broker => broker.Awake ?? throw new InvalidOperationException($"A state needs all brokers, and broker {broker.Id} is stopped or paused."))];
         using var cluster = FrozenCluster.Of(brokers);
-        await Task.Run(() => StateWriter.WriteFile(cluster.Describe(withPasswords, cancellationToken), path, Clock.GetUtcNow().ToUnixTimeMilliseconds(), cancellationToken), cancellationToken);
+        SavedState state = await Task.Run(() => cluster.Describe(withPasswords, cancellationToken), cancellationToken);
+        if (cluster.FindGaps() is { Count: > 0 } gaps)
+        {
+            throw new IOException(string.Join(' ', gaps));
+        }
+
+        long nowMs = Clock.GetUtcNow().ToUnixTimeMilliseconds();
+        await Task.Run(() => StateWriter.WriteFile(state, path, nowMs, cancellationToken), cancellationToken);
     }
 
     /// <summary>

@@ -9,6 +9,7 @@ public sealed partial class LogDirectory : IDisposable
 {
     internal const string LockName = ".lock";
     internal const string StartOffsetsName = "log-start-offset-checkpoint";
+    internal const string RecoveryPointsName = "recovery-point-offset-checkpoint";
 
     private readonly LogContext _context;
     private readonly Lock _checkpointLock = new();
@@ -20,7 +21,7 @@ public sealed partial class LogDirectory : IDisposable
     {
         _context = context;
         Path = path;
-        RecoveryPoints = new(context, PathOf("recovery-point-offset-checkpoint"), log => log.RecoveryPoint);
+        RecoveryPoints = new(context, PathOf(RecoveryPointsName), log => log.RecoveryPoint);
         LogStartOffsets = new(context, PathOf(StartOffsetsName), log => log.LogStartOffset > log.FirstSegmentOffset ? log.LogStartOffset : null);
         HighWatermarks = new(context, PathOf("replication-offset-checkpoint"), log => log.HighWatermark);
         CleanedOffsets = new(context, PathOf("cleaner-offset-checkpoint"), log => log.CleanedOffset);

@@ -41,8 +41,20 @@ public sealed class FrozenLog : IDisposable
     /// <summary>The log start offset. It may lie inside the first batch.</summary>
     public long StartOffset { get; }
 
-    /// <summary>Whether the last enumeration skipped damaged bytes. An incomplete write at the end does not count.</summary>
+    /// <summary>The id of a stopped broker's log directory; zero for an open log.</summary>
+    public Uuid DirectoryId { get; internal init; }
+
+    /// <summary>The size of its segments.</summary>
+    public long Bytes => _segments.Sum(segment => (long)segment.Size);
+
+    /// <summary>Whether an enumeration has missed records. A write at the end that a kill has interrupted does not count.</summary>
     public bool IsDamaged { get; private set; }
+
+    /// <summary>The offset that the batches must reach; 0 if it is unknown.</summary>
+    internal long KnownEndOffset { get; init; }
+
+    /// <summary>Whether bytes that are no batch may follow the last one, as after a kill.</summary>
+    internal bool MayBeTorn { get; init; }
 
     /// <summary>The intact batches from the start offset on. A batch is valid until the next one is read.</summary>
     /// <exception cref="IOException">The device fails, or the log was truncated.</exception>
@@ -74,6 +86,9 @@ public sealed class FrozenLog : IDisposable
 
             hasSkipped |= reader.Problem is not null;
         }
+
+        IsDamaged |= hasSkipped && !MayBeTorn;
+        IsDamaged |= Math.Max(next, StartOffset) < KnownEndOffset;
     }
 
     /// <summary>Checks all batches, and describes them for a state file. Each run of intact batches is one segment.</summary>

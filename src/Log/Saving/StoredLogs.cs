@@ -14,15 +14,10 @@ public static class StoredLogs
 
     /// <summary>The logs of a log directory, including the metadata log. The caller holds the directory's lock.</summary>
     /// <exception cref="IOException">The device fails.</exception>
-    public static List<FrozenLog> Read(IStorage storage, string directory, int nodeId)
+    public static List<FrozenLog> Read(IStorage storage, string directory, int nodeId, Uuid directoryId = default)
     {
-        Dictionary<TopicPartition, long> starts = [];
-        string checkpoint = Path.Combine(directory, LogDirectory.StartOffsetsName);
-        if (storage.FileExists(checkpoint))
-        {
-            CheckpointFile.Read(storage, checkpoint, OffsetCheckpoint.ParseLine)?.ForEach(entry => starts[entry.Key] = entry.Value);
-        }
-
+        Dictionary<TopicPartition, long> starts = ReadOffsets(storage, Path.Combine(directory, LogDirectory.StartOffsetsName));
+        Dictionary<TopicPartition, long> ends = ReadEndOffsets(storage, directory);
         List<FrozenLog> logs = [];
         foreach (StorageEntry entry in storage.List(directory))
         {
@@ -43,9 +38,56 @@ public static class StoredLogs
             }
 
             long start = Math.Max(starts.GetValueOrDefault(partition), offsets.Count > 0 ? offsets[0] : 0);
-            logs.Add(new FrozenLog(nodeId, partition, PartitionMetadataFile.Read(storage, folder.File(PartitionMetadataFile.FileName)), start, segments));
+            Uuid topicId = PartitionMetadataFile.Read(storage, folder.File(PartitionMetadataFile.FileName));
+
+            // Compaction may have removed the last batches before an empty segment.
+            long end = ends.GetValueOrDefault(partition);
+            bool endsWithEmptySegment = offsets.Count > 0 && offsets[^1] >= end;
+            logs.Add(new FrozenLog(nodeId, partition, topicId, start, segments)
+            {
+                DirectoryId = directoryId,
+                KnownEndOffset = endsWithEmptySegment ? 0 : end,
+                MayBeTorn = !ends.ContainsKey(partition),
+            });
         }
 
         return logs;
+    }
+
+    /// <summary>The end offsets above 0 at a clean shutdown. After a kill there are none, because the checkpoint may be outdated.</summary>
+    public static Dictionary<TopicPartition, long> ReadEndOffsets(IStorage storage, string directory) =>
+        storage.FileExists(Path.Combine(directory, CleanShutdownFile.FileName))
+            ? ReadOffsets(storage, Path.Combine(directory, LogDirectory.RecoveryPointsName))
+            : [];
+
+    /// <summary>Removes the files of deleted logs. The caller holds the directory's lock.</summary>
+    public static void PurgeDeleted(IStorage storage, string directory)
+    {
+        foreach (StorageEntry entry in storage.List(directory))
+        {
+            if (entry.IsDirectory && LogDirectoryName.TryParse(entry.Name, out _, out LogDirectoryKind kind) && kind == LogDirectoryKind.Deleted)
+            {
+                storage.DeleteDirectory(Path.Combine(directory, entry.Name));
+            }
+        }
+    }
+
+    private static Dictionary<TopicPartition, long> ReadOffsets(IStorage storage, string checkpoint)
+    {
+        Dictionary<TopicPartition, long> offsets = [];
+        if (!storage.FileExists(checkpoint))
+        {
+            return offsets;
+        }
+
+        foreach ((TopicPartition partition, long offset) in CheckpointFile.Read(storage, checkpoint, OffsetCheckpoint.ParseLine) ?? [])
+        {
+            if (offset > 0)
+            {
+                offsets[partition] = offset;
+            }
+        }
+
+        return offsets;
     }
 }

@@ -3,147 +3,259 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Log.States;
 using Compat.Log.Storage;
-using Compat.Seeding.Sources;
 using Compat.Seeding.Start;
 using Compat.Wire.Records;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Compat.Seeding.Saving;
 
 /// <summary>
-/// The steps of save and restore on a data directory. A restore is <see cref="Receive"/>, then <see cref="Commit"/> while the brokers are stopped, then
-/// <see cref="ApplyAsync"/> in their next start.
+/// The steps of save and restore on a data directory. A restore is <see cref="Receive"/>, then <see cref="Commit"/> while the brokers are
+/// stopped, then <see cref="PendingRestore"/> in their next start.
 /// </summary>
 /// <param name="storage">The files.</param>
-/// <param name="path">The first log directory, or with <c>--brokers N</c> its parent.</param>
+/// <param name="path">The directory of the restore files.</param>
 /// <param name="configs">The brokers' settings.</param>
 /// <param name="time">The clock.</param>
-public sealed class DataDirectory(IStorage storage, string path, IReadOnlyList<BrokerConfig> configs, TimeProvider time)
+/// <param name="cancellation">Stops copies and checks.</param>
+public sealed class DataDirectory(
+    IStorage storage, string path, IReadOnlyList<BrokerConfig> configs, TimeProvider time, CancellationToken cancellation)
 {
-    private readonly RestoreFiles _files = new(storage, path);
+    private Dictionary<string, int> _formerPartitions = [];
 
     /// <summary>Whether the next start applies a restore.</summary>
-    public bool HasPendingRestore => _files.Pending is not null;
+    public bool HasPendingRestore => Files.Pending is not null;
 
-    /// <summary>The topics, partitions and groups of a state, for messages.</summary>
-    private static string Summarize(SavedState state) =>
-        $"{Wording.Count(state.Topics.Count, "topic")}, {Wording.Count(state.Topics.Sum(topic => topic.Partitions.Count), "partition")} and {Wording.Count(state.Groups.Count, "group")}";
+    internal RestoreFiles Files { get; } = new(storage, path);
 
-    /// <summary>Writes frozen logs as a state. Returns its summary, followed by a line for each warning.</summary>
-    /// <exception cref="IOException">A log cannot be read, or the output fails.</exception>
-    public static string Save(FrozenCluster cluster, Stream output, CompressionType compression, bool withPasswords, TimeProvider time, CancellationToken cancellation)
+    /// <summary>Lines for the user about the steps so far.</summary>
+    internal List<string> Warnings { get; } = [];
+
+    /// <summary>Writes frozen logs as a state.</summary>
+    /// <exception cref="IOException">Records are missing, a log cannot be read, or the output fails.</exception>
+    public static StateReport Save(FrozenCluster cluster, Stream output, SaveOptions options, TimeProvider time, CancellationToken cancellation)
     {
-        SavedState state = cluster.Describe(withPasswords, cancellation);
-        StateWriter.Write(state, output, compression, time.GetUtcNow().ToUnixTimeMilliseconds(), cancellation);
-        return string.Join('\n', [Summarize(state), .. cluster.Warnings]);
+        SavedState state = cluster.Describe(options.WithPasswords, cancellation);
+        if (!options.AllowsIncomplete)
+        {
+            cluster.DemandComplete();
+        }
+
+        StateWriter.Write(state, output, options.Compression, time.GetUtcNow().ToUnixTimeMilliseconds(), cancellation);
+        return StateReport.Of(state, cluster.FindGaps());
     }
 
     /// <summary>Saves stopped brokers. If a restore is pending, its state is what they have.</summary>
-    /// <inheritdoc cref="Save(FrozenCluster, Stream, CompressionType, bool, TimeProvider, CancellationToken)"/>
-    public string Save(StoppedCluster cluster, Stream output, CompressionType compression, bool withPasswords)
+    /// <exception cref="IOException">Records are missing, a log cannot be read, or the output fails.</exception>
+    public StateReport Save(StoppedCluster cluster, Stream output, SaveOptions options)
     {
-        if (_files.Pending is null)
+        if (Files.Pending is null)
         {
             using FrozenCluster frozen = cluster.Freeze();
-            return Save(frozen, output, compression, withPasswords, time, CancellationToken.None);
+            return Save(frozen, output, options, time, cancellation);
         }
 
-        SavedState state = _files.Pending == RestoreMode.Add ? throw StillPending() : StateReader.ReadState(OpenPending);
-        state.Credentials.RemoveAll(_ => !withPasswords);
+        if (Files.Pending == RestoreMode.Add)
+        {
+            throw StillPending();
+        }
+
+        SavedState state = StateReader.Check(OpenPending, cancellation).State;
+        if (!options.WithPasswords)
+        {
+            state.Credentials.Clear();
+        }
+
         using var segments = new StoredSegments(state, OpenPending);
-        StateWriter.Write(state, output, compression, time.GetUtcNow().ToUnixTimeMilliseconds());
-        return Summarize(state);
+        StateWriter.Write(state, output, options.Compression, time.GetUtcNow().ToUnixTimeMilliseconds(), cancellation);
+        return StateReport.Of(state, []);
     }
 
-    /// <summary>Copies a state into the directory and checks all of it. Nothing else changes. Returns its summary.</summary>
-    /// <param name="mode">What the restore does.</param>
-    /// <param name="name">What errors call the file.</param>
-    /// <param name="copy">Writes the file's bytes. An undo does not call it.</param>
-    /// <param name="cancellation">Stops the check.</param>
-    /// <exception cref="IOException">The state is damaged or does not suit the broker, or the device is full.</exception>
-    public string Receive(RestoreMode mode, string name, Action<Stream> copy, CancellationToken cancellation)
+    /// <summary>Leaves a restore for the next start of stopped brokers.</summary>
+    /// <exception cref="IOException">The file is damaged, the present state cannot be saved, or the disk is full.</exception>
+    public StateReport Restore(StoppedCluster cluster, RestoreRequest request)
     {
-        if (mode == RestoreMode.Undo)
+        SavedState next = Receive(request);
+        Commit(cluster, request, next);
+        return Report(request.Mode, next, clients: []);
+    }
+
+    internal StateReport Report(RestoreMode mode, SavedState next, IReadOnlyList<ClientIdentity> clients) =>
+        StateReport.Of(next, [.. Warnings, .. ClientAdvice.For(mode, _formerPartitions, next, clients)]);
+
+    /// <summary>Copies a state into the directory and checks all of it. Nothing else changes.</summary>
+    internal SavedState Receive(RestoreRequest request)
+    {
+        if (request.Mode == RestoreMode.Undo)
         {
-            name = storage.FileExists(_files.UndoPath) ? _files.UndoPath : throw new IOException($"There is nothing to undo: no restore has left a former state in {path}.");
-            copy = output => CopyFile(_files.UndoPath, output);
+            // A restore that has changed nothing is cancelled, for which no state is loaded.
+            if (Files.Phase == RestorePhase.Waiting)
+            {
+                return new SavedState();
+            }
+
+            if (!storage.FileExists(Files.UndoPath))
+            {
+                throw new IOException($"There is nothing to undo: no restore has left a former state in {path}.");
+            }
+
+            return Check(Files.UndoPath, Files.UndoPath, request.Mode);
         }
-        else if (mode == RestoreMode.Add && _files.Pending is not null)
+
+        if (request.Mode == RestoreMode.Add && HasPendingRestore)
         {
             throw StillPending();
         }
 
         try
         {
-            Write(_files.NextPath, copy);
-            return Summarize(new RestorePlan(configs, _files.NextPath, mode, time, NullLogger.Instance, cancellation).State);
+            PrivateFileStream.WriteFile(storage, Files.NextPath, request.Copy);
+            return Check(Files.NextPath, request.Name, request.Mode);
         }
-        catch (BrokerStartException e)
+        catch
         {
-            _files.Tidy();
-            throw new IOException(e.Message.Replace(_files.NextPath, name, StringComparison.Ordinal), e);
+            Files.Recover();
+            throw;
         }
     }
 
-    /// <summary>Saves the present state for an undo, and makes the received one pending. After an error, the brokers start as before.</summary>
-    /// <param name="cluster">The stopped brokers; null keeps the state of the last undo.</param>
-    /// <param name="mode">What the restore does.</param>
-    /// <returns>A line for each thing that the saved state lacks.</returns>
-    /// <exception cref="IOException">The present state cannot be saved.</exception>
-    public string[] Commit(StoppedCluster? cluster, RestoreMode mode)
+    /// <summary>Saves the present state for an undo, and makes the received one pending.</summary>
+    internal void Commit(StoppedCluster cluster, RestoreRequest request, SavedState next)
     {
         try
         {
-            string report = "";
-
-            // An addition that has not been applied has changed nothing since the last saved state.
-            if (cluster is not null && _files.Pending != RestoreMode.Add)
+            cluster.PurgeDeleted();
+            if (HasPendingRestore && request.Mode == RestoreMode.Undo)
             {
-                Write(_files.NextUndoPath, output => report = Save(cluster, output, CompressionType.Zstd, withPasswords: true));
+                UndoPending(cluster, request.AllowsIncomplete);
+                return;
             }
 
-            _files.Commit(mode);
-            return report.Split('\n')[1..];
+            if (HasPendingRestore)
+            {
+                EnsureCopy(cluster, request.AllowsIncomplete);
+                KeepUnappliedUndo();
+            }
+            else
+            {
+                SavePresent(cluster, request.AllowsIncomplete);
+                DemandSpace(cluster, next, request.Mode);
+            }
+
+            Files.Commit(request.Mode);
+        }
+        catch
+        {
+            Files.Recover();
+            throw;
+        }
+    }
+
+    /// <summary>Makes sure that a file has the data that the pending restore will remove. It overwrites no state.</summary>
+    internal void EnsureCopy(StoppedCluster cluster, bool allowsIncomplete)
+    {
+        // The copy was verified before the first change, and no client has been served since.
+        if (Files.Phase is RestorePhase.Applying or RestorePhase.RollingBack)
+        {
+            return;
+        }
+
+        if (cluster.IsSavedIn(Files.UndoPath, cancellation))
+        {
+            Files.Enter(RestorePhase.Waiting);
+            return;
+        }
+
+        SavePresent(cluster, allowsIncomplete);
+        if (Files.Phase == RestorePhase.Unknown && storage.FileExists(Files.UndoPath))
+        {
+            // An earlier release may have applied a part of the restore. The undo file is then the only whole state.
+            Keep(Files.NextUndoPath, "The data differs from the undo file of the pending restore. The data");
+            Files.Enter(RestorePhase.Applying);
+            return;
+        }
+
+        Keep(Files.UndoPath, "The data has changed since compat restore, and was saved for an undo again. The earlier copy");
+        Files.MoveIfExists(Files.NextUndoPath, Files.UndoPath);
+        Files.Enter(RestorePhase.Waiting);
+    }
+
+    internal void DemandSpace(StoppedCluster cluster, SavedState next, RestoreMode mode)
+    {
+        using FrozenCluster present = cluster.Freeze();
+        RestoreSpace.Demand(storage, cluster.Directories, RestoreSpace.GrowthOf(next, mode, present, configs.Count));
+    }
+
+    internal Stream OpenPending() => SeedFiles.Open(Files.PendingPath);
+
+    private void UndoPending(StoppedCluster cluster, bool allowsIncomplete)
+    {
+        if (Files.Phase == RestorePhase.Unknown)
+        {
+            EnsureCopy(cluster, allowsIncomplete);
+        }
+        else if (Files.Phase == RestorePhase.Waiting && !cluster.IsSavedIn(Files.UndoPath, cancellation))
+        {
+            Keep(Files.UndoPath, "The restore is cancelled, and the data stays as it is. It differs from the undo file, which");
+        }
+
+        Files.RollBack(allowsRedo: true);
+    }
+
+    // Unlike the file of another restore, the state of an undo exists nowhere else.
+    private void KeepUnappliedUndo()
+    {
+        if (Files.Pending != RestoreMode.Undo || Files.Phase == RestorePhase.RollingBack || !storage.FileExists(Files.PendingPath))
+        {
+            return;
+        }
+
+        using Stream input = OpenPending();
+        PrivateFileStream.WriteFile(storage, Files.NextUndoPath, input.CopyTo);
+        Keep(Files.NextUndoPath, "The last restore --undo has not been applied. Its state");
+    }
+
+    private void Keep(string file, string subject)
+    {
+        if (storage.FileExists(file))
+        {
+            string kept = RestoreFiles.NewKeptPath(storage, path);
+            Files.MoveIfExists(file, kept);
+            Warnings.Add($"{subject} is kept in {kept}. Restore or delete that file.");
+        }
+    }
+
+    private void SavePresent(StoppedCluster cluster, bool allowsIncomplete)
+    {
+        try
+        {
+            using FrozenCluster frozen = cluster.Freeze();
+            var options = new SaveOptions(CompressionType.Zstd, WithPasswords: true, allowsIncomplete);
+            PrivateFileStream.WriteFile(storage, Files.NextUndoPath, output => Save(frozen, output, options, time, cancellation));
+            Warnings.AddRange(frozen.FindGaps());
+            _formerPartitions = frozen.CountPartitions();
+
+            // A copy that these brokers would refuse is no way back.
+            Check(Files.NextUndoPath, RestoreFiles.UndoName, RestoreMode.Undo);
         }
         catch (IOException e)
         {
-            // The marker may have been replaced before the error, so only a fresh look can tell what to remove.
-            _ = new RestoreFiles(storage, path);
+            storage.DeleteFile(Files.NextUndoPath);
             throw new IOException($"The present state cannot be saved for an undo: {e.Message}", e);
         }
     }
 
-    /// <summary>Applies the pending state to started brokers that serve no client yet.</summary>
-    /// <exception cref="BrokerStartException">It cannot be applied. It stays pending.</exception>
-    public async Task ApplyAsync(IReadOnlyList<Broker> brokers, ILogger logger, CancellationToken stopping)
+    private SavedState Check(string file, string name, RestoreMode mode)
     {
         try
         {
-            RestoreMode mode = _files.Pending ?? throw new InvalidOperationException("No restore is pending.");
-            await new RestorePlan(configs, _files.PendingPath, mode, time, logger, stopping).ApplyAsync(brokers, stopping);
-            _files.Complete();
+            return new RestorePlan(configs, file, mode, time, NullLogger.Instance, cancellation).State;
         }
-        catch (Exception e) when (e is BrokerStartException or SeedException or IOException or UnauthorizedAccessException)
+        catch (BrokerStartException e)
         {
-            throw new BrokerStartException($"The restore cannot be applied: {e.Message.TrimEnd('.')}. Each start tries again, and compat restore --undo goes back", e);
+            throw new IOException(e.Message.Replace(file, name, StringComparison.Ordinal), e);
         }
     }
-
-    private static void Write(string file, Action<Stream> write)
-    {
-        using var pending = new PendingFile(file);
-        write(pending.Stream);
-        pending.Complete();
-    }
-
-    private static void CopyFile(string file, Stream output)
-    {
-        using Stream input = SeedFiles.Open(file);
-        input.CopyTo(output);
-    }
-
-    private Stream OpenPending() => SeedFiles.Open(_files.PendingPath);
 
     private IOException StillPending() => new($"The last restore of {path} has not been applied yet. Start the broker first.");
 }

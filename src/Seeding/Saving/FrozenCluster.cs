@@ -3,7 +3,6 @@ using Compat.Log;
 using Compat.Log.Saving;
 using Compat.Log.States;
 using Compat.Replication.Metadata;
-using Compat.Wire;
 using Compat.Wire.Messages;
 
 namespace Compat.Seeding.Saving;
@@ -16,24 +15,21 @@ public sealed class FrozenCluster : IDisposable
 
     private readonly MetadataImage _image;
     private readonly List<FrozenLog> _logs;
-    private readonly Dictionary<string, FrozenLog> _replicas = [];
-    private readonly List<FrozenLog> _used = [];
+    private readonly FrozenReplicas _replicas;
 
-    internal FrozenCluster(MetadataImage image, List<FrozenLog> logs)
+    internal FrozenCluster(MetadataImage image, List<FrozenLog> logs, Dictionary<int, FrozenNode> nodes)
     {
-        (_image, _logs) = (image, logs);
-        foreach (FrozenLog log in logs)
-        {
-            // A topic of the same name may have been deleted a moment ago.
-            if (image.Topics.TryGet(log.Partition.Topic, out TopicImage? topic) && (log.TopicId == topic.Id || log.TopicId == Uuid.Zero))
-            {
-                _replicas[$"{log.Partition}/{log.NodeId}"] = log;
-            }
-        }
+        _image = image;
+        _logs = logs;
+        _replicas = new FrozenReplicas(image, logs, nodes);
+        Nodes = nodes.Count;
     }
 
-    /// <summary>One line for each thing that the state lacks.</summary>
-    public List<string> Warnings { get; } = [];
+    /// <summary>The number of nodes.</summary>
+    internal int Nodes { get; }
+
+    /// <summary>The size of all replicas of all topics.</summary>
+    internal long TopicBytes => _logs.Where(log => HasTopic(log.Partition.Topic)).Sum(log => log.Bytes);
 
     /// <summary>Topics that the state leaves out.</summary>
     internal HashSet<string> SkippedTopics { get; } = [];
@@ -53,16 +49,13 @@ public sealed class FrozenCluster : IDisposable
             }
         });
 
-        var cluster = new FrozenCluster(image, logs);
-        foreach (LogDirectory directory in hosts.SelectMany(host => host.Logs.Directories).Where(directory => !directory.IsOnline))
-        {
-            cluster.Warnings.Add($"The log directory {directory.Path} is offline. Records that have no other replica are missing.");
-        }
-
-        return cluster;
+        return new FrozenCluster(image, logs, hosts.ToDictionary(host => host.NodeId, host => NodeOf(host.Logs)));
     }
 
-    /// <summary>Reads all logs once and describes the state. Its segments can be read until this is disposed.</summary>
+    /// <summary>
+    /// Reads all logs once and describes the readable state. <see cref="FindGaps"/> then tells what it lacks. Its segments can be read
+    /// until this is disposed.
+    /// </summary>
     /// <exception cref="IOException">A log cannot be read.</exception>
     public SavedState Describe(bool withPasswords, CancellationToken cancellation)
     {
@@ -83,16 +76,37 @@ public sealed class FrozenCluster : IDisposable
         DescribeAccess(state, withPasswords);
         CopySettings(ConfigResource.BrokerDefault, state.ClusterSettings);
         state.ClusterSettings.Remove(MinInsyncReplicas);
-        foreach (FrozenLog log in _used.Where(log => log.IsDamaged))
+        return state;
+    }
+
+    /// <summary>One line for each kind of missing records. It knows of damaged logs only after <see cref="Describe(bool, CancellationToken)"/>.</summary>
+    public List<string> FindGaps()
+    {
+        foreach (string topic in _image.Topics.ByName.Keys.Where(topic => !SkippedTopics.Contains(topic)))
         {
-            Warnings.Add($"The log of {log.Partition} is damaged. The unreadable records are missing.");
+            _ = LogsOf(topic);
         }
 
-        return state;
+        return _replicas.DescribeGaps();
     }
 
     /// <inheritdoc/>
     public void Dispose() => _logs.ForEach(log => log.Dispose());
+
+    /// <summary>The number of partitions of each topic that is not internal.</summary>
+    internal Dictionary<string, int> CountPartitions() =>
+        _image.Topics.ById.Values.Where(topic => !topic.IsInternal).ToDictionary(topic => topic.Name, topic => topic.Partitions.Length);
+
+    internal bool HasTopic(string name) => _image.Topics.ByName.ContainsKey(name);
+
+    /// <summary>Refuses a state for which <see cref="FindGaps"/> has a line.</summary>
+    internal void DemandComplete()
+    {
+        if (FindGaps() is { Count: > 0 } gaps)
+        {
+            throw new IOException($"{string.Join(' ', gaps)} Repair that, or give save or restore --allow-incomplete to do without these records.");
+        }
+    }
 
     internal static MetadataImage Newer(MetadataImage one, MetadataImage other) =>
         other.Provenance.LastContainedOffset > one.Provenance.LastContainedOffset ? other : one;
@@ -109,6 +123,14 @@ public sealed class FrozenCluster : IDisposable
         }
     }
 
+    private static FrozenNode NodeOf(LogManager logs)
+    {
+        var node = new FrozenNode { HasOfflineDirectory = logs.Directories.Any(directory => !directory.IsOnline) };
+        node.Directories.UnionWith(logs.Directories.Where(directory => directory.IsOnline).Select(directory => directory.DirectoryId));
+        node.WithRecords.UnionWith(logs.Unopened);
+        return node;
+    }
+
     private SavedTopic Describe(TopicImage topic, CancellationToken cancellation)
     {
         PartitionRegistration first = topic.Partitions[0];
@@ -116,30 +138,15 @@ public sealed class FrozenCluster : IDisposable
         CopySettings(ConfigResource.Topic(topic.Name), saved.Settings);
         for (int index = 0; index < topic.Partitions.Length; index++)
         {
-            saved.Partitions.Add(LogOf(topic, index)?.Describe(cancellation) ?? new SavedPartition());
+            saved.Partitions.Add(_replicas.Select(topic, index)?.Describe(cancellation) ?? new SavedPartition());
         }
 
         return saved;
     }
 
-    private List<FrozenLog> LogsOf(string name) =>
-        _image.Topics.TryGet(name, out TopicImage? topic) ? [.. Enumerable.Range(0, topic.Partitions.Length).Select(index => LogOf(topic, index)).OfType<FrozenLog>()] : [];
-
-    /// <summary>The leader's log, or else that of the replica that would be elected. A partition that was just created may have none.</summary>
-    private FrozenLog? LogOf(TopicImage topic, int index)
-    {
-        PartitionRegistration partition = topic.Partitions[index];
-        foreach (int node in (int[])[partition.Leader, .. partition.Isr, .. partition.EligibleLeaderReplicas, .. partition.LastKnownElr, .. partition.Replicas])
-        {
-            if (_replicas.TryGetValue($"{new TopicPartition(topic.Name, index)}/{node}", out FrozenLog? log))
-            {
-                _used.Add(log);
-                return log;
-            }
-        }
-
-        return null;
-    }
+    private List<FrozenLog> LogsOf(string name) => _image.Topics.TryGet(name, out TopicImage? topic)
+        ? [.. Enumerable.Range(0, topic.Partitions.Length).Select(index => _replicas.Select(topic, index)).OfType<FrozenLog>()]
+        : [];
 
     private void CopySettings(ConfigResource resource, Dictionary<string, string> settings)
     {

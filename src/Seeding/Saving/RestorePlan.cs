@@ -42,6 +42,12 @@ public sealed class RestorePlan
                 await using var target = new SeedTarget(_plan.Context, brokers, []);
                 await FormerState.RemoveAsync(target, State, hasUsers: _mode == RestoreMode.Undo || State.Credentials.Count > 0, stopping);
                 new TopicMarks(brokers[0].Options).Remove();
+
+                // The disk then needs no room for both sets of records, and a rollback has the room that the former ones had.
+                foreach (SeedHost host in target.Hosts)
+                {
+                    host.Logs.PurgeDeleted();
+                }
             }
             catch (SeedException e)
             {

@@ -15,7 +15,7 @@ public class ControlSocketTests
         using var copy = new TemporaryDirectory();
         IStorage storage = HostMachine.CreateStorage();
         string file = Path.Combine(directory.Path, ControlSocket.FileName);
-        using (ControlSocket.Open(directory.Path, 9092, Echo, usesPort))
+        using (ControlSocket.Open(directory.Path, [9091, 9092], Echo, usesPort))
         {
             using (ControlChannel channel = ControlSocket.TryConnect(storage, directory.Path, 9092)!)
             {

@@ -1,0 +1,69 @@
+using Compat.Log.States;
+using Compat.Platform;
+
+namespace Compat.Log.Saving;
+
+/// <summary>Decides whether a state file is a copy of a state.</summary>
+public static class StateComparison
+{
+    private const int ChunkBytes = 256 << 10;
+
+    /// <summary>Whether the file has the same description and the same bytes in all segments. A damaged file has not.</summary>
+    /// <exception cref="IOException">The device fails.</exception>
+    public static bool IsCopy(Func<Stream> openFile, SavedState state, CancellationToken cancellation)
+    {
+        try
+        {
+            SavedState stored = StateReader.ReadState(openFile);
+            if (!HasSameDescription(stored, state))
+            {
+                return false;
+            }
+
+            using var content = new StoredSegments(stored, openFile);
+            return HasSameSegments(stored, state, cancellation);
+        }
+        catch (StateFileException)
+        {
+            return false;
+        }
+    }
+
+    private static bool HasSameDescription(SavedState one, SavedState other)
+    {
+        using var oneJson = new NativeBuffer();
+        using var otherJson = new NativeBuffer();
+        StateJsonWriter.Write(one, oneJson);
+        StateJsonWriter.Write(other, otherJson);
+        return oneJson.Written.Span.SequenceEqual(otherJson.Written.Span);
+    }
+
+    private static bool HasSameSegments(SavedState one, SavedState other, CancellationToken cancellation)
+    {
+        byte[] oneBuffer = new byte[ChunkBytes];
+        byte[] otherBuffer = new byte[ChunkBytes];
+        foreach ((SavedSegment oneSegment, SavedSegment otherSegment) in SegmentsOf(one).Zip(SegmentsOf(other)))
+        {
+            for (long position = 0; position < oneSegment.Length; position += ChunkBytes)
+            {
+                cancellation.ThrowIfCancellationRequested();
+                if (!Read(oneSegment, position, oneBuffer).SequenceEqual(Read(otherSegment, position, otherBuffer)))
+                {
+                    return false;
+                }
+            }
+        }
+
+        return true;
+    }
+
+    private static IEnumerable<SavedSegment> SegmentsOf(SavedState state) =>
+        state.Topics.SelectMany(topic => topic.Partitions).SelectMany(partition => partition.Segments);
+
+    private static ReadOnlySpan<byte> Read(SavedSegment segment, long position, byte[] buffer)
+    {
+        int wanted = (int)Math.Min(buffer.Length, segment.Length - position);
+        int count = segment.Content!(buffer.AsSpan(0, wanted), position);
+        return buffer.AsSpan(0, count);
+    }
+}

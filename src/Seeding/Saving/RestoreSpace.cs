@@ -1,0 +1,43 @@
+using Compat.Log.States;
+using Compat.Log.Storage;
+
+namespace Compat.Seeding.Saving;
+
+/// <summary>Refuses a restore that cannot fit, before it changes anything. One that passes may still fill a disk, and is then rolled back.</summary>
+internal static class RestoreSpace
+{
+    private const long Megabyte = 1_000_000;
+
+    // For the metadata log and the checkpoints of a start.
+    private const long ReserveBytes = Megabyte;
+
+    /// <summary>The bytes of all replicas of the topics that a restore loads, less those that it removes first.</summary>
+    public static long GrowthOf(SavedState next, RestoreMode mode, FrozenCluster present, int brokers)
+    {
+        long bytes = 0;
+        foreach (SavedTopic topic in next.Topics.Where(topic => mode != RestoreMode.Add || !present.HasTopic(topic.Name)))
+        {
+            int replicas = Math.Clamp(topic.ReplicationFactor, 1, Math.Max(brokers, present.Nodes));
+            bytes += replicas * topic.Partitions.SelectMany(partition => partition.Segments).Sum(segment => segment.Length);
+        }
+
+        return mode == RestoreMode.Add ? bytes : bytes - present.TopicBytes;
+    }
+
+    /// <exception cref="StorageFullException">The volumes of the directories have too little space together.</exception>
+    public static void Demand(IStorage storage, IReadOnlyList<string> directories, long growth)
+    {
+        // Directories on one volume report the same figures. Some network file systems report none.
+        List<StorageVolume> volumes = [.. directories.Select(storage.Volume).Distinct()];
+        if (volumes.Exists(volume => volume.TotalBytes <= 0 || volume.UsableBytes < 0))
+        {
+            return;
+        }
+
+        double lacking = Math.Max(growth, 0) + ReserveBytes - volumes.Sum(volume => (double)volume.UsableBytes);
+        if (lacking > 0)
+        {
+            throw new StorageFullException($"The restore needs at least {Math.Ceiling(lacking / Megabyte)} MB more disk space in {directories[0]}.");
+        }
+    }
+}

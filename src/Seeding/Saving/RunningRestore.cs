@@ -1,0 +1,124 @@
+using Compat.Brokers.Clients;
+using Compat.Brokers.Configuration;
+using Compat.Brokers.Hosting;
+using Compat.Log.States;
+using Compat.Log.Storage;
+
+namespace Compat.Seeding.Saving;
+
+/// <summary>One restore of running brokers. If it fails, they serve their former state.</summary>
+public sealed class RunningRestore
+{
+    private readonly IRunningBrokers _process;
+    private readonly IStorage _storage;
+    private readonly TimeProvider _time;
+    private readonly CancellationToken _stopping;
+    private readonly BrokerOptions[] _options;
+    private readonly BrokerConfig[] _configs;
+    private readonly DataDirectory _directory;
+
+    /// <summary>Opens the restore files. No other restore may run in the process.</summary>
+    /// <exception cref="IOException">The device fails.</exception>
+    public RunningRestore(IRunningBrokers process, IStorage storage, TimeProvider time, CancellationToken stopping)
+    {
+        _process = process;
+        _storage = storage;
+        _time = time;
+        _stopping = stopping;
+        _options = [.. process.Brokers.Select(broker => broker.OptionsForRestart())];
+        _configs = Array.ConvertAll(_options, each => each.Config);
+        SharedDirectory.AssignRestoreFiles(storage, _configs);
+        _directory = new DataDirectory(storage, Home, _configs, time, stopping);
+    }
+
+    private string Home => Path.GetFullPath(_configs[0].Storage.LogDirs[0]);
+
+    /// <summary>Restores the brokers.</summary>
+    /// <exception cref="IOException">The restore has failed. The message says whether the brokers run.</exception>
+    public async Task<StateReport> RunAsync(RestoreRequest request)
+    {
+        // These checks come before the stop, because brokers with a failed or full disk may not start again.
+        using (var present = FrozenCluster.Of(_process.Brokers))
+        {
+            if (!request.AllowsIncomplete)
+            {
+                present.DemandComplete();
+            }
+        }
+
+        RestoreSpace.Demand(_storage, [Home], growth: 0);
+        List<ClientIdentity> clients = await ClientAdvice.ReadConnectedAsync(_process.Brokers);
+        SavedState next = _directory.Receive(request);
+        await _process.EndAsync();
+        await ReplaceAsync(request, next);
+        return _directory.Report(request.Mode, next, clients);
+    }
+
+    // The outer message advises the user of a stopped broker.
+    private static string ReasonOf(Exception failure)
+    {
+        Exception cause = failure is BrokerStartException { InnerException: { } inner } ? inner : failure;
+        return cause.Message.TrimEnd('.');
+    }
+
+    private async Task ReplaceAsync(RestoreRequest request, SavedState next)
+    {
+        bool isCommitted = false;
+        try
+        {
+            using (StoppedCluster cluster = Lock())
+            {
+                _directory.Commit(cluster, request, next);
+            }
+
+            isCommitted = true;
+            await StartAsync();
+        }
+        catch (Exception failure) when (!_stopping.IsCancellationRequested)
+        {
+            bool wasPending = await RecoverAsync(failure);
+
+            // Otherwise the state was loaded completely, and only a later step of the first start has failed.
+            if (wasPending || !isCommitted)
+            {
+                throw new IOException($"{ReasonOf(failure)}. The broker runs with its former state.", failure);
+            }
+        }
+    }
+
+    /// <summary>Starts the brokers after a failure. Returns whether a pending restore was rolled back.</summary>
+    private async Task<bool> RecoverAsync(Exception failure)
+    {
+        try
+        {
+            bool wasPending = RollBack();
+            await StartAsync();
+            return wasPending;
+        }
+        catch (Exception again) when (!_stopping.IsCancellationRequested)
+        {
+            _process.Fail(again);
+            throw new IOException($"{ReasonOf(failure)}. The broker has stopped: {ReasonOf(again)}. Remove the cause and start it.", failure);
+        }
+    }
+
+    private bool RollBack()
+    {
+        using StoppedCluster cluster = Lock();
+        cluster.PurgeDeleted();
+        _directory.Files.Recover();
+        if (!_directory.HasPendingRestore)
+        {
+            return false;
+        }
+
+        _directory.Files.RollBack(allowsRedo: false);
+        return true;
+    }
+
+    private Task StartAsync() =>
+        _process.StartAgainAsync(_options, _directory.HasPendingRestore ? new PendingRestore(_directory.Files, _time) : null);
+
+    private StoppedCluster Lock() =>
+        StoppedCluster.TryLock(_storage, _configs) ?? throw new IOException("Another process has taken the data directory.");
+}
