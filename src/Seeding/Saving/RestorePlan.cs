@@ -83,6 +83,13 @@ public sealed class RestorePlan
             var ids = FormerIds.Note(target);
             await FormerState.RemoveAsync(target, State, hasUsers: _mode == RestoreMode.Undo || State.Credentials.Count > 0, stopping);
             new TopicMarks(brokers[0].Options).Remove();
+
+            // The disk then needs no room for both sets of records, and a rollback has the room that the former ones had.
+            foreach (SeedHost host in target.Hosts)
+            {
+                host.Logs.PurgeDeleted();
+            }
+
             await ids.KeepThroughAsync(() => _plan.ApplyAsync(brokers, stopping), stopping);
         }
         catch (Exception e) when (e is SeedException or IOException)
