@@ -3,6 +3,7 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Log.States;
 using Compat.Log.Storage;
+using Compat.Seeding.Sources;
 using Compat.Seeding.Start;
 using Compat.Wire.Records;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -22,6 +23,7 @@ public sealed class DataDirectory(
     IStorage storage, string path, IReadOnlyList<BrokerConfig> configs, TimeProvider time, CancellationToken cancellation)
 {
     private Dictionary<string, int> _formerPartitions = [];
+    private RestorePlan? _received;
 
     /// <summary>Whether the next start applies a restore.</summary>
     public bool HasPendingRestore => Files.Pending is not null;
@@ -99,7 +101,8 @@ public sealed class DataDirectory(
                 throw new IOException($"There is nothing to undo: no restore has left a former state in {path}.");
             }
 
-            return Check(Files.UndoPath, Files.UndoPath, request.Mode);
+            _received = Check(Files.UndoPath, Files.UndoPath, request.Mode);
+            return _received.State;
         }
 
         if (request.Mode == RestoreMode.Add && HasPendingRestore)
@@ -110,12 +113,29 @@ public sealed class DataDirectory(
         try
         {
             PrivateFileStream.WriteFile(storage, Files.NextPath, request.Copy);
-            return Check(Files.NextPath, request.Name, request.Mode);
+            _received = Check(Files.NextPath, request.Name, request.Mode);
+            return _received.State;
         }
         catch
         {
             Files.Recover();
             throw;
+        }
+    }
+
+    /// <summary>Compares the received state with the present one, and returns the warnings. A refused state is discarded.</summary>
+    internal List<string> Compare(Func<FrozenCluster> freeze, RestoreRequest request)
+    {
+        try
+        {
+            using FrozenCluster present = freeze();
+            return _received?.Compare(present, cancellation) ?? [];
+        }
+        catch (Exception e) when (e is SeedException or IOException)
+        {
+            string message = e.Message.Replace(Files.NextPath, request.Name, StringComparison.Ordinal);
+            Files.Recover();
+            throw new IOException(message, e);
         }
     }
 
@@ -140,6 +160,11 @@ public sealed class DataDirectory(
             {
                 SavePresent(cluster, request.AllowsIncomplete);
                 DemandSpace(cluster, next, request.Mode);
+            }
+
+            if (!HasPendingRestore || Files.Phase == RestorePhase.Waiting)
+            {
+                Warnings.AddRange(Compare(cluster.Freeze, request));
             }
 
             Files.Commit(request.Mode);
@@ -245,11 +270,11 @@ public sealed class DataDirectory(
         }
     }
 
-    private SavedState Check(string file, string name, RestoreMode mode)
+    private RestorePlan Check(string file, string name, RestoreMode mode)
     {
         try
         {
-            return new RestorePlan(configs, file, mode, time, NullLogger.Instance, cancellation).State;
+            return new RestorePlan(configs, file, mode, time, NullLogger.Instance, cancellation);
         }
         catch (BrokerStartException e)
         {

@@ -171,6 +171,7 @@ internal sealed class FormerIds
         catch (StorageFullException)
         {
             // A rollback must work on a full disk. This start still has the ids in memory.
+            _options.Storage.DeleteFile(PathOf(file) + ".tmp");
             _target.Context.Warn($"The disk has no room for {PathOf(file)}. If this restore is interrupted, restart its clients.");
         }
     }

@@ -144,7 +144,7 @@ public sealed class FrozenCluster : IDisposable
         return saved;
     }
 
-    private List<FrozenLog> LogsOf(string name) => _image.Topics.TryGet(name, out TopicImage? topic)
+    internal List<FrozenLog> LogsOf(string name) => _image.Topics.TryGet(name, out TopicImage? topic)
         ? [.. Enumerable.Range(0, topic.Partitions.Length).Select(index => _replicas.Select(topic, index)).OfType<FrozenLog>()]
         : [];
 

@@ -52,7 +52,8 @@ public sealed class IssuedIds
     public async Task ReserveAsync(IReadOnlyList<Broker> brokers, CancellationToken cancellation)
     {
         BrokerOptions first = brokers[0].Options;
-        var context = new SeedContext(first.Config, brokers.Count, IsWholeCluster: true, new SettingFiles(), first.Time, NullLogger.Instance);
+        var context = new SeedContext(
+            first.Config, brokers.Count, IsWholeCluster: true, new SettingFiles(), first.Time, NullLogger.Instance);
         await using var target = new SeedTarget(context, brokers, []);
         try
         {

@@ -5,7 +5,6 @@ using Compat.Schemas.Registry.Merging;
 using Compat.Seeding.Sources;
 using Compat.Seeding.Start;
 using Compat.Seeding.States;
-using Compat.Wire.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Seeding.Saving;
@@ -34,34 +33,25 @@ public sealed class RestorePlan
     /// <summary>The file's description.</summary>
     public SavedState State { get; }
 
-    /// <summary>Compares the file's schemas with the brokers', and returns a line for each warning. It changes nothing.</summary>
-    /// <param name="present">The batches of the brokers' topic <c>_schemas</c>.</param>
-    /// <param name="cancellation">Stops the comparison.</param>
-    /// <exception cref="BrokerStartException">Added records would be decoded with the wrong schema.</exception>
-    public List<string> CompareSchemas(IEnumerable<RecordBatch> present, CancellationToken cancellation = default)
+    /// <summary>Compares the file with the present state, and returns a line for each warning. It changes nothing.</summary>
+    /// <exception cref="SeedException">Added records would be decoded with the wrong schema.</exception>
+    internal List<string> Compare(FrozenCluster present, CancellationToken cancellation)
     {
         List<string> warnings = [];
         StateSource state = _plan.Sources.OfType<StateSource>().Single();
-        var schemas = SchemaSet.Read(present);
-        if (!schemas.HasIds)
+        var schemas = SchemaSet.Read(present.LogsOf(SchemasTopic.Name).Find(log => log.Partition.Partition == 0)?.Batches() ?? []);
+        if (_mode == RestoreMode.Add)
         {
-            return warnings;
-        }
-
-        try
-        {
-            if (_mode == RestoreMode.Add)
+            SchemaSource.Add(schemas, state, warnings.Add, cancellation);
+            List<string> existing = [.. state.Topics.Intersect(present.CountPartitions().Keys).Where(name => name != SchemasTopic.Name)];
+            if (existing.Count > 0)
             {
-                SchemaSource.Add(schemas, state, warnings.Add, cancellation);
-            }
-            else if (FormerIds.WarningOf(SchemaMerge.KeepReadable(state.CopySchemas(cancellation), schemas)) is { } warning)
-            {
-                warnings.Add(warning);
+                warnings.Add($"These topics exist, and get no records or positions from the file: {SeedText.List(existing, max: 10)}.");
             }
         }
-        catch (SeedException e)
+        else if (schemas.HasIds && FormerIds.WarningOf(SchemaMerge.KeepReadable(state.CopySchemas(cancellation), schemas)) is { } warning)
         {
-            throw new BrokerStartException(e.Message, e);
+            warnings.Add(warning);
         }
 
         return warnings;

@@ -49,6 +49,12 @@ public sealed class RunningRestore
         RestoreSpace.Demand(_storage, [Home], growth: 0);
         List<ClientIdentity> clients = await ClientAdvice.ReadConnectedAsync(_process.Brokers);
         SavedState next = _directory.Receive(request);
+        if (request.Mode == RestoreMode.Add)
+        {
+            // A refusal need not disconnect the clients. Commit compares again, because they may still register schemas.
+            _directory.Compare(() => FrozenCluster.Of(_process.Brokers), request);
+        }
+
         await _process.EndAsync();
         await ReplaceAsync(request, next);
         return _directory.Report(request.Mode, next, clients);

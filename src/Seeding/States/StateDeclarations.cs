@@ -17,7 +17,8 @@ internal sealed class StateDeclarations(DeclarationSet set, SeedContext context)
         int saved = topic.Partitions.Count;
         if (set.Find(topic.Name) is not { } declared)
         {
-            set.Add(new DeclaredTopic(topic.Name, file) { Partitions = saved, Replicas = topic.ReplicationFactor, Configs = topic.Settings });
+            int replicas = topic.ReplicationFactor;
+            set.Add(new DeclaredTopic(topic.Name, file) { Partitions = saved, Replicas = replicas, Configs = topic.Settings });
             return;
         }
 

@@ -8,6 +8,7 @@ using Compat.Seeding.States;
 using Compat.Seeding.Tests.Declarations;
 using Compat.Seeding.Tests.Start;
 using Compat.Wire;
+using Microsoft.Extensions.Logging.Abstractions;
 using static Compat.Seeding.Tests.States.SchemaRecords;
 
 namespace Compat.Seeding.Tests.Saving;
@@ -41,5 +42,23 @@ public class FormerIdsTests
         Assert.DoesNotContain(storage.List("/data"), entry => entry.Name is FormerIds.TopicsFile or FormerIds.SchemasFile);
     }
 
-    private static SeedTarget TargetOf(GatedCluster cluster) => new(new Declared().ContextOf(cluster.Brokers[0].Config), cluster.Brokers, []);
+    [Fact]
+    public async Task RestorePlan_refuses_a_taken_schema_id_for_an_addition_and_warns_for_a_replacement()
+    {
+        using var folder = new TemporaryDirectory();
+        string file = WriteState(folder.Path, "b", Schema("b", 1, 1, "B"));
+        await using GatedCluster cluster = await GatedCluster.StartAsync(1, new MemoryStorage(HostMachine.Time));
+        await using SeedTarget target = TargetOf(cluster);
+        await SchemasLog.AppendAsync(target, [Schema("a", 1, 1, "A")], Token);
+        using var present = FrozenCluster.Of(cluster.Brokers);
+
+        Assert.Contains("1 (b)", Assert.Throws<SeedException>(() => Compare(RestoreMode.Add)).Message, StringComparison.Ordinal);
+        Assert.Contains("1 (a)", Assert.Single(Compare(RestoreMode.Replace)), StringComparison.Ordinal);
+
+        List<string> Compare(RestoreMode mode) =>
+            new RestorePlan([cluster.Brokers[0].Config], file, mode, HostMachine.Time, NullLogger.Instance, Token).Compare(present, Token);
+    }
+
+    private static SeedTarget TargetOf(GatedCluster cluster) =>
+        new(new Declared().ContextOf(cluster.Brokers[0].Config), cluster.Brokers, []);
 }
