@@ -28,8 +28,8 @@ public sealed class FrozenCluster : IDisposable
     /// <summary>The number of nodes.</summary>
     internal int Nodes { get; }
 
-    /// <summary>The size of all replicas of all topics.</summary>
-    internal long TopicBytes => _logs.Where(log => HasTopic(log.Partition.Topic)).Sum(log => log.Bytes);
+    /// <summary>All replicas of all topics.</summary>
+    internal IEnumerable<FrozenLog> TopicLogs => _logs.Where(log => HasTopic(log.Partition.Topic));
 
     /// <summary>Topics that the state leaves out.</summary>
     internal HashSet<string> SkippedTopics { get; } = [];

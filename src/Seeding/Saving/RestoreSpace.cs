@@ -11,6 +11,9 @@ internal static class RestoreSpace
     // For the metadata log and the checkpoints of a start.
     private const long ReserveBytes = Megabyte;
 
+    // A replica has several small files, and each takes a block.
+    private const long BytesPerReplica = 16 << 10;
+
     /// <summary>The bytes of all replicas of the topics that a restore loads, less those that it removes first.</summary>
     public static long GrowthOf(SavedState next, RestoreMode mode, FrozenCluster present, int brokers)
     {
@@ -18,10 +21,10 @@ internal static class RestoreSpace
         foreach (SavedTopic topic in next.Topics.Where(topic => mode != RestoreMode.Add || !present.HasTopic(topic.Name)))
         {
             int replicas = Math.Clamp(topic.ReplicationFactor, 1, Math.Max(brokers, present.Nodes));
-            bytes += replicas * topic.Partitions.SelectMany(partition => partition.Segments).Sum(segment => segment.Length);
+            bytes += replicas * topic.Partitions.Sum(partition => BytesPerReplica + partition.Segments.Sum(segment => segment.Length));
         }
 
-        return mode == RestoreMode.Add ? bytes : bytes - present.TopicBytes;
+        return mode == RestoreMode.Add ? bytes : bytes - present.TopicLogs.Sum(log => BytesPerReplica + log.Bytes);
     }
 
     /// <exception cref="StorageFullException">The volumes of the directories have too little space together.</exception>

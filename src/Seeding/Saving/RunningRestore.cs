@@ -49,7 +49,6 @@ public sealed class RunningRestore
         RestoreSpace.Demand(_storage, [Home], growth: 0);
         List<ClientIdentity> clients = await ClientAdvice.ReadConnectedAsync(_process.Brokers);
         SavedState next = _directory.Receive(request);
-        await _process.EndAsync();
         await ReplaceAsync(request, next);
         return _directory.Report(request.Mode, next, clients);
     }
@@ -66,6 +65,7 @@ public sealed class RunningRestore
         bool isCommitted = false;
         try
         {
+            await _process.EndAsync();
             using (StoppedCluster cluster = Lock())
             {
                 _directory.Commit(cluster, request, next);

@@ -1,3 +1,6 @@
+using Compat.Brokers.Clients;
+using Compat.Brokers.Platform;
+using Compat.Log.States;
 using Compat.Log.Storage;
 using Compat.Seeding.Saving;
 using Compat.Testing;
@@ -28,6 +31,74 @@ public class SaveTests
             Assert.Equal((0, 1, 0), (kafka.EndOf("orders", 0), kafka.EndOf("orders", 1), kafka.PartitionsOf("other")));
             Assert.Single(await kafka.Topic("orders").ReadAsync());
         }
+    }
+
+    [Fact]
+    public async Task SaveAsync_fails_and_leaves_no_file_if_a_log_is_damaged_at_its_end()
+    {
+        using var folder = new TemporaryDirectory();
+        string data = Path.Combine(folder.Path, "data");
+        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { DataDirectory = data }, Token);
+        await kafka.Topic("orders").ProduceAsync("key", "value", partition: 0);
+        SavingMachine.DamageEnd(Directory.GetDirectories(data, "orders-0", SearchOption.AllDirectories).Single());
+
+        string file = Path.Combine(folder.Path, "state.tar");
+        IOException error = await Assert.ThrowsAsync<IOException>(() => kafka.SaveAsync(file, cancellationToken: Token));
+
+        Assert.Contains("orders-0 is damaged", error.Message, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFiles(folder.Path));
+    }
+
+    [Fact]
+    public void PendingFile_has_no_name_that_a_kill_could_leave_behind()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has O_TMPFILE.");
+        using var folder = new TemporaryDirectory();
+        string path = Path.Combine(folder.Path, "state.tar");
+        File.WriteAllText(path, "old");
+        using var file = new PendingFile(path);
+
+        file.Stream.Write("new"u8);
+        Assert.Equal([path], Directory.GetFiles(folder.Path));
+        Assert.Equal("old", File.ReadAllText(path));
+
+        file.Complete();
+        Assert.Equal([path], Directory.GetFiles(folder.Path));
+        Assert.Equal("new", File.ReadAllText(path));
+        Assert.True(HostMachine.IsPrivate(path));
+    }
+
+    [Fact]
+    public void RestoreSpace_refuses_a_growth_beyond_the_volume()
+    {
+        using var folder = new TemporaryDirectory();
+        IStorage storage = HostMachine.CreateStorage();
+        long size = storage.Volume(folder.Path).TotalBytes;
+
+        RestoreSpace.Demand(storage, [folder.Path], growth: -size);
+        Assert.Throws<StorageFullException>(() => RestoreSpace.Demand(storage, [folder.Path], growth: size));
+    }
+
+    [Fact]
+    public void ClientAdvice_names_Streams_instances_and_names_franz_go_only_if_a_topic_has_shrunk()
+    {
+        ClientIdentity[] clients =
+        [
+            new("count-StreamThread-1-consumer", "apache-kafka-java 4.1.0", "localhost", ""),
+            new("count-StreamThread-2-producer", "apache-kafka-java 4.1.0", "localhost", ""),
+            new("shop", "kgo 1.19.0", "localhost", ""),
+            new("billing", "librdkafka 2.6.0", "localhost", ""),
+        ];
+        var after = new SavedState { Topics = { new SavedTopic("orders", 1) { Partitions = { new SavedPartition() } } } };
+
+        string streams = Assert.Single(ClientAdvice.For(RestoreMode.Replace, new() { ["orders"] = 1 }, after, clients));
+        string franzGo = Assert.Single(ClientAdvice.For(RestoreMode.Undo, new() { ["orders"] = 2 }, after, clients[2..]));
+        string stopped = Assert.Single(ClientAdvice.For(RestoreMode.Replace, new() { ["count-store-changelog"] = 1 }, after, []));
+
+        Assert.EndsWith("restart: count at localhost.", streams, StringComparison.Ordinal);
+        Assert.EndsWith("clients: shop at localhost. Topics: orders.", franzGo, StringComparison.Ordinal);
+        Assert.Contains("state.dir", stopped, StringComparison.Ordinal);
+        Assert.Empty(ClientAdvice.For(RestoreMode.Add, new() { ["orders"] = 2 }, after, clients));
     }
 
     [Fact]

@@ -1,0 +1,66 @@
+using System.Net;
+using System.Net.Sockets;
+using Compat.Clients.Tests.Drivers;
+using Confluent.Kafka;
+
+namespace Compat.Clients.Tests.Seeding;
+
+/// <summary>Which broker compat save and compat restore act on.</summary>
+public class FindBrokerTests
+{
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task An_address_or_a_port_finds_a_running_broker_with_its_own_directory(int brokers)
+    {
+        using var broker = new SavingBroker();
+        string file = broker.PathOf("state.tar");
+        await broker.StartAsync("--brokers", $"{brokers}", "--override", $"log.dirs={broker.PathOf("project")}");
+        await Reference.ProduceAsync(broker.Bootstrap, "orders", ["a"]);
+        var config = new AdminClientConfig { BootstrapServers = broker.Bootstrap, ClientId = "count-StreamThread-1-consumer" };
+        using IAdminClient streams = new AdminClientBuilder(config).SetLogHandler((_, _) => { }).Build();
+        string port = $"{streams.GetMetadata(Wait.Limit).Brokers.MaxBy(each => each.BrokerId)!.Port}";
+        await broker.RunAsync("save", file, "-b", port);
+        await Reference.ProduceAsync(broker.Bootstrap, "orders", ["b"]);
+
+        await streams.DescribeClusterAsync();
+        (int code, _, string warning) = await broker.TryRunAsync("restore", file, "--port", port);
+        Assert.Equal(0, code);
+        Assert.Matches("state.dir.*count at localhost", warning);
+        Assert.Equal(["a"], await broker.ReadAsync("orders"));
+
+        Assert.Equal(0, (await broker.TryRunAsync("restore", "--undo", "--bootstrap-server", broker.Bootstrap)).ExitCode);
+        Assert.Equal(["a", "b"], await broker.ReadAsync("orders"));
+        Assert.False(Directory.Exists(broker.PathOf("compat")));
+    }
+
+    [Fact]
+    public async Task A_restore_for_three_brokers_leaves_the_running_single_broker_beside_them()
+    {
+        using var broker = new SavingBroker();
+        await broker.StartAsync();
+        await broker.RunAsync("save", broker.PathOf("empty.tar"));
+        await Reference.ProduceAsync(broker.Bootstrap, "orders", ["a"]);
+
+        string report = await broker.RunAsync("restore", broker.PathOf("empty.tar"), "--brokers", "3");
+
+        Assert.Contains("to the stopped broker", report, StringComparison.Ordinal);
+        Assert.Equal(["a"], await broker.ReadAsync("orders"));
+    }
+
+    [Fact]
+    public async Task A_restore_leaves_the_default_directory_if_an_unknown_process_has_the_port()
+    {
+        using var broker = new SavingBroker();
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        File.Create(broker.PathOf("state.tar")).Dispose();
+
+        int port = ((IPEndPoint)listener.LocalEndpoint).Port;
+        (int code, _, string error) = await broker.TryRunAsync("restore", broker.PathOf("state.tar"), "--port", $"{port}");
+
+        Assert.Equal(1, code);
+        Assert.StartsWith($"compat: A process listens at 127.0.0.1:{port}", error, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(broker.PathOf("compat")));
+    }
+}
