@@ -55,7 +55,6 @@ public sealed class RunningRestore
             _directory.Compare(() => FrozenCluster.Of(_process.Brokers), request);
         }
 
-        await _process.EndAsync();
         await ReplaceAsync(request, next);
         return _directory.Report(request.Mode, next, clients);
     }
@@ -72,6 +71,7 @@ public sealed class RunningRestore
         bool isCommitted = false;
         try
         {
+            await _process.EndAsync();
             using (StoppedCluster cluster = Lock())
             {
                 _directory.Commit(cluster, request, next);
