@@ -43,11 +43,6 @@ public sealed class RestorePlan
         if (_mode == RestoreMode.Add)
         {
             SchemaSource.Add(schemas, state, warnings.Add, cancellation);
-            List<string> existing = [.. state.Topics.Intersect(present.CountPartitions().Keys).Where(name => name != SchemasTopic.Name)];
-            if (existing.Count > 0)
-            {
-                warnings.Add($"These topics exist, and get no records or positions from the file: {SeedText.List(existing, max: 10)}.");
-            }
         }
         else if (schemas.HasIds && FormerIds.WarningOf(SchemaMerge.KeepReadable(state.CopySchemas(cancellation), schemas)) is { } warning)
         {
