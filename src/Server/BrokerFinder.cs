@@ -54,7 +54,8 @@ internal sealed class BrokerFinder
     {
         if (_server?.IsOnThisMachine() == false)
         {
-            throw new IOException($"{_server.Host} is not this machine. Run the command where the broker runs, or copy topics with compat pull.");
+            throw new IOException(
+                $"{_server.Host} is not this machine. Run the command where the broker runs, or copy topics with compat pull.");
         }
 
         if (_line.IsEphemeral)
@@ -72,7 +73,8 @@ internal sealed class BrokerFinder
             }
 
             return FindAt(_server)
-                ?? throw new IOException($"No broker runs at {_server}. For a stopped broker, give its --port, --config or --override instead.");
+                ?? throw new IOException(
+                    $"No broker runs at {_server}. For a stopped broker, give its --port, --config or --override instead.");
         }
         catch (UnauthorizedAccessException e)
         {
@@ -152,7 +154,8 @@ internal sealed class BrokerFinder
 
             if (HostMachine.Time.GetElapsedTime(start) > ControlDelay)
             {
-                string who = reported.Count > 0 ? $"The broker at {address} has its data in {reported[0]}" : $"A process listens at {address}";
+                string who =
+                    reported.Count > 0 ? $"The broker at {address} has its data in {reported[0]}" : $"A process listens at {address}";
                 throw new IOException($"{who}, and this command cannot reach it with these options. Give the broker's own --config or "
                     + "--override log.dirs=DIRECTORY, and run the command as its user and in its container. "
                     + $"For a stopped broker, name its directory in the same way, such as {_root}.");
@@ -201,7 +204,9 @@ internal sealed class BrokerFinder
         return found.FirstOrDefault();
     }
 
-    /// <summary>The broker of a directory that any user may have created. A private file that this user can read is this user's own.</summary>
+    /// <summary>
+    /// The broker of a directory that any user may have created. A private file that this user can read is this user's own.
+    /// </summary>
     private FoundBroker? ConnectToPrivate(string? root, int? port)
     {
         if (root is null)

@@ -38,13 +38,16 @@ internal sealed class SeedStart
     {
         BrokerConfig config = configs[0];
         IReadOnlyList<string> paths = from.Count > 0 ? from : container is null || config.IsSet(SeedConfig.FromSetting) ? config.Seed.From : ContainerStart.FindInitFolder();
-        return config.Node.IsBroker && (paths.Count > 0 || image.Topics.Count > 0 || SeedHost.HasWork(config, HostMachine.CreateStorage()) || HasRestoreMarker(configs))
+        return config.Node.IsBroker
+            && (paths.Count > 0 || image.Topics.Count > 0 || SeedHost.HasWork(config, HostMachine.CreateStorage())
+                || HasRestoreMarker(configs))
             ? new SeedStart(configs, paths, image.Topics)
             : null;
     }
 
     /// <summary>The start that follows a restore in the same process. It loads nothing else.</summary>
-    public static SeedStart ForRestore(IReadOnlyList<BrokerConfig> configs, PendingRestore restore) => new(configs, null, []) { _restore = restore };
+    public static SeedStart ForRestore(IReadOnlyList<BrokerConfig> configs, PendingRestore restore) =>
+        new(configs, null, []) { _restore = restore };
 
     public void Check(ILoggerFactory loggers, CancellationToken cancellation)
     {

@@ -79,7 +79,9 @@ public sealed class FrozenCluster : IDisposable
         return state;
     }
 
-    /// <summary>One line for each kind of missing records. It knows of damaged logs only after <see cref="Describe(bool, CancellationToken)"/>.</summary>
+    /// <summary>
+    /// One line for each kind of missing records. It knows of damaged logs only after <see cref="Describe(bool, CancellationToken)"/>.
+    /// </summary>
     public List<string> FindGaps()
     {
         foreach (string topic in _image.Topics.ByName.Keys.Where(topic => !SkippedTopics.Contains(topic)))
@@ -104,7 +106,8 @@ public sealed class FrozenCluster : IDisposable
     {
         if (FindGaps() is { Count: > 0 } gaps)
         {
-            throw new IOException($"{string.Join(' ', gaps)} Repair that, or give save or restore --allow-incomplete to do without these records.");
+            throw new IOException(
+                $"{string.Join(' ', gaps)} Repair that, or give save or restore --allow-incomplete to do without these records.");
         }
     }
 
@@ -144,7 +147,7 @@ public sealed class FrozenCluster : IDisposable
         return saved;
     }
 
-    private List<FrozenLog> LogsOf(string name) => _image.Topics.TryGet(name, out TopicImage? topic)
+    internal List<FrozenLog> LogsOf(string name) => _image.Topics.TryGet(name, out TopicImage? topic)
         ? [.. Enumerable.Range(0, topic.Partitions.Length).Select(index => _replicas.Select(topic, index)).OfType<FrozenLog>()]
         : [];
 

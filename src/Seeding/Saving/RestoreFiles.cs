@@ -189,7 +189,9 @@ public sealed class RestoreFiles
         Recover();
     }
 
-    /// <summary>Notes that the pending state is loaded. This is durable before a client writes records that the next start would remove.</summary>
+    /// <summary>
+    /// Notes that the pending state is loaded. This is durable before a client writes records that the next start would remove.
+    /// </summary>
     internal void Complete()
     {
         if (Phase == RestorePhase.RollingBack)
@@ -246,7 +248,8 @@ public sealed class RestoreFiles
         int mode = Array.IndexOf(ModeNames, fields[^1]);
         if (fields.Length != 2 || mode < 0 || !long.TryParse(fields[0], CultureInfo.InvariantCulture, out _number))
         {
-            throw new IOException($"{MarkerPath} is damaged. Copy {UndoName} to a safe place, delete the damaged file, and restore again.");
+            throw new IOException(
+                $"{MarkerPath} is damaged. Copy {UndoName} to a safe place, delete the damaged file, and restore again.");
         }
 
         Pending = (RestoreMode)mode;

@@ -1,8 +1,10 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Log.States;
+using Compat.Schemas.Registry.Merging;
 using Compat.Seeding.Sources;
 using Compat.Seeding.Start;
+using Compat.Seeding.States;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Seeding.Saving;
@@ -31,30 +33,58 @@ public sealed class RestorePlan
     /// <summary>The file's description.</summary>
     public SavedState State { get; }
 
+    /// <summary>Compares the file with the present state, and returns a line for each warning. It changes nothing.</summary>
+    /// <exception cref="SeedException">Added records would be decoded with the wrong schema.</exception>
+    internal List<string> Compare(FrozenCluster present, CancellationToken cancellation)
+    {
+        List<string> warnings = [];
+        StateSource state = _plan.Sources.OfType<StateSource>().Single();
+        var schemas = SchemaSet.Read(present.LogsOf(SchemasTopic.Name).Find(log => log.Partition.Partition == 0)?.Batches() ?? []);
+        if (_mode == RestoreMode.Add)
+        {
+            SchemaSource.Add(schemas, state, warnings.Add, cancellation);
+            List<string> existing = [.. state.Topics.Intersect(present.CountPartitions().Keys).Where(name => name != SchemasTopic.Name)];
+            if (existing.Count > 0)
+            {
+                warnings.Add($"These topics exist, and get no records or positions from the file: {SeedText.List(existing, max: 10)}.");
+            }
+        }
+        else if (schemas.HasIds && FormerIds.WarningOf(SchemaMerge.KeepReadable(state.CopySchemas(cancellation), schemas)) is { } warning)
+        {
+            warnings.Add(warning);
+        }
+
+        return warnings;
+    }
+
     /// <summary>Applies the file to started brokers that serve no client yet. After an error or a kill it has to be applied again.</summary>
     /// <exception cref="BrokerStartException">It cannot be applied.</exception>
     public async Task ApplyAsync(IReadOnlyList<Broker> brokers, CancellationToken stopping)
     {
-        if (_mode != RestoreMode.Add)
+        if (_mode == RestoreMode.Add)
         {
-            try
-            {
-                await using var target = new SeedTarget(_plan.Context, brokers, []);
-                await FormerState.RemoveAsync(target, State, hasUsers: _mode == RestoreMode.Undo || State.Credentials.Count > 0, stopping);
-                new TopicMarks(brokers[0].Options).Remove();
-
-                // The disk then needs no room for both sets of records, and a rollback has the room that the former ones had.
-                foreach (SeedHost host in target.Hosts)
-                {
-                    host.Logs.PurgeDeleted();
-                }
-            }
-            catch (SeedException e)
-            {
-                throw new BrokerStartException(e.Message, e);
-            }
+            await _plan.ApplyAsync(brokers, stopping);
+            return;
         }
 
-        await _plan.ApplyAsync(brokers, stopping);
+        try
+        {
+            await using var target = new SeedTarget(_plan.Context, brokers, []);
+            var ids = FormerIds.Note(target);
+            await FormerState.RemoveAsync(target, State, hasUsers: _mode == RestoreMode.Undo || State.Credentials.Count > 0, stopping);
+            new TopicMarks(brokers[0].Options).Remove();
+
+            // The disk then needs no room for both sets of records, and a rollback has the room that the former ones had.
+            foreach (SeedHost host in target.Hosts)
+            {
+                host.Logs.PurgeDeleted();
+            }
+
+            await ids.KeepThroughAsync(() => _plan.ApplyAsync(brokers, stopping), stopping);
+        }
+        catch (Exception e) when (e is SeedException or IOException)
+        {
+            throw new BrokerStartException(e.Message, e);
+        }
     }
 }

@@ -13,7 +13,8 @@ public class RestoreModelTests
     private const int Steps = 40;
 
     private static readonly string[] Topics = ["a", "b", "c", SavingMachine.Replicated];
-    private static readonly RestoreMode[] Modes = [RestoreMode.Replace, RestoreMode.Replace, RestoreMode.Undo, RestoreMode.Undo, RestoreMode.Add];
+    private static readonly RestoreMode[] Modes =
+        [RestoreMode.Replace, RestoreMode.Replace, RestoreMode.Undo, RestoreMode.Undo, RestoreMode.Add];
 
     public static TheoryData<int> Seeds()
     {

@@ -17,7 +17,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Compat.Seeding.Tests.Saving;
 
-/// <summary>Real brokers on real files, with the steps of save, restore and start that the program performs, and a disk that can fail.</summary>
+/// <summary>
+/// Real brokers on real files, with the steps of save, restore and start that the program performs, and a disk that can fail.
+/// </summary>
 internal sealed class SavingMachine(string root, int count = 1) : IRunningBrokers, IAsyncDisposable
 {
     /// <summary>The one topic that has a replica on each broker.</summary>
@@ -47,7 +49,8 @@ internal sealed class SavingMachine(string root, int count = 1) : IRunningBroker
     /// <summary>Changes the last byte of a partition's only segment.</summary>
     public static void DamageEnd(string folder)
     {
-        using var file = new FileStream(Directory.GetFiles(folder, "*.log").Single(), FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+        using var file =
+            new FileStream(Directory.GetFiles(folder, "*.log").Single(), FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
         file.Seek(-1, SeekOrigin.End);
         file.WriteByte(0xFF);
     }
