@@ -30,10 +30,12 @@ internal sealed record StateArguments(StateRequest Request, string? File, Comman
         };
         const string Search = "It finds the broker on this machine by its address, or by the broker's own options and environment.";
         var command = new Command(name, $"{(isSave ? SaveDescription : RestoreDescription)}\n{Search}") { path };
-        Option<string[]> server = command.AddValue("--bootstrap-server", "HOST:PORT", "a running broker on this machine; a port is enough");
+        Option<string[]> server =
+            command.AddValue("--bootstrap-server", "HOST:PORT", "a running broker on this machine; a port is enough");
         server.Aliases.Add("-b");
         Option<bool> incomplete = command.AddFlag(
-            "--allow-incomplete", $"go on although the {(isSave ? "file" : "undo file")} will lack damaged records or those of a missing disk");
+            "--allow-incomplete",
+            $"go on although the {(isSave ? "file" : "undo file")} will lack damaged records or those of a missing disk");
         Option<bool>? passwords = isSave ? command.AddFlag("--with-passwords", "also save the SCRAM credentials") : null;
         Option<bool>? undo = isSave ? null : command.AddFlag("--undo", "go back to the state before the last restore; takes no FILE");
         Option<bool>? add = isSave ? null : command.AddFlag("--add", "keep everything, and add the topics that are missing");
@@ -64,7 +66,8 @@ internal sealed record StateArguments(StateRequest Request, string? File, Comman
         file = file == StandardStream ? null : file;
         var options = new SaveOptions(CompressionOf(isSave ? file : null), Has(passwords), Has(incomplete));
         var request = new StateRequest(isSave ? null : ModeOf(Has(undo), Has(add)), options, file ?? "standard input");
-        List<string> ofBroker = [.. values.SelectMany(option => (result.GetValue(option) ?? []).Select(value => $"{option.Name}={AsTyped(value)}"))];
+        List<string> ofBroker =
+            [.. values.SelectMany(option => (result.GetValue(option) ?? []).Select(value => $"{option.Name}={AsTyped(value)}"))];
         if (Has(ephemeral))
         {
             ofBroker.Add(ephemeral.Name);
@@ -97,6 +100,7 @@ internal sealed record StateArguments(StateRequest Request, string? File, Comman
             return CompressionType.Zstd;
         }
 
-        return StateWriter.CompressionOf(file) ?? throw new FormatException($"{file}: the name of a state must end with {StateWriter.Endings}");
+        return StateWriter.CompressionOf(file) ?? throw new FormatException(
+            $"{file}: the name of a state must end with {StateWriter.Endings}");
     }
 }

@@ -54,7 +54,9 @@ public static class StoredLogs
         return logs;
     }
 
-    /// <summary>The end offsets above 0 at a clean shutdown. After a kill there are none, because the checkpoint may be outdated.</summary>
+    /// <summary>
+    /// The end offsets above 0 at a clean shutdown. After a kill there are none, because the checkpoint may be outdated.
+    /// </summary>
     public static Dictionary<TopicPartition, long> ReadEndOffsets(IStorage storage, string directory) =>
         storage.FileExists(Path.Combine(directory, CleanShutdownFile.FileName))
             ? ReadOffsets(storage, Path.Combine(directory, LogDirectory.RecoveryPointsName))
@@ -65,7 +67,8 @@ public static class StoredLogs
     {
         foreach (StorageEntry entry in storage.List(directory))
         {
-            if (entry.IsDirectory && LogDirectoryName.TryParse(entry.Name, out _, out LogDirectoryKind kind) && kind == LogDirectoryKind.Deleted)
+            if (entry.IsDirectory && LogDirectoryName.TryParse(entry.Name, out _, out LogDirectoryKind kind)
+                && kind == LogDirectoryKind.Deleted)
             {
                 storage.DeleteDirectory(Path.Combine(directory, entry.Name));
             }

@@ -9,7 +9,8 @@ namespace Compat.Seeding.Saving;
 internal static class ClientAdvice
 {
     private const int MaxNames = 10;
-    private const string FranzGoAdvice = "A franz-go (kgo) client needs a restart if it uses a topic that is gone or has fewer partitions now.";
+    private const string FranzGoAdvice =
+        "A franz-go (kgo) client needs a restart if it uses a topic that is gone or has fewer partitions now.";
     private const string StreamsAdvice = "Kafka Streams keeps its local stores, which do not match the restored topics. "
         + "Stop the application, delete its state.dir and start it again.";
 
@@ -33,7 +34,8 @@ internal static class ClientAdvice
     /// <param name="before">The number of partitions of each former topic.</param>
     /// <param name="after">The restored state.</param>
     /// <param name="clients">The clients that were connected.</param>
-    public static List<string> For(RestoreMode mode, Dictionary<string, int> before, SavedState after, IReadOnlyList<ClientIdentity> clients)
+    public static List<string> For(
+        RestoreMode mode, Dictionary<string, int> before, SavedState after, IReadOnlyList<ClientIdentity> clients)
     {
         if (mode == RestoreMode.Add)
         {
@@ -45,7 +47,8 @@ internal static class ClientAdvice
         HashSet<string> instances = [.. clients.Select(StreamsInstanceOf).OfType<string>()];
 
         // These topics reveal applications that are not connected.
-        HashSet<string> changelogs = [.. before.Keys.Concat(restored.Keys).Where(topic => topic.EndsWith("-changelog", StringComparison.Ordinal))];
+        HashSet<string> changelogs =
+            [.. before.Keys.Concat(restored.Keys).Where(topic => topic.EndsWith("-changelog", StringComparison.Ordinal))];
         if (instances.Count > 0 || changelogs.Count > 0)
         {
             lines.Add(StreamsAdvice + List("Connected clients that need this restart", instances) + List("Changelog topics", changelogs));
@@ -63,7 +66,8 @@ internal static class ClientAdvice
         return lines;
     }
 
-    private static string List(string label, HashSet<string> names) => names.Count == 0 ? "" : $" {label}: {SeedText.List(names, MaxNames)}.";
+    private static string List(string label, HashSet<string> names) =>
+        names.Count == 0 ? "" : $" {label}: {SeedText.List(names, MaxNames)}.";
 
     private static string? StreamsInstanceOf(ClientIdentity client)
     {

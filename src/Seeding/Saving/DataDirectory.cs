@@ -35,7 +35,8 @@ public sealed class DataDirectory(
 
     /// <summary>Writes frozen logs as a state.</summary>
     /// <exception cref="IOException">Records are missing, a log cannot be read, or the output fails.</exception>
-    public static StateReport Save(FrozenCluster cluster, Stream output, SaveOptions options, TimeProvider time, CancellationToken cancellation)
+    public static StateReport Save(
+        FrozenCluster cluster, Stream output, SaveOptions options, TimeProvider time, CancellationToken cancellation)
     {
         SavedState state = cluster.Describe(options.WithPasswords, cancellation);
         if (!options.AllowsIncomplete)

@@ -63,7 +63,8 @@ internal sealed class FrozenReplicas(MetadataImage image, List<FrozenLog> logs, 
         foreach (int node in nodeIds)
         {
             // A topic of the same name may have been deleted a moment ago.
-            List<FrozenLog> found = [.. _logs[name].Where(log => log.NodeId == node && (log.TopicId == topic.Id || log.TopicId == Uuid.Zero))];
+            List<FrozenLog> found =
+                [.. _logs[name].Where(log => log.NodeId == node && (log.TopicId == topic.Id || log.TopicId == Uuid.Zero))];
             if (found.Count > 0)
             {
                 // Of two logs in different directories, a start uses the one that the metadata names.
@@ -91,6 +92,7 @@ internal sealed class FrozenReplicas(MetadataImage image, List<FrozenLog> logs, 
 
         // The controller does not know the log's directory yet, so it may be any that was not read.
         return node.HasOfflineDirectory
-            || (image.Cluster.Brokers.TryGetValue(nodeId, out BrokerRegistration? broker) && !node.Directories.IsSupersetOf(broker.Directories));
+            || (image.Cluster.Brokers.TryGetValue(nodeId, out BrokerRegistration? broker)
+                && !node.Directories.IsSupersetOf(broker.Directories));
     }
 }

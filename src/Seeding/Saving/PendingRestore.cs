@@ -23,8 +23,12 @@ public sealed class PendingRestore
     /// <summary>Whether it loads the former state, because the new one could not be loaded.</summary>
     public bool IsRollback { get; }
 
-    /// <summary>Finds the restore of brokers that are about to start, and verifies its undo file. Returns null if they have none.</summary>
-    /// <exception cref="BrokerStartException">Their data cannot be saved, or the new state does not fit. The data is unchanged.</exception>
+    /// <summary>
+    /// Finds the restore of brokers that are about to start, and verifies its undo file. Returns null if they have none.
+    /// </summary>
+    /// <exception cref="BrokerStartException">
+    /// Their data cannot be saved, or the new state does not fit. The data is unchanged.
+    /// </exception>
     public static PendingRestore? Prepare(
         IStorage storage, IReadOnlyList<BrokerConfig> configs, TimeProvider time, ILogger logger, CancellationToken stopping)
     {
@@ -84,5 +88,7 @@ public sealed class PendingRestore
     }
 
     private static BrokerStartException Failure(Exception cause) =>
-        new($"The restore cannot be applied: {cause.Message.TrimEnd('.')}. Each start tries again, and compat restore --undo goes back", cause);
+        new(
+            $"The restore cannot be applied: {cause.Message.TrimEnd('.')}. Each start tries again, and compat restore --undo goes back",
+            cause);
 }

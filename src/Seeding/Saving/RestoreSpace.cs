@@ -3,7 +3,9 @@ using Compat.Log.Storage;
 
 namespace Compat.Seeding.Saving;
 
-/// <summary>Refuses a restore that cannot fit, before it changes anything. One that passes may still fill a disk, and is then rolled back.</summary>
+/// <summary>
+/// Refuses a restore that cannot fit, before it changes anything. One that passes may still fill a disk, and is then rolled back.
+/// </summary>
 internal static class RestoreSpace
 {
     private const long Megabyte = 1_000_000;
@@ -40,7 +42,8 @@ internal static class RestoreSpace
         double lacking = Math.Max(growth, 0) + ReserveBytes - volumes.Sum(volume => (double)volume.UsableBytes);
         if (lacking > 0)
         {
-            throw new StorageFullException($"The restore needs at least {Math.Ceiling(lacking / Megabyte)} MB more disk space in {directories[0]}.");
+            throw new StorageFullException(
+                $"The restore needs at least {Math.Ceiling(lacking / Megabyte)} MB more disk space in {directories[0]}.");
         }
     }
 }

@@ -104,7 +104,8 @@ public sealed class RunningRestore
         catch (Exception again) when (!_stopping.IsCancellationRequested)
         {
             _process.Fail(again);
-            throw new IOException($"{ReasonOf(failure)}. The broker has stopped: {ReasonOf(again)}. Remove the cause and start it.", failure);
+            throw new IOException(
+                $"{ReasonOf(failure)}. The broker has stopped: {ReasonOf(again)}. Remove the cause and start it.", failure);
         }
     }
 

@@ -10,7 +10,9 @@ using Compat.Seeding.Start;
 
 namespace Compat.Seeding.Saving;
 
-/// <summary>The directories of a stopped broker, or of all brokers of <c>--brokers N</c>. No broker starts on them until this is disposed.</summary>
+/// <summary>
+/// The directories of a stopped broker, or of all brokers of <c>--brokers N</c>. No broker starts on them until this is disposed.
+/// </summary>
 public sealed class StoppedCluster : IDisposable
 {
     private readonly IStorage _storage;
@@ -36,7 +38,9 @@ public sealed class StoppedCluster : IDisposable
 
     /// <summary>Locks the directories that a command means; null if a broker or another command has one of them.</summary>
     /// <param name="storage">The files.</param>
-    /// <param name="configs">The brokers' settings. Those of a single broker without data find the directories of <c>--brokers N</c>.</param>
+    /// <param name="configs">
+    /// The brokers' settings. Those of a single broker without data find the directories of <c>--brokers N</c>.
+    /// </param>
     public static StoppedCluster? TryFind(IStorage storage, IReadOnlyList<BrokerConfig> configs)
     {
         SharedDirectory.AssignRestoreFiles(storage, configs);
@@ -147,7 +151,8 @@ public sealed class StoppedCluster : IDisposable
             clusterId ??= properties.ClusterId;
             if (properties.ClusterId is not null && properties.ClusterId != clusterId)
             {
-                throw new IOException($"{directory} belongs to another cluster. Give the same --brokers, node.id and log.dirs as to the broker.");
+                throw new IOException(
+                    $"{directory} belongs to another cluster. Give the same --brokers, node.id and log.dirs as to the broker.");
             }
 
             nodes.TryAdd(nodeId, new FrozenNode());
@@ -180,7 +185,8 @@ public sealed class StoppedCluster : IDisposable
     {
         if (!StoredLogs.Read(_storage, directory, nodeId: -1).TrueForAll(IsMetadata))
         {
-            throw new IOException($"{directory} has logs but no {MetaProperties.FileName}. Start the broker once, which writes that file again.");
+            throw new IOException(
+                $"{directory} has logs but no {MetaProperties.FileName}. Start the broker once, which writes that file again.");
         }
     }
 }

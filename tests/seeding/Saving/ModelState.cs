@@ -13,7 +13,8 @@ internal sealed record ModelState(Contents Data, Contents? Undo)
     /// <summary>The state of the last undo that was replaced before it was applied. A kept file must have it.</summary>
     public Contents? Kept { get; init; }
 
-    public bool Refuses(RestoreMode mode) => (mode == RestoreMode.Undo && Undo is null) || (mode == RestoreMode.Add && Pending is not null);
+    public bool Refuses(RestoreMode mode) =>
+        (mode == RestoreMode.Undo && Undo is null) || (mode == RestoreMode.Add && Pending is not null);
 
     /// <summary>After a restore of the stopped brokers.</summary>
     public ModelState Restored(RestoreMode mode, Contents file)
@@ -31,7 +32,8 @@ internal sealed record ModelState(Contents Data, Contents? Undo)
 
         if (mode == RestoreMode.Replace)
         {
-            return this with { Pending = Pending with { Mode = mode, Next = file }, Kept = Pending.Mode == RestoreMode.Undo ? Pending.Next : Kept };
+            Contents? kept = Pending.Mode == RestoreMode.Undo ? Pending.Next : Kept;
+            return this with { Pending = Pending with { Mode = mode, Next = file }, Kept = kept };
         }
 
         if (Pending.HasBegun)
@@ -47,7 +49,8 @@ internal sealed record ModelState(Contents Data, Contents? Undo)
     public ModelState Started() => Pending?.Mode is null ? RolledBack() : this with { Data = Pending.Next, Pending = null };
 
     /// <summary>The states that an interrupted start can leave.</summary>
-    public ModelState[] PartlyStarted() => Pending is null ? [this] : [this, this with { Pending = Pending with { HasBegun = true } }, Started()];
+    public ModelState[] PartlyStarted() =>
+        Pending is null ? [this] : [this, this with { Pending = Pending with { HasBegun = true } }, Started()];
 
     /// <summary>A pending restore, or without a mode its rollback.</summary>
     internal sealed record PendingModel(RestoreMode? Mode, Contents Next, Contents? EarlierUndo, bool HasBegun);

@@ -4,8 +4,8 @@ using Compat.Server.Hosting;
 namespace Compat.Seeding.Tests.Saving;
 
 /// <summary>
-/// Performs steps on brokers and on their model. A killed step may or may not have happened, so the model keeps all possible states. Whenever
-/// the brokers run, their records and their undo file must be exactly those of one such state.
+/// Performs steps on brokers and on their model. A killed step may or may not have happened, so the model keeps all possible states.
+/// Whenever the brokers run, their records and their undo file must be exactly those of one such state.
 /// </summary>
 internal sealed class RestoreModel(SavingMachine machine)
 {
@@ -84,7 +84,8 @@ internal sealed class RestoreModel(SavingMachine machine)
     }
 
     private static bool Says(Exception error, params string[] texts) =>
-        error is IOException or BrokerStartException && texts.Any(text => error.Message.Contains(text, StringComparison.OrdinalIgnoreCase));
+        error is IOException or BrokerStartException
+            && texts.Any(text => error.Message.Contains(text, StringComparison.OrdinalIgnoreCase));
 
     private async Task<Outcome> RunAsync(Func<Task> step)
     {

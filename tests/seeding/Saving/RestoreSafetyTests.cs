@@ -184,7 +184,8 @@ public sealed class RestoreSafetyTests : IDisposable
         machine.Save(State);
         await machine.ProduceAsync("b", "work");
         var host = new SeedHost(machine.Brokers[0]);
-        await Eventually.True(() => !host.Metadata.Image.Topics.ById.Values.Any(topic => topic.Partitions[0].Directories.Any(DirectoryIds.IsReserved)));
+        await Eventually.True(() =>
+            !host.Metadata.Image.Topics.ById.Values.Any(topic => topic.Partitions[0].Directories.Any(DirectoryIds.IsReserved)));
         await machine.EndAsync();
     }
 
