@@ -3,6 +3,7 @@ using System.Globalization;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
+using Compat.Client.Lines;
 using Compat.Client.Redrive;
 using Compat.Platform;
 using Compat.Tools.Redrive;
@@ -12,6 +13,8 @@ namespace Compat.Server;
 /// <summary>The command line of <c>compat redrive</c>.</summary>
 internal static class RedriveArguments
 {
+    public const string Description = "Sends the dead letters of share groups back to their topics, each once.";
+
     /// <summary>Runs the subcommand and returns whether it succeeded.</summary>
     /// <exception cref="FormatException">An argument is wrong.</exception>
     public static async Task<bool> RunAsync(IReadOnlyList<string> arguments, TextWriter output) =>
@@ -20,8 +23,9 @@ internal static class RedriveArguments
     private static RedriveOptions? Parse(IReadOnlyList<string> arguments, TextWriter output)
     {
         var topic = new Argument<string>("TOPIC") { Description = "the dead-letter topic", Arity = ArgumentArity.ZeroOrOne };
-        var command = new Command("redrive", "Sends the dead letters of share groups back to their topics, each once.") { topic };
+        var command = new Command("redrive", Description) { topic };
         Option<string[]> servers = command.AddValue("--bootstrap-server", "HOST:PORT", "a broker of the cluster, or several separated by commas; localhost:9092 by default");
+        servers.Aliases.Add("-b");
         Option<string[]> config = command.AddValue("--command-config", "FILE", "Kafka's client settings for TLS and logins");
         Option<bool> dryRun = command.AddFlag("--dry-run", "list the dead letters and send nothing");
         Option<string[]> source = command.AddValue("--source", "TOPIC", "only records from this topic");
@@ -32,14 +36,12 @@ internal static class RedriveArguments
         Option<string[]> since = command.AddValue("--since", "TIME", "only dead letters with this timestamp or a later one, such as 2026-05-01T12:00Z");
         Option<string[]> before = command.AddValue("--before", "TIME", "only dead letters with an earlier timestamp");
         Option<string[]> limit = command.AddValue("--limit", "N", "at most N");
-        if (Arguments.Parse(command, arguments, output, unknown => $"{unknown} is not an argument of redrive; redrive --help lists them") is not { } result)
+        if (Arguments.Parse(command, arguments, output, unknown => Suggestions.DescribeUnknown(unknown, command)) is not { } result)
         {
             return null;
         }
 
-        long[] range = result.Last(offsets) is not { } text ? [0, long.MaxValue]
-            : text.Split('-') is { Length: <= 2 } ends ? Array.ConvertAll(ends, end => ParseNumber(offsets.Name, end))
-            : throw new FormatException($"{offsets.Name} is in the form FIRST-LAST and not {text}");
+        long[] range = ParseRange(offsets.Name, result.Last(offsets));
         return new RedriveOptions
         {
             Topic = result.GetValue(topic) is { Length: > 0 } name ? name : throw new FormatException("redrive needs the name of a dead-letter topic"),
@@ -56,6 +58,22 @@ internal static class RedriveArguments
             BeforeMs = result.Last(before) is { } until ? ParseTime(before.Name, until) : long.MaxValue,
             Limit = result.Last(limit) is { } count ? ParseNumber(limit.Name, count) : long.MaxValue,
         };
+    }
+
+    private static long[] ParseRange(string name, string? text)
+    {
+        if (text is null)
+        {
+            return [0, long.MaxValue];
+        }
+
+        long[] ends = Array.ConvertAll(text.Split('-'), end => ParseNumber(name, end));
+        if (ends.Length > 2 || ends[0] > ends[^1])
+        {
+            throw new FormatException($"{name} is in the form FIRST-LAST and not {text}");
+        }
+
+        return ends;
     }
 
     private static Dictionary<string, string> ReadSettings(string file)
@@ -83,7 +101,5 @@ internal static class RedriveArguments
             : throw new FormatException($"{name} takes a number and not {value}");
 
     private static long ParseTime(string name, string value) =>
-        DateTimeOffset.TryParse(value, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
-            ? time.ToUnixTimeMilliseconds()
-            : throw new FormatException($"{name} takes a time such as 2026-05-01T12:00Z and not {value}");
+        TimeBound.Parse(value) ?? throw new FormatException($"{name} takes a time such as 2026-05-01T12:00Z and not {value}");
 }
