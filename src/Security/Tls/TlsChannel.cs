@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Security;
 using System.Runtime.CompilerServices;
-using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Compat.Platform;
 using Compat.Security.Configuration;
@@ -94,6 +93,7 @@ public sealed class TlsChannel : IByteChannel
         }
         catch (Exception e) when (IsEndOfConnection(e))
         {
+            NoteAlert(e);
             return IByteChannel.Failed;
         }
         finally
@@ -122,6 +122,7 @@ public sealed class TlsChannel : IByteChannel
         }
         catch (Exception e) when (IsEndOfConnection(e))
         {
+            NoteAlert(e);
             return IByteChannel.Failed;
         }
         finally
@@ -183,9 +184,17 @@ public sealed class TlsChannel : IByteChannel
     /// <inheritdoc/>
     public void Abort()
     {
-        if (Interlocked.Exchange(ref _isAborted, 1) == 0)
+        if (Interlocked.Exchange(ref _isAborted, 1) != 0)
+        {
+            return;
+        }
+
+        try
         {
             SendCloseNotify();
+        }
+        finally
+        {
             _channel.Abort();
         }
     }
@@ -246,7 +255,7 @@ public sealed class TlsChannel : IByteChannel
         }
         catch (Exception e) when (IsEndOfConnection(e))
         {
-            // The peer is already gone.
+            // The peer is already gone, or an alert has ended the session.
         }
     }
 
@@ -265,8 +274,18 @@ public sealed class TlsChannel : IByteChannel
         return _certificateProblem is null;
     }
 
-    private static bool IsEndOfConnection(Exception e) =>
-        e is IOException or AuthenticationException or ObjectDisposedException or InvalidOperationException or NotSupportedException or System.ComponentModel.Win32Exception;
+    // The runtime passes on some errors of the TLS library as an internal type that derives directly from Exception.
+    private static bool IsEndOfConnection(Exception e) => e is not OutOfMemoryException;
+
+    /// <summary>With TLS 1.3, a server refuses a certificate after the client's handshake has ended, so a receive gets the alert.</summary>
+    private void NoteAlert(Exception e)
+    {
+        string reason = e.GetBaseException().Message;
+        if (reason.Contains("alert", StringComparison.OrdinalIgnoreCase))
+        {
+            Refusal = $"it ended the TLS session: {reason.TrimEnd('.')}";
+        }
+    }
 
     // The innermost exception has the TLS library's message.
     private string Explain(Exception e)

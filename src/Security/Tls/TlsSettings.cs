@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net.Security;
-using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Compat.Platform;
 using Compat.Security.Configuration;
@@ -204,6 +203,11 @@ public sealed partial class TlsSettings
         {
             LogNotValid(_listener, reason, _loaded.Config.KeyStore);
         }
+
+        if (_isServed && !IsForServers(_loaded.Server.ServerCertificateContext!.TargetCertificate))
+        {
+            LogNotValid(_listener, "lacks the extended key usage serverAuth", _loaded.Config.KeyStore);
+        }
     }
 
     private Wanted Want(TlsConfig config) => new(config, LastWriteTicksOf(config.KeyStore), LastWriteTicksOf(config.TrustStore));
@@ -221,16 +225,41 @@ public sealed partial class TlsSettings
             ? SslCertificateTrust.CreateForX509Collection(advertised, sendTrustInHandshake: true) : null;
         var server = new SslServerAuthenticationOptions
         {
-            ServerCertificateContext = own is null ? null : SslStreamCertificateContext.Create(own.Certificate, own.Chain, offline: true, named),
+            ServerCertificateContext = own is null ? null : ContextOf(own, named),
             ClientCertificateRequired = asksForCertificate,
 
             // A resumed session has the client's certificate but not its issuers, so the certificate could not be validated again.
             AllowTlsResume = !asksForCertificate,
-            EnabledSslProtocols = (config.Offers12 ? SslProtocols.Tls12 : 0) | (config.Offers13 ? SslProtocols.Tls13 : 0),
+            EnabledSslProtocols = CipherSuites.ProtocolsOf(config),
             CipherSuitesPolicy = CipherSuites.PolicyOf(config.CipherSuites),
             CertificateChainPolicy = anchors.CreatePolicy(),
         };
+        if (_isServed)
+        {
+            TrialHandshake.Check(server);
+        }
+
         return new Loaded(config, server, anchors, _parseRules(config.PrincipalRules));
+    }
+
+    private static SslStreamCertificateContext ContextOf(KeyAndChain own, SslCertificateTrust? trust)
+    {
+        try
+        {
+            return SslStreamCertificateContext.Create(own.Certificate, own.Chain, offline: true, trust);
+        }
+        catch (NotSupportedException)
+        {
+            throw new StoreException("the key store needs an RSA or EC key; create one with keytool -keyalg RSA");
+        }
+    }
+
+    private static bool IsForServers(X509Certificate2 certificate)
+    {
+        const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
+        const string AnyUsage = "2.5.29.37.0";
+        return certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>()
+            .All(usage => usage.EnhancedKeyUsages[ServerAuthentication] is not null || usage.EnhancedKeyUsages[AnyUsage] is not null);
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Listener} has new certificates, from {Store}")]
