@@ -34,6 +34,30 @@ internal static unsafe partial class Gss
         return realm;
     }
 
+    /// <summary>A value in the section libdefaults of krb5.conf; null if it has none.</summary>
+    public static string? FindDefault(string name)
+    {
+        if (CreateLibraryContext(out nint context) != 0)
+        {
+            return null;
+        }
+
+        string? value = null;
+        if (GetProfile(context, out nint profile) == 0)
+        {
+            if (GetProfileString(profile, "libdefaults", name, 0, 0, out nint text) == 0)
+            {
+                value = Marshal.PtrToStringUTF8(text);
+                ReleaseProfileString(text);
+            }
+
+            ReleaseProfile(profile);
+        }
+
+        FreeLibraryContext(context);
+        return value;
+    }
+
     /// <summary>A principal's name, which the caller releases.</summary>
     public static nint NameOf(string principal)
     {
@@ -153,6 +177,18 @@ internal static unsafe partial class Gss
 
     [LibraryImport(Krb5, EntryPoint = "krb5_free_default_realm")]
     private static partial void FreeDefaultRealm(nint context, nint realm);
+
+    [LibraryImport(Krb5, EntryPoint = "krb5_get_profile")]
+    private static partial int GetProfile(nint context, out nint profile);
+
+    [LibraryImport(Krb5, EntryPoint = "profile_get_string", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial nint GetProfileString(nint profile, string section, string name, nint subname, nint fallback, out nint text);
+
+    [LibraryImport(Krb5, EntryPoint = "profile_release_string")]
+    private static partial void ReleaseProfileString(nint text);
+
+    [LibraryImport(Krb5, EntryPoint = "profile_release")]
+    private static partial void ReleaseProfile(nint profile);
 
     [LibraryImport(Krb5, EntryPoint = "krb5_free_context")]
     private static partial void FreeLibraryContext(nint context);

@@ -1,11 +1,12 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using Compat.Platform;
 
 namespace Compat.Security.Kerberos;
 
 /// <summary>One side of a Kerberos login. It is a handle, because a client may disconnect midway. Its methods throw
 /// <see cref="KerberosException"/>.</summary>
-internal sealed unsafe class KerberosContext(KerberosIdentity own) : SafeHandle(0, ownsHandle: true)
+internal sealed class KerberosContext(KerberosIdentity own) : SafeHandle(0, ownsHandle: true)
 {
     /// <summary>The security layer of RFC 4752 that adds nothing to later messages. Kafka has no other one.</summary>
     public const byte NoSecurityLayer = 1;
@@ -21,7 +22,7 @@ internal sealed unsafe class KerberosContext(KerberosIdentity own) : SafeHandle(
     public string? Client { get; private set; }
 
     /// <summary>Answers a client's token. Each login reads the keytab, so new keys need no restart.</summary>
-    public byte[] Accept(ReadOnlySpan<byte> token)
+    public unsafe byte[] Accept(ReadOnlySpan<byte> token)
     {
         _credentials = _credentials != 0 ? _credentials : Gss.Acquire(own.Principal, own.Keytab, isClient: false);
         fixed (byte* data = token)
@@ -34,8 +35,31 @@ internal sealed unsafe class KerberosContext(KerberosIdentity own) : SafeHandle(
         }
     }
 
+    /// <summary>The first token for a server. After a cancellation, the request to the KDC ends in the background.</summary>
+    public async Task<byte[]> BeginAsync(string host, CancellationToken cancellation)
+    {
+        await own.Turn.WaitAsync(cancellation);
+
+        // The reference keeps the handle alive if the caller disposes of it meanwhile.
+        bool isReferenced = false;
+        DangerousAddRef(ref isReferenced);
+        Task<byte[]> token = BlockingCall.Start(() =>
+        {
+            try
+            {
+                return Initiate(host, []);
+            }
+            finally
+            {
+                DangerousRelease();
+                own.Turn.Release();
+            }
+        });
+        return await token.WaitAsync(cancellation);
+    }
+
     /// <summary>The next token for a server. The first call blocks while it asks the KDC for tickets.</summary>
-    public byte[] Initiate(string host, ReadOnlySpan<byte> token)
+    public unsafe byte[] Initiate(string host, ReadOnlySpan<byte> token)
     {
         const int MutualAuthentication = 2;
         const int Integrity = 32;
@@ -52,14 +76,14 @@ internal sealed unsafe class KerberosContext(KerberosIdentity own) : SafeHandle(
     }
 
     /// <summary>The signed message that offers or chooses <see cref="NoSecurityLayer"/>.</summary>
-    public byte[] WriteLayer()
+    public unsafe byte[] WriteLayer()
     {
         byte* layer = stackalloc byte[] { NoSecurityLayer, 0, 0, 0 };
         return Finish(Gss.Wrap(out int minor, handle, 0, 0, new Gss.Buffer(layer, sizeof(int)), 0, out Gss.Buffer output), minor, ref output);
     }
 
     /// <summary>The security layers in the other side's signed message, as bits.</summary>
-    public byte ReadLayers(ReadOnlySpan<byte> message)
+    public unsafe byte ReadLayers(ReadOnlySpan<byte> message)
     {
         fixed (byte* data = message)
         {

@@ -44,7 +44,7 @@ public sealed class KerberosIdentity
     public static string? KeytabOf(JaasEntry module) => module.Options.GetValueOrDefault("keyTab") is not { Length: > 0 } path ? null
         : path.StartsWith("file:", StringComparison.OrdinalIgnoreCase) ? path["file:".Length..] : path;
 
-    /// <summary>Why no client can log in now; null if the keytab has the principal's keys.</summary>
+    /// <summary>Why no client can log in now; null if the keytab has the principal's keys and the replay cache is writable.</summary>
     public string? FindProblem()
     {
         if (MissingLibrary is { } missing)
@@ -56,7 +56,7 @@ public sealed class KerberosIdentity
         {
             nint credentials = Gss.Acquire(Principal, Keytab, isClient: false);
             _ = Gss.ReleaseCredentials(out _, ref credentials);
-            return null;
+            return KerberosEnvironment.FindReplayCacheProblem();
         }
         catch (KerberosException e)
         {

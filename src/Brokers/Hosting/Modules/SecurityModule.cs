@@ -5,6 +5,7 @@ using Compat.Brokers.Transport;
 using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Security.Configuration;
+using Compat.Security.Kerberos;
 using Compat.Security.OAuth;
 using Compat.Security.Tls;
 using Microsoft.Extensions.Logging;
@@ -30,6 +31,11 @@ internal sealed partial class SecurityModule
         {
             try
             {
+                if (listener.Sasl?.Enabled.Contains(KerberosIdentity.Mechanism) == true)
+                {
+                    KerberosEnvironment.Apply(config.SystemProperties);
+                }
+
                 TlsSettings? tls = listener.Tls is null ? null
                     : new TlsSettings(name, listener.Tls, served.Contains(name), options.Files, options.Time, _logger, rules => PrincipalRules.Parse(rules).Apply);
                 var oauth = new OAuthParts(name, options.Files, options.Time, _logger);
