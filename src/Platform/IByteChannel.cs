@@ -24,7 +24,7 @@ public interface IByteChannel : IDisposable
     /// </summary>
     bool IsInProcess => false;
 
-    /// <summary>Why <see cref="AuthenticateAsync"/> failed, if that should be logged.</summary>
+    /// <summary>Why <see cref="AuthenticateAsync"/> or a later receive failed, if that should be logged.</summary>
     string? Refusal => null;
 
     /// <summary>The address that the client dialled.</summary>

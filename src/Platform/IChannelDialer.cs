@@ -24,16 +24,3 @@ public readonly record struct DialResult(IByteChannel? Channel, string? Reason, 
     /// <summary>The socket's error, if that is the reason.</summary>
     public SocketError Error { get; init; }
 }
-
-/// <summary>A login that expires unless the client reauthenticates with one message on the same channel (KIP-368).</summary>
-public interface IRenewableLogin
-{
-    /// <summary>The name of the SASL mechanism.</summary>
-    string Mechanism { get; }
-
-    /// <summary>How long the login is valid.</summary>
-    TimeSpan Lifetime { get; }
-
-    /// <summary>The reauthentication message; null if none is available now.</summary>
-    ValueTask<byte[]?> ReauthenticationMessageAsync();
-}

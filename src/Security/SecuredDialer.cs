@@ -8,7 +8,10 @@ namespace Compat.Security;
 /// <param name="dialer">Opens the connections.</param>
 /// <param name="tls">The certificates; null for no encryption.</param>
 /// <param name="logIn">Logs in at a host, as <see cref="SaslClient.LogInAsync"/> does; null for no login.</param>
-public sealed class SecuredDialer(IChannelDialer dialer, TlsSettings? tls, Func<IByteChannel, string, ValueTask<(string? Problem, IRenewableLogin? Login)>>? logIn) : IChannelDialer
+public sealed class SecuredDialer(
+    IChannelDialer dialer,
+    TlsSettings? tls,
+    Func<IByteChannel, string, CancellationToken, ValueTask<(string? Problem, IRenewableLogin? Login)>>? logIn) : IChannelDialer
 {
     /// <inheritdoc/>
     public async ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation)
@@ -21,17 +24,25 @@ public sealed class SecuredDialer(IChannelDialer dialer, TlsSettings? tls, Func<
 
         using CancellationTokenRegistration tooLate = cancellation.Register(channel.Abort);
         string? problem = null;
-        if (tls is not null)
-        {
-            var encrypted = new TlsChannel(channel, tls);
-            channel = encrypted;
-            problem = await encrypted.ConnectAsync(host);
-        }
-
         IRenewableLogin? login = null;
-        if (problem is null && logIn is not null)
+        try
         {
-            (problem, login) = await logIn(channel, host);
+            if (tls is not null)
+            {
+                var encrypted = new TlsChannel(channel, tls);
+                channel = encrypted;
+                problem = await encrypted.ConnectAsync(host);
+            }
+
+            if (problem is null && logIn is not null)
+            {
+                (problem, login) = await logIn(channel, host, cancellation);
+            }
+        }
+        catch (Exception e)
+        {
+            // No failure may leave the connection open.
+            problem = e.Message;
         }
 
         if (problem is null)

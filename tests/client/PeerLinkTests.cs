@@ -11,7 +11,7 @@ public class PeerLinkTests
     public async Task A_socket_that_the_system_refuses_to_watch_fails_the_pending_requests_and_is_closed()
     {
         var channel = new UnwatchedChannel();
-        var link = new PeerLink(channel, "1");
+        var link = new PeerLink(channel, "1", TimeProvider.System);
         Task<PeerResult<ApiVersionsResponse>> pending = link.AskAsync(new ApiVersionsRequest(), 0);
 
         await link.RunAsync();

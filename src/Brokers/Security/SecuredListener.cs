@@ -67,8 +67,21 @@ internal sealed class SecuredListener
     }
 
     /// <summary>Connects to this listener on other nodes.</summary>
-    public IChannelDialer Secure(IChannelDialer dialer, string clientId) => new SecuredDialer(dialer, Tls, _state is null ? null
-        : (channel, host) => _state is var state && state.Own is { } own ? new SaslClient(own, clientId).LogInAsync(channel, host) : new((state.WhyNoLogin, null)));
+    public IChannelDialer Secure(IChannelDialer dialer, string clientId)
+    {
+        return new SecuredDialer(dialer, Tls, _state is null ? null : LogInAsync);
+
+        ValueTask<(string? Problem, IRenewableLogin? Login)> LogInAsync(IByteChannel channel, string host, CancellationToken cancellation)
+        {
+            State state = _state!;
+            if (state.Own is null)
+            {
+                return new((state.WhyNoLogin, null));
+            }
+
+            return new SaslClient(state.Own, clientId).LogInAsync(channel, host, cancellation);
+        }
+    }
 
     /// <summary>This node's login for other nodes, or the reason why it has none. A node without configured peers starts without one.</summary>
     private (OwnLogin? Login, string? Problem) FindOwnLogin(ListenerSecurityConfig config, SaslConfig sasl, LoginModules modules)

@@ -5,6 +5,9 @@ namespace Compat.Client.Cluster;
 /// <summary>How a <see cref="KafkaClient"/> finds its cluster and how long it waits.</summary>
 public sealed record ClientOptions
 {
+    /// <summary>The name of the setting for <see cref="FallsBackToBootstrap"/>, which Kafka does not have.</summary>
+    public const string FallbackSetting = "bootstrap.fallback.enable";
+
     /// <summary><c>bootstrap.servers</c>.</summary>
     public IReadOnlyList<(string Host, int Port)> BootstrapServers { get; init; } = [("localhost", 9092)];
 
@@ -35,6 +38,12 @@ public sealed record ClientOptions
     /// <summary>Receives each error that the client retries, so that a tool can name a cause before the deadline. It runs on any thread and must not block.</summary>
     public Action<KafkaException>? OnRetry { get; init; }
 
+    /// <summary>Receives a sentence about an ignored setting, a quota or a fallback. It runs on any thread and must not block.</summary>
+    public Action<string>? OnWarning { get; init; }
+
+    /// <summary>Whether a cluster's only broker is reached through the only bootstrap server if its advertised address fails.</summary>
+    public bool FallsBackToBootstrap { get; init; }
+
     /// <summary>Reads the options from Kafka's client settings.</summary>
     public static ClientOptions From(ClientSettings settings)
     {
@@ -46,6 +55,7 @@ public sealed record ClientOptions
             ClientId = settings.Text("client.id") ?? defaults.ClientId,
             RequestTimeout = settings.Duration("request.timeout.ms", timeout > TimeSpan.Zero && timeout < defaults.RequestTimeout ? timeout : defaults.RequestTimeout),
             Timeout = timeout,
+            FallsBackToBootstrap = settings.Choice(FallbackSetting, "false", "true") == 1,
             ConnectTimeout = settings.Duration("socket.connection.setup.timeout.ms", defaults.ConnectTimeout),
             MetadataMaxAge = settings.Duration("metadata.max.age.ms", defaults.MetadataMaxAge),
             Backoff = new(settings.Duration("retry.backoff.ms", defaults.Backoff.First), settings.Duration("retry.backoff.max.ms", defaults.Backoff.Longest)),

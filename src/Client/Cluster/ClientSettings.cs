@@ -30,6 +30,15 @@ public sealed class ClientSettings(IReadOnlyDictionary<string, string> values)
     public IReadOnlyList<(string Host, int Port)>? Addresses(string name) =>
         Text(name) is { } text ? [.. text.TrimEnd(',').Split(',', StringSplitOptions.TrimEntries).Select(address => AddressOf(name, address))] : null;
 
+    /// <summary>Puts <c>localhost:</c> before each bare port in a list of addresses.</summary>
+    public static string WithDefaultHost(string addresses)
+    {
+        return string.Join(',', addresses.Split(',').Select(Complete));
+
+        static string Complete(string address) =>
+            ushort.TryParse(address.Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out _) ? $"localhost:{address.Trim()}" : address;
+    }
+
     private static FormatException Invalid(string name, string value, string advice) => new($"Invalid value {value} for configuration {name}: {advice}");
 
     private static (string Host, int Port) AddressOf(string name, string text)

@@ -13,6 +13,8 @@ namespace Compat.Client.Cluster;
 /// </summary>
 internal sealed class ConnectionDiagnosis(ClientSecurity security, string clientId, TimeProvider time)
 {
+    private const string HttpProblem = $"{ForeignResponse.SpeaksHttp}; use the port of a Kafka listener";
+
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);
 
     /// <summary>A fatal error that names the setting to change; null if the failure may be temporary.</summary>
@@ -39,7 +41,13 @@ internal sealed class ConnectionDiagnosis(ClientSecurity security, string client
             }
         }
 
-        if (await AskForSaslAsync(new SecuredDialer(security.Plain, security.Tls, null), endpoint, cancellation) is { } sasl)
+        var withoutLogin = new SecuredDialer(security.Plain, security.Tls, null);
+        if (await SpeaksOnlyHttpAsync(withoutLogin, endpoint, cancellation))
+        {
+            return HttpProblem;
+        }
+
+        if (await AskForSaslAsync(withoutLogin, endpoint, cancellation) is { } sasl)
         {
             return CompareSasl(sasl);
         }
@@ -51,7 +59,17 @@ internal sealed class ConnectionDiagnosis(ClientSecurity security, string client
                 : $"{reason}; check ssl.truststore.*, and ssl.keystore.* if the broker requires a client certificate";
         }
 
-        return security.Tls is not null && await AskForSaslAsync(security.Plain, endpoint, cancellation) is { } plain
+        if (security.Tls is null)
+        {
+            return null;
+        }
+
+        if (await SpeaksOnlyHttpAsync(security.Plain, endpoint, cancellation))
+        {
+            return HttpProblem;
+        }
+
+        return await AskForSaslAsync(security.Plain, endpoint, cancellation) is { } plain
             ? $"that port does not speak TLS; set security.protocol={(ExpectsSasl(plain) ? "SASL_PLAINTEXT" : "PLAINTEXT")}"
             : null;
     }
@@ -78,12 +96,33 @@ internal sealed class ConnectionDiagnosis(ClientSecurity security, string client
             return null;
         }
 
-        var link = new PeerLink(channel, clientId);
+        var link = new PeerLink(channel, clientId, time);
         using CancellationTokenRegistration tooLate = cancellation.Register(() => link.Break("no answer in time"));
         _ = link.RunAsync();
         PeerResult<SaslHandshakeResponse> answer = await link.AskAsync(new SaslHandshakeRequest(), version: 1);
         link.Break("closed on this side");
         return answer.IsAnswered ? answer.Response : null;
+    }
+
+    /// <summary>
+    /// Whether a Kafka request gets an HTTP response. An HTTP request would prove nothing, because our listeners also serve the console.
+    /// </summary>
+    private async Task<bool> SpeaksOnlyHttpAsync(IChannelDialer dialer, BrokerEndpoint endpoint, CancellationToken cancellation)
+    {
+        // Many web servers respond only after an empty line, so the correlation id is CR LF CR LF.
+        const int EmptyLine = 0x0D0A0D0A;
+        byte[] request = RequestFrame.Encode(new RequestHeader(ApiKey.ApiVersions, 0, EmptyLine, clientId), new ApiVersionsRequest());
+        using IByteChannel? channel = (await dialer.DialAsync(endpoint.Host, endpoint.Port, cancellation)).Channel;
+        using CancellationTokenRegistration tooLate = cancellation.Register(() => channel?.Abort());
+        if (channel is null || !await channel.SendAsync([request]))
+        {
+            return false;
+        }
+
+        // With this limit, the reader stops after the length.
+        var reader = new FrameReader(channel);
+        await reader.ReadAsync(maxFrameBytes: 0);
+        return reader.RefusedBytes is { } length && ForeignResponse.IsHttp(length);
     }
 
     /// <summary>Offers a TLS 1.2 handshake with only the null cipher suite, which a TLS server refuses with an alert.</summary>

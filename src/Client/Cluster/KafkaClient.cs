@@ -19,6 +19,7 @@ public sealed partial class KafkaClient : IAsyncDisposable
     private readonly BrokerEndpoint[] _bootstrap;
     private readonly ConcurrentDictionary<int, bool> _hasAnswered = new();
     private ConnectionDiagnosis? _diagnosis;
+    private BrokerEndpoint? _bypassed;
     private volatile bool _hasFailed;
     private int _turn;
 
@@ -56,10 +57,32 @@ public sealed partial class KafkaClient : IAsyncDisposable
     /// <exception cref="FormatException">The security settings cannot be used.</exception>
     public static KafkaClient Create(ClientSettings settings, ClientOptions options, IChannelDialer dialer, string version, TimeProvider time, Random random)
     {
+        foreach (string warning in ConfigProviders.DescribeUnresolved(settings).Concat(IgnoredSecuritySettings.Describe(settings)))
+        {
+            options.OnWarning?.Invoke(warning);
+        }
+
         var security = ClientSecurity.From(settings, dialer, time);
-        var peers = new PeerOptions { ClientId = options.ClientId, Software = SoftwareName, SoftwareVersion = version, ConnectTimeout = options.ConnectTimeout };
+        int hasReportedThrottle = 0;
+        var peers = new PeerOptions
+        {
+            ClientId = options.ClientId,
+            Software = SoftwareName,
+            SoftwareVersion = version,
+            ConnectTimeout = options.ConnectTimeout,
+            OnThrottled = ReportThrottle,
+        };
         var network = new PeerNetwork(security.Dialer(options.ClientId), peers, time);
         return new KafkaClient(network, options, time, random) { _diagnosis = new ConnectionDiagnosis(security, options.ClientId, time) };
+
+        void ReportThrottle(BrokerEndpoint broker, TimeSpan pause)
+        {
+            if (Interlocked.Exchange(ref hasReportedThrottle, 1) == 0)
+            {
+                options.OnWarning?.Invoke($"The client {options.ClientId} exceeds a quota, and {broker.Host}:{broker.Port} has throttled "
+                    + $"it for {pause.TotalMilliseconds:F0} ms. It waits whenever it is throttled.");
+            }
+        }
     }
 
     /// <summary>A request that is the same in every version from <paramref name="minVersion"/> to <paramref name="maxVersion"/>.</summary>
@@ -153,8 +176,9 @@ public sealed partial class KafkaClient : IAsyncDisposable
     internal async Task<PeerResult<TResponse>> ExchangeAsync<TResponse>(BrokerChannels? channels, int brokerId, PeerRequest<TResponse> request, CancellationToken cancellation)
         where TResponse : class, IWireMessage<TResponse>
     {
-        // A broker that is a bootstrap server keeps that connection, which saves a handshake and a login.
         BrokerEndpoint? endpoint = EndpointOf(brokerId);
+
+        // A broker that is a bootstrap server keeps that connection, which saves a handshake and a login.
         int id = Options.Directory is null && Array.IndexOf(_bootstrap, endpoint) is >= 0 and var index ? ~index : brokerId;
         PeerResult<TResponse> answer;
         try
@@ -174,6 +198,11 @@ public sealed partial class KafkaClient : IAsyncDisposable
         }
 
         ObjectDisposedException.ThrowIf((channels ?? _channels).IsDisposed, this);
+        if (answer.Failure == PeerFailure.Unreachable && endpoint is not null && TryBypass(id, endpoint))
+        {
+            return await ExchangeAsync(channels, ~0, request, cancellation);
+        }
+
         throw endpoint is null ? new KafkaException(ErrorCode.NetworkException, answer.Reason!) : await ExplainAsync(id, endpoint, answer.Failure, answer.Reason!, cancellation);
     }
 
@@ -202,7 +231,44 @@ public sealed partial class KafkaClient : IAsyncDisposable
             ErrorCode.NetworkException, id < 0 ? reason : $"broker {id} advertises {endpoint.Host}:{endpoint.Port}, which cannot be reached from here: {cause}");
     }
 
-    private BrokerEndpoint? EndpointOf(int id) => Options.Directory is { } directory ? directory.EndpointOf(id) : id < 0 ? _bootstrap[~id] : Metadata.Brokers.GetValueOrDefault(id);
+    /// <summary>
+    /// Replaces an advertised address that has never worked, as inside a container whose port is mapped to another one. The bootstrap
+    /// server of a cluster with one broker is that broker.
+    /// </summary>
+    private bool TryBypass(int id, BrokerEndpoint advertised)
+    {
+        bool isOnlyBroker = Options.Directory is null && _bootstrap.Length == 1 && Metadata.Brokers.Count == 1;
+        if (!Options.FallsBackToBootstrap || !isOnlyBroker || id < 0 || _hasAnswered.ContainsKey(id))
+        {
+            return false;
+        }
+
+        if (Interlocked.Exchange(ref _bypassed, advertised) != advertised)
+        {
+            Options.OnWarning?.Invoke($"The broker advertises {advertised.Host}:{advertised.Port}, which cannot be reached from here. "
+                + $"This command uses {_bootstrap[0].Host}:{_bootstrap[0].Port} instead; other clients need the advertised address.");
+        }
+
+        return true;
+    }
+
+    private BrokerEndpoint? EndpointOf(int id)
+    {
+        if (Options.Directory is { } directory)
+        {
+            return directory.EndpointOf(id);
+        }
+
+        if (id < 0)
+        {
+            return _bootstrap[~id];
+        }
+
+        IReadOnlyDictionary<int, BrokerEndpoint> brokers = Metadata.Brokers;
+        BrokerEndpoint? advertised = brokers.GetValueOrDefault(id);
+        bool isBypassed = advertised is not null && brokers.Count == 1 && advertised == Volatile.Read(ref _bypassed);
+        return isBypassed ? _bootstrap[0] : advertised;
+    }
 
     private int PickBroker()
     {

@@ -63,8 +63,22 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
                     PeerFailure.UnsupportedVersion, $"{request.Key} v{request.MinVersion}-{request.MaxVersion} is not served");
             }
 
-            PeerResult<TResponse> answer = await AnswerAsync(
-                link, link.AskAsync(request.Build(version), version, request.ContinuesInline), request.MaxSilence ?? Timeout.InfiniteTimeSpan, either.Token);
+            Task<PeerResult<TResponse>> pending = link.AskAsync(request.Build(version), version, request.ContinuesInline);
+            PeerResult<TResponse> answer;
+            try
+            {
+                answer = await AnswerAsync(link, pending, request.MaxSilence ?? Timeout.InfiniteTimeSpan, either.Token);
+            }
+            catch (OperationCanceledException) when (link.TimeSinceThrottle is not null)
+            {
+                if (!await OutlastThrottleAsync(link, pending, request.Timeout, cancellation))
+                {
+                    throw;
+                }
+
+                answer = await pending;
+            }
+
             if (answer.IsAnswered)
             {
                 Volatile.Write(ref _failures, 0);
@@ -122,11 +136,28 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
             {
                 return await answer.WaitAsync(maxSilence, time, cancellation);
             }
-            catch (TimeoutException) when (link.Receptions != receptions)
+            catch (TimeoutException) when (link.Receptions != receptions || link.TimeSinceThrottle < maxSilence)
             {
-                // The response is still arriving.
+                // The response is still arriving, or the node has announced its silence.
             }
         }
+    }
+
+    /// <summary>A node reads no requests while it throttles, so the timeout starts again after each throttle. False if it passes.</summary>
+    private async Task<bool> OutlastThrottleAsync(PeerLink link, Task answer, TimeSpan timeout, CancellationToken cancellation)
+    {
+        while (!answer.IsCompleted)
+        {
+            TimeSpan left = timeout - link.TimeSinceThrottle!.Value;
+            if (left.TotalMilliseconds < 1 || cancellation.IsCancellationRequested)
+            {
+                return false;
+            }
+
+            await answer.WaitAsync(left, time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return true;
     }
 
     private Task<Attempt> ConnectedAsync()
@@ -236,7 +267,10 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
             return new(null, null, PeerFailure.Unreachable, dialled.Reason);
         }
 
-        var link = new PeerLink(dialled.Channel, options.ClientId, options.Traffic);
+        var link = new PeerLink(dialled.Channel, options.ClientId, time, options.Traffic)
+        {
+            OnThrottled = options.OnThrottled is { } report ? pause => report(endpoint, pause) : null,
+        };
         using CancellationTokenRegistration tooLate = cancellation.Register(() => link.Break("no answer to ApiVersions in time"));
         _ = link.RunAsync();
         (PeerVersions? versions, PeerFailure failure, string? reason) = await PeerVersions.AskAsync(link, options);
@@ -250,7 +284,7 @@ internal sealed class PeerConnection(BrokerEndpoint endpoint, IChannelDialer dia
 
         if (dialled.Login is { } login)
         {
-            _ = PeerLogin.KeepAsync(link, login, time);
+            _ = new PeerLogin(link, login, time).KeepAsync();
         }
 
         return new(link, versions, PeerFailure.None, null);

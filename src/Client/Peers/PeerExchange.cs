@@ -6,9 +6,10 @@ namespace Compat.Client.Peers;
 /// <summary>A request to another node that waits for its response.</summary>
 internal abstract class PeerExchange(ApiKey key, short requestVersion, int correlationId)
 {
-    /// <summary>Completes the exchange with its response, and takes ownership of the frame.</summary>
+    /// <summary>Reads the response, and takes ownership of the frame. If that throws, the exchange has failed.</summary>
+    /// <returns>The throttle time of the response in milliseconds.</returns>
     /// <exception cref="WireFormatException">The frame is not a valid response to this request.</exception>
-    public void Complete(Frame frame)
+    public int Read(Frame frame)
     {
         try
         {
@@ -19,9 +20,9 @@ internal abstract class PeerExchange(ApiKey key, short requestVersion, int corre
                 throw new WireFormatException($"request {correlationId} ({key}) was answered with {header.CorrelationId}");
             }
 
-            Complete(ref reader, IsRefusedVersion(reader) ? (short)0 : requestVersion, new FrameLease(frame.Buffer));
+            return Read(ref reader, IsRefusedVersion(reader) ? (short)0 : requestVersion, new FrameLease(frame.Buffer));
         }
-        catch (WireFormatException e)
+        catch (Exception e)
         {
             frame.Buffer.Release();
             Fail(PeerFailure.Malformed, e.Message);
@@ -29,10 +30,13 @@ internal abstract class PeerExchange(ApiKey key, short requestVersion, int corre
         }
     }
 
+    /// <summary>Passes the response that was read to the caller.</summary>
+    public abstract void Complete();
+
     /// <summary>Fails the exchange.</summary>
     public abstract void Fail(PeerFailure failure, string reason);
 
-    protected abstract void Complete(ref WireReader reader, short version, IDisposable frame);
+    protected abstract int Read(ref WireReader reader, short version, IDisposable frame);
 
     /// <summary>A node that does not support the ApiVersions request's version responds in version 0, starting with this error (KIP-511).</summary>
     private bool IsRefusedVersion(WireReader answer) =>
@@ -53,10 +57,17 @@ internal sealed class PeerExchange<TResponse>(ApiKey key, short requestVersion, 
     private readonly TaskCompletionSource<PeerResult<TResponse>> _answer =
         new(continuesInline ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously);
 
+    private PeerResult<TResponse>? _result;
+
     public Task<PeerResult<TResponse>> Answer => _answer.Task;
 
     public override void Fail(PeerFailure failure, string reason) => _answer.TrySetResult(PeerResult<TResponse>.Failed(failure, reason));
 
-    protected override void Complete(ref WireReader reader, short version, IDisposable frame) =>
-        _answer.TrySetResult(PeerResult<TResponse>.Of(TResponse.Read(ref reader, version), version, frame));
+    public override void Complete() => _answer.TrySetResult(_result!);
+
+    protected override int Read(ref WireReader reader, short version, IDisposable frame)
+    {
+        _result = PeerResult<TResponse>.Of(TResponse.Read(ref reader, version), version, frame);
+        return _result.Response is IResponse response ? response.ThrottleTimeMs : 0;
+    }
 }

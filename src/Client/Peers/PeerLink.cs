@@ -9,7 +9,8 @@ namespace Compat.Client.Peers;
 /// One open channel to another node. Requests are sent in call order, queued ones together, and responses arrive in that order. A receive
 /// is always pending, so the end of the node's process is detected at once. A broken link is never reopened.
 /// </summary>
-internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffic? traffic = null)
+/// <remarks>Requests are held back while the node throttles the link, and while the link has no valid SASL session.</remarks>
+internal sealed class PeerLink(IByteChannel channel, string clientId, TimeProvider time, PeerTraffic? traffic = null)
 {
     /// <summary>The largest accepted response. Memory is allocated only as its bytes arrive.</summary>
     internal const int MaxResponseBytes = 512 * 1024 * 1024;
@@ -17,15 +18,37 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
     // A follower's usual response fits, so it is not copied into a larger buffer while it arrives.
     private const int ProvenLimitBytes = 16 * 1024 * 1024;
 
+    private const int MaxThrottleMs = 60 * 60 * 1000;
+
     private readonly FrameReader _reader = new(channel, memory: null, ProvenLimitBytes);
     private readonly Lock _gate = new();
     private readonly Queue<PeerExchange> _waiting = new();
+    private readonly Queue<Outgoing> _held = new();
     private readonly TaskCompletionSource<string> _broken = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private List<PooledBufferWriter> _unsent = [];
     private int _lastCorrelationId;
     private bool _isSending;
     private long _receptions;
     private string? _brokenBy;
+    private bool _isLoggingIn;
+    private long? _sessionEndsAt;
+    private long? _throttleEndsAt;
+    private int _runningThrottles;
+
+    /// <summary>Receives each throttle time (KIP-219). Without it, the link ignores throttle times.</summary>
+    public Action<TimeSpan>? OnThrottled { get; init; }
+
+    /// <summary>The time since the end of the last throttle, which is negative during one; null if there was none.</summary>
+    public TimeSpan? TimeSinceThrottle
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _throttleEndsAt is { } end ? time.GetElapsedTime(end) : null;
+            }
+        }
+    }
 
     /// <summary>Completes with a one-line reason when the channel breaks.</summary>
     public Task<string> Broken => _broken.Task;
@@ -50,50 +73,40 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
         {
             reason = $"its response is malformed: {e.Message}";
         }
-        catch (IOException e)
+        catch (Exception e)
         {
-            // The operating system refuses to watch another socket.
+            // For example, the operating system refuses to watch another socket.
             reason = e.Message;
         }
 
         Break(reason);
         _reader.ReleaseBuffer();
-        channel.Dispose();
+        Close(channel.Dispose);
     }
 
     /// <summary>Sends a request in a version and waits for its response.</summary>
     public Task<PeerResult<TResponse>> AskAsync<TResponse>(IRequest<TResponse> request, short version, bool continuesInline = false)
-        where TResponse : class, IWireMessage<TResponse>
+        where TResponse : class, IWireMessage<TResponse> => EnqueueAsync(request, version, continuesInline, isLogin: false);
+
+    /// <summary>Sends a request of a reauthentication. All other requests are then held until <see cref="BeginSession"/>.</summary>
+    public Task<PeerResult<TResponse>> AskForLoginAsync<TResponse>(IRequest<TResponse> request, short version)
+        where TResponse : class, IWireMessage<TResponse> => EnqueueAsync(request, version, continuesInline: false, isLogin: true);
+
+    /// <summary>Sends requests for the given time, or without a limit if it is zero. Later ones wait for the next session.</summary>
+    public void BeginSession(TimeSpan usable)
     {
-        Task<PeerResult<TResponse>> answer;
-        bool isFirst;
         lock (_gate)
         {
-            answer = EnqueueUnderLock(request, version, continuesInline);
-            isFirst = BeginSendingUnderLock();
+            _isLoggingIn = false;
+            _sessionEndsAt = usable > TimeSpan.Zero ? TimestampAfter(usable) : null;
         }
 
-        SendIf(isFirst);
-        return answer;
+        SendHeld();
     }
 
-    /// <summary>Sends two requests with no other between them, and waits for their responses.</summary>
-    public (Task<PeerResult<TFirst>> First, Task<PeerResult<TSecond>> Second) AskTogetherAsync<TFirst, TSecond>(
-        IRequest<TFirst> first, short firstVersion, IRequest<TSecond> second, short secondVersion)
-        where TFirst : class, IWireMessage<TFirst>
-        where TSecond : class, IWireMessage<TSecond>
-    {
-        (Task<PeerResult<TFirst>>, Task<PeerResult<TSecond>>) answers;
-        bool isFirst;
-        lock (_gate)
-        {
-            answers = (EnqueueUnderLock(first, firstVersion), EnqueueUnderLock(second, secondVersion));
-            isFirst = BeginSendingUnderLock();
-        }
-
-        SendIf(isFirst);
-        return answers;
-    }
+    /// <summary>Waits for a time, or until the link breaks.</summary>
+    public async Task DelayAsync(TimeSpan delay) =>
+        await ((Task)Broken).WaitAsync(delay, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>Closes the channel after a timeout.</summary>
     public void GiveUp(string reason)
@@ -102,7 +115,7 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
         Break(reason);
     }
 
-    /// <summary>Closes the channel and fails all pending requests.</summary>
+    /// <summary>Closes the channel and fails all pending requests. Never throws.</summary>
     public void Break(string reason)
     {
         PeerExchange[] waiting;
@@ -114,11 +127,12 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
             }
 
             _brokenBy = reason;
-            waiting = [.. _waiting];
+            waiting = [.. _waiting, .. _held.Select(held => held.Exchange).OfType<PeerExchange>()];
             _waiting.Clear();
+            _held.Clear();
         }
 
-        channel.Abort();
+        Close(channel.Abort);
         foreach (PeerExchange exchange in waiting)
         {
             exchange.Fail(PeerFailure.Disconnected, reason);
@@ -127,27 +141,130 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
         _broken.TrySetResult(reason);
     }
 
-    private Task<PeerResult<TResponse>> EnqueueUnderLock<TResponse>(IRequest<TResponse> request, short version, bool continuesInline = false)
+    private static void Close(Action close)
+    {
+        try
+        {
+            close();
+        }
+        catch (Exception)
+        {
+            // The link already has its reason, and its waiters must get it even if the channel fails to close.
+        }
+    }
+
+    private Task<PeerResult<TResponse>> EnqueueAsync<TResponse>(
+        IRequest<TResponse> request, short version, bool continuesInline, bool isLogin)
         where TResponse : class, IWireMessage<TResponse>
     {
-        if (_brokenBy is not null)
+        PeerExchange<TResponse>? exchange = null;
+        bool isFirst;
+        lock (_gate)
         {
-            return Task.FromResult(PeerResult<TResponse>.Failed(PeerFailure.Unreachable, _brokenBy));
+            if (_brokenBy is not null)
+            {
+                return Task.FromResult(PeerResult<TResponse>.Failed(PeerFailure.Unreachable, _brokenBy));
+            }
+
+            _lastCorrelationId++;
+            var header = new RequestHeader(request.RequestKey, version, _lastCorrelationId, clientId);
+            PooledBufferWriter frame = RequestFrame.EncodePooled(header, request);
+            traffic?.CountRequest(frame.Count);
+            if (request is not ProduceRequest { Acks: 0 })
+            {
+                exchange = new PeerExchange<TResponse>(request.RequestKey, version, _lastCorrelationId, continuesInline);
+            }
+
+            _isLoggingIn |= isLogin;
+            if (isLogin || (_held.Count == 0 && MaySendUnderLock()))
+            {
+                AdmitUnderLock(frame, exchange);
+            }
+            else
+            {
+                _held.Enqueue(new Outgoing(frame, exchange));
+            }
+
+            isFirst = BeginSendingUnderLock();
         }
 
-        var exchange = new PeerExchange<TResponse>(request.RequestKey, version, ++_lastCorrelationId, continuesInline);
-        PooledBufferWriter frame = RequestFrame.EncodePooled(new RequestHeader(request.RequestKey, version, _lastCorrelationId, clientId), request);
-        traffic?.CountRequest(frame.Count);
-        _unsent.Add(frame);
-        if (request is ProduceRequest { Acks: 0 })
+        SendIf(isFirst);
+        if (exchange is not null)
         {
-            // The broker sends no response.
-            return Task.FromResult(PeerResult<TResponse>.Of((TResponse)(object)new ProduceResponse(), version));
+            return exchange.Answer;
         }
 
-        _waiting.Enqueue(exchange);
-        return exchange.Answer;
+        // The broker sends no response.
+        return Task.FromResult(Volatile.Read(ref _brokenBy) is { } reason
+            ? PeerResult<TResponse>.Failed(PeerFailure.Disconnected, reason)
+            : PeerResult<TResponse>.Of((TResponse)(object)new ProduceResponse(), version));
     }
+
+    private bool MaySendUnderLock() =>
+        !_isLoggingIn && _runningThrottles == 0 && (_sessionEndsAt is not { } end || time.GetTimestamp() < end);
+
+    private void AdmitUnderLock(PooledBufferWriter frame, PeerExchange? exchange)
+    {
+        _unsent.Add(frame);
+        if (exchange is not null)
+        {
+            _waiting.Enqueue(exchange);
+        }
+    }
+
+    private void SendHeld()
+    {
+        bool isFirst;
+        lock (_gate)
+        {
+            while (MaySendUnderLock() && _held.TryDequeue(out Outgoing? held))
+            {
+                AdmitUnderLock(held.Frame, held.Exchange);
+            }
+
+            isFirst = BeginSendingUnderLock();
+        }
+
+        SendIf(isFirst);
+    }
+
+    private void Throttle(int milliseconds)
+    {
+        if (milliseconds <= 0 || OnThrottled is null)
+        {
+            return;
+        }
+
+        _ = HoldAsync(TimeSpan.FromMilliseconds(Math.Min(milliseconds, MaxThrottleMs)));
+    }
+
+    private async Task HoldAsync(TimeSpan pause)
+    {
+        lock (_gate)
+        {
+            _runningThrottles++;
+            _throttleEndsAt = Math.Max(_throttleEndsAt ?? long.MinValue, TimestampAfter(pause));
+        }
+
+        try
+        {
+            OnThrottled!(pause);
+            await DelayAsync(pause);
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                _runningThrottles--;
+            }
+
+            SendHeld();
+        }
+    }
+
+    private long TimestampAfter(TimeSpan delay) => time.GetTimestamp() + (long)(delay.TotalSeconds * time.TimestampFrequency);
+
+    private string DescribeFailure() => channel.Refusal ?? "the connection failed";
 
     /// <summary>Whether the caller has to start sending the queued frames, because no send is in progress.</summary>
     private bool BeginSendingUnderLock()
@@ -167,15 +284,22 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
 
     private async Task SendAsync()
     {
-        while (TakeUnsent() is { } frames)
+        try
         {
-            if (!await channel.SendAsync(frames.ConvertAll(frame => frame.WrittenMemory)))
+            while (TakeUnsent() is { } frames)
             {
-                Break("the connection failed");
-                return;
-            }
+                if (!await channel.SendAsync(frames.ConvertAll(frame => frame.WrittenMemory)))
+                {
+                    Break(DescribeFailure());
+                    return;
+                }
 
-            frames.ForEach(frame => frame.Dispose());
+                frames.ForEach(frame => frame.Dispose());
+            }
+        }
+        catch (Exception e)
+        {
+            Break(e.Message);
         }
     }
 
@@ -207,18 +331,21 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
                 }
 
                 traffic?.CountResponse(sizeof(int) + frame.Memory.Length);
-                exchange.Complete(frame);
+
+                // The throttle begins first, so that it also holds the caller's next request.
+                Throttle(exchange.Read(frame));
+                exchange.Complete();
             }
 
             if (_reader.RefusedBytes is { } refused)
             {
-                return $"it announced a response of {refused} bytes";
+                return ForeignResponse.Describe(refused);
             }
 
             ReceiveStatus status = await _reader.ReceiveAsync();
             if (status != ReceiveStatus.Received)
             {
-                return status == ReceiveStatus.Ended ? "it closed the connection" : "the connection failed";
+                return status == ReceiveStatus.Ended ? "it closed the connection" : DescribeFailure();
             }
 
             Volatile.Write(ref _receptions, _receptions + 1);
@@ -232,4 +359,7 @@ internal sealed class PeerLink(IByteChannel channel, string clientId, PeerTraffi
             return _waiting.TryDequeue(out exchange);
         }
     }
+
+    /// <summary>An encoded request. It has no exchange if it gets no response.</summary>
+    private sealed record Outgoing(PooledBufferWriter Frame, PeerExchange? Exchange);
 }

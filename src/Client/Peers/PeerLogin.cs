@@ -1,6 +1,5 @@
 using Compat.Platform;
 using Compat.Wire;
-using Compat.Wire.Messages;
 
 namespace Compat.Client.Peers;
 
@@ -8,55 +7,85 @@ namespace Compat.Client.Peers;
 /// Reauthenticates a link between its requests, before its SASL session expires. A node whose connection breaks counts as down, so the link
 /// must outlive the session.
 /// </summary>
-internal static class PeerLogin
+internal sealed class PeerLogin(PeerLink link, IRenewableLogin login, TimeProvider time) : ILoginChannel
 {
-    /// <summary>The fraction of the session's lifetime after which the link reauthenticates.</summary>
-    internal const double Share = 0.85;
+    // The fraction of a session after which the link reauthenticates.
+    private const double RenewalShare = 0.85;
 
-    private const short HandshakeVersion = 1;
-    private const short AuthenticateVersion = 1;
+    // The fraction after which requests wait for a late renewal, because they could arrive after the session's end.
+    private const double UsableShare = 0.9;
 
+    // Kafka refuses more frequent reauthentications.
     private static readonly TimeSpan MinPause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan MaxPause = TimeSpan.FromDays(1);
+
+    // Requests keep flowing for as long as possible while an identity provider is down.
+    private static readonly TimeSpan MaxMargin = TimeSpan.FromSeconds(1);
+
+    private bool _hasAsked;
 
     /// <summary>Reauthenticates until the link breaks or the session no longer expires. Never throws.</summary>
-    public static async Task KeepAsync(PeerLink link, IRenewableLogin login, TimeProvider time)
+    public async Task KeepAsync()
     {
-        TimeSpan left = login.Lifetime;
-        while (left > TimeSpan.Zero)
+        try
         {
-            long start = time.GetTimestamp();
-            TimeSpan pause = TimeSpan.FromTicks(Math.Clamp((left * Share).Ticks, MinPause.Ticks, MaxPause.Ticks));
-            await ((Task)link.Broken).WaitAsync(pause, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (link.IsBroken)
+            var session = new LoginResult(null, login.Lifetime);
+            while (session.Problem is null)
             {
-                return;
+                link.BeginSession(Longer(session.Lifetime * UsableShare, session.Lifetime - MaxMargin));
+                if (session.Lifetime == TimeSpan.Zero)
+                {
+                    return;
+                }
+
+                session = await RenewWithinAsync(session.Lifetime);
             }
 
-            // If no token is available now, retry before the session expires.
-            left = await login.ReauthenticationMessageAsync() is { } message ? await ReauthenticateAsync(link, login.Mechanism, message) : left - time.GetElapsedTime(start);
+            link.Break($"reauthentication failed: {session.Problem}");
+        }
+        catch (Exception e)
+        {
+            // Otherwise the held requests would wait until their timeouts.
+            link.Break($"reauthentication failed: {e.Message}");
         }
     }
 
-    /// <summary>Returns the new session's lifetime; zero if it is unlimited, or if the login was rejected and the link is closed.</summary>
-    private static async Task<TimeSpan> ReauthenticateAsync(PeerLink link, string mechanism, byte[] message)
+    /// <inheritdoc/>
+    public async Task<TResponse> AskAsync<TResponse>(IRequest<TResponse> request, short version)
+        where TResponse : class, IWireMessage<TResponse>
     {
-        (Task<PeerResult<SaslHandshakeResponse>> choosing, Task<PeerResult<SaslAuthenticateResponse>> proving) = link.AskTogetherAsync(
-            new SaslHandshakeRequest { Mechanism = mechanism }, HandshakeVersion, new SaslAuthenticateRequest { AuthBytes = message }, AuthenticateVersion);
-        using PeerResult<SaslHandshakeResponse> chosen = await choosing;
-        using PeerResult<SaslAuthenticateResponse> proved = await proving;
-        if (!proved.IsAnswered)
+        _hasAsked = true;
+
+        // The response keeps its frame, which the garbage collector frees.
+        PeerResult<TResponse> answer = await link.AskForLoginAsync(request, version);
+        if (!answer.IsAnswered)
         {
-            return TimeSpan.Zero;
+            throw new IOException(answer.Reason);
         }
 
-        if (proved.Response.AuthBytes.Length > 0)
-        {
-            // After an error challenge the peer accepts only its acknowledgement, so the next request would be lost.
-            link.Break("it refused this node's next token");
-            return TimeSpan.Zero;
-        }
+        return answer.Response;
+    }
 
-        return proved.Response.ErrorCode == ErrorCode.None ? TimeSpan.FromMilliseconds(proved.Response.SessionLifetimeMs) : TimeSpan.Zero;
+    private static TimeSpan Longer(TimeSpan first, TimeSpan second) => first > second ? first : second;
+
+    /// <summary>Renews a session near its end. An attempt that got no token or ticket is repeated while the session lasts.</summary>
+    private async Task<LoginResult> RenewWithinAsync(TimeSpan lifetime)
+    {
+        long start = time.GetTimestamp();
+        _hasAsked = false;
+        while (true)
+        {
+            TimeSpan left = lifetime - time.GetElapsedTime(start);
+            await link.DelayAsync(Longer(left * RenewalShare, MinPause));
+            if (link.IsBroken)
+            {
+                return new LoginResult(await link.Broken);
+            }
+
+            LoginResult result = await login.RenewAsync(this);
+            if (_hasAsked || time.GetElapsedTime(start) >= lifetime)
+            {
+                return result;
+            }
+        }
     }
 }

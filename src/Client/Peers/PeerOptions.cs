@@ -20,6 +20,12 @@ public sealed record PeerOptions
     /// <summary>Counts requests and responses. Optional.</summary>
     public PeerTraffic? Traffic { get; init; }
 
+    /// <summary>
+    /// Receives each throttle time. If it is set, requests wait for that time, and their timeouts start again afterwards. Nodes leave it
+    /// unset, because their timeouts detect failures.
+    /// </summary>
+    public Action<BrokerEndpoint, TimeSpan>? OnThrottled { get; init; }
+
     /// <summary>The time limit for connecting and exchanging versions.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(10);
 

@@ -33,14 +33,13 @@ internal sealed class PeerVersions
                 return (versions, PeerFailure.None, null);
             }
 
-            short? lower = answer.Response.ErrorCode == ErrorCode.UnsupportedVersion
-                ? versions.Choose(ApiKey.ApiVersions, 0, (short)(version - 1)) : null;
-            if (lower is null)
+            if (answer.Response.ErrorCode != ErrorCode.UnsupportedVersion || version == 0)
             {
                 return (null, PeerFailure.Malformed, $"it answers ApiVersions with {answer.Response.ErrorCode}");
             }
 
-            version = lower.Value;
+            // Kafka before 2.4 lists no versions with this error.
+            version = versions.Choose(ApiKey.ApiVersions, 0, (short)(version - 1)) ?? 0;
         }
     }
 

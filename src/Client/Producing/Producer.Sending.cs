@@ -77,13 +77,31 @@ public sealed partial class Producer
         return hasEnded;
     }
 
-    private KafkaException? FinalErrorOf(ProducerBatch batch) =>
-        _isClosed ? KafkaException.Of(batch.Queue.Partition, ErrorCode.RequestTimedOut, "the producer was closed before the record was delivered")
-            : IsTransactional && _error is not null ? _error
-            : (batch.Error ?? batch.Queue.Obstacle) is not { } error ? null
-            : !error.Error.IsRetriable() || (_options.Acks == 0 && batch.IsInDoubt) ? error
-            : _client.Time.GetElapsedTime(batch.CreatedAt) >= _options.DeliveryTimeout ? error.TimedOut(_options.DeliveryTimeout)
-            : null;
+    private KafkaException? FinalErrorOf(ProducerBatch batch)
+    {
+        if (_isClosed)
+        {
+            const string Closed = "the producer was closed before the record was delivered";
+            return KafkaException.Of(batch.Queue.Partition, ErrorCode.RequestTimedOut, Closed);
+        }
+
+        if (IsTransactional && _error is not null)
+        {
+            return _error;
+        }
+
+        if ((batch.Error ?? batch.Queue.Obstacle) is not { } error)
+        {
+            return null;
+        }
+
+        if (!error.Error.IsRetriable() || (_options.Acks == 0 && batch.IsInDoubt))
+        {
+            return error;
+        }
+
+        return UnthrottledTimeSince(batch.CreatedAt) >= _options.DeliveryTimeout ? error.TimedOut(_options.DeliveryTimeout) : null;
+    }
 
     /// <summary>The queues with a batch to send now, and the time until the next linger or backoff ends.</summary>
     private (List<PartitionQueue> Due, TimeSpan Wait) FindDue()
@@ -220,10 +238,16 @@ public sealed partial class Producer
         {
             using PeerResult<ProduceResponse> answer = await _client.ExchangeAsync(null, leader, RequestFor(batches), _closed.Token);
             answer.Response.Responses.ForEach(topic => topic.PartitionResponses.ForEach(result => results[new TopicPartition(topic.Name, result.Index)] = result));
+
+            // A broker also throttles requests that fail, and those must still time out.
+            if (answer.Response.ThrottleTimeMs > 0 && results.Values.Any(result => result.ErrorCode == ErrorCode.None))
+            {
+                NoteThrottle(TimeSpan.FromMilliseconds(answer.Response.ThrottleTimeMs));
+            }
+
             if (_options.Acks == 0)
             {
-                // There is no response, so another request shows when the broker has read this one. That bounds the memory and makes a flush reliable.
-                (await _client.ExchangeAsync(null, leader, _client.Request(new MetadataRequest { Topics = [] }, minVersion: 1), _closed.Token)).Dispose();
+                (await _client.ExchangeAsync(null, leader, Confirmation(), _closed.Token)).Dispose();
             }
         }
         catch (Exception e)
@@ -238,6 +262,26 @@ public sealed partial class Producer
         }
 
         _wake.TrySetResult();
+    }
+
+    /// <summary>
+    /// With acks=0 there is no response, so this request shows when the broker has read the records. That bounds the memory and makes a
+    /// flush reliable. The broker cannot announce a throttle either, so the request waits for as long as earlier ones get responses.
+    /// </summary>
+    private PeerRequest<MetadataResponse> Confirmation()
+    {
+        PeerRequest<MetadataResponse> request = _client.Request(new MetadataRequest { Topics = [] }, minVersion: 1);
+        TimeSpan maxSilence = _options.DeliveryTimeout > request.Timeout ? _options.DeliveryTimeout : request.Timeout;
+        return request with { Timeout = Timeout.InfiniteTimeSpan, MaxSilence = maxSilence };
+    }
+
+    private void NoteThrottle(TimeSpan pause)
+    {
+        long end = _client.Time.GetTimestamp() + (long)(pause.TotalSeconds * _client.Time.TimestampFrequency);
+        lock (_gate)
+        {
+            _throttleEndsAt = Math.Max(_throttleEndsAt, end);
+        }
     }
 
     private void Finish(ProducerBatch batch, KafkaException? error, ProduceResponse.PartitionProduceResponse? result)

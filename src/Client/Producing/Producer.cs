@@ -20,6 +20,7 @@ public sealed partial class Producer : IAsyncDisposable
     private TaskCompletionSource? _progress;
     private Task? _sender;
     private long _bufferedBytes;
+    private long _throttleEndsAt = long.MinValue;
     private KafkaException? _error;
 
     /// <summary>A producer on the client's connections.</summary>
@@ -94,6 +95,13 @@ public sealed partial class Producer : IAsyncDisposable
             // A failed batch leaves a gap in the sequence, and a new epoch starts all sequences again.
             await InitializeAsync(cancellation);
         }
+    }
+
+    /// <summary>The time that counts towards a timeout: since a timestamp, or since the last throttle if that ended later.</summary>
+    public TimeSpan UnthrottledTimeSince(long timestamp)
+    {
+        TimeSpan elapsed = _client.Time.GetElapsedTime(Math.Max(timestamp, Volatile.Read(ref _throttleEndsAt)));
+        return elapsed > TimeSpan.Zero ? elapsed : TimeSpan.Zero;
     }
 
     /// <summary>Stops without a flush. Undelivered records fail.</summary>

@@ -95,7 +95,8 @@ internal sealed class ProducerBatch(PartitionQueue queue, Compression compressio
         _encoded?.Dispose();
         foreach ((int index, Action<Delivery> callback) in _callbacks ?? [])
         {
-            callback(new Delivery(queue.Partition, BaseOffset is >= 0 and var first ? first + index : -1, Error));
+            long offset = BaseOffset is >= 0 and var first ? first + index : -1;
+            callback(new Delivery(queue.Partition, offset, Error) { IsInDoubt = IsInDoubt && Error is not null });
         }
     }
 

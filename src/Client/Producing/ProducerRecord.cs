@@ -32,5 +32,9 @@ public readonly record struct ProducerRecord(string Topic, ReadOnlyMemory<byte>?
 /// <summary>The outcome of one record.</summary>
 /// <param name="Partition">Its partition.</param>
 /// <param name="Offset">Its offset; -1 after an error or with <c>acks=0</c>.</param>
-/// <param name="Error">Null if it was acknowledged. After a timeout the record may still have been stored.</param>
-public readonly record struct Delivery(TopicPartition Partition, long Offset, KafkaException? Error);
+/// <param name="Error">Null if it was acknowledged.</param>
+public readonly record struct Delivery(TopicPartition Partition, long Offset, KafkaException? Error)
+{
+    /// <summary>Whether the record may be stored despite its error, as after a timeout.</summary>
+    public bool IsInDoubt { get; init; }
+}

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Compat.Platform;
 using Compat.Security.Configuration;
 
 namespace Compat.Security.OAuth;
@@ -76,14 +75,4 @@ public sealed class TokenSource(ITokenRetriever retriever, TokenRenewalConfig re
         /// <summary>Without the secret.</summary>
         public override string ToString() => Problem ?? "a token";
     }
-}
-
-/// <summary>A token login, which expires and is reauthenticated with the next token.</summary>
-internal sealed class TokenLogin(TokenSource tokens, TimeSpan lifetime) : IRenewableLogin
-{
-    public string Mechanism => OAuthConfig.Mechanism;
-
-    public TimeSpan Lifetime => lifetime;
-
-    public async ValueTask<byte[]?> ReauthenticationMessageAsync() => (await tokens.ShowAsync()).Message;
 }
