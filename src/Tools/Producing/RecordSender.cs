@@ -138,6 +138,7 @@ internal sealed class RecordSender : IAsyncDisposable
 
     private async Task WaitAsync(Task sending, Action<Delivery> onDelivered)
     {
+        long start = _run.Time.GetTimestamp();
         TimeSpan first = _settings.MaxBlock < Second ? _settings.MaxBlock : Second;
         await sending.WaitAsync(first, _run.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!sending.IsCompleted && !_hasWarned && Client.Metadata.Topic(Topic, evenIfStale: true)?.Error == ErrorCode.UnknownTopicOrPartition)
@@ -146,7 +147,12 @@ internal sealed class RecordSender : IAsyncDisposable
             _run.Warn($"The topic {Topic} does not exist (UNKNOWN_TOPIC_OR_PARTITION), and the broker has not created it. Waiting for it.");
         }
 
-        await sending.WaitAsync(_settings.MaxBlock - first, _run.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // A quota keeps the buffer full without any fault.
+        while (!sending.IsCompleted && _settings.MaxBlock - Producer.UnthrottledTimeSince(start) is { TotalMilliseconds: >= 1 } left)
+        {
+            await sending.WaitAsync(left, _run.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         if (!sending.IsCompleted)
         {
             using CancellationTokenSource expired = _wait;

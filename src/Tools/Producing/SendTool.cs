@@ -17,6 +17,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
     private long _lineNumber;
     private long _read;
     private long _delivered;
+    private long _inDoubt;
     private ToolException? _failure;
 
     public static Command Declare() => new(
@@ -130,6 +131,11 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
         {
             // A record has failed, or Ctrl+C was pressed. The count below reports both.
         }
+        catch (InvalidDataException e)
+        {
+            _read++;
+            _failure ??= new ToolException(e.Message);
+        }
         finally
         {
             await sender.DisposeAsync();
@@ -140,8 +146,18 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
             return 0;
         }
 
-        var failure = new ToolException(_failure?.Message ?? "interrupted", _failure?.JavaClass ?? ToolException.Kafka) { Advice = $"Sent {_delivered} of {_read} record(s)." };
-        return run.Interrupted.IsCancellationRequested ? ReportFailure(run, new ToolException($"interrupted. {failure.Advice}")) : throw failure;
+        string count = $"Sent {_delivered} of {_read} record(s).";
+        if (_inDoubt > 0)
+        {
+            count += $" Another {_inDoubt} got no confirmation and may be stored too.";
+        }
+
+        if (run.Interrupted.IsCancellationRequested)
+        {
+            return ReportFailure(run, new ToolException($"interrupted. {count}"));
+        }
+
+        throw new ToolException(_failure?.Message ?? "interrupted", _failure?.JavaClass ?? ToolException.Kafka) { Advice = count };
     }
 
     private async Task SendValuesAsync()
@@ -175,7 +191,7 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
             run.Error.WriteLine($"Type one {(isTombstone ? "key" : "value")} per line. {(OperatingSystem.IsWindows() ? "Ctrl+Z" : "Ctrl+D")} ends the input.");
         }
 
-        await new LineReader(run.Context.Input, sender.MaxLineBytes, SendLine, Refuse).ReadAsync(stop.Token);
+        await new LineReader(new MarkedTextStream(run.Context.Input), sender.MaxLineBytes, SendLine, Refuse).ReadAsync(stop.Token);
 
         void SendLine(ReadOnlyMemory<byte> line)
         {
@@ -212,6 +228,11 @@ internal sealed class SendTool(ToolRun run, RecordSender sender, ProducerRecord 
     {
         if (delivery.Error is { } error)
         {
+            if (delivery.IsInDoubt)
+            {
+                _inDoubt++;
+            }
+
             bool lacksPartition = error is { Error: ErrorCode.UnknownTopicOrPartition, Partition: null };
             _failure ??= lacksPartition ? new ToolException($"topic {template.Topic} has no partition {template.Partition}") : sender.Describe(error);
             _ = stop.CancelAsync();
