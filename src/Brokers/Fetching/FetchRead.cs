@@ -34,12 +34,12 @@ internal sealed class FetchRead : IDisposable
     /// <summary>Adds the result of a partition.</summary>
     public void Add(FetchKey key, FetchResponse.PartitionData data) => Results.Add((key, data));
 
-    /// <summary>Keeps the files of a read open until the response is sent, and counts its bytes.</summary>
-    public void Keep(Partition partition, in LogReadResult read)
+    /// <summary>Keeps the files of a read open until the response is sent.</summary>
+    public void Keep(Partition partition, in LogReadResult read, bool countsBytes)
     {
         if (read.Records.Size > 0)
         {
-            Bytes += read.Records.Size;
+            Bytes += countsBytes ? read.Records.Size : 0;
             _open.Add((partition, read));
         }
     }

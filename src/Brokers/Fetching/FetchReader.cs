@@ -7,6 +7,7 @@ using Compat.Replication.Partitions;
 using Compat.Replication.Throttling;
 using Compat.Wire;
 using Compat.Wire.Messages;
+using Compat.Wire.Records;
 
 namespace Compat.Brokers.Fetching;
 
@@ -114,6 +115,8 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
         bool endsAtBatch = plan.Replica is not null && plan.MinBytes <= 1;
         LogReadResult result = partition.Log.Read(
             target.FetchOffset, isThrottled ? 0 : Math.Min(target.MaxBytes, left), plan.Isolation, minOneBatch: read.Bytes == 0 && !isThrottled, endsAtBatch);
+        bool isEmptyEnd = result.Records.Size == RecordBatch.HeaderSize && plan.Replica is null
+            && EmptyBatches.Skip(ref result, partition.Log, plan, Math.Min(target.MaxBytes, left), minOneBatch: read.Bytes == 0);
         ErrorCode code = UnlessUnsureOfLogEnd(result.ErrorCode, plan, partition);
         if (code == ErrorCode.None && isArrival && plan.Replica is { } replica)
         {
@@ -130,7 +133,7 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
             return Failed(plan, target, code, read);
         }
 
-        read.Keep(partition, result);
+        read.Keep(partition, result, countsBytes: !isEmptyEnd);
         FetchResponse.PartitionData data = Describe(target, result);
         if (plan.Replica is not null)
         {

@@ -1,0 +1,65 @@
+using Compat.Log;
+using Compat.Wire;
+using Compat.Wire.Records;
+
+namespace Compat.Brokers.Fetching;
+
+/// <summary>
+/// Handles a consumer's read that finds only a batch without records, such as the one that keeps the end offset of a loaded partition.
+/// Java and librdkafka need it to reach the end. kafkajs and old sarama never pass it, and kafka-python 2.0 fails at it.
+/// </summary>
+internal static class EmptyBatches
+{
+    private const short VersionOfOldKafkaPython = 4;
+    private const int MaxSkipped = 16;
+
+    /// <summary>
+    /// Replaces such a read by the records that follow. True if none follow: the read must then not end the fetch's wait, or a client
+    /// that stays before the batch would fetch without a pause.
+    /// </summary>
+    public static bool Skip(ref LogReadResult read, PartitionLog log, FetchPlan plan, int maxBytes, bool minOneBatch)
+    {
+        for (int skipped = 0; skipped < MaxSkipped && OffsetAfter(read.Records) is { } next; skipped++)
+        {
+            if (next < log.EndFor(plan.Isolation))
+            {
+                read.Dispose();
+                read = log.Read(next, maxBytes, plan.Isolation, minOneBatch);
+                continue;
+            }
+
+            if (plan.ApiVersion <= VersionOfOldKafkaPython)
+            {
+                read.Dispose();
+                read = read with { Records = RecordsPayload.Empty };
+            }
+
+            return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>Null unless the records are exactly one empty batch.</summary>
+    private static long? OffsetAfter(RecordsPayload records)
+    {
+        if (records.Size != RecordBatch.HeaderSize)
+        {
+            return null;
+        }
+
+        Span<byte> bytes = stackalloc byte[RecordBatch.HeaderSize];
+        try
+        {
+            records.CopyTo(bytes);
+        }
+        catch (IOException)
+        {
+            // Sending the response meets the same failure and handles it.
+            return null;
+        }
+
+        RecordBatchHeader header = RecordBatchHeader.Read(bytes);
+        return header.SizeInBytes == RecordBatch.HeaderSize ? header.NextOffset : null;
+    }
+}
