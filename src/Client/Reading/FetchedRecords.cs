@@ -16,14 +16,18 @@ public sealed class FetchedRecords
 
     /// <summary>Selects the batches of a response to a fetch from an offset, and verifies their checksums.</summary>
     /// <exception cref="KafkaException">A batch is corrupt.</exception>
-    /// <exception cref="WireFormatException">The bytes are not batches of magic 2.</exception>
+    /// <exception cref="WireFormatException">The bytes are neither batches nor messages of an older format.</exception>
     public FetchedRecords(TopicPartition partition, long from, FetchResponse.PartitionData data)
     {
         (Partition, _from, NextOffset, HighWatermark, LastStableOffset) = (partition, from, from, data.HighWatermark, data.LastStableOffset);
         var upcoming = new Queue<FetchResponse.AbortedTransaction>((data.AbortedTransactions ?? []).OrderBy(transaction => transaction.FirstOffset));
         HashSet<long> abortedProducers = [];
-        foreach (RecordBatch batch in new RecordBatches(data.Records.Memory))
+        ReadOnlyMemory<byte> rest = data.Records.Memory;
+        while (RecordBatch.TryReadSize(rest.Span, out int size) && size <= rest.Length)
         {
+            ReadOnlyMemory<byte> entry = rest[..size];
+            rest = rest[size..];
+            RecordBatch batch = LegacyMessages.IsLegacy(entry.Span) ? LegacyMessages.ToBatch(entry) : new RecordBatch(entry);
             if (!batch.IsCrcValid())
             {
                 throw KafkaException.Of(partition, ErrorCode.InvalidRecord, $"the batch at offset {batch.BaseOffset} has a wrong checksum");
