@@ -37,7 +37,8 @@ public sealed record Tool(string Name, Func<Command> Declare, bool IsKafkaTool =
     }
 
     /// <summary>Runs the tool and returns its exit code.</summary>
-    public Task<int> RunAsync(IReadOnlyList<string> arguments, ToolContext context) => ToolRunner.RunAsync(Program, Declare(), arguments, context);
+    public Task<int> RunAsync(IReadOnlyList<string> arguments, ToolContext context) =>
+        ToolRunner.RunAsync(Program, Declare(), arguments, context, IsKafkaTool);
 }
 
 /// <summary>The one list of tools. Dispatch, help, links and completion follow from it. scripts/release.cs reads the names from its lines.</summary>

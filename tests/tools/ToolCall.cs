@@ -93,7 +93,10 @@ public sealed class ToolCall : IDisposable
     public void Interrupt() => _interruption.Cancel();
 
     /// <summary>Makes further writes to stdout fail, as after <c>| head</c>.</summary>
-    public void BreakPipe() => _out.IsBroken = true;
+    public void BreakPipe() => _out.Failure = "Broken pipe";
+
+    /// <summary>Makes further writes to stdout fail, as on a full disk.</summary>
+    public void FillDisk() => _out.Failure = "No space left on device";
 
     public void Dispose()
     {
@@ -106,7 +109,7 @@ public sealed class ToolCall : IDisposable
     {
         private readonly Lock _gate = new();
 
-        public bool IsBroken { get; set; }
+        public string? Failure { get; set; }
 
         public byte[] Bytes
         {
@@ -123,7 +126,12 @@ public sealed class ToolCall : IDisposable
         {
             lock (_gate)
             {
-                base.Write(IsBroken ? throw new IOException("Broken pipe") : buffer);
+                if (Failure is not null)
+                {
+                    throw new IOException(Failure);
+                }
+
+                base.Write(buffer);
             }
         }
     }

@@ -15,14 +15,16 @@ public static class ToolRunner
     /// <param name="tool">The declaration.</param>
     /// <param name="arguments">The arguments after the name.</param>
     /// <param name="context">The machine.</param>
-    public static async Task<int> RunAsync(string program, Command tool, IReadOnlyList<string> arguments, ToolContext context)
+    /// <param name="isKafkaTool">Whether the tool keeps Kafka's exit code 0 when its output cannot be written.</param>
+    public static async Task<int> RunAsync(
+        string program, Command tool, IReadOnlyList<string> arguments, ToolContext context, bool isKafkaTool = true)
     {
         var run = new ToolRun(new ParsedArguments(tool, arguments), context);
         try
         {
             if (Parse(program, tool, run) is { } answered)
             {
-                return answered;
+                return FlushOutput(run, answered, isKafkaTool);
             }
         }
         catch (UsageException e)
@@ -32,7 +34,7 @@ public static class ToolRunner
         }
 
         // On its own thread, a tool that blocks in a read or write cannot delay Ctrl+C.
-        Task<int> running = Task.Run(() => ExecuteAsync(program, tool, run));
+        Task<int> running = Task.Run(() => ExecuteAsync(program, tool, run, isKafkaTool));
         await ((Task)running).WaitAsync(context.Interrupted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!context.Interrupted.IsCancellationRequested)
         {
@@ -90,7 +92,7 @@ public static class ToolRunner
         return null;
     }
 
-    private static async Task<int> ExecuteAsync(string program, Command tool, ToolRun run)
+    private static async Task<int> ExecuteAsync(string program, Command tool, ToolRun run, bool isKafkaTool)
     {
         Command command = run.Arguments.Subcommand ?? tool;
         ToolException? failure = null;
@@ -123,17 +125,7 @@ public static class ToolRunner
             run.FinishJson(failure);
         }
 
-        if (!run.StandardOutput.Flush())
-        {
-            exitCode = exitCode != 0 ? exitCode : run.LenientExitCode;
-
-            // A reader such as head leaves on purpose, but a full disk must not go unnoticed.
-            if (run.StandardOutput.Failure!.Message is not "Broken pipe" and var cause)
-            {
-                run.Error.WriteLine($"The output is incomplete: {cause}");
-            }
-        }
-
+        exitCode = FlushOutput(run, exitCode, isKafkaTool);
         run.Error.Flush();
         run.Resources.ForEach(resource => resource.Dispose());
         foreach (KafkaClient client in run.Clients.ToArray())
@@ -142,6 +134,32 @@ public static class ToolRunner
         }
 
         return exitCode;
+    }
+
+    /// <summary>Returns the exit code, which a failed write may change.</summary>
+    private static int FlushOutput(ToolRun run, int exitCode, bool isKafkaTool)
+    {
+        if (run.StandardOutput.Flush())
+        {
+            return exitCode;
+        }
+
+        // A reader such as head leaves on purpose, but a full disk must not go unnoticed.
+        string cause = run.StandardOutput.Failure!.Message;
+        bool hasReaderLeft = cause == "Broken pipe";
+        if (!hasReaderLeft)
+        {
+            run.Error.WriteLine($"The output is incomplete: {cause}");
+        }
+
+        if (exitCode != 0)
+        {
+            return exitCode;
+        }
+
+        // Kafka's tools have no JSON output, so no script expects their exit code with it.
+        bool followsKafka = isKafkaTool && !run.IsJson;
+        return hasReaderLeft || followsKafka ? run.LenientExitCode : 1;
     }
 
     private static int ReportUsage(string program, Command tool, ToolRun run, ToolException error, string? firstLine)
