@@ -49,6 +49,10 @@ public sealed class RecordMaskTests : ISchemaLookup
     [InlineData(MaskType.Remove, "a", "Ann", "null")]
     [InlineData(MaskType.Mask, "a", "\0\0\0\0\u0001{\"a\":1}", "\0\0\0\0\u0001{\"a\":\"n\"}")]
     [InlineData(MaskType.Mask, "a", "\0\0\0\0\u0001\u0006Ann", "------Xxx")]
+    [InlineData(MaskType.Mask, "x.a", """{"X":{"A":"b","a":"c","a":"d"}}""", """{"X":{"A":"x","a":"x","a":"x"}}""")]
+    [InlineData(MaskType.Remove, "a", """["{\"a\":\"b","{\"a\":1} more","\"{\\\"a\\\":1}\""]""", """["","",""]""")]
+    [InlineData(MaskType.Remove, "x.a", """["User(A=b)","<a>b</a>","a\u0000:\u0000b","ba=1, a"]""", """["","","","ba=1, a"]""")]
+    [InlineData(MaskType.Remove, "a", "{\0\"\0a\0\"\0:\01\0}\0", "null")]
     public void Text_is_masked(MaskType type, string field, string value, string expected) =>
         Assert.Equal(expected, Encoding.UTF8.GetString(Mask(type, field, Encoding.UTF8.GetBytes(value))));
 
@@ -136,6 +140,16 @@ public sealed class RecordMaskTests : ISchemaLookup
         byte[] entry = [0x0B, 0x0A, 1, (byte)'k', 0x12, 3, 0x1A, 1, (byte)'A', 0x0C];
 
         Assert.Contains("\"more\":{\"k\":\"X\"}", Decode(Mask(MaskType.Mask, "k", WireFormat.WithPrefix(1, [2, 2, 0x32, (byte)entry.Length, .. entry]))));
+    }
+
+    [Fact]
+    public void Protobuf_loses_unknown_fields_and_Avro_with_trailing_bytes_is_masked_whole()
+    {
+        byte[] protobuf = Encode(SchemaType.Protobuf, Protobuf, """{"id":7}""");
+        Assert.Equal(protobuf, Mask(MaskType.Remove, "email", [.. protobuf, 0x7A, 3, .. "Ann"u8]));
+
+        byte[] avro = Encode(SchemaType.Avro, Avro, AvroOrder);
+        Assert.Equal("null"u8.ToArray(), Mask(MaskType.Remove, "email", [.. avro, .. "Ann"u8]));
     }
 
     [Fact]

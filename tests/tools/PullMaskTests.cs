@@ -13,7 +13,7 @@ public sealed class PullMaskTests(SharedKafka shared)
         await shared.Kafka.Topic(people).ProduceAsync("secret-ann", """{"cards":[{"pin":"secret"}],"total":12.50}""", [new("token", "secret"), new("trace", "1"), new("user", "Secret")]);
         await shared.Kafka.Topic(people).ProduceAsync(null, "secret text");
         await shared.Kafka.Topic(people).ProduceAsync("secret-ann", null);
-        await shared.Kafka.Topic(orders).ProduceAsync("1", """{"buyer":"secret-ann"}""");
+        await shared.Kafka.Topic(orders).ProduceAsync(null, """{"buyer":"secret-ann"}""");
         string rules = $$"""
             - { type: HASH, topicKeysPattern: {{people}} }
             - { type: MASK, fieldsNamePattern: "p.n|user" }
@@ -28,17 +28,57 @@ public sealed class PullMaskTests(SharedKafka shared)
         Assert.DoesNotContain("secret", file.Text, StringComparison.OrdinalIgnoreCase);
         string hash = file.Records[0].Key!;
         Assert.Equal(
-            [(hash, """{"cards":[{"pin":"xxxxxx"}],"total":12.50}""", "trace=1,user=Xxxxxx"), (null, "xxxxxx xxxx", ""), (hash, null, ""), ("1", $$"""{"buyer":"{{hash}}"}""", "")],
+            [(hash, """{"cards":[{"pin":"xxxxxx"}],"total":12.50}""", "trace=1,user=Xxxxxx"), (null, "xxxxxx xxxx", ""), (hash, null, ""), (null, $$"""{"buyer":"{{hash}}"}""", "")],
             file.Records.Select(record => (record.Key, record.Value, record.Headers)));
         Assert.Equal(
             $"""
             compat pull: mask.yaml:3: the rule matched only in part: no record has seller
             compat pull: mask.yaml:5: the rule matched nothing: no record has emial
             compat pull: mask.yaml:6: the rule matched nothing: its patterns fit no pulled topic
-            compat pull: 1 key(s) and value(s) of {people} were masked whole, because their fields cannot be read
+            compat pull: 1 value(s) of {people} were masked whole, because their fields cannot be read
 
             """,
             file.Result.Error);
+    }
+
+    [Fact]
+    public async Task Unreadable_keys_and_headers_are_masked_and_the_summary_names_each_topic()
+    {
+        string people = await shared.CreateTopicAsync();
+        string other = await shared.CreateTopicAsync();
+        foreach (string text in (string[])["\0\0\0\0\u0001\u000Csecret", "Struct{email=secret}", "Struct{email=secres}"])
+        {
+            await shared.Kafka.Topic(people).ProduceAsync(text, """{"email":"a","Email":"secret"}""", [new("original", text)]);
+        }
+
+        PulledFile file = await PulledFile.PullAsync(shared.Address, [people, other, "--strict"], "- { type: MASK, fields: [email] }");
+        PulledFile limited = await PulledFile.PullAsync(shared.Address, [people, other], $"- {{ type: MASK, topicValuesPattern: {people} }}");
+
+        Assert.DoesNotContain("secre", file.Text, StringComparison.Ordinal);
+        Assert.Equal(3, file.Records.DistinctBy(record => record.Key).Count());
+        Assert.Contains($"{people}: 3 whole key(s); Email, email in 3 value(s); original in 2 header(s); 1 whole header(s).", file.Result.Out);
+        Assert.Contains($"Not masked: {other}, because no record has a field", file.Result.Out);
+        Assert.Contains($"Not masked: {other}, because no rule applies", limited.Result.Out);
+    }
+
+    [Theory]
+    [InlineData("MASK", "k", "{}", "No user 'Ann@example.org'.", "header")]
+    [InlineData("REMOVE", "k", """{"to":"ann\u0040example.org"}""", "", "value")]
+    [InlineData("MASK", "k", """{"ann@example.org":1}""", "", "value")]
+    [InlineData("HASH", "ann@example.org", "{}", "", "key")]
+    [InlineData("MASK", "ann", """["joann@example.org","ann","example.org"]""", "", null)]
+    public async Task A_masked_value_that_remains_elsewhere_fails_in_strict_mode(string type, string key, string more, string header, string? part)
+    {
+        string topic = await shared.CreateTopicAsync();
+        await shared.Kafka.Topic(topic).ProduceAsync(key, $$"""{"email":"ann@example.org","more":{{more}}}""", [new("cause", header)]);
+        using var call = new ToolCall { Files = { ["mask.yaml"] = $"- {{ type: {type}, fields: [email], topicValuesPattern: '.*' }}" } };
+
+        ToolResult result = await call.StartAsync("pull", topic, "-b", shared.Address, "--mask", "mask.yaml", "--to", "a.tar", "--strict");
+
+        Assert.Equal(part is null ? 0 : 1, result.ExitCode);
+        Assert.Equal(part is null, File.Exists(Path.Combine(call.Directory, "a.tar")));
+        Assert.Equal(part is not null, result.Error.Contains($"such as email, elsewhere in a {part}"));
+        Assert.DoesNotContain("example.org", result.Error);
     }
 
     [Theory]

@@ -157,6 +157,63 @@ public sealed class PullToolTests(SharedKafka shared)
         Assert.Equal(3, file.Records.DistinctBy(record => record.Partition).Count());
     }
 
+    [Theory]
+    [InlineData("100kB", 70)]
+    [InlineData("6kB", 2)]
+    public async Task Last_keeps_the_newest_records_when_the_size_limit_cuts_it_short(string limit, int atLeast)
+    {
+        string topic = await shared.CreateTopicAsync();
+        await ProduceAsync(shared.Kafka, topic, 297, padding: 1000);
+
+        PulledFile file = await PulledFile.PullAsync(shared.Address, [topic, "--last", "250", "--max-bytes", limit]);
+
+        Assert.InRange(file.Records.Count, atLeast, 100);
+        Assert.Equal(Enumerable.Range(0, 297).TakeLast(file.Records.Count), file.Records.Select(record => (int)record.Offset));
+    }
+
+    [Fact]
+    public async Task Many_topics_share_their_requests()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync();
+        string[] topics = [.. Enumerable.Range(0, 40).Select(index => $"t{index}")];
+        foreach (string topic in topics)
+        {
+            await kafka.CreateTopicAsync(topic);
+            await kafka.Topic(topic).ProduceAsync(null, topic);
+        }
+
+        PulledFile file = await PulledFile.PullAsync(kafka.BootstrapServers, topics);
+
+        Assert.Equal(topics, file.Records.Select(record => record.Value));
+        Assert.InRange(kafka.Traffic.Count(request => request.Client == "compat-pull"), 1, 20);
+    }
+
+    [Fact]
+    public async Task Broker_defaults_become_topic_settings()
+    {
+        var defaults = new Dictionary<string, string> { ["log.cleanup.policy"] = "compact", ["log.retention.hours"] = "1" };
+        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions { Settings = defaults });
+        await kafka.CreateTopicAsync("orders");
+
+        PulledFile file = await PulledFile.PullAsync(kafka.BootstrapServers, ["orders"]);
+
+        Assert.Equal(new() { ["cleanup.policy"] = "compact", ["retention.ms"] = "3600000" }, file.State.Topics.Single().Settings);
+        Assert.Contains("became topic settings: cleanup.policy=compact, retention.ms=3600000", file.Result.Out);
+    }
+
+    [Fact]
+    public async Task A_share_group_keeps_its_start_offsets()
+    {
+        await using var setup = new GroupSetup(shared.Kafka);
+        string topic = await setup.TopicAsync();
+        await shared.RunAsync("share-groups", "--reset-offsets", "--group", topic, "--topic", topic, "--to-offset", "1", "--execute");
+
+        PulledFile file = await PulledFile.PullAsync(shared.Address, [topic, "--group", topic, "--group", "nobody"]);
+
+        Assert.True(Assert.Single(file.State.Groups).IsShareGroup);
+        Assert.Equal([1, 1], file.State.Groups[0].Positions.Select(position => position.Offset));
+    }
+
     [Fact]
     public async Task A_slow_pull_shows_progress_and_leaves_no_file_after_an_interrupt()
     {

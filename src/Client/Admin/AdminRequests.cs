@@ -40,12 +40,31 @@ public static class AdminRequests
     }
 
     /// <summary>The groups of all brokers. State and type are empty before Kafka 2.6 and 3.8.</summary>
-    public static async Task<List<ListGroupsResponse.ListedGroup>> ListGroupsAsync(this KafkaClient client, CancellationToken cancellation = default)
+    public static Task<List<ListGroupsResponse.ListedGroup>> ListGroupsAsync(
+        this KafkaClient client, CancellationToken cancellation = default) => ListGroupsAsync(client, onFailure: null, cancellation);
+
+    /// <summary>With <paramref name="onFailure"/>, a broker that fails is reported there and left out.</summary>
+    internal static async Task<List<ListGroupsResponse.ListedGroup>> ListGroupsAsync(
+        KafkaClient client, Action<int, KafkaException>? onFailure, CancellationToken cancellation)
     {
+        await client.DescribeTopicsAsync([], cancellation);
+        Dictionary<int, Task<ListGroupsResponse>> calls = client.Metadata.Brokers.Keys.Order()
+            .ToDictionary(id => id, id => client.SendAsync(new Destination.Broker(id), new ListGroupsRequest(), cancellation));
         List<ListGroupsResponse.ListedGroup> groups = [];
-        foreach ((int broker, ListGroupsResponse response) in await client.SendToAllAsync(client.Request(new ListGroupsRequest()), cancellation))
+        foreach ((int broker, Task<ListGroupsResponse> call) in calls)
         {
-            KafkaException.ThrowIfError(response.ErrorCode, $"the groups of broker {broker}");
+            ListGroupsResponse response;
+            try
+            {
+                response = await call;
+                KafkaException.ThrowIfError(response.ErrorCode, $"the groups of broker {broker}");
+            }
+            catch (KafkaException e) when (onFailure is not null)
+            {
+                onFailure(broker, e);
+                continue;
+            }
+
             groups.AddRange(response.Groups);
 
             // A later request for one of these groups needs no FindCoordinator.

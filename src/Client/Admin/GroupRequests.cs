@@ -12,8 +12,14 @@ public static class GroupRequests
     private delegate Task<List<GroupView>> Ask(Destination to, string type, List<string> ids);
 
     /// <summary>All groups, ordered by id, without members and offsets.</summary>
-    public static async Task<List<GroupView>> ListGroupViewsAsync(this KafkaClient client) =>
-        [.. (await client.ListGroupsAsync()).Select(GroupResponses.ToView).Select(group => WithCoordinator(client, group)).OrderBy(group => group.Id, StringComparer.Ordinal)];
+    /// <param name="client">The client.</param>
+    /// <param name="onFailure">Receives each broker that fails, whose groups are then left out. With null, the failure is thrown.</param>
+    public static async Task<List<GroupView>> ListGroupViewsAsync(this KafkaClient client, Action<int, KafkaException>? onFailure = null)
+    {
+        List<ListGroupsResponse.ListedGroup> listed = await AdminRequests.ListGroupsAsync(client, onFailure, default);
+        IEnumerable<GroupView> groups = listed.Select(group => WithCoordinator(client, GroupResponses.ToView(group)));
+        return [.. groups.OrderBy(group => group.Id, StringComparer.Ordinal)];
+    }
 
     /// <summary>Reads the state and the members of each group, in the given order. A group that is expected to be a consumer group may turn out to be classic.</summary>
     public static async Task<List<GroupView>> DescribeGroupsAsync(this KafkaClient client, List<GroupView> groups)

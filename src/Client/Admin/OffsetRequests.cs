@@ -90,6 +90,17 @@ public static class OffsetRequests
         return offsets;
     }
 
+    /// <summary>All start offsets of a share group. The offset is -1 where the group has not started.</summary>
+    public static async Task<Dictionary<TopicPartition, long>> ShareStartOffsetsAsync(
+        this KafkaClient client, string group, Destination coordinator, CancellationToken cancellation)
+    {
+        var request = new DescribeShareGroupOffsetsRequest { Groups = [new() { GroupId = group, Topics = null }] };
+        DescribeShareGroupOffsetsResponse response = await client.SendAsync(coordinator, request, cancellation);
+        List<GroupView> views = response.Groups.ConvertAll(GroupResponses.ToView);
+        views.ForEach(view => KafkaException.ThrowIfError(view.Error, $"group {group}"));
+        return views.SelectMany(view => view.Offsets).ToDictionary(each => each.Partition, each => each.Offset);
+    }
+
     /// <summary>Commits offsets for a group. Without a member id and generation, the group must be empty.</summary>
     public static async Task CommitOffsetsAsync(
         this KafkaClient client, string group, IReadOnlyDictionary<TopicPartition, long> offsets, string memberId = "", int generation = -1, CancellationToken cancellation = default)

@@ -13,7 +13,7 @@ public static class ReadOnlyRequests
     public static ReadOnlySpan<ApiKey> Keys =>
     [
         ApiKey.ApiVersions, ApiKey.SaslHandshake, ApiKey.SaslAuthenticate, ApiKey.Metadata, ApiKey.DescribeConfigs, ApiKey.ListOffsets, ApiKey.Fetch,
-        ApiKey.FindCoordinator, ApiKey.OffsetFetch,
+        ApiKey.FindCoordinator, ApiKey.OffsetFetch, ApiKey.DescribeShareGroupOffsets,
     ];
 
     internal static bool Allows(ApiKey key, short minVersion, object request)

@@ -184,6 +184,11 @@ public sealed class PartitionReader(KafkaClient client, ReaderOptions options) :
         long truncatedAt = data.DivergingEpoch.EndOffset;
         if (options.ResetTo is { } reset && (truncatedAt >= 0 || data.ErrorCode == ErrorCode.OffsetOutOfRange))
         {
+            if (IsAssigned(position))
+            {
+                options.OnReset?.Invoke(position.Partition, position.Offset);
+            }
+
             (position.Offset, position.LastEpoch) = (truncatedAt >= 0 ? Math.Min(truncatedAt, position.Offset) : reset, -1);
         }
         else if (truncatedAt >= 0)

@@ -21,6 +21,9 @@ public sealed record ReaderOptions
     /// </summary>
     public long? ResetTo { get; init; } = OffsetRequests.Latest;
 
+    /// <summary>Receives the partition and the offset that a reader leaves, because the log no longer has it.</summary>
+    public Action<TopicPartition, long>? OnReset { get; init; }
+
     /// <summary><c>fetch.max.wait.ms</c>.</summary>
     public int MaxWaitMs { get; init; } = 500;
 

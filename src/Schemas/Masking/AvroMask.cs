@@ -71,7 +71,7 @@ internal sealed class AvroMask(MaskSet rules, byte[] data)
     }
 
     private ReadOnlySpan<byte> MaskText(AvroType type, ulong selection, ReadOnlySpan<byte> text) => selection == 0
-        ? JsonMask.TryApply(rules, 0, text, out byte[]? masked) && masked is not null ? masked : text
+        ? rules.Apply(selection, text)
         : LogicalTypes.NameOf(type) switch
         {
             "decimal" => "\0"u8,

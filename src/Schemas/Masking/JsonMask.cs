@@ -10,9 +10,6 @@ namespace Compat.Schemas.Masking;
 /// <summary>Masks the fields of a JSON object or array. Other names, strings and numbers stay as they are written.</summary>
 internal sealed class JsonMask
 {
-    /// <summary>How often JSON may be inside a string of other JSON. A string that is deeper is masked whole.</summary>
-    private const int MaxEmbeddings = 4;
-
     private readonly ArrayBufferWriter<byte> _output = new();
     private readonly MaskSet _rules;
     private readonly int _embeddings;
@@ -30,6 +27,7 @@ internal sealed class JsonMask
             return false;
         }
 
+        int kept = rules.Repeats.Position;
         var mask = new JsonMask(rules, embeddings);
         var reader = new Utf8JsonReader(payload, new JsonReaderOptions { MaxDepth = SchemaLimits.MaxDepth });
         try
@@ -42,6 +40,7 @@ internal sealed class JsonMask
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
+            rules.Repeats.Rewind(kept);
             return false;
         }
 
@@ -49,7 +48,7 @@ internal sealed class JsonMask
         return true;
     }
 
-    private static bool IsContainer(ReadOnlySpan<byte> text) => text.Trim(" \t\r\n"u8) is [(byte)'{', .., (byte)'}'] or [(byte)'[', .., (byte)']'];
+    public static bool IsContainer(ReadOnlySpan<byte> text) => text.Trim(" \t\r\n"u8) is [(byte)'{', .., (byte)'}'] or [(byte)'[', .., (byte)']'];
 
     private void Copy(ref Utf8JsonReader reader, ulong selection)
     {
@@ -63,6 +62,7 @@ internal sealed class JsonMask
         }
         else if (selection == 0 || reader.TokenType == JsonTokenType.Null)
         {
+            _rules.Repeats.AddKept(reader.ValueSpan);
             _output.Write(reader.ValueSpan);
         }
         else if (_rules.OnlyHashes(selection) && Pseudonyms.NumberOf(reader.ValueSpan) is not null)
@@ -87,7 +87,7 @@ internal sealed class JsonMask
             {
                 if (_rules.Removes(ofItem))
                 {
-                    reader.Skip();
+                    Remove(ref reader, ofItem);
                     _isChanged = true;
                     continue;
                 }
@@ -116,15 +116,30 @@ internal sealed class JsonMask
         _output.Write(isObject ? "}"u8 : "]"u8);
     }
 
+    /// <summary>Skips a member or item, and notes its values.</summary>
+    private void Remove(ref Utf8JsonReader reader, ulong selection)
+    {
+        Utf8JsonReader removed = reader;
+        reader.Skip();
+        do
+        {
+            if (removed.TokenType is JsonTokenType.String or JsonTokenType.Number)
+            {
+                _rules.Note(selection, JsonText.Unescape(removed.ValueSpan));
+            }
+        }
+        while (removed.BytesConsumed < reader.BytesConsumed && removed.Read());
+    }
+
     /// <summary>Envelopes such as Debezium's hold a document as a string.</summary>
     private void CopyString(ReadOnlySpan<byte> escaped, ulong selection)
     {
         ReadOnlySpan<byte> text = JsonText.Unescape(escaped);
-        if (selection != 0 || (_embeddings == MaxEmbeddings && IsContainer(text)))
+        if (selection != 0)
         {
-            WriteMasked(selection != 0 ? _rules.Apply(selection, text) : default);
+            WriteMasked(_rules.Apply(selection, text));
         }
-        else if (text.Contains((byte)'{') && TryApply(_rules, 0, text, out byte[]? masked, _embeddings + 1) && masked is not null)
+        else if (FreeText.Mask(_rules, text, _embeddings) is { } masked)
         {
             WriteMasked(masked);
         }

@@ -25,7 +25,7 @@ public sealed class MaskRule(MaskType type)
     /// <summary>What it does.</summary>
     public MaskType Type => type;
 
-    /// <summary>Names at any depth, or the ends of paths, such as <c>customer.email</c>.</summary>
+    /// <summary>Names at any depth, or the ends of paths, such as <c>customer.email</c>. Case does not matter.</summary>
     public string[] Fields { get; init; } = [];
 
     /// <summary>Selects further fields by their name.</summary>
@@ -45,6 +45,20 @@ public sealed class MaskRule(MaskType type)
 
     /// <summary>Whether it names no field, and so selects all.</summary>
     public bool SelectsAll => Fields.Length == 0 && MatchesName is null;
+
+    /// <summary>Whether it selects a field of this name under some path.</summary>
+    internal bool MaySelect(string name)
+    {
+        foreach (string field in Fields)
+        {
+            if (field.AsSpan(field.LastIndexOf('.') + 1).Equals(name, StringComparison.OrdinalIgnoreCase))
+            {
+                return true;
+            }
+        }
+
+        return MatchesName?.Invoke(name) == true;
+    }
 
     internal string MaskCharacters(string text)
     {

@@ -69,13 +69,18 @@ internal sealed class ProtobufMask(MaskSet rules, FileSet files, byte[] data)
         {
             if (type.Index.Find(message.Number) is not { } field)
             {
+                rules.Tally.UnknownFields++;
                 continue;
             }
 
             ulong ofField = isWellKnown ? selection : rules.Enter(selection, field.Name, field.JsonName);
-            if (!rules.Removes(ofField) || field.Label == Label.Required)
+
+            // A removed field is read too, because its value may be repeated elsewhere.
+            int start = _output.Length;
+            CopyField(field, message, ofField, depth);
+            if (rules.Removes(ofField) && field.Label != Label.Required)
             {
-                CopyField(field, message, ofField, depth);
+                _output.Length = start;
             }
 
             if (!isWellKnown)
@@ -106,7 +111,7 @@ internal sealed class ProtobufMask(MaskSet rules, FileSet files, byte[] data)
         else if (value.Type == WireType.Delimited && field.Kind is FieldKind.String or FieldKind.Bytes)
         {
             ReadOnlySpan<byte> text = data.AsSpan(value.Start, value.End - value.Start);
-            _output.Bytes(field.Number, selection == 0 && JsonMask.TryApply(rules, 0, text, out byte[]? masked) && masked is not null ? masked : rules.Apply(selection, text));
+            _output.Bytes(field.Number, rules.Apply(selection, text));
         }
         else if (value.Type == WireType.Delimited && field.Kind.IsPackable())
         {
@@ -133,7 +138,11 @@ internal sealed class ProtobufMask(MaskSet rules, FileSet files, byte[] data)
         if (!rules.Removes(selection))
         {
             int start = _output.Open(entry.Number);
-            if (key.Number != 0)
+            if (key.Type == WireType.Delimited && type.Key.Kind == FieldKind.String)
+            {
+                _output.Bytes(type.Key.Number, data.AsSpan(key.Start, key.End - key.Start));
+            }
+            else if (key.Number != 0)
             {
                 CopyField(type.Key, key, 0, depth + 1);
             }

@@ -2,6 +2,7 @@ using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Platform;
 using Compat.Tools.Framework;
+using Compat.Tools.Reading;
 using Compat.Wire;
 
 namespace Compat.Tools.Looking;
@@ -36,18 +37,22 @@ internal static class LookTool
         List<string> problems = [];
         List<TopicMetadata> all = [.. (await client.DescribeTopicsAsync(null)).OrderBy(topic => topic.Name, StringComparer.Ordinal)];
         List<TopicMetadata> topics = all.FindAll(topic => name is null ? !topic.IsInternal || run.Arguments.Has("internal") : topic.Name == name);
-        List<GroupView> listed = await OrAsync(client.ListGroupViewsAsync(), [], "groups");
+        List<GroupView> listed = await OrAsync(ListGroupsAsync(client, all, problems), [], "groups");
         List<GroupView> asked = listed.FindAll(group => name is null || topics.Count > 0 || group.Id == name);
         List<GroupView> groups = await OrAsync(ReadGroupsAsync(client, asked), asked, "members and offsets of groups");
+        bool hasAllGroups = problems.Count == 0;
         groups.RemoveAll(group => name is not null && group.Id != name && !LookView.TopicsOf(group).Contains(name));
         problems.AddRange(groups.Where(group => group.Error != ErrorCode.None).Select(group => $"group {group.Id} is incomplete: {group.Error.Message()}"));
 
         List<TopicPartition> shown = [.. topics.SelectMany(topic => topic.TopicPartitions())];
-        var view = new LookView(
-            run,
-            groups,
-            await OrAsync(client.FindOffsetsAsync(shown, OffsetRequests.Earliest), [], "start offsets"),
-            await OrAsync(client.FindOffsetsAsync([.. shown, .. groups.SelectMany(LookView.PartitionsOf)], OffsetRequests.Latest), [], "end offsets"));
+        var starts = await OrAsync(OffsetsAsync(shown, OffsetRequests.Earliest), [], "start offsets");
+        List<TopicPartition> consumed = [.. groups.SelectMany(LookView.PartitionsOf).Except(shown)];
+        var ends = await OrAsync(OffsetsAsync([.. starts.Keys, .. consumed], OffsetRequests.Latest), [], "end offsets");
+        var view = new LookView(run, groups, starts, ends)
+        {
+            HasAllGroups = hasAllGroups,
+            Delayed = await OrAsync(DelayedRecords.CountAsync(client, ends, run.Interrupted), [], "delayed records"),
+        };
         GroupView? named = groups.Find(group => group.Id == name);
         if (name is null)
         {
@@ -66,10 +71,22 @@ internal static class LookTool
         if (name is not null && topics.Count == 0 && named is null)
         {
             string[] similar = [.. all.Select(topic => topic.Name).Union(listed.Select(group => group.Id)).Where(each => each.Contains(name, StringComparison.OrdinalIgnoreCase)).Limit(MaxSuggestions)];
-            throw new ToolException($"no topic or group is named {name}") { Advice = similar.Length == 0 ? null : OutputWriter.Escape($"Similar names: {string.Join(", ", similar)}") };
+            throw new ToolException(hasAllGroups ? $"no topic or group is named {name}" : $"no topic or reachable group is named {name}")
+            {
+                Advice = similar.Length == 0 ? null : OutputWriter.Escape($"Similar names: {string.Join(", ", similar)}"),
+            };
         }
 
         return problems.Count == 0 ? 0 : 1;
+
+        async Task<Dictionary<TopicPartition, long>> OffsetsAsync(List<TopicPartition> partitions, long timestamp)
+        {
+            // The tables show the state of single partitions, so only failed brokers are named.
+            AvailableOffsets found = await AvailableOffsets.ReadAsync(client, partitions, timestamp, run.Interrupted);
+            IEnumerable<KafkaException> failures = found.Failures.Values.Where(failure => failure.Partition is null).Distinct();
+            problems.AddRange(failures.Select(failure => $"some offsets are missing: {failure.Message}"));
+            return found.Offsets;
+        }
 
         // The overview must also work while a broker is down.
         async Task<T> OrAsync<T>(Task<T> part, T fallback, string subject)
@@ -84,6 +101,17 @@ internal static class LookTool
                 return fallback;
             }
         }
+    }
+
+    private static Task<List<GroupView>> ListGroupsAsync(KafkaClient client, List<TopicMetadata> topics, List<string> problems)
+    {
+        // No broker lists the groups of such a partition, and none reports an error.
+        if (topics.Find(topic => topic.Name == "__consumer_offsets") is { } offsets && offsets.Partitions.Any(each => each.LeaderId < 0))
+        {
+            problems.Add($"groups may be missing: a partition of {offsets.Name} has no leader");
+        }
+
+        return client.ListGroupViewsAsync((broker, error) => problems.Add($"the groups of broker {broker} are missing: {error.Message}"));
     }
 
     private static async Task<List<GroupView>> ReadGroupsAsync(KafkaClient client, List<GroupView> listed)

@@ -10,7 +10,14 @@ namespace Compat.Tools.Looking;
 /// <summary>The tables of <c>compat look</c>. In JSON, the member "kind" names the table of each row.</summary>
 internal sealed class LookView(ToolRun run, List<GroupView> groups, Dictionary<TopicPartition, long> starts, Dictionary<TopicPartition, long> ends)
 {
+    private const string OffsetsHeader = "OFFSETS";
+
     private bool _hasPrinted;
+
+    public required bool HasAllGroups { get; init; }
+
+    /// <summary>The offsets that are not due yet, by topic.</summary>
+    public required Dictionary<string, long> Delayed { get; init; }
 
     /// <summary>The partitions that a group has offsets for or is assigned.</summary>
     public static List<TopicPartition> PartitionsOf(GroupView group) =>
@@ -32,12 +39,16 @@ internal sealed class LookView(ToolRun run, List<GroupView> groups, Dictionary<T
 
     public void PrintTopics(List<TopicMetadata> topics)
     {
-        Table table = Create("topic", "TOPIC", "PARTITIONS", "REPLICAS", "RECORDS", "STATUS");
+        bool hasDelayed = topics.Exists(topic => Delayed.ContainsKey(topic.Name));
+        string[] headers = ["TOPIC", "PARTITIONS", "REPLICAS", OffsetsHeader, "STATUS"];
+        Table table = Create("topic", hasDelayed ? [.. headers, "DELAYED"] : headers);
         foreach (TopicMetadata topic in topics)
         {
             List<TopicPartition> partitions = topic.TopicPartitions();
-            long? records = partitions.Exists(each => RecordsOf(each) is null) ? null : partitions.Sum(RecordsOf);
-            table.Add(Named(topic.Name), partitions.Count, partitions.Count == 0 ? 0 : topic.Partitions[0].ReplicaNodes.Count, records, StatusOf(topic.Partitions));
+            long? offsets = partitions.Exists(each => OffsetsOf(each) is null) ? null : partitions.Sum(OffsetsOf);
+            int replicas = partitions.Count == 0 ? 0 : topic.Partitions[0].ReplicaNodes.Count;
+            object?[] cells = [Named(topic.Name), partitions.Count, replicas, offsets, StatusOf(topic.Partitions)];
+            table.Add(hasDelayed ? [.. cells, Delayed.GetValueOrDefault(topic.Name)] : cells);
         }
 
         Print(table, "No topics.");
@@ -62,17 +73,18 @@ internal sealed class LookView(ToolRun run, List<GroupView> groups, Dictionary<T
                 new Cell(topics.Count == 0 ? "-" : string.Join(',', topics), topics));
         }
 
-        Print(table, topic is null ? "No groups." : "No group reads this topic.");
+        string none = topic is null ? "No groups." : "No group reads this topic.";
+        Print(table, HasAllGroups ? none : "The groups are unknown, because a part of the cluster did not answer.");
     }
 
     public void PrintTopic(TopicMetadata topic)
     {
         PrintTopics([topic]);
-        Table table = Create("partition", "TOPIC", "PARTITION", "LEADER", "REPLICAS", "IN-SYNC", "START", "END", "RECORDS", "STATUS");
+        Table table = Create("partition", "TOPIC", "PARTITION", "LEADER", "REPLICAS", "IN-SYNC", "START", "END", OffsetsHeader, "STATUS");
         foreach (MetadataResponse.MetadataResponsePartition partition in topic.Partitions)
         {
             var each = new TopicPartition(topic.Name, partition.PartitionIndex);
-            table.Add(topic.Name, each.Partition, topic.LeaderOf(each.Partition), partition.ReplicaNodes, partition.IsrNodes, starts.Find(each), ends.Find(each), RecordsOf(each), StatusOf([partition]));
+            table.Add(topic.Name, each.Partition, topic.LeaderOf(each.Partition), partition.ReplicaNodes, partition.IsrNodes, starts.Find(each), ends.Find(each), OffsetsOf(each), StatusOf([partition]));
         }
 
         Print(table);
@@ -100,6 +112,10 @@ internal sealed class LookView(ToolRun run, List<GroupView> groups, Dictionary<T
         Print(table, "No offsets.");
     }
 
+    // Scripts read the number of offsets from the member "records".
+    private static Column ColumnOf(string header) =>
+        new(header, header.Length + 1) { Margin = 1, Key = header == OffsetsHeader ? "records" : null };
+
     private static Cell Named(string name) => new(name, name) { Color = Color.Cyan };
 
     private static Cell? LagCell(long? lag) => lag is null ? null : new Cell($"{lag}", lag) { Color = lag == 0 ? Color.Green : Color.Yellow };
@@ -110,14 +126,14 @@ internal sealed class LookView(ToolRun run, List<GroupView> groups, Dictionary<T
         : new Cell("ok", "ok") { Color = Color.Green };
 
     /// <summary>The span of offsets, which also counts transaction markers and records that compaction has removed.</summary>
-    private long? RecordsOf(TopicPartition partition) => ends.Find(partition) - starts.Find(partition);
+    private long? OffsetsOf(TopicPartition partition) => ends.Find(partition) - starts.Find(partition);
 
     /// <summary>A share group's lag also depends on its acknowledged records, so its coordinator computes it.</summary>
     private long? LagOf(GroupView group, OffsetView offset) =>
         group.Type == GroupView.Share ? offset.Lag : ends.Find(offset.Partition) is { } end ? Math.Max(0, end - offset.Offset) : null;
 
     private Table Create(string kind, params string[] headers) =>
-        new(TableLayout.Padded, Array.ConvertAll(headers, header => new Column(header, header.Length + 1) { Margin = 1 })) { Kind = kind, HasColors = true, StartsWithEmptyLine = _hasPrinted };
+        new(TableLayout.Padded, Array.ConvertAll(headers, ColumnOf)) { Kind = kind, HasColors = true, StartsWithEmptyLine = _hasPrinted };
 
     private void Print(Table table, string? none = null)
     {

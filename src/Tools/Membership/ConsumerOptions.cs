@@ -38,5 +38,5 @@ internal sealed class ConsumerOptions(ClientSettings settings, Action<string> wa
 
     public bool ExcludesInternalTopics { get; } = settings.Choice("exclude.internal.topics", "true", "false") != 1;
 
-    public ReaderOptions Reader { get; } = ReaderOptions.From(settings);
+    public ReaderOptions Reader { get; set; } = ReaderOptions.From(settings);
 }

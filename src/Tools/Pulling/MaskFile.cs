@@ -45,6 +45,12 @@ internal sealed class MaskFile
             Add(mask.Headers, entry, isByName || entry.Headers?.Invoke(topic) == true, masksWhole: false);
         }
 
+        // The first rule could make all plain keys equal, and compaction would then keep one record.
+        if (mask.Keys.Count is > 0 and < MaskSet.MaxRules)
+        {
+            mask.Keys.Add(new MaskRule(MaskType.Hash) { MatchesName = _ => false }, masksWhole: true);
+        }
+
         return mask.Keys.Count + mask.Values.Count + mask.Headers.Count == 0 ? null : _masks[topic] = mask;
 
         void Add(MaskSet set, Entry entry, bool applies, bool masksWhole)
@@ -57,7 +63,7 @@ internal sealed class MaskFile
         }
     }
 
-    /// <summary>Names what may not have been masked as the user expects. In strict mode, a rule or field without a match is an error.</summary>
+    /// <summary>Names what may not have been masked as the user expects. In strict mode, a possible leak is an error.</summary>
     public void Report(SavedState state)
     {
         foreach (Entry entry in _rules)
@@ -69,25 +75,22 @@ internal sealed class MaskFile
                 : null;
             if (problem is not null)
             {
-                string line = $"{entry.Node.Origin}: the rule {problem}";
-                PullReport.Warn(_run, _run.LenientExitCode == 0 ? line : throw new ToolException(line));
+                PullReport.WarnOrFail(_run, $"{entry.Node.Origin}: the rule {problem}");
             }
         }
 
         foreach (SavedTopic topic in state.Topics)
         {
-            RecordMask? mask = _masks.GetValueOrDefault(topic.Name);
-            if (mask is { Unreadable: > 0 })
+            if (_masks.TryGetValue(topic.Name, out RecordMask? mask))
             {
-                PullReport.Warn(_run, $"{mask.Unreadable} key(s) and value(s) of {topic.Name} were masked whole, because their fields cannot be read");
-            }
-
-            if (mask is { MayMergeKeys: true } && topic.Settings.GetValueOrDefault("cleanup.policy", "").Contains("compact", StringComparison.Ordinal))
-            {
-                PullReport.Warn(_run, $"compaction of {topic.Name} will merge the keys that the mask made equal; HASH keeps keys distinct");
+                MaskReport.Warn(_run, topic, mask);
             }
         }
     }
+
+    /// <summary>One line for each topic that says what was masked; none without <c>--mask</c>.</summary>
+    public IEnumerable<string> Summarize(SavedState state) =>
+        _rules.Count == 0 ? [] : state.Topics.Select(topic => MaskReport.Summarize(topic.Name, _masks.GetValueOrDefault(topic.Name)));
 
     private static Func<string, bool>? PatternOf(YamlNode? node) => node is null ? null
         : UserPattern.TryParse(node.Text, PatternDialect.Java, out UserPattern? pattern, out string? error)

@@ -9,12 +9,19 @@ namespace Compat.Tools.Pulling;
 /// Turns one partition's fetched batches into segments. It sends nothing itself: it says which offset it needs next.
 /// </summary>
 /// <remarks>
-/// Markers, compaction and filters leave offsets without a selected record, so the last N records are found in windows that go back and grow.
+/// The last N records are found in windows that go back from the last batch, so a copy that is cut short has the newest records.
+/// Markers, compaction and filters leave offsets without a selected record, so the windows grow.
 /// A window that might have too many records is counted before it is copied.
 /// </remarks>
 internal sealed class PartitionCopy
 {
-    private const int SmallestWindow = 1000;
+    private const int SmallestSparseWindow = 1000;
+
+    /// <summary>Older records may be larger, so a window has at most so many times the offsets of all windows before it.</summary>
+    private const int MaxGrowth = 8;
+
+    /// <summary>A window is planned for this part of the partition's share, because it may be read twice.</summary>
+    private const double PartOfShare = 1.0 / 3;
 
     /// <summary>A rebuilt batch is split at this size, because a compressed one can hold any amount.</summary>
     private const int MaxBatchBytes = 16 << 20;
@@ -23,7 +30,7 @@ internal sealed class PartitionCopy
     private readonly PullLimits _limits;
     private readonly SegmentSpool _spool;
     private SavedPartition _window = new();
-    private long _windowStart, _windowEnd, _windowRecords, _step = SmallestWindow;
+    private long _windowStart, _windowEnd, _windowRecords, _windowBytes;
     private long _counted, _toSkip;
     private bool _isCounting;
 
@@ -31,8 +38,8 @@ internal sealed class PartitionCopy
     public PartitionCopy(Slice slice, RecordRules? rules, PullLimits limits, SegmentSpool spool)
     {
         (Slice, _rules, _limits, _spool) = (slice, rules, limits, spool);
-        (_windowStart, _windowEnd) = (Math.Max(slice.Start, slice.End - (slice.Last ?? slice.End)), slice.End);
-        (Position, IsDone, slice.Saved.Start) = (_windowStart, _windowStart >= _windowEnd, slice.Saved.End);
+        slice.Saved.Start = slice.Saved.End;
+        OpenWindow(slice.Last is null ? slice.Start : slice.End - 1, slice.End);
     }
 
     public Slice Slice { get; }
@@ -65,6 +72,8 @@ internal sealed class PartitionCopy
         {
             if (!IsDone && batch.BaseOffset < _windowEnd)
             {
+                WidenWindowTo(batch);
+                _windowBytes += batch.SizeInBytes;
                 _limits.Read += batch.SizeInBytes;
                 Copy(batch, buffer);
             }
@@ -73,8 +82,32 @@ internal sealed class PartitionCopy
         SkipTo(fetched.NextOffset);
     }
 
-    /// <summary>Continues at a later offset.</summary>
-    public void SkipTo(long offset)
+    /// <summary>Continues at the log's new start. False if that would leave a hole after records that are already copied.</summary>
+    public bool TryStartAt(long logStart)
+    {
+        if (_windowRecords > 0 || MustBeWhole)
+        {
+            return false;
+        }
+
+        Slice.Start = logStart;
+        OpenWindow(logStart, _windowEnd);
+        return true;
+    }
+
+    /// <summary>Ends the copy early. With <c>--last</c>, a part of a window is dropped, because its newest records are missing.</summary>
+    public void CutShort()
+    {
+        if (Slice.Last is null)
+        {
+            KeepWindow();
+        }
+
+        IsDone = true;
+        IsCutShort = true;
+    }
+
+    private void SkipTo(long offset)
     {
         Position = offset;
         if (IsDone || Position < _windowEnd)
@@ -89,22 +122,49 @@ internal sealed class PartitionCopy
         }
 
         KeepWindow();
-        IsDone = Missing <= 0 || _windowStart <= Slice.Start;
-        _step = Math.Min(Math.Max(_step, Missing), _windowStart - Slice.Start);
-        (_windowStart, _windowEnd) = (_windowStart - _step, _windowStart);
-        (Position, _isCounting, _counted, _toSkip) = (_windowStart, _step > Missing, 0, 0);
-        _step = Math.Min(_step, long.MaxValue / 2) * 2;
+        OpenWindow(_windowStart - NextWindowSize(), _windowStart);
     }
 
-    /// <summary>Ends the copy early. A part of an earlier window is dropped, because it would leave a hole.</summary>
-    public void CutShort()
+    private void OpenWindow(long start, long end)
     {
-        if (Records == 0)
+        _windowStart = Math.Max(start, Slice.Start);
+        _windowEnd = end;
+        _windowBytes = 0;
+        _isCounting = _windowEnd - _windowStart > Missing;
+        _counted = 0;
+        _toSkip = 0;
+        Position = _windowStart;
+        IsDone = Missing <= 0 || _windowStart >= _windowEnd;
+    }
+
+    private long NextWindowSize()
+    {
+        long searched = Slice.End - _windowStart;
+        bool isSparse = Records < searched;
+        long wanted = isSparse ? Math.Max(Missing, Math.Max(searched, SmallestSparseWindow)) : Missing;
+        double bytesPerOffset = (_windowBytes + 1.0) / (_windowEnd - _windowStart);
+        double affordable = Math.Min(_limits.Share * PartOfShare / bytesPerOffset, (double)searched * MaxGrowth);
+        return (long)Math.Max(1, Math.Min(Math.Min(wanted, _windowStart), affordable));
+    }
+
+    /// <summary>Moves the window's start to that of its first batch, which would otherwise be read twice and split.</summary>
+    private void WidenWindowTo(in RecordBatch batch)
+    {
+        if (_isCounting || _windowBytes > 0 || Position != _windowStart || batch.BaseOffset >= _windowStart)
         {
-            KeepWindow();
+            return;
         }
 
-        IsDone = IsCutShort = true;
+        long start = Math.Max(Math.Max(batch.BaseOffset, Slice.Start), _windowEnd - Missing);
+        long room = _limits.MaxBytes - _limits.Written;
+        if (batch.SizeInBytes > room)
+        {
+            // The records differ in size, so only half of the room is planned.
+            start = Math.Max(start, batch.NextOffset - (room / 2 * batch.RecordCount / batch.SizeInBytes));
+        }
+
+        _windowStart = Math.Min(_windowStart, start);
+        Position = _windowStart;
     }
 
     private void KeepWindow()

@@ -27,6 +27,18 @@ internal sealed class PullLimits(ParsedArguments arguments, TimeProvider time)
     /// <summary>The records that were written.</summary>
     public long Records { get; set; }
 
+    /// <summary>The partitions that share the bytes that are left.</summary>
+    public int OpenPartitions { get; set; } = 1;
+
+    /// <summary>A partition's share of the bytes that are left.</summary>
+    public long Share => Math.Max(0, MaxBytes - Math.Max(Read, Written)) / OpenPartitions;
+
+    /// <summary>The size of a fetch: a tenth of a second's bytes, and no more than what is left.</summary>
+    public int FetchBytes => (int)Math.Clamp(Math.Min(Rate / 10, MaxBytes - Read), SmallestFetch, LargestFetch);
+
+    /// <summary>One partition's part of a fetch.</summary>
+    public int PartitionFetchBytes => (int)Math.Clamp(Share, SmallestFetch, FetchBytes);
+
     public double Seconds => time.GetElapsedTime(_start).TotalSeconds;
 
     public static string Text(long bytes) => bytes switch
@@ -36,9 +48,6 @@ internal sealed class PullLimits(ParsedArguments arguments, TimeProvider time)
         >= 1_000 => $"{JavaText.Fixed(bytes / 1e3, 1)} kB",
         _ => $"{bytes} bytes",
     };
-
-    /// <summary>The size of a fetch: a tenth of a second's bytes, and no more than a partition's share of what is left.</summary>
-    public int FetchBytes(int partitions) => (int)Math.Clamp(Math.Min(Rate / 10, (MaxBytes - Read) / partitions), SmallestFetch, LargestFetch);
 
     /// <summary>The pause after a response, whose request was sent at the given <see cref="Seconds"/>.</summary>
     public TimeSpan PauseAfter(long bytes, double sentAt)

@@ -1,5 +1,6 @@
 using Compat.Client.Cluster;
 using Compat.Log.States;
+using Compat.Platform;
 using Compat.Tools.Framework;
 using Compat.Wire;
 
@@ -26,6 +27,17 @@ internal sealed class PullReport : IDisposable
 
     public static void Warn(ToolRun run, string text) => run.Error.WriteLine($"compat pull: {OutputWriter.Escape(text)}");
 
+    /// <summary>Reports a doubt about the copy. In strict mode, it ends the pull before a file is written.</summary>
+    public static void WarnOrFail(ToolRun run, string text)
+    {
+        if (run.LenientExitCode != 0)
+        {
+            throw new ToolException(text);
+        }
+
+        Warn(run, text);
+    }
+
     public static void PrintPlan(ToolRun run, List<Slice> slices, Selection selection, PullLimits limits)
     {
         var table = new Table(TableLayout.Padded, new Column("TOPIC"), new Column("PARTITION"), new Column("OFFSETS"), new Column("END"));
@@ -47,12 +59,13 @@ internal sealed class PullReport : IDisposable
         run.Out.WriteLine("This dry run has read no record and written no file.");
     }
 
-    public void PrintSummary(List<PartitionCopy> copies, SavedState state, string path, long fileBytes)
+    public void PrintSummary(List<PartitionCopy> copies, SavedState state, List<string> notes, string path, long fileBytes)
     {
         Dispose();
         var table = new Table(TableLayout.Padded, new Column("TOPIC"), new Column("PARTITION"), new Column("OFFSETS"), new Column("RECORDS"));
         copies.ForEach(copy => table.Add(copy.Slice.Partition.Topic, copy.Slice.Partition.Partition, Range(copy.Slice.Saved.Start, copy.LastOffset), copy.Records));
         _run.Print(table);
+        notes.ForEach(note => _run.Out.WriteLine(OutputWriter.Escape(note)));
         state.Groups.ForEach(group => _run.Out.WriteLine($"Group {_run.OneLine(group.Id)} keeps {group.Positions.Count} position(s)."));
         if (_run.Arguments.Text("schemas") is not null)
         {
@@ -64,7 +77,9 @@ internal sealed class PullReport : IDisposable
             _run.Out.WriteLine($"These partitions were cut short by --max-bytes {_run.Arguments.Text("max-bytes")}: {string.Join(", ", cut.Select(copy => copy.Slice.Partition.ToString()))}");
         }
 
-        _run.Out.WriteLine($"Wrote {copies.Sum(copy => copy.Records)} record(s) to {path} ({PullLimits.Text(fileBytes)}). Start a broker with: compat --from {path}");
+        string argument = OperatingSystem.IsWindows() ? $"\"{path}\"" : ShellQuoting.Quote(path);
+        _run.Out.WriteLine($"Wrote {copies.Sum(copy => copy.Records)} record(s) to {path} ({PullLimits.Text(fileBytes)}). "
+            + $"Start a broker with: compat --from {argument}");
     }
 
     public void Dispose() => _timer.Dispose();

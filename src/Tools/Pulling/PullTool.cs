@@ -4,6 +4,7 @@ using Compat.Schemas.Formats;
 using Compat.Schemas.Registry;
 using Compat.Schemas.Remote;
 using Compat.Tools.Framework;
+using Compat.Tools.Reading;
 using Compat.Tools.Registry;
 using Compat.Wire;
 
@@ -33,7 +34,7 @@ internal static class PullTool
             Option.Value("key", "TEXT", "only records with this key, or with one of these").Repeated(),
             Option.Value("header", "NAME=VALUE", "only records with this header").Repeated(),
             Option.Value("where", "FILTER", "only records that fit a filter, such as customer.id=7").Repeated(),
-            Option.Value("group", "GROUP", "keep the positions of this consumer group").Repeated(),
+            Option.Value("group", "GROUP", "keep the positions of this consumer or share group").Repeated(),
             Option.OptionalValue("schemas", "URL", "add the topic _schemas, or from the registry at URL the schemas that the records name").TakesOnly(RegistrySetup.IsUrl),
             Option.Value("mask", "FILE", "YAML file with rules that remove, replace, mask or hash fields"),
             RegistrySetup.RegistryOption("read Avro and Protobuf for --mask, --key and --where; --schemas URL does that too"),
@@ -67,11 +68,14 @@ internal static class PullTool
             using SegmentSpool? spool = path is null ? null : new SegmentSpool(run.Files.FullPath(path));
             KafkaClient client = await run.ConnectAsync(properties, failure: null, isReadOnly: true);
             await client.ConnectAsync(run.Interrupted);
-            var source = new SourceCluster(run, client);
+            var watch = new LogWatch(client, run.Interrupted);
+            var source = new SourceCluster(run, client, watch);
             await source.DescribeAsync(topics, withSchemas: arguments.Has("schemas") && !schemas.IsExported);
+            List<string> notes = await SourceSettings.ReadAsync(run, client, source.State.Topics);
 
             // Positions come first, so that none lies behind its partition's end.
-            await source.ReadGroupsAsync(arguments.All("group"));
+            var groups = new SourceGroups(run, client, source.State);
+            await groups.ReadAsync(arguments.All("group"));
             List<Slice> slices = await source.SelectAsync(selection);
             if (spool is null)
             {
@@ -87,14 +91,15 @@ internal static class PullTool
                 copies.AddRange(topic.Select(slice => new PartitionCopy(slice, rules, limits, spool)));
             }
 
-            await new SliceReader(client, limits, properties.GetValueOrDefault("client.rack", ""), run.Interrupted).ReadAsync(copies, report);
+            await new SliceReader(run, client, limits, watch, properties.GetValueOrDefault("client.rack", "")).ReadAsync(copies, report);
             schemas.Export(source.State, spool);
-            source.MovePositions();
+            groups.MovePositions();
             schemas.Report();
             masks.Report(source.State);
+            notes.AddRange(masks.Summarize(source.State));
             report.Stage = $"writing {path}";
             long bytes = StateWriter.WriteFile(source.State, run.Files.FullPath(path!), run.Time.GetUtcNow().ToUnixTimeMilliseconds(), run.Interrupted);
-            report.PrintSummary(copies, source.State, path!, bytes);
+            report.PrintSummary(copies, source.State, notes, path!, bytes);
             return 0;
         }
         catch (Exception e) when (e is KafkaException or RegistryClientException or RegistryException or SchemaException or WireFormatException)

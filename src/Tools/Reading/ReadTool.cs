@@ -1,4 +1,5 @@
 using System.Globalization;
+using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Reading;
 using Compat.Tools.Formatting;
@@ -53,10 +54,27 @@ internal static class ReadTool
         (long? last, long? offset, int? partition) = (CountOf(arguments, "last"), CountOf(arguments, "offset"), arguments.Int("partition"));
 
         var options = new ConsumerOptions(new ClientSettings(properties), run.Warn);
+        bool isIncomplete = false;
+        options.Reader = options.Reader with
+        {
+            OnReset = (lost, at) => ReportGap($"{lost} no longer has offset {at}: records were deleted before they were read"),
+        };
         KafkaClient client = await run.ConnectAsync(properties, "the client settings cannot be used");
         await client.ConnectAsync(run.Interrupted);
-        var ranges = new TopicRanges(client, options.Reader, run.Interrupted);
-        await ranges.SelectAsync(await PartitionsAsync(client, name, partition), since, until, offset);
+        var watch = new LogWatch(client, run.Interrupted);
+        List<TopicPartition> partitions = await PartitionsAsync(client, watch, name, partition);
+        AvailableOffsets ends = await AvailableOffsets.ReadAsync(client, partitions, OffsetRequests.Latest, run.Interrupted);
+
+        // If no partition is available, nothing is gained by leaving them out, so the command waits.
+        HashSet<TopicPartition> skipped = ends.Offsets.Count > 0 ? [.. ends.Failures.Keys] : [];
+        foreach (TopicPartition each in skipped)
+        {
+            ReportGap($"the records of partition {each.Partition} are missing: {ends.Failures[each].Message}");
+        }
+
+        Dictionary<string, long> delayed = await DelayedRecords.CountAsync(client, ends.Offsets, run.Interrupted);
+        var ranges = new TopicRanges(client, options.Reader, watch, run.Interrupted);
+        await ranges.SelectAsync([.. partitions.Except(skipped)], since, until, offset);
         if (last is { } count)
         {
             await ranges.KeepLastAsync(count);
@@ -66,12 +84,38 @@ internal static class ReadTool
         await ranges.ScanAsync(printer.Print);
         printer.Flush();
         printer.SortsByTime = false;
+        if (!run.Out.IsClosed && await watch.FindChangeAsync() is { } change)
+        {
+            ReportGap(change);
+        }
+
+        if (delayed.TryGetValue(name, out long hidden))
+        {
+            run.Error.WriteLine($"compat read: {hidden} delayed record(s) are not due yet, because the topic has {DelayedRecords.Setting}.");
+        }
+
         if (arguments.Has("follow"))
         {
-            var consumer = new Consumer(client, options, new SoleMember(client, options, new Subscription(name), partition)) { StartOf = ranges.EndOf };
+            long startOfSkipped = (last ?? since ?? offset) is null ? OffsetRequests.Earliest : OffsetRequests.Latest;
+            var consumer = new Consumer(client, options, new SoleMember(client, options, new Subscription(name), partition))
+            {
+                StartOf = each => skipped.Contains(each) ? startOfSkipped : ranges.EndOf(each),
+            };
             await FollowAsync(run, consumer, printer);
         }
 
+        int exitCode = ReportUndecoded(run, decoder);
+        return isIncomplete ? 1 : exitCode;
+
+        void ReportGap(string text)
+        {
+            isIncomplete = true;
+            run.Error.WriteLine($"compat read: {text}");
+        }
+    }
+
+    private static int ReportUndecoded(ToolRun run, LenientDecoder? decoder)
+    {
         if (decoder is not { Undecoded: > 0 })
         {
             return 0;
@@ -114,9 +158,10 @@ internal static class ReadTool
         return properties;
     }
 
-    private static async Task<List<TopicPartition>> PartitionsAsync(KafkaClient client, string name, int? partition)
+    private static async Task<List<TopicPartition>> PartitionsAsync(KafkaClient client, LogWatch watch, string name, int? partition)
     {
         TopicMetadata topic = await client.FindTopicAsync(name) ?? throw new ToolException($"topic {name} does not exist") { Advice = "compat look lists the topics." };
+        watch.NoteTopic(topic);
         return partition is not { } only ? topic.TopicPartitions()
             : topic.Has(only) ? [new TopicPartition(name, only)]
             : throw new ToolException($"topic {name} has no partition {only}; its last one is {topic.Partitions.Count - 1}");

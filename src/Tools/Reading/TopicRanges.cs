@@ -11,7 +11,7 @@ namespace Compat.Tools.Reading;
 internal delegate bool RecordVisitor(in Record record, FetchedRecords source);
 
 /// <summary>A range of offsets in each partition of a topic.</summary>
-internal sealed class TopicRanges(KafkaClient client, ReaderOptions options, CancellationToken cancellation)
+internal sealed class TopicRanges(KafkaClient client, ReaderOptions options, LogWatch watch, CancellationToken cancellation)
 {
     private const int MostToSort = 10_000;
 
@@ -26,7 +26,7 @@ internal sealed class TopicRanges(KafkaClient client, ReaderOptions options, Can
     /// <summary>Selects what the partitions hold now, between two times or from an offset.</summary>
     public async Task SelectAsync(List<TopicPartition> partitions, long? since, long? until, long? offset)
     {
-        Dictionary<TopicPartition, long> ends = await OffsetsAsync(partitions, OffsetRequests.Latest);
+        Dictionary<TopicPartition, long> ends = await watch.ReadEndsAsync(partitions, options.ReadCommitted);
         Dictionary<TopicPartition, long> starts = await OffsetsAsync(partitions, since ?? OffsetRequests.Earliest);
         Dictionary<TopicPartition, long> limits = until is { } time ? await OffsetsAsync(partitions, time) : ends;
         _ranges = partitions.ConvertAll(partition =>
@@ -93,6 +93,7 @@ internal sealed class TopicRanges(KafkaClient client, ReaderOptions options, Can
         while (ends.Count > 0)
         {
             FetchedRecords records = await reader.ReadAsync(cancellation);
+            watch.NoteRecords(records);
             long end = ends[records.Partition];
             foreach (Record record in records)
             {
@@ -102,13 +103,25 @@ internal sealed class TopicRanges(KafkaClient client, ReaderOptions options, Can
                 }
             }
 
-            // The end moves back if the log is truncated meanwhile.
-            if (records.NextOffset >= Math.Min(end, records.HighWatermark))
+            if (records.NextOffset >= end || await IsTruncatedAsync(records, end))
             {
                 ends.Remove(records.Partition);
                 reader.Unassign(records.Partition);
             }
         }
+    }
+
+    /// <summary>A new leader's high watermark may only be behind. ListOffsets waits until it has caught up (KIP-207).</summary>
+    private async Task<bool> IsTruncatedAsync(FetchedRecords records, long end)
+    {
+        if (records.NextOffset < records.HighWatermark
+            || await client.ListOffsetAsync(records.Partition, OffsetRequests.Latest, cancellation: cancellation) >= end)
+        {
+            return false;
+        }
+
+        options.OnReset?.Invoke(records.Partition, records.NextOffset);
+        return true;
     }
 
     /// <summary>The offset is the largest number if no record is as new as the timestamp.</summary>
