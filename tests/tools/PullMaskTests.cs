@@ -52,11 +52,13 @@ public sealed class PullMaskTests(SharedKafka shared)
         }
 
         PulledFile file = await PulledFile.PullAsync(shared.Address, [people, other, "--strict"], "- { type: MASK, fields: [email] }");
-        PulledFile limited = await PulledFile.PullAsync(shared.Address, [people, other], $"- {{ type: MASK, topicValuesPattern: {people} }}");
+        PulledFile limited = await PulledFile.PullAsync(
+            shared.Address, [people, other], $"- {{ type: MASK, topicValuesPattern: {people} }}");
 
         Assert.DoesNotContain("secre", file.Text, StringComparison.Ordinal);
         Assert.Equal(3, file.Records.DistinctBy(record => record.Key).Count());
-        Assert.Contains($"{people}: 3 whole key(s); Email, email in 3 value(s); original in 2 header(s); 1 whole header(s).", file.Result.Out);
+        Assert.Contains(
+            $"{people}: 3 whole key(s); Email, email in 3 value(s); original in 2 header(s); 1 whole header(s).", file.Result.Out);
         Assert.Contains($"Not masked: {other}, because no record has a field", file.Result.Out);
         Assert.Contains($"Not masked: {other}, because no rule applies", limited.Result.Out);
     }
@@ -67,7 +69,8 @@ public sealed class PullMaskTests(SharedKafka shared)
     [InlineData("MASK", "k", """{"ann@example.org":1}""", "", "value")]
     [InlineData("HASH", "ann@example.org", "{}", "", "key")]
     [InlineData("MASK", "ann", """["joann@example.org","ann","example.org"]""", "", null)]
-    public async Task A_masked_value_that_remains_elsewhere_fails_in_strict_mode(string type, string key, string more, string header, string? part)
+    public async Task A_masked_value_that_remains_elsewhere_fails_in_strict_mode(
+        string type, string key, string more, string header, string? part)
     {
         string topic = await shared.CreateTopicAsync();
         await shared.Kafka.Topic(topic).ProduceAsync(key, $$"""{"email":"ann@example.org","more":{{more}}}""", [new("cause", header)]);

@@ -15,7 +15,8 @@ internal static class LegacyMessages
     private const int LogAppendTimeBit = 0x08;
 
     /// <summary>Whether a whole entry of a log is such a message.</summary>
-    public static bool IsLegacy(ReadOnlySpan<byte> entry) => entry.Length > MagicPosition && entry[MagicPosition] < RecordBatch.CurrentMagic;
+    public static bool IsLegacy(ReadOnlySpan<byte> entry) =>
+        entry.Length > MagicPosition && entry[MagicPosition] < RecordBatch.CurrentMagic;
 
     /// <summary>A batch with the same offsets, timestamps and codec.</summary>
     /// <exception cref="WireFormatException">The message is damaged.</exception>

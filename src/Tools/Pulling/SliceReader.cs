@@ -111,7 +111,9 @@ internal sealed class SliceReader(ToolRun run, KafkaClient client, PullLimits li
         var request = new FetchRequest
         {
             MaxWaitMs = 500,
-            MinBytes = 1,
+
+            // The leader has the offsets already, but a follower may have to wait for them.
+            MinBytes = asked[0].Replica >= 0 ? 1 : 0,
             MaxBytes = limits.FetchBytes,
             IsolationLevel = 1,
             RackId = asked[0].HasReplicaFailed ? "" : rack,

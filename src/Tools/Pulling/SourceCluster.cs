@@ -81,7 +81,8 @@ internal sealed class SourceCluster(ToolRun run, KafkaClient client, LogWatch wa
     /// <summary>A partition that is not copied keeps only its end, so the pull does not depend on its leader.</summary>
     private async Task KeepEndsAsync(List<Slice> others)
     {
-        var ends = await AvailableOffsets.ReadAsync(client, others.Select(slice => slice.Partition), OffsetRequests.Latest, run.Interrupted);
+        IEnumerable<TopicPartition> partitions = others.Select(slice => slice.Partition);
+        AvailableOffsets ends = await AvailableOffsets.ReadAsync(client, partitions, OffsetRequests.Latest, run.Interrupted);
         foreach (Slice slice in others)
         {
             slice.Saved.End = ends.Offsets.GetValueOrDefault(slice.Partition);

@@ -49,7 +49,8 @@ internal sealed class SourceGroups(ToolRun run, KafkaClient client, SavedState s
             {
                 SavedPosition position = group.Positions[i];
                 SavedPartition partition = _topics[position.Topic].Partitions[position.Partition];
-                group.Positions[i] = new SavedPosition(position.Topic, position.Partition, Math.Clamp(position.Offset, partition.Start, partition.End));
+                long offset = Math.Clamp(position.Offset, partition.Start, partition.End);
+                group.Positions[i] = new SavedPosition(position.Topic, position.Partition, offset);
             }
         }
     }

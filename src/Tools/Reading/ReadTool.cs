@@ -91,7 +91,7 @@ internal static class ReadTool
 
         if (delayed.TryGetValue(name, out long hidden))
         {
-            run.Error.WriteLine($"compat read: {hidden} delayed record(s) are not due yet, because the topic has {DelayedRecords.Setting}.");
+            run.Error.WriteLine($"compat read: {hidden} delayed record(s) are not due yet; the topic has {DelayedRecords.Setting}.");
         }
 
         if (arguments.Has("follow"))

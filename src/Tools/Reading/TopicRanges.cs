@@ -15,6 +15,9 @@ internal sealed class TopicRanges(KafkaClient client, ReaderOptions options, Log
 {
     private const int MostToSort = 10_000;
 
+    /// <summary>The offsets of a scan exist already, so a broker waits only where they have no records.</summary>
+    private const int ScanWaitMs = 20;
+
     private List<OffsetRange> _ranges = [];
 
     /// <summary>Whether the records come from several partitions, and are few enough to be merged by time.</summary>
@@ -82,7 +85,7 @@ internal sealed class TopicRanges(KafkaClient client, ReaderOptions options, Log
 
     private async Task ScanAsync(List<OffsetRange> ranges, RecordVisitor visit)
     {
-        await using var reader = new PartitionReader(client, options);
+        await using var reader = new PartitionReader(client, options with { MaxWaitMs = ScanWaitMs });
         Dictionary<TopicPartition, long> ends = [];
         foreach (OffsetRange range in ranges.Where(range => range.Size > 0))
         {
