@@ -43,6 +43,7 @@ public class KafkaConfigTableTests
         "org.apache.kafka.sasl.oauthbearer.allowed.files", "metrics.host", "metrics.port", "delivery.delay.ms",
         "errors.deadletterqueue.keep.record.enable", "share.release.backoff.mode", "share.release.backoff.ms", "share.release.backoff.max.ms",
         "zookeeper.connect", "zookeeper.session.timeout.ms", "zookeeper.connection.timeout.ms", "zookeeper.controller.address",
+        "schema.registry.validate.new.schemas",
         "schema.registry.listeners", "schema.registry.security.listener", "schema.registry.compatibility.level", "console.access", "console.hosts",
         "create.topics", "init.from", "init.partitioner", "sasl.oauthbearer.expected.token.type",
     ];

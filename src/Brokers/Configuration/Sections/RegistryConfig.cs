@@ -26,6 +26,9 @@ public sealed class RegistryConfig(SettingReader read)
         OneOfIgnoringCase("NONE", "BACKWARD", "BACKWARD_TRANSITIVE", "FORWARD", "FORWARD_TRANSITIVE", "FULL", "FULL_TRANSITIVE"),
         "Compatibility level of subjects for which the schema registry stores none.").ToUpperInvariant();
 
+    public bool ValidatesNewSchemas { get; } = read.Bool("schema.registry.validate.new.schemas", true,
+        "Whether the schema registry refuses new Avro schemas with invalid defaults or namespaces. False accepts them, as Confluent 7 does.");
+
     /// <summary>The registry's listeners. The name of each is its scheme, http or https.</summary>
     public IReadOnlyList<ListenerEndpoint> Listeners { get; private set; } = [];
 
