@@ -90,6 +90,30 @@ public sealed class CauseTests : IDisposable
     }
 
     [Fact]
+    public async Task A_missing_client_certificate_fails_every_time_without_a_hang()
+    {
+        await using TestKafka kafka = await StartSecuredAsync("SSL", "ssl.client.auth=required");
+
+        // The alert races with the first request.
+        for (int i = 0; i < 8; i++)
+        {
+            await AssertFailsAsync(kafka, ErrorCode.InvalidConfig, "requires a client certificate", ["security.protocol=SSL", .. Trust])
+                .WaitAsync(Eventually.Patience);
+        }
+    }
+
+    [Theory]
+    [InlineData("TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384,TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384")]
+    [InlineData("TLS_AES_256_GCM_SHA384")]
+    public async Task Cipher_suites_of_only_one_TLS_version_work_on_both_sides(string suites)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "other systems choose the suites");
+        await using TestKafka kafka = await StartSecuredAsync("SSL", $"ssl.cipher.suites={suites}");
+        await using KafkaClient client = kafka.Connect(["security.protocol=SSL", $"ssl.cipher.suites={suites}", .. Trust]);
+        Assert.Empty(await client.ListGroupsAsync());
+    }
+
+    [Fact]
     public async Task Each_kind_of_login_works_over_TLS()
     {
         await using TestKafka kafka = await StartSecuredAsync("SASL_SSL");
@@ -134,7 +158,7 @@ public sealed class CauseTests : IDisposable
         Assert.Equal(error, failure.Error);
     }
 
-    private async Task<TestKafka> StartSecuredAsync(string protocol)
+    private async Task<TestKafka> StartSecuredAsync(string protocol, string setting = "ssl.client.auth=none")
     {
         await Authority.PrepareAsync(["localhost", "127.0.0.1"]);
         const string Prefix = "listener.name.plaintext.";
@@ -142,6 +166,7 @@ public sealed class CauseTests : IDisposable
         {
             Settings = Pairs(
                 $"listener.security.protocol.map=PLAINTEXT:{protocol},CONTROLLER:PLAINTEXT",
+                setting,
                 "ssl.keystore.type=PEM",
                 $"ssl.keystore.location={Authority.ServerFile}",
                 "sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256,OAUTHBEARER",

@@ -22,10 +22,23 @@ public class PeerLinkTests
         Assert.True(channel.IsDisposed);
     }
 
+    [Fact]
+    public async Task Break_fails_all_pending_requests_even_if_closing_the_channel_throws()
+    {
+        var link = new PeerLink(new UnwatchedChannel { FailsToClose = true }, "1", TimeProvider.System);
+        var pending = Task.WhenAll(link.AskAsync(new ApiVersionsRequest(), 0), link.AskAsync(new ApiVersionsRequest(), 0));
+
+        link.Break("an alert");
+
+        Assert.All(await pending, answer => Assert.Equal("an alert", answer.Reason));
+    }
+
     /// <summary>Behaves like a polled socket after <c>fs.epoll.max_user_watches</c> is reached.</summary>
     private sealed class UnwatchedChannel : IByteChannel
     {
         public const string Reason = "epoll failed with error 28.";
+
+        public bool FailsToClose { get; init; }
 
         public bool IsDisposed { get; private set; }
 
@@ -43,6 +56,10 @@ public class PeerLinkTests
 
         public void Abort()
         {
+            if (FailsToClose)
+            {
+                throw new InvalidDataException();
+            }
         }
 
         public void Dispose() => IsDisposed = true;

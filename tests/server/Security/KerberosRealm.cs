@@ -11,6 +11,8 @@ public sealed class KerberosRealm : IDisposable
 
     public string Config => PathOf("krb5.conf");
 
+    public string Kdc => $"127.0.0.1:{_port[0]}";
+
     private Dictionary<string, string> Variables => new() { ["KRB5_CONFIG"] = Config, ["KRB5_KDC_PROFILE"] = Config };
 
     public string PathOf(string file) => Path.Combine(_directory.Path, file);
@@ -62,7 +64,6 @@ public sealed class KerberosRealm : IDisposable
 
     private async Task<ChildProcess> StartAsync()
     {
-        string address = $"127.0.0.1:{_port[0]}";
         await File.WriteAllTextAsync(Config, $$"""
             [libdefaults]
             default_realm = COMPAT.TEST
@@ -72,10 +73,10 @@ public sealed class KerberosRealm : IDisposable
             udp_preference_limit = 1
             [kdcdefaults]
             kdc_listen = ""
-            kdc_tcp_listen = {{address}}
+            kdc_tcp_listen = {{Kdc}}
             [realms]
             COMPAT.TEST = {
-              kdc = {{address}}
+              kdc = {{Kdc}}
               database_name = {{PathOf("principals")}}
               key_stash_file = {{PathOf("stash")}}
             }

@@ -9,6 +9,33 @@ namespace Compat.Server.Tests.Security;
 public sealed class KerberosTests(KerberosRealm realm) : IClassFixture<KerberosRealm>, IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
+    private string _realmOptions = $"-Djava.security.krb5.conf={realm.Config}";
+    private string _replayFolder = "";
+
+    [Fact]
+    public async Task Nodes_and_clients_log_in_with_the_realm_and_KDC_of_Java_options()
+    {
+        await realm.RequireAsync();
+        string withoutRealm = Path.Combine(_directory.Path, "krb5.conf");
+        await File.WriteAllTextAsync(withoutRealm, "[libdefaults]\ndns_lookup_kdc = false\nudp_preference_limit = 1\n");
+        _realmOptions = $"-Djava.security.krb5.conf={withoutRealm} "
+            + $"-Djava.security.krb5.realm=COMPAT.TEST -Djava.security.krb5.kdc={realm.Kdc}";
+
+        using ServerProcess cluster = await StartAsync(3, realm.PathOf("broker.keytab"));
+
+        Assert.Contains(" brokers:", await realm.KcatAsync("alice", cluster.Port, "-L"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_start_warns_if_the_replay_cache_cannot_be_written()
+    {
+        await realm.RequireAsync();
+        _replayFolder = "missing";
+
+        using ServerProcess broker = await StartAsync(1, realm.PathOf("broker.keytab"));
+
+        await UntilLoggedAsync(broker, "set KRB5RCACHEDIR to a writable directory");
+    }
 
     [Fact]
     public async Task Nodes_and_clients_log_in_with_tickets_and_get_the_users_of_the_rules()
@@ -126,8 +153,8 @@ public sealed class KerberosTests(KerberosRealm realm) : IClassFixture<KerberosR
             ["--brokers", $"{brokers}", .. settings.SelectMany(setting => new[] { "--override", setting })],
             new Dictionary<string, string>
             {
-                ["KAFKA_OPTS"] = $"-Djava.security.auth.login.config={jaas} -Djava.security.krb5.conf={realm.Config}",
-                ["KRB5RCACHEDIR"] = _directory.Path,
+                ["KAFKA_OPTS"] = $"-Djava.security.auth.login.config={jaas} {_realmOptions}",
+                ["KRB5RCACHEDIR"] = Path.Combine(_directory.Path, _replayFolder),
             });
         try
         {

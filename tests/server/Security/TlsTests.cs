@@ -177,6 +177,8 @@ public class TlsTests
     [InlineData("openssl pkcs8 -topk8", "store=PEM", "ssl.keystore.location=old-encryption.pem")]
     [InlineData("it is neither a PKCS12 nor a JKS store", "ssl.keystore.location=store.jceks")]
     [InlineData("which is not known", "store=PEM", "ssl.cipher.suites=TLS_NONE")]
+    [InlineData("no suite for a TLS version", "store=PEM", "ssl.cipher.suites=TLS_AES_128_GCM_SHA256", "ssl.enabled.protocols=TLSv1.2")]
+    [InlineData("no client could complete a TLS handshake", "store=PEM", "ssl.cipher.suites=TLS_DHE_DSS_WITH_AES_128_GCM_SHA256")]
     [InlineData("is not a rule", "store=PEM", "ssl.principal.mapping.rules=RULE:x")]
     public async Task A_broker_that_cannot_protect_its_listener_does_not_start(string expected, params string[] settings)
     {

@@ -1,0 +1,39 @@
+using System.Text;
+using Compat.Tools.Producing;
+
+namespace Compat.Tools.Tests;
+
+public sealed class MarkedTextStreamTests
+{
+    [Theory]
+    [InlineData("utf-8")]
+    [InlineData("utf-16")]
+    [InlineData("utf-16BE")]
+    [InlineData("utf-32")]
+    public void Read_converts_marked_text_to_UTF8(string name)
+    {
+        var encoding = Encoding.GetEncoding(name);
+        string text = string.Concat(Enumerable.Repeat("\u00e4\U0001F600\r\n", 40_000));
+        Assert.Equal(Encoding.UTF8.GetBytes(text), ReadAll([.. encoding.Preamble, .. encoding.GetBytes(text)]));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("EFBB")]
+    [InlineData("EFBBBFFF0A")]
+    [InlineData("FFFE00010A")]
+    [InlineData("FFFE6162630A")]
+    [InlineData("61000A00")]
+    public void Read_leaves_binary_input_intact(string hex) => Assert.Equal(hex, Convert.ToHexString(ReadAll(Convert.FromHexString(hex))));
+
+    [Fact]
+    public void Read_throws_for_truncated_UTF16() =>
+        Assert.Throws<InvalidDataException>(() => ReadAll(Convert.FromHexString("FFFE61000A0062")));
+
+    private static byte[] ReadAll(byte[] input)
+    {
+        var output = new MemoryStream();
+        new MarkedTextStream(new MemoryStream(input)).CopyTo(output);
+        return output.ToArray();
+    }
+}
