@@ -1,11 +1,10 @@
 using System.Net;
 using System.Runtime.InteropServices;
 using Compat.Platform;
+using Compat.Wire.Messages;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
-using static Compat.Wire.Messages.DescribeClusterRequest;
-using static Compat.Wire.Messages.DescribeClusterResponse;
 
 namespace Compat.Web;
 
@@ -13,12 +12,12 @@ namespace Compat.Web;
 internal static class HttpMessages
 {
     /// <summary>The message for an authenticated request. Credentials are not forwarded.</summary>
-    public static RegistryRequest ToMessage(HttpContext context, ReadOnlyMemory<byte> body, Principal principal, IPAddress client)
+    public static ForwardHttpRequest ToMessage(HttpContext context, ReadOnlyMemory<byte> body, Principal principal, IPAddress client)
     {
         IHttpRequestFeature request = context.Features.GetRequiredFeature<IHttpRequestFeature>();
         request.Headers.Remove("Authorization");
         request.Headers.Remove("Cookie");
-        return new RegistryRequest
+        return new ForwardHttpRequest
         {
             Method = request.Method,
             Target = request.RawTarget,
@@ -30,7 +29,7 @@ internal static class HttpMessages
     }
 
     /// <summary>A context for the request, whose response is written to <paramref name="output"/>.</summary>
-    public static HttpContext ToContext(RegistryRequest message, MemoryStream output)
+    public static HttpContext ToContext(ForwardHttpRequest message, MemoryStream output)
     {
         ArraySegment<byte> body = MemoryMarshal.TryGetArray(message.Body, out ArraySegment<byte> array) ? array : message.Body.ToArray();
         var request = new HttpRequestFeature
@@ -49,11 +48,11 @@ internal static class HttpMessages
     }
 
     /// <summary>The message for a completed response.</summary>
-    public static RegistryResponse ToMessage(HttpResponse response, MemoryStream output) =>
+    public static ForwardHttpResponse ToMessage(HttpResponse response, MemoryStream output) =>
         new() { Status = response.StatusCode, Headers = ToList(response.Headers), Body = output.GetBuffer().AsMemory(0, (int)output.Length) };
 
     /// <summary>Sends a response. If <paramref name="maxBytes"/> cuts the body, Kestrel closes the connection after it.</summary>
-    public static Task SendAsync(HttpResponse response, RegistryResponse message, int maxBytes = int.MaxValue)
+    public static Task SendAsync(HttpResponse response, ForwardHttpResponse message, int maxBytes = int.MaxValue)
     {
         response.StatusCode = message.Status;
         CopyHeaders(message.Headers, response.Headers);

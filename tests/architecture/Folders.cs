@@ -25,13 +25,14 @@ internal static class Folders
         ["Producing"] = ["Transport", "Cluster", "Requests"],
         ["Sharing"] = ["Platform", "Configuration", "Cluster", "Requests", "Fetching"],
         ["Clients"] = ["Transport", "Configuration", "Cluster", "Requests", "Faults", "Fetching", "Producing"],
-        ["Views"] = ["Sharing"],
-        ["Handlers"] = ["Platform", "Configuration", "Transport", "Security", "Http", "Cluster", "Requests", "Quotas", "Telemetry", "Fetching", "Producing", "Sharing", "Clients"],
+        ["Peers"] = ["Platform", "Transport", "Requests"],
+        ["Views"] = ["Sharing", "Peers"],
+        ["Handlers"] = ["Platform", "Configuration", "Transport", "Security", "Peers", "Cluster", "Requests", "Quotas", "Telemetry", "Fetching", "Producing", "Sharing", "Clients"],
         ["Metrics"] = ["Platform", "Configuration", "Transport", "Views", "Health", "Requests", "Quotas", "Telemetry", "Fetching", "Producing"],
         ["Hosting"] =
         [
             "Platform", "Configuration", "Transport", "Security", "Http", "Views", "Health", "Cluster", "Requests", "Access", "Quotas", "Telemetry", "Faults",
-            "Fetching", "Producing", "Sharing", "Clients", "Handlers", "Metrics",
+            "Fetching", "Producing", "Sharing", "Clients", "Peers", "Handlers", "Metrics",
         ],
     };
 }

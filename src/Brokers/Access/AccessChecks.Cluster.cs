@@ -27,12 +27,10 @@ internal sealed partial class AccessChecks
             ? handler.HandleAsync(request, rights.Context)
             : new(request.AddErrors(new() { ErrorCode = OfCluster, ErrorMessage = OfCluster.Message() }, OfCluster, OfCluster.Message())));
 
-        // Brokers return their addresses to any client, as in Metadata. Controllers do not. Listing a broker's clients needs
-        // Describe. A forwarded registry request names its user, so only brokers may send it.
+        // Brokers return their addresses to any client, as in Metadata. Controllers do not.
         Add<DescribeClusterRequest, DescribeClusterResponse>(async (request, rights, handler) =>
         {
-            if ((isController ? !rights.MayToCluster(AclOperation.Alter) : request.IncludeClients && !rights.MayToCluster(AclOperation.Describe))
-                || (request.RegistryRequests.Count > 0 && !rights.MayToCluster(AclOperation.ClusterAction)))
+            if (isController && !rights.MayToCluster(AclOperation.Alter))
             {
                 return await Deny(request, rights, OfCluster);
             }

@@ -18,12 +18,6 @@ internal sealed partial class AccessChecks
                 response.Groups.ForEach(group => group.AuthorizedOperations = rights.Limit(group.AuthorizedOperations, AclResourceType.Group, group.GroupId))));
         Add<ListGroupsRequest, ListGroupsResponse>(async (request, rights, handler) =>
         {
-            // Reports are not filtered, so only brokers may ask for them.
-            if (request.WantsReports && !rights.MayToCluster(AclOperation.ClusterAction))
-            {
-                return await Deny(request, rights, OfCluster);
-            }
-
             ListGroupsResponse response = (await handler.HandleAsync(request, rights.Context))!;
             if (!rights.Sees(AclOperation.Describe, AclResourceType.Cluster, Permission.ClusterName))
             {

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Client.Peers;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -42,7 +43,17 @@ internal sealed partial class ApiVersionsHandler(Func<ApiHandlers> handlers, IBr
             connection.SoftwareVersion = request.ClientSoftwareVersion;
         }
 
-        return Describe(version);
+        ApiVersionsResponse response = Describe(version);
+        if (request.ClientSoftwareName == PeerOptions.SoftwareName)
+        {
+            // The name only selects who is told. It grants nothing.
+            foreach (ApiHandler api in handlers().Private)
+            {
+                response.PrivateApis.Add(new() { ApiKey = (short)api.Key, MinVersion = api.MinVersion, MaxVersion = api.MaxVersion });
+            }
+        }
+
+        return response;
     }
 
     private static bool IsValid(ApiVersionsRequest request, short version)

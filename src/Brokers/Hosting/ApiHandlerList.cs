@@ -2,8 +2,10 @@ using Compat.Brokers.Access;
 using Compat.Brokers.Cluster;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Handlers;
+using Compat.Brokers.Peers;
 using Compat.Brokers.Quotas;
 using Compat.Brokers.Requests;
+using Compat.Brokers.Transport;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -22,7 +24,7 @@ internal static class ApiHandlerList
     {
         BrokerConfig config = parts.Options.Config;
         ApiHandlers? handlers = null;
-        return handlers = new ApiHandlers(() => Guard(parts, isController: false,
+        return handlers = new ApiHandlers(() => Guard(parts, isController: false, WithPeerApis(parts,
         [
             .. Common(parts, ApiListeners.Broker, () => handlers!)
                 .Select(handler => ApiCatalog.Get(handler.Key).IsForwarded ? handler.ForwardedBy(parts.Requests.Forwarder) : handler),
@@ -45,8 +47,8 @@ internal static class ApiHandlerList
                 LogDirs = parts.Options.Config.Storage.LogDirs,
                 Listeners = ListenerChanges(parts),
             },
-            new DescribeClusterHandler(ViewOf(parts), () => parts.Views.Clients.Connections, parts.Registry.OpenFor, parts.Console.AnswerBrokerAsync),
-        ]));
+            new DescribeClusterHandler(ViewOf(parts)),
+        ])));
     }
 
     /// <summary>Creates the handlers of the controller listeners.</summary>
@@ -65,6 +67,34 @@ internal static class ApiHandlerList
             },
             new ControllerDescribeClusterHandler(ViewOf(parts), parts.Quorum),
         ]));
+    }
+
+    /// <summary>Creates the handlers that check a console user's rights here and pass the requests on to a foreign broker.</summary>
+    public static ApiHandlers CreateRelay(BrokerParts parts, UserRelay relay)
+    {
+        return new ApiHandlers(Guard(parts, isController: false, relay.CreateHandlers().Select(Meter)));
+
+        ApiHandler Meter(ApiHandler handler) => handler switch
+        {
+            ApiHandler<ProduceRequest, ProduceResponse> produce => produce.Metered(parts.Quotas),
+            ApiHandler<FetchRequest, FetchResponse> fetch => fetch.Metered(parts.Quotas),
+            _ => handler,
+        };
+    }
+
+    private static IEnumerable<ApiHandler> WithPeerApis(BrokerParts parts, IEnumerable<ApiHandler> handlers)
+    {
+        var services = new PeerServices(
+            parts.Registry.AnswerPeerAsync,
+            parts.Console.AnswerPeerAsync,
+            parts.Console.RunForUserAsync,
+            () => PeerApis.DescribeClients(parts.Views.Clients.Connections),
+            parts.Groups.ReportAsync);
+        var former = new FormerRequests(parts.Peers, services, HasClusterAction);
+        return handlers.Select(former.Wrap).Concat(PeerApis.Create(parts.Peers, services));
+
+        bool HasClusterAction(ConnectionInfo sender) => parts.Console.Allows(
+            sender.Principal, sender.RemoteEndPoint.Address, AclOperation.ClusterAction, AclResourceType.Cluster, Permission.ClusterName);
     }
 
     private static ListenerChangeCheck? ListenerChanges(BrokerParts parts) => parts.Security is { } security ? new(parts.Config, security.FindProblem) : null;

@@ -3,6 +3,7 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Resources;
 using Compat.Brokers.Handlers;
 using Compat.Brokers.Hosting.Modules;
+using Compat.Brokers.Peers;
 using Compat.Brokers.Platform;
 using Compat.Brokers.Quotas;
 using Compat.Brokers.Security;
@@ -47,7 +48,11 @@ internal sealed class BrokerParts : IAsyncDisposable
         Requests = new RequestModule(_node, Metadata, Partitions);
         Coordination = new CoordinationModule(_node, Storage, Metadata, Lifecycle, Lookup);
         Sharing = new SharingModule(_node, Metadata, Requests, Coordination);
-        Views = new ViewModule(_node, Metadata, Replication, Requests, Coordination, Sharing);
+        Peers = new PeerDirectory(NodeId, options.Config.Listeners.InterBrokerListenerName, () => Image, _node.Peers, options.Time)
+        {
+            Version = StartLine.Version,
+        };
+        Views = new ViewModule(_node, Peers, Metadata, Replication, Requests, Coordination, Sharing);
         Registry = new RegistryHost(_node, this);
         Console = new ConsoleHost(_node, this);
 
@@ -79,6 +84,8 @@ internal sealed class BrokerParts : IAsyncDisposable
     public RequestModule Requests { get; }
 
     public CoordinationModule Coordination { get; }
+
+    public PeerDirectory Peers { get; }
 
     public ViewModule Views { get; }
 
@@ -139,6 +146,7 @@ internal sealed class BrokerParts : IAsyncDisposable
         {
             await Registry.StopAsync();
             await Views.StopAsync();
+            await Peers.DisposeAsync();
             await Sharing.StopAsync();
             await Coordination.StopAsync();
             await Replication.StopAsync();

@@ -1,80 +1,87 @@
-using Compat.Brokers.Handlers;
-using Compat.Brokers.Http;
-using Compat.Brokers.Requests;
+using Compat.Brokers.Peers;
 using Compat.Client.Peers;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
-using static Compat.Wire.Messages.DescribeClusterRequest;
-using static Compat.Wire.Messages.DescribeClusterResponse;
 
 namespace Compat.Brokers.Hosting;
 
-/// <summary>This part runs console requests on other brokers. They travel like those of the schema registry, in a tagged field of DescribeCluster.</summary>
+/// <summary>This part runs console requests on other brokers, and reads from foreign brokers, which have no console.</summary>
 public sealed partial class ConsoleHost
 {
-    private const int MaxIdleChannels = 16;
+    private const int MaxIdlePeers = 16;
+
+    /// <summary>Short, because a polling page waits for it if a broker hangs.</summary>
+    private static readonly TimeSpan PollTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Sends a request to a broker's console. If the broker does not respond, the response has a problem.</summary>
-    public async Task<RegistryResponse> AskAsync(int brokerId, RegistryRequest request, TimeSpan timeout, CancellationToken cancellation)
+    public async Task<ForwardHttpResponse> AskAsync(int brokerId, ForwardHttpRequest request, TimeSpan timeout, CancellationToken cancellation)
     {
         if (brokerId == NodeId)
         {
             return await (OpenServer() ?? throw new OperationCanceledException()).AnswerForwardedAsync(request, cancellation);
         }
 
-        // A connection's responses are in order, so a poll must not share one with a search.
-        Session session;
-        BrokerChannels? channels = null;
+        if (!IsUp(brokerId))
+        {
+            return new ForwardHttpResponse { Problem = brokerId < 0 ? "No broker leads the partition." : $"Broker {brokerId} is down." };
+        }
+
+        request.Service = HttpServices.Console;
+        using PeerResult<ForwardHttpResponse> answer = await UsePeersAsync(peers => peers.ForwardAsync(brokerId, request, timeout, cancellation));
+        if (answer.Failure == PeerFailure.UnsupportedVersion)
+        {
+            return new ForwardHttpResponse { Problem = $"Broker {brokerId} has no console: {answer.Reason}." };
+        }
+
+        if (!answer.IsAnswered || answer.Response.ErrorCode != ErrorCode.None)
+        {
+            string reason = answer.Reason ?? answer.Response.ErrorCode.KafkaName();
+            return new ForwardHttpResponse { Problem = $"Broker {brokerId} did not answer: {reason}." };
+        }
+
+        // The frame is reused.
+        answer.Response.Body = answer.Response.Body.ToArray();
+        return answer.Response;
+    }
+
+    /// <summary>The partitions that a broker leads; null unless it is known to be foreign.</summary>
+    public async Task<ForeignLeader?> FindForeignLeaderAsync(int brokerId)
+    {
+        PeerSupport peer = await _parts.Peers.FindSupportAsync(brokerId, PollTimeout);
+        if (peer.Kind != PeerKind.Foreign)
+        {
+            return null;
+        }
+
         lock (_lock)
         {
-            session = Current;
-            if (session.IdleChannels is [.., var last])
-            {
-                channels = last;
-                session.IdleChannels.RemoveAt(session.IdleChannels.Count - 1);
-            }
-        }
-
-        channels ??= OpenChannels();
-        try
-        {
-            RegistryResponse response = await SendAsync(channels, brokerId, request, timeout, cancellation);
-            lock (_lock)
-            {
-                if (session == _session && session.IdleChannels.Count < MaxIdleChannels)
-                {
-                    session.IdleChannels.Add(channels);
-                    channels = null;
-                }
-            }
-
-            return response;
-        }
-        finally
-        {
-            // Closing the connection also cancels the request on the other broker.
-            await (channels?.DisposeAsync() ?? default);
+            // None of these requests waits on the leader, so they can share a connection.
+            Current.ForeignPeers ??= new PeerClient(_parts.Peers);
+            return new ForeignLeader(Current.ForeignPeers.Channels, brokerId, PollTimeout);
         }
     }
 
-    /// <summary>Answers another broker. Its request names the user, so it needs ClusterAction and the inter-broker listener.</summary>
-    internal async Task<RegistryResponse> AnswerBrokerAsync(RegistryRequest request, RequestContext context)
+    /// <summary>Answers a request that another broker forwards.</summary>
+    internal async Task<ForwardHttpResponse> AnswerPeerAsync(ForwardHttpRequest request, CancellationToken cancellation)
     {
-        if (!IsOn || context.Connection.ListenerName != Options.Config.Listeners.InterBrokerListenerName || !Enter())
+        if (!IsOn)
         {
-            return new RegistryResponse { Problem = IsOn ? $"Broker {NodeId} is not serving." : $"Broker {NodeId} has console.access=off." };
+            return new ForwardHttpResponse { Problem = $"Broker {NodeId} has console.access=off." };
+        }
+
+        if (!Enter())
+        {
+            return new ForwardHttpResponse { Problem = $"Broker {NodeId} is not serving." };
         }
 
         try
         {
-            return await (request.Method == KafkaMethod ? RunKafkaRequestAsync(request, context)
-                : OpenServer() is IConsoleServer server ? server.AnswerForwardedAsync(request, context.ConnectionClosed)
-                : Task.FromResult(new RegistryResponse { Problem = $"Broker {NodeId} is stopping." }));
+            return await AskAsync(NodeId, request, Timeout.InfiniteTimeSpan, cancellation);
         }
         catch (OperationCanceledException)
         {
-            return new RegistryResponse { Problem = $"Broker {NodeId} is stopping." };
+            return new ForwardHttpResponse { Problem = $"Broker {NodeId} is stopping." };
         }
         finally
         {
@@ -82,27 +89,39 @@ public sealed partial class ConsoleHost
         }
     }
 
-    private BrokerChannels OpenChannels() => new(_node.Peers, _parts.Metadata.AddressOfBroker);
+    private bool IsUp(int brokerId) =>
+        brokerId == NodeId || (Image.Cluster.TryGetBroker(brokerId, out BrokerRegistration? broker) && !broker.Fenced);
 
-    private bool IsUp(int brokerId) => brokerId == NodeId || (Image.Cluster.TryGetBroker(brokerId, out BrokerRegistration? broker) && !broker.Fenced);
-
-    private async Task<RegistryResponse> SendAsync(BrokerChannels channels, int brokerId, RegistryRequest request, TimeSpan timeout, CancellationToken cancellation)
+    /// <summary>Lends connections to one request. A connection's responses are in order, so a poll must not share one with a search.</summary>
+    private async Task<T> UsePeersAsync<T>(Func<PeerClient, Task<T>> use)
     {
-        if (!IsUp(brokerId))
+        Session session;
+        PeerClient? peers;
+        lock (_lock)
         {
-            return new RegistryResponse { Problem = brokerId < 0 ? "No broker leads the partition." : $"Broker {brokerId} is down." };
+            session = Current;
+            session.IdlePeers.TryPop(out peers);
         }
 
-        request.Method = DescribeClusterHandler.ConsolePrefix + request.Method;
-        using PeerResult<DescribeClusterResponse> answer = await channels.SendAsync(brokerId, PeerRequest.Of(new DescribeClusterRequest { RegistryRequests = [request] }, timeout), cancellation);
-        if (answer.IsAnswered && answer.Response.RegistryResponses is [var response])
+        peers ??= new PeerClient(_parts.Peers);
+        try
         {
-            // The frame is reused.
-            response.Body = response.Body.ToArray();
-            return response;
-        }
+            T result = await use(peers);
+            lock (_lock)
+            {
+                if (session == _session && session.IdlePeers.Count < MaxIdlePeers)
+                {
+                    session.IdlePeers.Push(peers);
+                    peers = null;
+                }
+            }
 
-        string reason = !answer.IsAnswered ? answer.Reason! : answer.Response.ErrorCode == ErrorCode.None ? "it has no console" : answer.Response.ErrorCode.KafkaName();
-        return new RegistryResponse { Problem = $"Broker {brokerId} did not answer: {reason}." };
+            return result;
+        }
+        finally
+        {
+            // Closing the connection also cancels the request on the other broker.
+            await (peers?.DisposeAsync() ?? default);
+        }
     }
 }

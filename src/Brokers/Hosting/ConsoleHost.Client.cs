@@ -1,29 +1,29 @@
 using System.Buffers.Binary;
 using System.Net;
 using Compat.Brokers.Configuration.Listeners;
+using Compat.Brokers.Peers;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Client.Cluster;
 using Compat.Client.Peers;
 using Compat.Platform;
+using Compat.Wire;
+using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging;
-using static Compat.Wire.Messages.DescribeClusterRequest;
-using static Compat.Wire.Messages.DescribeClusterResponse;
 
 namespace Compat.Brokers.Hosting;
 
 /// <summary>
 /// This part is the console's Kafka client. Its connections are in memory and have the principal and the address of the console's user, so the broker's
-/// own ACL checks and quotas apply to every request. Requests for another broker are tunnelled to such a connection there.
+/// own ACL checks and quotas apply to every request. Requests for another broker are tunnelled to such a connection there, or relayed
+/// by <see cref="UserRelay"/> if that broker is foreign.
 /// </summary>
 public sealed partial class ConsoleHost
 {
-    /// <summary>The method of a forwarded request whose body is a Kafka request.</summary>
-    private const string KafkaMethod = "KAFKA";
-
     private const int MaxClients = 256;
-    private const int RequestTimeoutSeconds = 15;
     private const int RetrySeconds = 5;
+
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
 
     private long _lastConnectionId;
 
@@ -49,7 +49,7 @@ public sealed partial class ConsoleHost
             {
                 Directory = network,
                 ClientId = ClientId,
-                RequestTimeout = TimeSpan.FromSeconds(RequestTimeoutSeconds),
+                RequestTimeout = RequestTimeout,
                 Timeout = TimeSpan.FromSeconds(RetrySeconds),
 
                 // The page shows new topics and partitions at once, and the client must know them too.
@@ -83,8 +83,8 @@ public sealed partial class ConsoleHost
         return bytes;
     }
 
-    /// <summary>Connects to this broker. The connection counts toward no connection limit, and ends with <paramref name="end"/>.</summary>
-    private MemoryChannel Connect(Principal principal, IPAddress address, CancellationToken end)
+    /// <summary>Connects to this broker or to a relay. The connection counts toward no connection limit, and ends with <paramref name="end"/>.</summary>
+    private MemoryChannel Connect(Principal principal, IPAddress address, UserRelay? relay, CancellationToken end)
     {
         // All brokers have the inter-broker listener, so its metadata lists them all.
         ListenerEndpoint listener = Listeners.FirstOrDefault(each => each.Name == Options.Config.Listeners.InterBrokerListenerName) ?? Listeners[0];
@@ -95,37 +95,68 @@ public sealed partial class ConsoleHost
             Principal = principal,
             IsFromConsole = true,
         };
-        _ = RunAsync(new Connection(server, info, Config.Connections.MaxRequestBytes, _dispatcher!, Time, Options.Loggers.CreateLogger<ConsoleHost>()));
+        IRequestDispatcher dispatcher = relay is null
+            ? _dispatcher!
+            : new RequestDispatcher(ApiHandlerList.CreateRelay(_parts, relay), Time, _parts.DeferredWork);
+        _ = RunAsync(new Connection(server, info, Config.Connections.MaxRequestBytes, dispatcher, Time, Options.Loggers.CreateLogger<ConsoleHost>()));
         return client;
 
         async Task RunAsync(Connection connection)
         {
             using CancellationTokenRegistration ending = end.Register(connection.Abort);
             await connection.RunAsync();
+            await (relay?.DisposeAsync() ?? default);
         }
     }
 
     /// <summary>The far end of a tunnel. The other broker has one connection for each tunnel, and sends one request at a time.</summary>
-    private async Task<RegistryResponse> RunKafkaRequestAsync(RegistryRequest request, RequestContext context)
+    internal async Task<ForwardKafkaResponse> RunForUserAsync(ForwardKafkaRequest request, RequestContext context)
     {
-        IByteChannel channel = context.Connection.ConsoleTunnel ??= Connect(new Principal("User", request.User), new IPAddress(request.ClientAddress.Span), context.ConnectionClosed);
-        return await channel.SendAsync([request.Body]) && await ReadFrameAsync(new FrameReader(channel)) is { } response
-            ? new RegistryResponse { Body = response }
-            : new RegistryResponse { Problem = "The connection was closed." };
+        if (request.ClientAddress.Length is not (4 or 16) || !UserRelay.IsConsoleRequest(request.Frame.Span))
+        {
+            return new ForwardKafkaResponse { ErrorCode = ErrorCode.InvalidRequest };
+        }
+
+        if (!IsOn || _dispatcher is null)
+        {
+            return new ForwardKafkaResponse { ErrorCode = ErrorCode.BrokerNotAvailable };
+        }
+
+        var address = new IPAddress(request.ClientAddress.Span);
+        if (context.Connection.ConsoleTunnel is not { } tunnel)
+        {
+            MemoryChannel channel = Connect(new Principal("User", request.User), address, relay: null, context.ConnectionClosed);
+            tunnel = (channel, request.User, address);
+            context.Connection.ConsoleTunnel = tunnel;
+        }
+
+        if (tunnel.User != request.User || !tunnel.Address.Equals(address))
+        {
+            return new ForwardKafkaResponse { ErrorCode = ErrorCode.InvalidRequest };
+        }
+
+        // The inner request must not run inside this connection's burst.
+        await Task.Yield();
+        if (!await tunnel.Channel.SendAsync([request.Frame]) || await ReadFrameAsync(new FrameReader(tunnel.Channel)) is not { } response)
+        {
+            return new ForwardKafkaResponse { ErrorCode = ErrorCode.NetworkException };
+        }
+
+        return new ForwardKafkaResponse { Frame = response };
     }
 
     /// <summary>The near end of a tunnel. A failure closes the channel, and the client retries.</summary>
     private async Task TunnelAsync(MemoryChannel channel, int brokerId, Principal principal, IPAddress address, CancellationToken end)
     {
-        await using BrokerChannels channels = OpenChannels();
+        await using var peers = new PeerClient(_parts.Peers);
         using (channel)
         {
             var reader = new FrameReader(channel);
             while (await ReadFrameAsync(reader) is { } frame)
             {
-                var request = new RegistryRequest { Method = KafkaMethod, Body = frame, User = principal.Name, ClientAddress = address.GetAddressBytes() };
-                RegistryResponse response = await SendAsync(channels, brokerId, request, TimeSpan.FromSeconds(RequestTimeoutSeconds), end);
-                if (response.Problem is not null || !await channel.SendAsync([response.Body]))
+                var request = new ForwardKafkaRequest { Frame = frame, User = principal.Name, ClientAddress = address.GetAddressBytes() };
+                using PeerResult<ForwardKafkaResponse> answer = await peers.ForwardAsync(brokerId, request, RequestTimeout, end);
+                if (!answer.IsAnswered || answer.Response.ErrorCode != ErrorCode.None || !await channel.SendAsync([answer.Response.Frame]))
                 {
                     return;
                 }
@@ -140,16 +171,29 @@ public sealed partial class ConsoleHost
 
         public BrokerEndpoint? EndpointOf(int brokerId) => console.IsUp(brokerId) ? new BrokerEndpoint("", "broker", brokerId, 0) : null;
 
-        public ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation)
+        public async ValueTask<DialResult> DialAsync(string host, int port, CancellationToken cancellation)
         {
             if (port == console.NodeId)
             {
-                return new(new DialResult(console.Connect(principal, address, end), null));
+                return new DialResult(console.Connect(principal, address, relay: null, end), null);
+            }
+
+            PeerDirectory peers = console._parts.Peers;
+            PeerSupport peer = await peers.FindSupportAsync(port, RequestTimeout).WaitAsync(cancellation);
+            if (peer.Kind == PeerKind.Unknown)
+            {
+                return new DialResult(null, peer.Reason);
+            }
+
+            if (peer.Kind == PeerKind.Foreign)
+            {
+                var relay = new UserRelay(peers.OpenChannels(), port, RequestTimeout);
+                return new DialResult(console.Connect(principal, address, relay, end), null);
             }
 
             (MemoryChannel client, MemoryChannel server) = MemoryChannel.CreatePair(new IPEndPoint(address, 0), new IPEndPoint(IPAddress.Loopback, 0));
             _ = console.TunnelAsync(server, port, principal, address, end);
-            return new(new DialResult(client, null));
+            return new DialResult(client, null);
         }
     }
 }

@@ -1,10 +1,10 @@
 using System.Net;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Http;
+using Compat.Brokers.Peers;
 using Compat.Brokers.Security;
 using Compat.Brokers.Transport;
 using Compat.Client.Cluster;
-using Compat.Client.Peers;
 using Compat.Platform;
 using Microsoft.Extensions.Logging;
 
@@ -169,7 +169,8 @@ public sealed partial class ConsoleHost
         if (session is not null)
         {
             session.Ended.Cancel();
-            foreach (IAsyncDisposable? part in (IAsyncDisposable?[])[session.Server, .. session.Clients.Values, .. session.IdleChannels])
+            IAsyncDisposable?[] parts = [session.Server, .. session.Clients.Values, .. session.IdlePeers, session.ForeignPeers];
+            foreach (IAsyncDisposable? part in parts)
             {
                 await (part?.DisposeAsync() ?? default);
             }
@@ -191,7 +192,9 @@ public sealed partial class ConsoleHost
 
         public Dictionary<string, KafkaClient> Clients { get; } = [];
 
-        public List<BrokerChannels> IdleChannels { get; } = [];
+        public Stack<PeerClient> IdlePeers { get; } = [];
+
+        public PeerClient? ForeignPeers { get; set; }
 
         public CancellationTokenSource Ended { get; } = new();
     }

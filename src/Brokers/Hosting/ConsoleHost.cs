@@ -9,8 +9,7 @@ using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Wire;
-using static Compat.Wire.Messages.DescribeClusterRequest;
-using static Compat.Wire.Messages.DescribeClusterResponse;
+using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Hosting;
 
@@ -93,8 +92,8 @@ public sealed partial class ConsoleHost
     public TimeSpan CountRead(Principal principal, long bytes) => _parts.Quotas.Count(QuotaNames.Reading, principal, ClientId, bytes);
 
     /// <summary>Sends a request to the schema registry, on whichever broker leads its topic.</summary>
-    public Task<RegistryResponse> AskRegistryAsync(RegistryRequest request, CancellationToken cancellation) =>
+    public Task<ForwardHttpResponse> AskRegistryAsync(ForwardHttpRequest request, CancellationToken cancellation) =>
         HasSchemas && _parts.Registry.Open() is { } registry
             ? registry.AnswerAsync(request, cancellation)
-            : Task.FromResult(new RegistryResponse { Status = 404, Body = """{"message":"The schema registry has no schemas."}"""u8.ToArray() });
+            : Task.FromResult(new ForwardHttpResponse { Status = 404, Body = """{"message":"The schema registry has no schemas."}"""u8.ToArray() });
 }

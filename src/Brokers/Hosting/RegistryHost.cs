@@ -2,9 +2,10 @@ using System.Net;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting.Modules;
 using Compat.Brokers.Http;
+using Compat.Brokers.Peers;
 using Compat.Brokers.Security;
-using Compat.Brokers.Transport;
 using Compat.Client.Peers;
+using Compat.Log.Configuration;
 using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
@@ -21,7 +22,7 @@ public sealed class RegistryHost
     private readonly BrokerParts _parts;
     private readonly Lock _lock = new();
     private IRegistryServer? _server;
-    private BrokerChannels? _brokers;
+    private PeerClient? _brokers;
     private HttpLogins? _logins;
     private bool _needsCertificate;
     private bool _isStopped;
@@ -61,8 +62,20 @@ public sealed class RegistryHost
         _parts.Authorizer?.Allows(principal, client, operation, topic is null ? AclResourceType.Cluster : AclResourceType.Topic, topic ?? Permission.ClusterName) ?? true;
 
     /// <summary>Sends a request to the registry of another broker, over the inter-broker listener.</summary>
-    public Task<PeerResult<DescribeClusterResponse>> ForwardAsync(int brokerId, DescribeClusterRequest.RegistryRequest request, TimeSpan timeout) =>
-        _brokers!.SendAsync(brokerId, PeerRequest.Of(new DescribeClusterRequest { RegistryRequests = [request] }, timeout)).AsTask();
+    public Task<PeerResult<ForwardHttpResponse>> ForwardAsync(int brokerId, ForwardHttpRequest request, TimeSpan timeout)
+    {
+        request.Service = HttpServices.Registry;
+        return _brokers!.ForwardAsync(brokerId, request, timeout, CancellationToken.None);
+    }
+
+    /// <inheritdoc cref="PeerDirectory.FindSupportAsync"/>
+    public Task<PeerSupport> FindSupportAsync(int brokerId, TimeSpan timeout) => _parts.Peers.FindSupportAsync(brokerId, timeout);
+
+    /// <summary>The partitions that a foreign broker leads.</summary>
+    public ForeignLeader OpenForeignLeader(int brokerId, TimeSpan timeout) => new(_brokers!.Channels, brokerId, timeout);
+
+    /// <summary>The current settings of <c>_schemas</c>.</summary>
+    public LogConfig ReadTopicConfig() => _parts.Console.LogConfigOf(SchemasTopic.Name);
 
     /// <summary>The registry, which the first call creates; null if this program has none, or the broker has stopped.</summary>
     internal IRegistryServer? Open()
@@ -74,7 +87,7 @@ public sealed class RegistryHost
                 ListenerSecurityConfig? security = Options.Config.Registry.Security;
                 _logins = security?.Sasl is null ? null : new HttpLogins(_parts.Security!.Find(security.ListenerName)!.Sasl!, () => Image);
                 _needsCertificate = security?.Tls?.ClientCertificates == ClientCertificates.Required;
-                _brokers = new BrokerChannels(_node.Peers, _parts.Metadata.AddressOfBroker);
+                _brokers = new PeerClient(_parts.Peers);
                 _server = create(this);
             }
 
@@ -82,9 +95,16 @@ public sealed class RegistryHost
         }
     }
 
-    /// <summary>The registry for a request that another broker forwards; null if it is refused. Such a request names its user, so clients may not send it.</summary>
-    internal IRegistryServer? OpenFor(ConnectionInfo broker) =>
-        broker.ListenerName == Options.Config.Listeners.InterBrokerListenerName && FindPartition() is not null ? Open() : null;
+    /// <summary>Answers a request that another broker forwards.</summary>
+    internal async Task<ForwardHttpResponse> AnswerPeerAsync(ForwardHttpRequest request, CancellationToken cancellation)
+    {
+        if (FindPartition() is null || Open() is not { } registry)
+        {
+            return new ForwardHttpResponse { ErrorCode = ErrorCode.NotLeaderOrFollower };
+        }
+
+        return await registry.AnswerForwardedAsync(request, cancellation);
+    }
 
     internal async Task StopAsync()
     {

@@ -6,5 +6,5 @@ namespace Compat.Brokers.Http;
 public interface IConsoleServer : IHttpServer
 {
     /// <summary>Answers a request whose user a broker has authenticated.</summary>
-    Task<DescribeClusterResponse.RegistryResponse> AnswerForwardedAsync(DescribeClusterRequest.RegistryRequest request, CancellationToken cancellation);
+    Task<ForwardHttpResponse> AnswerForwardedAsync(ForwardHttpRequest request, CancellationToken cancellation);
 }

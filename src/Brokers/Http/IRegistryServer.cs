@@ -6,10 +6,10 @@ namespace Compat.Brokers.Http;
 public interface IRegistryServer : IHttpServer
 {
     /// <summary>Answers a request that another broker has authenticated and forwarded. It is not forwarded again.</summary>
-    Task<DescribeClusterResponse.RegistryResponse> AnswerForwardedAsync(DescribeClusterRequest.RegistryRequest request, CancellationToken cancellation);
+    Task<ForwardHttpResponse> AnswerForwardedAsync(ForwardHttpRequest request, CancellationToken cancellation);
 
     /// <summary>Answers a request of the console, on whichever broker leads the registry's topic.</summary>
-    Task<DescribeClusterResponse.RegistryResponse> AnswerAsync(DescribeClusterRequest.RegistryRequest request, CancellationToken cancellation);
+    Task<ForwardHttpResponse> AnswerAsync(ForwardHttpRequest request, CancellationToken cancellation);
 
     /// <summary>The number of HTTP responses whose status starts with the given digit.</summary>
     long CountResponses(int firstDigit);

@@ -1,24 +1,29 @@
+using Compat.Wire;
+
 namespace Compat.Brokers.Requests;
 
 /// <summary>Every API that this broker serves. ApiVersions is built from this list, and requests for other APIs are rejected.</summary>
 /// <param name="create">Creates the handlers at their first use. They load a seventh of the types of a start, which need not wait for them.</param>
 internal sealed class ApiHandlers(Func<IEnumerable<ApiHandler>> create)
 {
-    private readonly Lazy<ApiHandler?[]> _byKey = new(() => IndexByKey([.. create()]));
+    private readonly Lazy<Table> _table = new(() => new Table([.. create()]));
 
     public ApiHandlers(IEnumerable<ApiHandler> handlers)
         : this(() => handlers)
     {
     }
 
-    /// <summary>The handlers in the order of their keys.</summary>
-    public IReadOnlyList<ApiHandler> All => field ??= [.. _byKey.Value.OfType<ApiHandler>()];
+    /// <summary>The handlers of Kafka's APIs, in the order of their keys.</summary>
+    public IReadOnlyList<ApiHandler> All => field ??= [.. _table.Value.ByKey.OfType<ApiHandler>()];
+
+    /// <summary>The handlers of the private APIs, which are not advertised.</summary>
+    public IEnumerable<ApiHandler> Private => _table.Value.Private.Values;
 
     /// <summary>The handler of an API; null if this broker does not serve it.</summary>
     public ApiHandler? Find(short key)
     {
-        ApiHandler?[] byKey = _byKey.Value;
-        return (uint)key < (uint)byKey.Length ? byKey[key] : null;
+        Table table = _table.Value;
+        return (uint)key < (uint)table.ByKey.Length ? table.ByKey[key] : table.Private.GetValueOrDefault(key);
     }
 
     private static ApiHandler?[] IndexByKey(ApiHandler[] handlers)
@@ -31,5 +36,13 @@ internal sealed class ApiHandlers(Func<IEnumerable<ApiHandler>> create)
         }
 
         return byKey;
+    }
+
+    private sealed class Table(ApiHandler[] handlers)
+    {
+        public ApiHandler?[] ByKey { get; } = IndexByKey(Array.FindAll(handlers, handler => !ApiCatalog.IsPrivate(handler.Key)));
+
+        public Dictionary<int, ApiHandler> Private { get; } =
+            handlers.Where(handler => ApiCatalog.IsPrivate(handler.Key)).ToDictionary(handler => (int)handler.Key);
     }
 }

@@ -1,3 +1,4 @@
+using Compat.Brokers.Transport;
 using Compat.Wire;
 
 namespace Compat.Brokers.Requests;
@@ -12,7 +13,12 @@ internal sealed class FunctionHandler<TRequest, TResponse>(
     where TRequest : class, IWireMessage<TRequest>, IRequest
     where TResponse : class, IWireMessage<TResponse>, IResponse
 {
+    /// <summary>Whether a connection's requests of this API may overlap, because they are for different clients.</summary>
+    public bool IsUnordered { get; init; }
+
     internal override bool WaitsForOthers => waitsForOthers;
+
+    internal override bool MayRunConcurrentlyWith(RequestKind earlier) => IsUnordered && earlier == this;
 
     public override ValueTask<TResponse?> HandleAsync(TRequest request, RequestContext context) => handle(request, context)!;
 }
@@ -22,8 +28,11 @@ internal static class FunctionHandler
 {
     /// <summary>The handler that serves the versions by calling a function.</summary>
     public static ApiHandler<TRequest, TResponse> Serve<TRequest, TResponse>(
-        this ServedVersions<TRequest, TResponse> versions, Func<TRequest, RequestContext, ValueTask<TResponse>> handle, bool waitsForOthers = false)
+        this ServedVersions<TRequest, TResponse> versions,
+        Func<TRequest, RequestContext, ValueTask<TResponse>> handle,
+        bool waitsForOthers = false,
+        bool isUnordered = false)
         where TRequest : class, IWireMessage<TRequest>, IRequest
         where TResponse : class, IWireMessage<TResponse>, IResponse =>
-        new FunctionHandler<TRequest, TResponse>(versions, handle, waitsForOthers);
+        new FunctionHandler<TRequest, TResponse>(versions, handle, waitsForOthers) { IsUnordered = isUnordered };
 }

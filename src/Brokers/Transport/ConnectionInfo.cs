@@ -28,8 +28,8 @@ public sealed class ConnectionInfo(long id, string listenerName, IPEndPoint loca
     /// <summary>Whether it is a connection in memory over which the web console acts for a user. Its id is negative.</summary>
     public bool IsFromConsole { get; internal init; }
 
-    /// <summary>The console's connection that another broker reaches through this one.</summary>
-    internal IByteChannel? ConsoleTunnel { get; set; }
+    /// <summary>The console's connection that another broker reaches through this one, and its user.</summary>
+    internal (IByteChannel Channel, string User, IPAddress Address)? ConsoleTunnel { get; set; }
 
     /// <summary>Whether the TLS handshake and the login are complete, if the listener has them.</summary>
     internal bool IsAdmitted { get; set; }

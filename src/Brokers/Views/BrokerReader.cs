@@ -1,3 +1,4 @@
+using Compat.Brokers.Peers;
 using Compat.Brokers.Sharing;
 using Compat.Client.Admin;
 using Compat.Client.Peers;
@@ -18,54 +19,62 @@ internal sealed record LocalSources(
     SharePartitions Shares,
     Func<string, GroupCoordinatorConfig> ConfigOfGroup,
     Func<ShareOffsetsRequest, Task<ShareOffsetsResponse>> DescribeShareOffsets,
-    Func<List<DescribeClusterResponse.ConnectedClient>> ListClients);
+    Func<DescribeClientsResponse> DescribeClients);
 
 /// <summary>Reads the groups, transactions and clients of one broker, once. A failed request leaves its part empty, and the other parts stay.</summary>
-internal sealed class BrokerReader(int brokerId, LocalSources local, BrokerChannels brokers, TimeSpan timeout, CancellationToken deadline)
+internal sealed class BrokerReader(int brokerId, LocalSources local, PeerClient brokers, TimeSpan timeout, CancellationToken deadline)
 {
     // The versions that fetch several groups at once and name topics.
     private const short FirstOffsetFetch = 8;
     private const short LastOffsetFetch = 9;
 
-    private readonly Dictionary<string, IEnumerable<MemberView>> _members = [];
-    private readonly Dictionary<string, IEnumerable<OffsetView>> _offsets = [];
+    private readonly Dictionary<string, GroupView> _described = [];
+    private readonly Dictionary<string, GroupView> _offsets = [];
     private string? _failure;
 
     /// <summary>Returns the broker's part of the overview. Only share groups have their lag yet.</summary>
     public async Task<ClusterOverview> ReadAsync()
     {
-        ListGroupsResponse listed = await AskAsync(new ListGroupsRequest(), async () => await local.Groups.ListGroupsAsync(new()));
-        Note(listed.ErrorCode);
+        List<GroupView> listed = await ListGroupsAsync();
         ListTransactionsResponse transactions = await AskAsync(new ListTransactionsRequest(), async () => await local.Transactions.ListAsync(new()));
         Note(transactions.ErrorCode);
-        DescribeClusterResponse described = await AskAsync(
-            new DescribeClusterRequest { IncludeClients = true }, () => Task.FromResult(new DescribeClusterResponse { Clients = local.ListClients() }));
+        DescribeClientsResponse described = await AskAsync(
+            ApiKey.DescribeClients,
+            () => brokers.DescribeClientsAsync(brokerId, timeout, deadline),
+            () => Task.FromResult(local.DescribeClients()));
         Note(described.ErrorCode);
 
-        ILookup<string, string> byType = listed.Groups.ToLookup(group => group.GroupType, group => group.GroupId);
-        foreach (IGrouping<string, string> type in byType)
-        {
-            await ReadMembersAsync(type.Key, [.. type]);
-        }
-
-        await ReadOffsetsAsync(byType.Where(type => type.Key != GroupView.Share).SelectMany(type => type));
-
-        // Last, because the broker asks other brokers for these and may miss the deadline.
-        await ReadShareOffsetsAsync(byType[GroupView.Share]);
+        await DescribeAsync(listed);
         return new ClusterOverview(
-            listed.Groups.ConvertAll(group => new GroupView(
-                group.GroupId, group.GroupType, group.GroupState, brokerId, [.. _members.GetValueOrDefault(group.GroupId, [])], [.. _offsets.GetValueOrDefault(group.GroupId, [])])),
+            listed.ConvertAll(group => group with
+            {
+                Coordinator = brokerId,
+                Members = _described.GetValueOrDefault(group.Id, group).Members,
+                Offsets = [.. _offsets.GetValueOrDefault(group.Id, group).Offsets.Where(offset => offset.Offset >= 0)],
+            }),
             transactions.TransactionStates.ConvertAll(each => new TransactionView(each.TransactionalId, each.ProducerId, each.TransactionState, brokerId)),
             described.Clients.ConvertAll(each => new ClientView(each.ClientId, each.SoftwareName, each.SoftwareVersion, each.Host, each.Port, each.Principal, brokerId)),
             _failure is null ? [] : [new UnansweredBroker(brokerId, _failure)]);
     }
 
     /// <summary>Returns the reports of some groups, or of all for no ids. A failure goes to <paramref name="unanswered"/>.</summary>
-    public async Task<List<ListGroupsResponse.GroupReport>> ReadReportsAsync(List<string> ids, List<UnansweredBroker> unanswered)
+    public async Task<List<ReportGroupsResponse.GroupReport>> ReadReportsAsync(
+        List<string> ids, List<UnansweredBroker> unanswered, Func<IEnumerable<TopicPartition>, Task<PartitionEnds>> findEnds)
     {
-        var request = new ListGroupsRequest { WantsReports = true, ReportIds = ids };
-        ListGroupsResponse response = await AskAsync(request, async () => await local.Groups.ListGroupsAsync(request));
-        Note(response.ErrorCode);
+        List<ReportGroupsResponse.GroupReport> reports;
+        PeerSupport peer = await brokers.Directory.FindSupportAsync(brokerId, timeout);
+        if (peer.Kind is PeerKind.Foreign or PeerKind.Former)
+        {
+            reports = await StandardReports.CreateAsync(await ReadWholeGroupsAsync(ids), findEnds);
+        }
+        else
+        {
+            ReportGroupsResponse response = await AskAsync(
+                ApiKey.ReportGroups, () => brokers.ReportGroupsAsync(brokerId, ids, timeout, deadline), () => local.Groups.ReportAsync(ids));
+            Note(response.ErrorCode);
+            reports = response.Reports;
+        }
+
         if (_failure is not null)
         {
             lock (unanswered)
@@ -74,7 +83,7 @@ internal sealed class BrokerReader(int brokerId, LocalSources local, BrokerChann
             }
         }
 
-        return response.Reports;
+        return reports;
     }
 
     /// <summary>Describes the transaction of a producer id; null unless this broker coordinates it.</summary>
@@ -88,6 +97,57 @@ internal sealed class BrokerReader(int brokerId, LocalSources local, BrokerChann
 
         var describe = new DescribeTransactionsRequest { TransactionalIds = [listed.TransactionalId] };
         return (await AskAsync(describe, async () => await local.Transactions.DescribeAsync(describe))).TransactionStates.FirstOrDefault();
+    }
+
+    /// <summary>Reads groups with Kafka's requests. A group whose members or offsets are missing is left out, as a failure.</summary>
+    private async Task<List<GroupView>> ReadWholeGroupsAsync(List<string> ids)
+    {
+        List<GroupView> listed = await ListGroupsAsync();
+        HashSet<string> wanted = [.. ids];
+        listed.RemoveAll(group => wanted.Count > 0 && !wanted.Contains(group.Id));
+        await DescribeAsync(listed);
+        List<GroupView> groups = [];
+        foreach (GroupView group in _described.Values)
+        {
+            if (_offsets.GetValueOrDefault(group.Id) is { Error: ErrorCode.None } stored)
+            {
+                groups.Add(group with { Offsets = stored.Offsets });
+            }
+        }
+
+        return groups;
+    }
+
+    private async Task<List<GroupView>> ListGroupsAsync()
+    {
+        const int mayDescribe = 1 << (int)AclOperation.Describe;
+        ListGroupsResponse listed = await AskAsync(new ListGroupsRequest(), async () => await local.Groups.ListGroupsAsync(new()));
+        Note(listed.ErrorCode);
+
+        // Without this right, ListGroups omits groups and reports no error.
+        DescribeClusterResponse cluster = await AskAsync(
+            new DescribeClusterRequest { IncludeClusterAuthorizedOperations = true },
+            () => Task.FromResult(new DescribeClusterResponse { ClusterAuthorizedOperations = mayDescribe }));
+        if ((cluster.ClusterAuthorizedOperations & mayDescribe) == 0)
+        {
+            _failure ??= $"the user of broker {local.NodeId} lacks the right Describe on the cluster";
+        }
+
+        return listed.Groups.ConvertAll(GroupResponses.ToView);
+    }
+
+    private async Task DescribeAsync(List<GroupView> groups)
+    {
+        ILookup<string, string> byType = groups.ToLookup(group => group.Type, group => group.Id);
+        foreach (IGrouping<string, string> type in byType)
+        {
+            await ReadMembersAsync(type.Key, [.. type]);
+        }
+
+        await ReadOffsetsAsync(byType.Where(type => type.Key != GroupView.Share).SelectMany(type => type));
+
+        // Last, because the broker asks other brokers for these and may miss the deadline.
+        await ReadShareOffsetsAsync(byType[GroupView.Share]);
     }
 
     private async Task ReadMembersAsync(string type, List<string> ids)
@@ -116,7 +176,10 @@ internal sealed class BrokerReader(int brokerId, LocalSources local, BrokerChann
         void Add(GroupView group)
         {
             Note(group.Error);
-            _members[group.Id] = group.Members;
+            if (group.Error == ErrorCode.None)
+            {
+                _described[group.Id] = group;
+            }
         }
     }
 
@@ -140,14 +203,19 @@ internal sealed class BrokerReader(int brokerId, LocalSources local, BrokerChann
     private void AddOffsets(GroupView group)
     {
         Note(group.Error);
-        _offsets[group.Id] = group.Offsets.Where(offset => offset.Offset >= 0);
+        _offsets[group.Id] = group;
     }
 
     private Task<TResponse> AskAsync<TResponse>(IRequest<TResponse> request, Func<Task<TResponse>> answerLocally)
         where TResponse : class, IWireMessage<TResponse>, new() => AskAsync(PeerRequest.Of(request, timeout), answerLocally);
 
+    private Task<TResponse> AskAsync<TResponse>(PeerRequest<TResponse> request, Func<Task<TResponse>> answerLocally)
+        where TResponse : class, IWireMessage<TResponse>, new() =>
+        AskAsync(request.Key, () => brokers.Channels.SendAsync(brokerId, request, deadline).AsTask(), answerLocally);
+
     /// <summary>Returns the broker's response, or an empty one after a failure.</summary>
-    private async Task<TResponse> AskAsync<TResponse>(PeerRequest<TResponse> request, Func<Task<TResponse>> answerLocally)
+    private async Task<TResponse> AskAsync<TResponse>(
+        ApiKey api, Func<Task<PeerResult<TResponse>>> send, Func<Task<TResponse>> answerLocally)
         where TResponse : class, IWireMessage<TResponse>, new()
     {
         try
@@ -158,13 +226,14 @@ internal sealed class BrokerReader(int brokerId, LocalSources local, BrokerChann
                 return await answerLocally().WaitAsync(deadline);
             }
 
-            using PeerResult<TResponse> answer = await brokers.SendAsync(brokerId, request, deadline);
+            // The response keeps its frame, because the assignments of classic members are slices of it.
+            PeerResult<TResponse> answer = await send();
             _failure ??= answer.Reason;
             return answer.IsAnswered ? answer.Response : new();
         }
         catch (OperationCanceledException)
         {
-            _failure ??= $"no answer to {request.Key} within {timeout.TotalMilliseconds:F0} ms";
+            _failure ??= $"no answer to {api} within {timeout.TotalMilliseconds:F0} ms";
             return new();
         }
     }

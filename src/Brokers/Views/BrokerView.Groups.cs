@@ -8,7 +8,7 @@ using Compat.Wire.Messages;
 namespace Compat.Brokers.Views;
 
 /// <summary>Groups as their coordinators report them, and the brokers whose groups are missing.</summary>
-public sealed record GroupReports(List<ListGroupsResponse.GroupReport> Groups, List<UnansweredBroker> Unanswered);
+public sealed record GroupReports(List<ReportGroupsResponse.GroupReport> Groups, List<UnansweredBroker> Unanswered);
 
 /// <content>What the console reads about groups.</content>
 public sealed partial class BrokerView
@@ -41,10 +41,11 @@ public sealed partial class BrokerView
         }
 
         using var deadline = new CancellationTokenSource(CoordinatorTimeout, _time);
-        List<Task<List<ListGroupsResponse.GroupReport>>> parts = [];
+        List<Task<List<ReportGroupsResponse.GroupReport>>> parts = [];
         foreach (int coordinator in coordinators)
         {
-            parts.Add(new BrokerReader(coordinator, _local, _brokers, CoordinatorTimeout, deadline.Token).ReadReportsAsync(ids, reports.Unanswered));
+            var reader = new BrokerReader(coordinator, _local, _brokers, CoordinatorTimeout, deadline.Token);
+            parts.Add(reader.ReadReportsAsync(ids, reports.Unanswered, partitions => FindEndsAsync(partitions, prefersLeaders: true)));
         }
 
         // Two brokers may report a group that is moving between them.

@@ -1,6 +1,6 @@
+using Compat.Brokers.Peers;
 using Compat.Brokers.Sharing;
 using Compat.Client.Admin;
-using Compat.Client.Peers;
 using Compat.Coordination.Groups;
 using Compat.Log;
 using Compat.Replication.Metadata;
@@ -21,11 +21,11 @@ public sealed partial class BrokerView
     private readonly MetadataLoader _metadata;
     private readonly PartitionRegistry _partitions;
     private readonly LocalSources _local;
-    private readonly BrokerChannels _brokers;
+    private readonly PeerClient _brokers;
     private readonly LogEnds _ends;
     private readonly TimeProvider _time;
 
-    internal BrokerView(MetadataLoader metadata, PartitionRegistry partitions, LocalSources local, BrokerChannels brokers, LogEnds ends, TimeProvider time) =>
+    internal BrokerView(MetadataLoader metadata, PartitionRegistry partitions, LocalSources local, PeerClient brokers, LogEnds ends, TimeProvider time) =>
         (_metadata, _partitions, _local, _brokers, _ends, _time) = (metadata, partitions, local, brokers, ends, time);
 
     /// <summary>Asks all brokers in parallel. A broker that fails or misses the deadline is named in the result, which has everything else.</summary>

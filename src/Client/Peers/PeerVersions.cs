@@ -66,6 +66,11 @@ internal sealed class PeerVersions
             ranges[(ApiKey)api.ApiKey] = (api.MinVersion, api.MaxVersion);
         }
 
+        foreach (ApiVersionsResponse.PrivateApi api in response.PrivateApis)
+        {
+            ranges[(ApiKey)api.ApiKey] = (api.MinVersion, api.MaxVersion);
+        }
+
         return ranges;
     }
 }

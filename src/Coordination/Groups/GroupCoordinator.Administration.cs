@@ -11,11 +11,6 @@ public sealed partial class GroupCoordinator
     /// <summary>ListGroups: the groups of all locally led partitions that pass the filters.</summary>
     public async ValueTask<ListGroupsResponse> ListGroupsAsync(ListGroupsRequest request)
     {
-        if (request.WantsReports)
-        {
-            return await ReportAsync(request).ConfigureAwait(false);
-        }
-
         var response = new ListGroupsResponse();
         foreach (ListGroupsResponse shard in await Runtime.RunOnAllAsync(GroupShard.ListDecision, request).ConfigureAwait(false))
         {

@@ -6,7 +6,7 @@ using Compat.Wire.Messages;
 
 namespace Compat.Coordination.Groups;
 
-/// <summary>Reports of groups, which ListGroups carries between brokers.</summary>
+/// <summary>Reports of groups, which ReportGroups carries between brokers.</summary>
 public sealed partial class GroupCoordinator
 {
     /// <summary>The reported offset of a share group whose share coordinator did not answer.</summary>
@@ -14,29 +14,29 @@ public sealed partial class GroupCoordinator
 
     private const int ShareStateTimeoutMs = 1000;
 
-    /// <summary>The reports of all available shards. The response carries the error of a shard that failed.</summary>
-    private async Task<ListGroupsResponse> ReportAsync(ListGroupsRequest request)
+    /// <summary>Reports some groups, or all for no ids. The response carries the error of a shard that failed.</summary>
+    public async Task<ReportGroupsResponse> ReportAsync(List<string> ids)
     {
-        request.ReportIds = [.. new HashSet<string>(request.ReportIds)];
-        ListGroupsResponse response = new();
-        if (request.ReportIds is [string only])
+        ids = [.. new HashSet<string>(ids)];
+        ReportGroupsResponse response = new();
+        if (ids is [string only])
         {
-            response = await Runtime.RunAsync(PartitionFor(only), GroupShard.ListDecision, request).ConfigureAwait(false);
+            response = await Runtime.RunAsync(PartitionFor(only), GroupShard.ReportDecision, ids).ConfigureAwait(false);
         }
         else
         {
-            foreach (ListGroupsResponse shard in await Runtime.RunOnAllAsync(GroupShard.ListDecision, request).ConfigureAwait(false))
+            foreach (ReportGroupsResponse shard in await Runtime.RunOnAllAsync(GroupShard.ReportDecision, ids).ConfigureAwait(false))
             {
                 response.Reports.AddRange(shard.Reports);
                 response.ErrorCode = shard.ErrorCode is ErrorCode.None or ErrorCode.NotCoordinator ? response.ErrorCode : shard.ErrorCode;
             }
         }
 
-        List<ListGroupsResponse.OffsetReport> offsets = [];
+        List<ReportGroupsResponse.OffsetReport> offsets = [];
         List<Task<ShareStateResult>> states = [];
-        foreach (ListGroupsResponse.GroupReport group in response.Reports.FindAll(group => group.Type == ShareGroup.Type))
+        foreach (ReportGroupsResponse.GroupReport group in response.Reports.FindAll(group => group.Type == ShareGroup.Type))
         {
-            foreach (ListGroupsResponse.OffsetReport offset in group.Offsets)
+            foreach (ReportGroupsResponse.OffsetReport offset in group.Offsets)
             {
                 if (Metadata.Image.Topics.TryGet(offset.Topic, out TopicImage? topic))
                 {

@@ -16,7 +16,7 @@ internal sealed partial class GroupShard
 
     public static readonly Query<GroupShard, ListGroupsRequest, ListGroupsResponse> ListDecision = new(
         "list-groups",
-        static (shard, request, turn) => request.WantsReports ? shard.Report(request.ReportIds, turn) : shard.List(request),
+        static (shard, request, _) => shard.List(request),
         static (request, error) => request.Refuse(error));
 
     public static readonly Query<GroupShard, GroupCall<List<string>>, List<DescribeGroupsResponse.DescribedGroup>> DescribeDecision = new(

@@ -9,9 +9,14 @@ namespace Compat.Coordination.Groups;
 /// <summary>Reports of groups: their members, deadlines and offsets at one moment.</summary>
 internal sealed partial class GroupShard
 {
-    private ListGroupsResponse Report(List<string> ids, Turn turn)
+    public static readonly Query<GroupShard, List<string>, ReportGroupsResponse> ReportDecision = new(
+        "report-groups",
+        static (shard, ids, turn) => shard.Report(ids, turn),
+        static (_, error) => new ReportGroupsResponse { ErrorCode = error });
+
+    private ReportGroupsResponse Report(List<string> ids, Turn turn)
     {
-        var response = new ListGroupsResponse();
+        var response = new ReportGroupsResponse();
         foreach (string id in ids.Count > 0 ? ids : (IEnumerable<string>)_groups.Keys)
         {
             if (Find(id) is not { } group)
@@ -19,7 +24,7 @@ internal sealed partial class GroupShard
                 continue;
             }
 
-            var report = new ListGroupsResponse.GroupReport { Id = id, Type = group.TypeName, State = group.StateName, Protocol = group.ProtocolTypeName };
+            var report = new ReportGroupsResponse.GroupReport { Id = id, Type = group.TypeName, State = group.StateName, Protocol = group.ProtocolTypeName };
             response.Reports.Add(report);
             group.AddTo(report, turn);
             if (group is not ShareGroup)

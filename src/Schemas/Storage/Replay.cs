@@ -6,14 +6,15 @@ namespace Compat.Schemas.Storage;
 
 /// <summary>The state that a log has up to an offset. One thread at a time may use it.</summary>
 /// <param name="topic">Receives the reports of malformed records.</param>
-/// <param name="log">The log; null if the topic does not exist.</param>
-internal sealed class Replay(ISchemaTopic topic, ISchemaLog? log)
+/// <param name="log">The log; null if the topic does not exist, or if the caller fetches the batches.</param>
+public sealed class Replay(ISchemaTopic topic, ISchemaLog? log)
 {
     private int _skipped;
     private long _firstSkipped;
 
-    public ISchemaLog? Log => log;
+    internal ISchemaLog? Log => log;
 
+    /// <summary>The state.</summary>
     public RegistryState State { get; } = new();
 
     /// <summary>The first offset that is not applied.</summary>
@@ -48,11 +49,24 @@ internal sealed class Replay(ISchemaTopic topic, ISchemaLog? log)
             throw StoreErrors.Failed($"The topic _schemas cannot be read: {e.Message}");
         }
 
-        if (_skipped > 0)
+        ReportSkipped();
+    }
+
+    /// <summary>Moves past deleted records.</summary>
+    public void SkipTo(long startOffset) => Offset = Math.Max(Offset, startOffset);
+
+    /// <summary>Applies batches that were fetched from <see cref="Offset"/>. Returns false if none is complete.</summary>
+    public bool TryApply(ReadOnlyMemory<byte> batches)
+    {
+        long before = Offset;
+        foreach (RecordBatch batch in new RecordBatches(batches))
         {
-            topic.ReportSkipped(_skipped, _firstSkipped);
-            _skipped = 0;
+            Apply(batch);
+            Offset = batch.NextOffset;
         }
+
+        ReportSkipped();
+        return Offset > before;
     }
 
     /// <summary>Appends records and applies them. Returns false if the log has records that the state lacks.</summary>
@@ -98,6 +112,15 @@ internal sealed class Replay(ISchemaTopic topic, ISchemaLog? log)
         catch (WireFormatException)
         {
             Skip(batch.BaseOffset);
+        }
+    }
+
+    private void ReportSkipped()
+    {
+        if (_skipped > 0)
+        {
+            topic.ReportSkipped(_skipped, _firstSkipped);
+            _skipped = 0;
         }
     }
 

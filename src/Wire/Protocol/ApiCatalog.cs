@@ -3,10 +3,15 @@ namespace Compat.Wire;
 /// <summary>Every API of the protocol with its versions, and the header that goes with each version.</summary>
 public static partial class ApiCatalog
 {
+    private const short FirstPrivateKey = 30_000;
+
     private static readonly ApiInfo[] Rows = CreateRows();
 
-    /// <summary>The APIs in the order of their keys.</summary>
-    public static IReadOnlyList<ApiInfo> All => Rows;
+    /// <summary>Kafka's APIs in the order of their keys.</summary>
+    public static IReadOnlyList<ApiInfo> All { get; } = Array.FindAll(Rows, api => !IsPrivate(api.Key));
+
+    /// <summary>Whether a key is in the range of the APIs that only our brokers use among themselves.</summary>
+    public static bool IsPrivate(ApiKey key) => (short)key >= FirstPrivateKey;
 
     /// <summary>Finds an API by its key; false if the key is unknown or its API was removed.</summary>
     public static bool TryGet(ApiKey key, out ApiInfo api)

@@ -106,11 +106,11 @@ public class RegistrySecurityTests
 
         using SocketClient alice = await broker.LogInAsync();
         Assert.Equal(ErrorCode.ClusterAuthorizationFailed, (await ForwardAsync(alice)).ErrorCode);
-        Assert.Equal(200, (await ForwardAsync(admin)).RegistryResponses.Single().Status);
+        Assert.Equal(ErrorCode.ClusterAuthorizationFailed, (await ForwardAsync(admin)).ErrorCode);
     }
 
     [Fact]
-    public async Task Only_the_inter_broker_listener_takes_forwarded_requests()
+    public async Task A_plaintext_listener_takes_no_forwarded_request_from_a_client()
     {
         await using BrokerFixture broker = await SaslBroker.StartAsync(Http, "listeners=PLAINTEXT://localhost:0,SASL_PLAINTEXT://127.0.0.1:0");
         using var registry = new RegistryHttp(broker.Broker.RegistryUrls[0]);

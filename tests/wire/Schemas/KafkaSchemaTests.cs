@@ -13,7 +13,7 @@ public class KafkaSchemaTests
     {
         List<string> differences = [];
         Dictionary<string, JsonElement> facts = LoadFacts();
-        foreach (MessageSchema message in SchemaPages.Messages)
+        foreach (MessageSchema message in SchemaPages.Messages.Where(message => !ApiCatalog.IsPrivate((ApiKey)message.Key)))
         {
             if (!facts.Remove(message.Name, out JsonElement fact))
             {

@@ -1,5 +1,6 @@
 using Compat.Brokers.Clients;
 using Compat.Brokers.Handlers;
+using Compat.Brokers.Peers;
 using Compat.Brokers.Sharing;
 using Compat.Brokers.Views;
 using Compat.Client.Peers;
@@ -10,13 +11,20 @@ namespace Compat.Brokers.Hosting.Modules;
 internal sealed class ViewModule
 {
     private readonly BrokerChannels _leaders;
-    private readonly BrokerChannels _coordinators;
+    private readonly PeerClient _coordinators;
 
-    public ViewModule(NodeContext node, MetadataModule metadata, ReplicationModule replication, RequestModule requests, CoordinationModule coordination, SharingModule sharing)
+    public ViewModule(
+        NodeContext node,
+        PeerDirectory peers,
+        MetadataModule metadata,
+        ReplicationModule replication,
+        RequestModule requests,
+        CoordinationModule coordination,
+        SharingModule sharing)
     {
         // A scrape must not wait behind a slow request to a coordinator.
         _leaders = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
-        _coordinators = new BrokerChannels(node.Peers, metadata.AddressOfBroker);
+        _coordinators = new PeerClient(peers);
         var ends = new LogEnds(requests.Lookup, _leaders, BrokerView.LeaderTimeout);
         Clients = new ConnectedClients(new ClientSources(node.NodeId, requests.Lookup, coordination.Groups, node.Settings, node.Time));
         var local = new LocalSources(
@@ -26,7 +34,7 @@ internal sealed class ViewModule
             sharing.Partitions,
             groupId => coordination.GroupConfigs.Of(groupId),
             group => new DescribeShareGroupOffsetsHandler(coordination.Groups, () => metadata.Image, ends).DescribeAsync(group, withLag: true),
-            () => DescribeClusterHandler.ListClients(Clients.Connections));
+            () => PeerApis.DescribeClients(Clients.Connections));
         View = new BrokerView(metadata.Loader, replication.Partitions, local, _coordinators, ends, node.Time);
     }
 

@@ -11,7 +11,7 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     protected abstract string ReportedAssignor { get; }
 
     /// <inheritdoc/>
-    public override void AddTo(ListGroupsResponse.GroupReport report, Turn turn)
+    public override void AddTo(ReportGroupsResponse.GroupReport report, Turn turn)
     {
         report.Epoch = Epoch;
         report.Assignor = ReportedAssignor;
@@ -19,7 +19,7 @@ internal abstract partial class AssignedGroup<TKey, TMember>
         foreach (TMember member in _members.Values)
         {
             Holding<TKey> holding = member.Holding;
-            ListGroupsResponse.MemberReport reported = ReportClient(member);
+            ReportGroupsResponse.MemberReport reported = ReportClient(member);
             reported.Id = member.MemberId;
             reported.InstanceId = member.InstanceId;
             reported.Step = holding.Epoch == Holding<TKey>.AwayEpoch ? MemberSteps.Away
@@ -37,11 +37,11 @@ internal abstract partial class AssignedGroup<TKey, TMember>
     }
 
     /// <summary>A member's report with its client id and host.</summary>
-    protected abstract ListGroupsResponse.MemberReport ReportClient(TMember member);
+    protected abstract ReportGroupsResponse.MemberReport ReportClient(TMember member);
 
     /// <summary>The topics that members read; a topic may repeat.</summary>
     protected abstract IEnumerable<string> SubscribedTopics();
 
     /// <summary>The topic partitions that a member with this assignment reads.</summary>
-    protected abstract List<ListGroupsResponse.ReportedPartitions> Report(PartitionSet<TKey> partitions);
+    protected abstract List<ReportGroupsResponse.ReportedPartitions> Report(PartitionSet<TKey> partitions);
 }

@@ -44,8 +44,8 @@ internal abstract class SubscribedGroup<TMember>(string groupId, AssignedGroupTy
     protected override IEnumerable<string> SubscribedTopics() => Subscriptions.Distinct.SelectMany(NamesOf);
 
     /// <inheritdoc/>
-    protected override List<ListGroupsResponse.ReportedPartitions> Report(PartitionSet<Uuid> partitions) =>
-        Named<ListGroupsResponse.ReportedPartitions>(partitions, Environment.Metadata.Image.Topics, (topic, indexes) => new() { Topic = topic.Name, Indexes = indexes });
+    protected override List<ReportGroupsResponse.ReportedPartitions> Report(PartitionSet<Uuid> partitions) =>
+        Named<ReportGroupsResponse.ReportedPartitions>(partitions, Environment.Metadata.Image.Topics, (topic, indexes) => new() { Topic = topic.Name, Indexes = indexes });
 
     /// <summary>The partitions of existing topics as a list of a message.</summary>
     protected static List<T> Named<T>(PartitionSet<Uuid> partitions, TopicsImage topics, Func<TopicImage, List<int>, T> create)

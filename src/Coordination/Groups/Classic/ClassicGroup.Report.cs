@@ -8,7 +8,7 @@ namespace Compat.Coordination.Groups.Classic;
 internal sealed partial class ClassicGroup
 {
     /// <inheritdoc/>
-    public override void AddTo(ListGroupsResponse.GroupReport report, Turn turn)
+    public override void AddTo(ReportGroupsResponse.GroupReport report, Turn turn)
     {
         bool isOfConsumers = _protocolType == ConsumerProtocol.Type;
         report.Epoch = Generation;
@@ -46,7 +46,7 @@ internal sealed partial class ClassicGroup
                 HeardMs = sessionEndsMs < 0 ? -1 : sessionEndsMs - member.SessionTimeoutMs,
                 SessionEndsMs = sessionEndsMs,
                 Holds = !isOfConsumers ? [] : ConsumerProtocol.ReadPartitions(member.Assignment)
-                    .ConvertAll(topic => new ListGroupsResponse.ReportedPartitions { Topic = topic.Topic, Indexes = topic.Partitions }),
+                    .ConvertAll(topic => new ReportGroupsResponse.ReportedPartitions { Topic = topic.Topic, Indexes = topic.Partitions }),
             });
         }
 

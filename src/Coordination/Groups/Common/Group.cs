@@ -61,7 +61,7 @@ internal abstract class Group(string groupId)
     public abstract void Delete(Turn turn);
 
     /// <summary>Adds the members, their subscriptions and the rebalance state to the group's report.</summary>
-    public abstract void AddTo(ListGroupsResponse.GroupReport report, Turn turn);
+    public abstract void AddTo(ReportGroupsResponse.GroupReport report, Turn turn);
 
     /// <summary>The pending responses.</summary>
     public virtual IEnumerable<Reply> Waiting() => [];

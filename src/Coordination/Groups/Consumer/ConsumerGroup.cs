@@ -98,7 +98,7 @@ internal sealed partial class ConsumerGroup(
     protected override string ReportedAssignor => PreferredAssignor;
 
     /// <inheritdoc/>
-    protected override ListGroupsResponse.MemberReport ReportClient(ConsumerMember member) => new() { ClientId = member.Metadata.ClientId, Host = member.Metadata.ClientHost };
+    protected override ReportGroupsResponse.MemberReport ReportClient(ConsumerMember member) => new() { ClientId = member.Metadata.ClientId, Host = member.Metadata.ClientHost };
 
     /// <inheritdoc/>
     protected override int SessionTimeoutMs(ConsumerMember member) => member.Metadata.ClassicMemberMetadata?.SessionTimeoutMs ?? Config.SessionTimeoutMs;

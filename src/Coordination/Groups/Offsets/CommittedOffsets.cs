@@ -19,7 +19,7 @@ internal sealed partial class CommittedOffsets(int maxMetadataLength, long reten
     public IEnumerable<(OffsetKey Key, CommittedOffset Offset)> All => _offsets.All;
 
     /// <summary>Adds a group's offsets to its report.</summary>
-    public void AddTo(ListGroupsResponse.GroupReport report)
+    public void AddTo(ReportGroupsResponse.GroupReport report)
     {
         foreach ((OffsetKey key, CommittedOffset offset) in _offsets.OfGroup(report.Id))
         {

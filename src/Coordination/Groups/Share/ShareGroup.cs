@@ -150,7 +150,7 @@ internal sealed class ShareGroup(string groupId, Func<ShareGroupConfig> config, 
     protected override string ReportedAssignor => SharedAssignor.Name;
 
     /// <inheritdoc/>
-    protected override ListGroupsResponse.MemberReport ReportClient(ShareMember member) => new() { ClientId = member.Metadata.ClientId, Host = member.Metadata.ClientHost };
+    protected override ReportGroupsResponse.MemberReport ReportClient(ShareMember member) => new() { ClientId = member.Metadata.ClientId, Host = member.Metadata.ClientHost };
 
     /// <inheritdoc/>
     protected override int SessionTimeoutMs(ShareMember member) => Config.SessionTimeoutMs;

@@ -29,20 +29,20 @@ internal sealed partial class StreamsGroup
     protected override string ReportedAssignor => AssignorName;
 
     /// <inheritdoc/>
-    protected override ListGroupsResponse.MemberReport ReportClient(StreamsMember member) => new() { ClientId = member.Metadata.ClientId, Host = member.Metadata.ClientHost };
+    protected override ReportGroupsResponse.MemberReport ReportClient(StreamsMember member) => new() { ClientId = member.Metadata.ClientId, Host = member.Metadata.ClientHost };
 
     /// <inheritdoc/>
     protected override IEnumerable<string> SubscribedTopics() => IsEmpty ? [] : _topology?.Subtopologies.SelectMany(Topology.InputsOf) ?? [];
 
     /// <summary>A member reads the inputs of its active tasks.</summary>
-    protected override List<ListGroupsResponse.ReportedPartitions> Report(PartitionSet<TaskKey> partitions)
+    protected override List<ReportGroupsResponse.ReportedPartitions> Report(PartitionSet<TaskKey> partitions)
     {
-        List<ListGroupsResponse.ReportedPartitions> read = [];
+        List<ReportGroupsResponse.ReportedPartitions> read = [];
         foreach (StreamsGroupTopologyValue.Subtopology subtopology in _topology?.Subtopologies ?? [])
         {
             if (partitions[new TaskKey(TaskRole.Active, subtopology.SubtopologyId)] is { IsEmpty: false } tasks)
             {
-                read.AddRange(Topology.InputsOf(subtopology).Select(topic => new ListGroupsResponse.ReportedPartitions { Topic = topic, Indexes = [.. tasks] }));
+                read.AddRange(Topology.InputsOf(subtopology).Select(topic => new ReportGroupsResponse.ReportedPartitions { Topic = topic, Indexes = [.. tasks] }));
             }
         }
 

@@ -1,7 +1,6 @@
 using Compat.Replication.Metadata;
 using Compat.Wire;
-using static Compat.Wire.Messages.DescribeClusterRequest;
-using static Compat.Wire.Messages.DescribeClusterResponse;
+using Compat.Wire.Messages;
 
 namespace Compat.Web.Console.Api;
 
@@ -9,7 +8,7 @@ namespace Compat.Web.Console.Api;
 internal sealed partial class ConsoleCall
 {
     /// <summary>Short, because a polling page waits for it if a broker hangs.</summary>
-    private const int AskTimeoutMs = 2000;
+    public const int AskTimeoutMs = 2000;
 
     private const int ForwardTimeoutMs = 30_000;
 
@@ -45,18 +44,18 @@ internal sealed partial class ConsoleCall
             throw ConsoleException.Unavailable($"The request belongs to broker {brokerId} now. Try again.");
         }
 
-        RegistryRequest request = Message(http.Request.Method, Root + target.RawApiPath + target.RawQuery, Body);
+        ForwardHttpRequest request = Message(http.Request.Method, Root + target.RawApiPath + target.RawQuery, Body);
         request.Headers = ["Accept", http.Request.Headers.Accept.ToString(), "Content-Type", http.Request.ContentType ?? "", "Host", Bootstrap];
-        RegistryResponse response = await Host.AskAsync(brokerId, request, TimeSpan.FromMilliseconds(timeoutMs), Aborted);
+        ForwardHttpResponse response = await Host.AskAsync(brokerId, request, TimeSpan.FromMilliseconds(timeoutMs), Aborted);
         await (response.Problem is { } problem ? throw ConsoleException.Unavailable(problem) : HttpMessages.SendAsync(http.Response, response));
     }
 
     /// <summary>Sends a GET request such as <c>/schemas/ids/1</c> to the schema registry. Without <see cref="Brokers.Hosting.ConsoleHost.HasSchemas"/> the status is 404.</summary>
     public async Task<BrokerReply> AskRegistryAsync(string path) => ToReply(Host.NodeId, await Host.AskRegistryAsync(Message("GET", path, default), Aborted));
 
-    private static BrokerReply ToReply(int brokerId, RegistryResponse response) => new(brokerId, response.Problem is null ? response.Status : 503, response.Body, response.Problem);
+    private static BrokerReply ToReply(int brokerId, ForwardHttpResponse response) => new(brokerId, response.Problem is null ? response.Status : 503, response.Body, response.Problem);
 
-    private RegistryRequest Message(string method, string path, ReadOnlyMemory<byte> body) => path.Length > WireReader.MaxStringLength
+    private ForwardHttpRequest Message(string method, string path, ReadOnlyMemory<byte> body) => path.Length > WireReader.MaxStringLength
         ? throw ConsoleException.BadRequest($"A name in the request is too long. With percent-encoding, a path and its query may have {WireReader.MaxStringLength} bytes.")
         : new() { Method = method, Target = path, Body = body, User = caller.Principal.Name, ClientAddress = caller.Address.GetAddressBytes() };
 }

@@ -6,7 +6,7 @@ using Compat.Platform;
 using Compat.Web.Console.Api;
 using Compat.Wire;
 using Compat.Wire.Messages;
-using static Compat.Wire.Messages.ListGroupsResponse;
+using static Compat.Wire.Messages.ReportGroupsResponse;
 
 namespace Compat.Web.Console.Groups;
 

@@ -4,7 +4,7 @@ using Compat.Client.Admin;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Wire;
-using static Compat.Wire.Messages.ListGroupsResponse;
+using static Compat.Wire.Messages.ReportGroupsResponse;
 
 namespace Compat.Web.Console.Groups;
 

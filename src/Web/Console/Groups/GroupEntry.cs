@@ -1,5 +1,5 @@
 using Compat.Brokers.Views;
-using static Compat.Wire.Messages.ListGroupsResponse;
+using static Compat.Wire.Messages.ReportGroupsResponse;
 
 namespace Compat.Web.Console.Groups;
 

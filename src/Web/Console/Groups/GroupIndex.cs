@@ -2,7 +2,7 @@ using Compat.Brokers.Hosting;
 using Compat.Brokers.Views;
 using Compat.Web.Console.Api;
 using Compat.Wire;
-using static Compat.Wire.Messages.ListGroupsResponse;
+using static Compat.Wire.Messages.ReportGroupsResponse;
 
 namespace Compat.Web.Console.Groups;
 

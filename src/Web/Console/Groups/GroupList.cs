@@ -2,7 +2,7 @@ using System.Text.Json;
 using Compat.Platform;
 using Compat.Web.Console.Api;
 using Compat.Wire;
-using static Compat.Wire.Messages.ListGroupsResponse;
+using static Compat.Wire.Messages.ReportGroupsResponse;
 
 namespace Compat.Web.Console.Groups;
 

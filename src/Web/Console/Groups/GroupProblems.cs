@@ -4,7 +4,7 @@ using Compat.Platform;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Problems;
 using Compat.Wire;
-using static Compat.Wire.Messages.ListGroupsResponse;
+using static Compat.Wire.Messages.ReportGroupsResponse;
 
 namespace Compat.Web.Console.Groups;
 

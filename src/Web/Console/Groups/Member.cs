@@ -1,6 +1,6 @@
 using Compat.Coordination.Groups.Common;
 using Compat.Web.Console.Api;
-using static Compat.Wire.Messages.ListGroupsResponse;
+using static Compat.Wire.Messages.ReportGroupsResponse;
 
 namespace Compat.Web.Console.Groups;
 

@@ -1,7 +1,7 @@
 using Compat.Brokers.Clients;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Clients;
-using static Compat.Wire.Messages.ListGroupsResponse;
+using static Compat.Wire.Messages.ReportGroupsResponse;
 
 namespace Compat.Web.Console.Groups;
 

@@ -3,10 +3,9 @@ using Compat.Brokers.Configuration;
 using Compat.Client.Cluster;
 using Compat.Platform;
 using Compat.Web.Console.Api;
+using Compat.Wire.Messages;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
-using static Compat.Wire.Messages.DescribeClusterRequest;
-using static Compat.Wire.Messages.DescribeClusterResponse;
 
 namespace Compat.Web.Console.Hosting;
 
@@ -61,7 +60,7 @@ internal sealed partial class ConsoleRouter(RouteTable routes)
     }
 
     /// <summary>Answers a request of another broker's console, or of this one.</summary>
-    public async Task<RegistryResponse> AnswerForwardedAsync(RegistryRequest request, CancellationToken cancellation)
+    public async Task<ForwardHttpResponse> AnswerForwardedAsync(ForwardHttpRequest request, CancellationToken cancellation)
     {
         var output = new ResponseBuffer(static () => new ConsoleException(413, "RESPONSE_TOO_LARGE", $"Brokers pass at most {ResponseBuffer.MaxBytes} bytes to each other. Request less."));
         HttpContext context = HttpMessages.ToContext(request, output);

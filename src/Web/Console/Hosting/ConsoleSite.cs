@@ -1,8 +1,7 @@
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Http;
 using Compat.Web.Console.Api;
-using static Compat.Wire.Messages.DescribeClusterRequest;
-using static Compat.Wire.Messages.DescribeClusterResponse;
+using Compat.Wire.Messages;
 
 namespace Compat.Web.Console.Hosting;
 
@@ -37,7 +36,7 @@ public sealed class ConsoleSite : IConsoleServer
     }
 
     /// <inheritdoc/>
-    public Task<RegistryResponse> AnswerForwardedAsync(RegistryRequest request, CancellationToken cancellation) => _router.AnswerForwardedAsync(request, cancellation);
+    public Task<ForwardHttpResponse> AnswerForwardedAsync(ForwardHttpRequest request, CancellationToken cancellation) => _router.AnswerForwardedAsync(request, cancellation);
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()

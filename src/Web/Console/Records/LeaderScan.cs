@@ -1,6 +1,4 @@
-using Compat.Log;
 using Compat.Replication.Metadata;
-using Compat.Replication.Partitions;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Records.Scanning;
 using Compat.Wire;
@@ -20,12 +18,6 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
 
     public List<ScanRange> Ranges { get; } = [];
 
-    /// <summary>The log of a partition that this broker leads; null otherwise.</summary>
-    public static PartitionLog? FindLog(ConsoleCall call, TopicImage topic, int partition) =>
-        call.Host.Partitions.TryGet(topic.Id, partition, out Partition? found) && found.IsLeader ? found.Log : null;
-
-    public static string NotLeading(ConsoleCall call) => $"Broker {call.Host.NodeId} does not lead the partition yet, or no longer.";
-
     /// <summary>Answers <see cref="AskAsync"/>.</summary>
     public static async Task AnswerAsync(ConsoleCall call)
     {
@@ -33,18 +25,18 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
         var input = new BinaryReader(new MemoryStream(call.Body.ToArray()));
         ScanQuery query = ScanQuery.Read(input);
         var ranges = new ScanRange[input.ReadInt32()];
-        bool hasWork = false;
         for (int index = 0; index < ranges.Length; index++)
         {
             ScanRange range = ranges[index] = new ScanRange(input.ReadInt32());
             range.Read(input);
-            Try(call, topic, range, log => PartitionScan.Resolve(query, log, range));
-            hasWork |= range.Left > 0;
         }
 
+        LeaderLogs logs = await LeaderLogs.OpenAsync(call, topic);
+        await logs.RunAsync(() => Array.ForEach(ranges, range => Try(logs, range, log => PartitionScan.Resolve(query, log, range))));
+        bool hasWork = Array.Exists(ranges, range => range.Left > 0);
         List<Row> rows = [];
         long? frontier = null;
-        await (hasWork ? Worker.Run(() => frontier = Read(call, topic, query, ranges, rows)) : Task.CompletedTask);
+        await (hasWork ? Worker.Run(() => frontier = Read(call, topic, logs, query, ranges, rows)) : Task.CompletedTask);
         var response = new MemoryStream(rows.Sum(row => row.Text.Length + 24) + (16 * ranges.Length) + 16);
         var output = new BinaryWriter(response);
         Array.ForEach(ranges, range => range.Write(output));
@@ -75,7 +67,8 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
             range.Write(output);
         }
 
-        BrokerReply reply = await call.AskAsync(Id, $"topics/{query.Topic}/{Route}", "GET", request.ToArray(), query.MaxMs + (query.IsLatest ? LatestGraceMs : GraceMs));
+        int timeoutMs = query.MaxMs + (query.IsLatest ? LatestGraceMs : GraceMs);
+        BrokerReply reply = await LeaderLogs.AskAsync(call, Id, $"topics/{query.Topic}/{Route}", request.ToArray(), timeoutMs);
         if (!reply.IsSuccess)
         {
             // A broker may not know a new topic yet.
@@ -99,7 +92,7 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
         }
     }
 
-    private static long? Read(ConsoleCall call, TopicImage topic, ScanQuery query, ScanRange[] ranges, List<Row> rows)
+    private static long? Read(ConsoleCall call, TopicImage topic, LeaderLogs logs, ScanQuery query, ScanRange[] ranges, List<Row> rows)
     {
         ScanResources shared = call.State(static () => new ScanResources());
         using var scan = new Scan(query, new CallSchemas(call), shared.Turns, call.Host.Time, call.Aborted);
@@ -108,7 +101,7 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
         List<PartitionScan> partitions = [];
         foreach (ScanRange range in open)
         {
-            Try(call, topic, range, log =>
+            Try(logs, range, log =>
             {
                 partitions.Add(new PartitionScan(scan, log, range, keys, quota: Math.Min(query.MaxRows, 2 + (query.MaxRows / open.Length))));
                 partitions[^1].Peek();
@@ -120,11 +113,11 @@ internal sealed class LeaderScan(int brokerId) : RowSource(brokerId)
         return frontier;
     }
 
-    private static void Try(ConsoleCall call, TopicImage topic, ScanRange range, Action<PartitionLog> use)
+    private static void Try(LeaderLogs logs, ScanRange range, Action<IRecordLog> use)
     {
         try
         {
-            use(FindLog(call, topic, range.Partition) ?? throw new IOException(NotLeading(call)));
+            use(logs.Find(range.Partition) ?? throw new IOException(logs.ExplainMissing(range.Partition)));
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException or WireFormatException)
         {

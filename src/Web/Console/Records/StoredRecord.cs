@@ -57,9 +57,9 @@ internal sealed class StoredRecord(long offset) : IDisposable
         int leader = topic.Partitions[partition].Leader;
         try
         {
-            if (leader == call.Host.NodeId)
+            if (await LeaderLogs.TryOpenAsync(call, topic, leader) is { } logs)
             {
-                stored.ReadLog(call, topic, partition, 0, int.MaxValue);
+                await logs.RunAsync(() => stored.ReadLog(logs, partition, 0, int.MaxValue));
             }
 
             while (!RecordBatch.TryReadSize(stored._buffer.Stored.Written.Span, out int size) || stored._buffer.Stored.Count < size)
@@ -87,7 +87,8 @@ internal sealed class StoredRecord(long offset) : IDisposable
     {
         TopicImage topic = call.Topic(AclOperation.Read);
         using var stored = new StoredRecord(call.PathNumber("offset"));
-        stored.ReadLog(call, topic, ListRequest.PartitionOf(topic, call.Path("partition")), (int)(call.Number("start", 0, int.MaxValue) ?? 0), PieceBytes);
+        int partition = ListRequest.PartitionOf(topic, call.Path("partition"));
+        stored.ReadLog(await LeaderLogs.OpenAsync(call, topic), partition, (int)(call.Number("start", 0, int.MaxValue) ?? 0), PieceBytes);
         byte[] piece = new byte[PrefixBytes + stored._buffer.Stored.Count];
         BinaryPrimitives.WriteInt32BigEndian(piece, (int)stored.States);
         BinaryPrimitives.WriteInt64BigEndian(piece.AsSpan(sizeof(int)), stored.DueMs);
@@ -118,12 +119,12 @@ internal sealed class StoredRecord(long offset) : IDisposable
         _ = Record;
     }
 
-    private void ReadLog(ConsoleCall call, TopicImage topic, int partition, int start, int maxBytes)
+    private void ReadLog(LeaderLogs logs, int partition, int start, int maxBytes)
     {
-        PartitionLog log = LeaderScan.FindLog(call, topic, partition) ?? throw ConsoleException.Unavailable(LeaderScan.NotLeading(call));
+        IRecordLog log = logs.Find(partition) ?? throw ConsoleException.Unavailable(logs.ExplainMissing(partition));
         try
         {
-            using LogReadResult read = log.Read(offset, 0, FetchIsolation.LogEnd, minOneBatch: true);
+            using LogReadResult read = log.Read(offset, 0);
             if (offset < read.LogStartOffset || offset >= read.LogEndOffset)
             {
                 throw ConsoleException.Of(ErrorCode.OffsetOutOfRange, offset < read.LogStartOffset
@@ -134,10 +135,18 @@ internal sealed class StoredRecord(long offset) : IDisposable
             RecordBatchHeader header = read.ErrorCode != ErrorCode.None ? throw Unreadable(partition, offset, "Its segment file is damaged, or its disk has failed.")
                 : BatchBuffer.HeaderOf(read) is { } found && found.BaseOffset <= offset ? found
                 : throw Compacted(offset);
-            var visibility = new LogVisibility(log);
-            (States, DueMs) = (visibility.StatesOf(header), visibility.DueMsOf(header));
+            States = log.StatesOf(header);
+            DueMs = log.DueMsOf(header);
             start = Math.Min(start, read.Records.Size);
-            read.Records.Source!.Read(start, _buffer.Stored.Append(Math.Min(maxBytes, read.Records.Size - start)));
+            Span<byte> piece = _buffer.Stored.Append(Math.Min(maxBytes, read.Records.Size - start));
+            if (read.Records.Source is { } file)
+            {
+                file.Read(start, piece);
+            }
+            else
+            {
+                read.Records.Memory.Span.Slice(start, piece.Length).CopyTo(piece);
+            }
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {

@@ -30,14 +30,18 @@ internal static class TopicBounds
         Array.ForEach(places, place => ListRequest.PlaceOf(topic, place, out _));
         if (call.IsForwarded)
         {
-            await call.ReplyAsync(json => WriteOwn(json, call, topic, places));
+            LeaderLogs logs = await LeaderLogs.OpenAsync(call, topic);
+            ReadOnlyMemory<byte> own = default;
+            await logs.RunAsync(() => own = JsonReply.ToBytes(json => WriteOwn(json, logs, topic, places)));
+            await call.Http.Response.Body.WriteAsync(own, call.Aborted);
             return;
         }
 
         Dictionary<int, Task<BrokerReply>> leaders = [];
         foreach (PartitionRegistration partition in topic.Partitions)
         {
-            leaders[partition.Leader] = leaders.GetValueOrDefault(partition.Leader) ?? call.AskAsync(partition.Leader, $"topics/{topic.Name}/bounds?offsets={string.Join(',', places)}");
+            leaders[partition.Leader] = leaders.GetValueOrDefault(partition.Leader)
+                ?? LeaderLogs.AskAsync(call, partition.Leader, $"topics/{topic.Name}/bounds?offsets={string.Join(',', places)}");
         }
 
         BrokerReply[] replies = Array.FindAll(await Task.WhenAll(leaders.Values), reply => reply.IsSuccess);
@@ -84,17 +88,18 @@ internal static class TopicBounds
         });
     }
 
-    private static void WriteOwn(Utf8JsonWriter json, ConsoleCall call, TopicImage topic, string[] places)
+    private static void WriteOwn(Utf8JsonWriter json, LeaderLogs leader, TopicImage topic, string[] places)
     {
         try
         {
-            var visibilities = new LogVisibility?[topic.Partitions.Length];
+            var logs = new IRecordLog?[topic.Partitions.Length];
             json.WriteStartArray("partitions");
-            for (int partition = 0; partition < visibilities.Length; partition++)
+            for (int partition = 0; partition < logs.Length; partition++)
             {
-                if (LeaderScan.FindLog(call, topic, partition) is { IsClosed: false } log)
+                if (leader.Find(partition) is { } log)
                 {
-                    WritePartition(json, log, visibilities[partition] = new LogVisibility(log));
+                    logs[partition] = log;
+                    WritePartition(json, partition, log);
                 }
             }
 
@@ -103,13 +108,13 @@ internal static class TopicBounds
             foreach (string place in places)
             {
                 int partition = ListRequest.PlaceOf(topic, place, out long offset);
-                if (visibilities[partition] is { } visibility && LeaderScan.FindLog(call, topic, partition) is { } log && BatchBuffer.HeaderAt(log, Math.Max(offset, log.LogStartOffset)) is { } batch)
+                if (logs[partition] is { } log && BatchBuffer.HeaderAt(log, Math.Max(offset, log.LogStartOffset)) is { } batch)
                 {
                     json.WriteStartObject();
                     json.WriteNumber("partition", partition);
                     json.WriteNumber("offset", offset);
                     json.WriteNumber("timestamp", TimeOf(batch, offset));
-                    RowWriter.WriteState(json, visibility.StatesOf(batch), visibility.DueMsOf(batch));
+                    RowWriter.WriteState(json, log.StatesOf(batch), log.DueMsOf(batch));
                     json.WriteEndObject();
                 }
             }
@@ -122,16 +127,17 @@ internal static class TopicBounds
         }
     }
 
-    private static void WritePartition(Utf8JsonWriter json, PartitionLog log, LogVisibility visibility)
+    private static void WritePartition(Utf8JsonWriter json, int partition, IRecordLog log)
     {
-        long start = log.LogStartOffset, end = visibility.EndOffset;
+        LogLimits limits = log.Limits;
+        long start = log.LogStartOffset, end = limits.EndOffset;
         json.WriteStartObject();
-        json.WriteNumber("partition", log.TopicPartition.Partition);
+        json.WriteNumber("partition", partition);
         json.WriteNumber("start", start);
         json.WriteNumber("end", end);
-        json.WriteNumber("highWatermark", visibility.HighWatermark);
-        json.WriteNumber("stable", visibility.StableOffset);
-        json.WriteNumber("due", visibility.DueOffset);
+        json.WriteNumber("highWatermark", limits.HighWatermark);
+        json.WriteNumber("stable", limits.StableOffset);
+        json.WriteNumber("due", limits.DueOffset);
         if (start < end)
         {
             json.WriteNumber("firstTime", TimeAt(log, start));
@@ -145,9 +151,9 @@ internal static class TopicBounds
             WriteHidden(RecordStates.Aborted, Math.Max(start, aborted[index].FirstOffset), aborted[index].LastOffset);
         }
 
-        WriteHidden(RecordStates.InOpenTransaction, Math.Max(start, visibility.StableOffset), visibility.HighWatermark);
-        WriteHidden(RecordStates.NotDue, visibility.DueOffset, visibility.HighWatermark);
-        WriteHidden(RecordStates.NotReplicated, visibility.HighWatermark, end);
+        WriteHidden(RecordStates.InOpenTransaction, Math.Max(start, limits.StableOffset), limits.HighWatermark);
+        WriteHidden(RecordStates.NotDue, limits.DueOffset, limits.HighWatermark);
+        WriteHidden(RecordStates.NotReplicated, limits.HighWatermark, end);
         json.WriteEndArray();
         json.WriteEndObject();
 
@@ -166,7 +172,7 @@ internal static class TopicBounds
         }
     }
 
-    private static long TimeAt(PartitionLog log, long offset) => BatchBuffer.HeaderAt(log, offset) is { } batch ? TimeOf(batch, offset) : RecordBatch.NoTimestamp;
+    private static long TimeAt(IRecordLog log, long offset) => BatchBuffer.HeaderAt(log, offset) is { } batch ? TimeOf(batch, offset) : RecordBatch.NoTimestamp;
 
     /// <summary>A header has only the first and the greatest timestamp, so one in between is estimated.</summary>
     private static long TimeOf(in RecordBatchHeader batch, long offset) => offset >= batch.LastOffset || batch.HasDeleteHorizon || batch.TimestampType == TimestampType.LogAppendTime

@@ -17,7 +17,7 @@ internal sealed class ClusterFigures(Dictionary<string, Figures> figures, Topics
     private readonly Figures _none = new();
     private readonly TopicsImage _image = image;
 
-    /// <summary>A sentence for each leader that did not answer.</summary>
+    /// <summary>A sentence for each leader whose figures are missing or incomplete.</summary>
     public List<string> Missing { get; } = [];
 
     /// <summary>The figures of a topic or of a partition's number; zeros if no leader has reported it.</summary>
@@ -40,28 +40,26 @@ internal sealed class ClusterFigures(Dictionary<string, Figures> figures, Topics
             topics = [.. image.ByName.Values];
         }
 
-        List<Task<BrokerReply>> asked = [];
+        List<Task<LeaderFigures>> asked = [];
         foreach (BrokerRegistration broker in call.Image.Cluster.Brokers.Values)
         {
             if (broker.Id != call.Host.NodeId && topics.Any(topic => topic.Partitions.Any(partition => partition.Leader == broker.Id)))
             {
-                asked.Add(call.AskAsync(broker.Id, $"{Route}?kind={(int)kind}&all={kept is not null}", body: Names(kept is null ? topics : [])));
+                asked.Add(AskAsync(call, broker.Id, topics, kind, isAll: kept is not null));
             }
         }
 
         Dictionary<string, Figures> sums = Local(call).Measure(topics, kind);
         ClusterFigures result = new(sums, image);
-        foreach (BrokerReply reply in await Task.WhenAll(asked))
+        foreach (LeaderFigures part in await Task.WhenAll(asked))
         {
-            if (!reply.IsSuccess)
+            result.Missing.AddRange(part.Missing);
+            foreach ((string key, Figures row) in part.Rows)
             {
-                result.Missing.Add(reply.ToException().Message);
-                continue;
-            }
-
-            foreach (JsonProperty row in reply.Json.EnumerateObject())
-            {
-                (sums.GetValueOrDefault(row.Name) ?? (sums[row.Name] = new Figures())).Add(row.Value);
+                if (!sums.TryAdd(key, row))
+                {
+                    sums[key].Add(row);
+                }
             }
         }
 
@@ -71,6 +69,23 @@ internal sealed class ClusterFigures(Dictionary<string, Figures> figures, Topics
         }
 
         return result;
+    }
+
+    private static async Task<LeaderFigures> AskAsync(
+        ConsoleCall call, int brokerId, IReadOnlyCollection<TopicImage> topics, FigureKind kind, bool isAll)
+    {
+        if (await call.Host.FindForeignLeaderAsync(brokerId) is { } foreign)
+        {
+            return await ForeignFigures.ReadAsync(foreign, topics, kind, call.Aborted);
+        }
+
+        BrokerReply reply = await call.AskAsync(brokerId, $"{Route}?kind={(int)kind}&all={isAll}", body: Names(isAll ? [] : topics));
+        if (!reply.IsSuccess)
+        {
+            return new LeaderFigures([], [reply.ToException().Message]);
+        }
+
+        return new LeaderFigures([.. reply.Json.EnumerateObject().Select(row => (row.Name, Figures.Read(row.Value)))], []);
     }
 
     private static LocalFigures Local(ConsoleCall call) => call.State(() => new LocalFigures(call.Host));

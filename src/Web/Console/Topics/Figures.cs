@@ -23,19 +23,34 @@ internal sealed class Figures
     /// <summary>For one partition: its log start offset, last stable offset, high watermark and log end offset. For a chart: the records of each step.</summary>
     public long[] Numbers { get; set; } = [];
 
-    /// <summary>Adds what <see cref="Write"/> wrote on another broker.</summary>
-    public void Add(JsonElement row)
+    /// <summary>Reads what <see cref="Write"/> wrote on another broker.</summary>
+    public static Figures Read(JsonElement row) => new()
     {
-        Partitions += row[0].GetInt32();
-        Records += row[1].GetInt64();
-        IsEstimate |= row[2].GetBoolean();
-        Bytes += row[3].GetInt64();
-        Rate += row[4].GetDouble();
-        NewestMs = Math.Max(NewestMs, row[5].GetInt64());
-        Numbers = Numbers.Length > 0 ? Numbers : new long[row.GetArrayLength() - 6];
-        for (int index = 0; index < Numbers.Length; index++)
+        Partitions = row[0].GetInt32(),
+        Records = row[1].GetInt64(),
+        IsEstimate = row[2].GetBoolean(),
+        Bytes = row[3].GetInt64(),
+        Rate = row[4].GetDouble(),
+        NewestMs = row[5].GetInt64(),
+        Numbers = [.. row.EnumerateArray().Skip(6).Select(number => number.GetInt64())],
+    };
+
+    public void Add(Figures other)
+    {
+        Partitions += other.Partitions;
+        Records += other.Records;
+        IsEstimate |= other.IsEstimate;
+        Bytes += other.Bytes;
+        Rate += other.Rate;
+        NewestMs = Math.Max(NewestMs, other.NewestMs);
+        if (Numbers.Length == 0)
         {
-            Numbers[index] += row[6 + index].GetInt64();
+            Numbers = new long[other.Numbers.Length];
+        }
+
+        for (int index = 0; index < other.Numbers.Length; index++)
+        {
+            Numbers[index] += other.Numbers[index];
         }
     }
 

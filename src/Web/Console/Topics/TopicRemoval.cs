@@ -68,7 +68,7 @@ internal static class TopicRemoval
             + Warning(topic) + " This cannot be undone.";
         if (!call.DryRun)
         {
-            await DeleteRecordsAsync(call, topic.Name, partitions);
+            await DeleteRecordsAsync(call, topic, partitions);
         }
 
         await call.ReplyShellPlanAsync(plan, EmptyCommand(call, partitions), json => json.WriteNumber("records", figures.Records));
@@ -88,14 +88,51 @@ internal static class TopicRemoval
         }
     }
 
-    private static async Task DeleteRecordsAsync(ConsoleCall call, string topic, List<TopicPartition> partitions)
+    /// <summary>Deletion is not atomic across leaders. So it begins only if all of them answer, and with those that may refuse.</summary>
+    private static async Task DeleteRecordsAsync(ConsoleCall call, TopicImage topic, List<TopicPartition> partitions)
     {
         KafkaClient client = call.Client;
-        client.Metadata.Invalidate(topic);
-        var results = await client.DeleteRecordsAsync(partitions, _ => ToHighWatermark, call.Aborted);
-        if (results.Values.Where(result => result.Error != ErrorCode.None).ToList() is [var first, ..] failed)
+        client.Metadata.Invalidate(topic.Name);
+        try
         {
-            throw ConsoleException.Of(first.Error, $"{failed.Count} of {Wording.Count(partitions.Count, "partition")} may still have records. {first.Partition}: {first.Error.Message()}");
+            await client.RequireOffsetsAsync(partitions, OffsetRequests.Earliest, cancellation: call.Aborted);
+        }
+        catch (KafkaException e)
+        {
+            throw ConsoleException.Of(e.Error, $"Nothing was deleted, because not all partitions can be reached: {e.Message}");
+        }
+
+        // A foreign leader checks this broker's rights as well as the user's.
+        List<TopicPartition> foreign = [];
+        foreach (IGrouping<int, TopicPartition> leader in partitions.GroupBy(partition => topic.Partitions[partition.Partition].Leader))
+        {
+            if (await call.Host.FindForeignLeaderAsync(leader.Key) is not null)
+            {
+                foreign.AddRange(leader);
+            }
+        }
+
+        int left = partitions.Count;
+        try
+        {
+            await DeleteFromAsync(foreign);
+            await DeleteFromAsync(partitions.Except(foreign));
+        }
+        catch (KafkaException e)
+        {
+            string total = Wording.Count(partitions.Count, "partition");
+            throw ConsoleException.Of(e.Error, $"{left} of {total} may still have records, and some may have been emptied. {e.Message}");
+        }
+
+        async Task DeleteFromAsync(IEnumerable<TopicPartition> some)
+        {
+            // It goes on if the client leaves, which would otherwise leave half a topic.
+            var results = await client.DeleteRecordsAsync(some, _ => ToHighWatermark, CancellationToken.None);
+            left -= results.Values.Count(result => result.Error == ErrorCode.None);
+            if (results.Values.FirstOrDefault(result => result.Error != ErrorCode.None) is { } failed)
+            {
+                throw KafkaException.Of(failed.Partition, failed.Error);
+            }
         }
     }
 

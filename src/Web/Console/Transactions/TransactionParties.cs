@@ -5,7 +5,7 @@ using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Clients;
 using Compat.Web.Console.Groups;
-using static Compat.Wire.Messages.ListGroupsResponse;
+using static Compat.Wire.Messages.ReportGroupsResponse;
 
 namespace Compat.Web.Console.Transactions;
 

@@ -31,7 +31,9 @@ internal static partial class Reasons
         long committed = partition?.Offset ?? -1;
         if (committed > record.Offset)
         {
-            return new("passed", $"The group has passed it: it committed offset {committed}, {Words.Duration(nowMs - partition!.Stored!.CommitMs)} ago. It has either read the record or started behind it.")
+            long commitMs = partition!.Stored!.CommitMs;
+            string age = commitMs < 0 ? "" : $", {Words.Duration(nowMs - commitMs)} ago";
+            return new("passed", $"The group has passed it: it committed offset {committed}{age}. It has either read the record or started behind it.")
             {
                 Remedy = MoveBack,
             };

@@ -8,7 +8,7 @@ using Compat.Web.Console.Api;
 using Compat.Web.Console.Clients;
 using Compat.Web.Console.Groups;
 using Compat.Wire;
-using static Compat.Wire.Messages.ListGroupsResponse;
+using static Compat.Wire.Messages.ReportGroupsResponse;
 
 namespace Compat.Web.Console.Why;
 

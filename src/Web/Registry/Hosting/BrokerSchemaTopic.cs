@@ -2,9 +2,13 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Replication.Metadata;
 using Compat.Schemas.Storage;
+using Compat.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Web.Registry.Hosting;
+
+/// <summary>One leader epoch of <c>_schemas</c>.</summary>
+internal sealed record Leadership(Uuid TopicId, int Leader, int Epoch);
 
 /// <summary>The topic <c>_schemas</c> in the broker's metadata and partitions.</summary>
 internal sealed partial class BrokerSchemaTopic(RegistryHost host, ILogger logger) : ISchemaTopic
@@ -14,20 +18,28 @@ internal sealed partial class BrokerSchemaTopic(RegistryHost host, ILogger logge
     /// <summary>The id of the leader: -1 if there is none, and null if this broker does not know the topic.</summary>
     public int? Leader => Find()?.Partitions[0].Leader;
 
-    /// <inheritdoc/>
-    public ISchemaLog? FindLog()
-    {
-        if (Find() is not { } topic)
-        {
-            return null;
-        }
+    /// <summary>Identifies the current leadership; null if this broker does not know the topic.</summary>
+    public Leadership? Leadership => Find() is { Partitions: [var first, ..] } topic ? new(topic.Id, first.Leader, first.LeaderEpoch) : null;
 
-        if (topic.Partitions.Length > 1)
+    /// <summary>Throws if the topic has several partitions.</summary>
+    public void CheckPartitions()
+    {
+        if (Find() is { Partitions.Length: > 1 } topic)
         {
             throw StoreErrors.Failed(
                 $"The topic _schemas has {topic.Partitions.Length} partitions, and the registry needs exactly one. Save its records and delete it; the registry then creates a new one.");
         }
+    }
 
+    /// <inheritdoc/>
+    public ISchemaLog? FindLog()
+    {
+        if (Find() is null)
+        {
+            return null;
+        }
+
+        CheckPartitions();
         return host.FindPartition() is not { } partition ? throw StoreErrors.NoLeader("This broker no longer leads the topic _schemas.")
             : _log is { } known && known.IsOf(partition) ? known
             : _log = new PartitionSchemaLog(partition, partition.LeaderEpoch);

@@ -25,6 +25,16 @@ internal sealed class PartitionSchemaLog(Partition partition, int epoch) : ISche
     /// <remarks>While too few replicas are in sync, nothing can be committed. Reads then continue on the committed records.</remarks>
     public long EndOffset => partition.HasEnoughInSync ? partition.Log.LogEndOffset : Math.Max(partition.HighWatermark, partition.LeaderStartOffset);
 
+    /// <summary>Throws if the topic would lose what is written.</summary>
+    public static void CheckRetention(LogConfig config)
+    {
+        if (config.CleanupDelete && (config.RetentionMs >= 0 || config.RetentionBytes >= 0))
+        {
+            throw StoreErrors.Failed("The topic _schemas would delete old schemas, so the registry does not write to it. "
+                + "Run: kafka-configs --bootstrap-server HOST:PORT --alter --topic _schemas --add-config cleanup.policy=compact");
+        }
+    }
+
     /// <summary>Whether this object is for the partition's current epoch.</summary>
     public bool IsOf(Partition current) => current == partition && current.LeaderEpoch == epoch;
 
@@ -35,11 +45,7 @@ internal sealed class PartitionSchemaLog(Partition partition, int epoch) : ISche
     public bool TryAppend(long offset, IReadOnlyList<RegistryRecord> records, long timestamp)
     {
         LogConfig config = partition.Log.Config;
-        if (config.CleanupDelete && (config.RetentionMs >= 0 || config.RetentionBytes >= 0))
-        {
-            throw StoreErrors.Failed("The topic _schemas would delete old schemas, so the registry does not write to it. "
-                + "Run: kafka-configs --bootstrap-server HOST:PORT --alter --topic _schemas --add-config cleanup.policy=compact");
-        }
+        CheckRetention(config);
 
         // With this origin, the log accepts batches only at the offset and in the epoch that they name.
         AppendResult result = partition.AppendAsLeader(Encode(offset, records, timestamp, config.MaxMessageBytes), AllInSync, AppendOrigin.RaftLeader, epoch);

@@ -1,9 +1,8 @@
 using Compat.Brokers.Faults;
 using Compat.Brokers.Http;
 using Compat.Schemas.Registry;
+using Compat.Wire.Messages;
 using Microsoft.AspNetCore.Http;
-using static Compat.Wire.Messages.DescribeClusterRequest;
-using static Compat.Wire.Messages.DescribeClusterResponse;
 
 namespace Compat.Web.Registry.Hosting;
 
@@ -11,7 +10,7 @@ namespace Compat.Web.Registry.Hosting;
 internal static class RegistryFaults
 {
     /// <summary>The fault that hits a request; null if there is none.</summary>
-    public static Fault? Find(FaultList? faults, int broker, RegistryRequest request)
+    public static Fault? Find(FaultList? faults, int broker, ForwardHttpRequest request)
     {
         foreach (Fault fault in faults?.All ?? [])
         {
@@ -25,7 +24,7 @@ internal static class RegistryFaults
     }
 
     /// <summary>Answers a request as the fault says.</summary>
-    public static async Task AnswerAsync(Fault fault, HttpContext context, HttpConnection connection, Func<Task<RegistryResponse>> run, TimeProvider time)
+    public static async Task AnswerAsync(Fault fault, HttpContext context, HttpConnection connection, Func<Task<ForwardHttpResponse>> run, TimeProvider time)
     {
         await (fault.Effect switch
         {
@@ -35,7 +34,7 @@ internal static class RegistryFaults
             FaultEffect.Drop => connection.Ended.WaitAsync(connection.Aborted),
             _ => Task.CompletedTask,
         });
-        RegistryResponse? response = fault.Effect is FaultEffect.Drop or FaultEffect.Close ? null : await run();
+        ForwardHttpResponse? response = fault.Effect is FaultEffect.Drop or FaultEffect.Close ? null : await run();
         if (response is null || fault.Effect == FaultEffect.LoseAnswer)
         {
             connection.Abort();

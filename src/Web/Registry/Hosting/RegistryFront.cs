@@ -4,10 +4,10 @@ using Compat.Brokers.Http;
 using Compat.Platform;
 using Compat.Schemas.Registry;
 using Compat.Web.Registry.Api;
+using Compat.Wire.Messages;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
-using static Compat.Wire.Messages.DescribeClusterRequest;
 
 namespace Compat.Web.Registry.Hosting;
 
@@ -63,7 +63,7 @@ internal sealed class RegistryFront(RegistryHost host, LeaderRouter router) : IH
                 return;
             }
 
-            RegistryRequest message = HttpMessages.ToMessage(context, body.Bytes, principal, connection.RemoteEndPoint.Address);
+            ForwardHttpRequest message = HttpMessages.ToMessage(context, body.Bytes, principal, connection.RemoteEndPoint.Address);
             await (RegistryFaults.Find(host.Options.Faults, host.Options.Config.Node.NodeId, message) is { } fault
                 ? RegistryFaults.AnswerAsync(fault, context, connection, () => router.AnswerAsync(message, connection.Aborted), host.Options.Time)
                 : HttpMessages.SendAsync(context.Response, await router.AnswerAsync(message, connection.Aborted)));

@@ -1,9 +1,8 @@
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Http;
 using Compat.Schemas.Registry;
+using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging;
-using static Compat.Wire.Messages.DescribeClusterRequest;
-using static Compat.Wire.Messages.DescribeClusterResponse;
 
 namespace Compat.Web.Registry.Hosting;
 
@@ -40,10 +39,10 @@ public sealed class RegistrySite : IRegistryServer
     }
 
     /// <inheritdoc/>
-    public Task<RegistryResponse> AnswerForwardedAsync(RegistryRequest request, CancellationToken cancellation) => _router.AnswerHereAsync(request, cancellation);
+    public Task<ForwardHttpResponse> AnswerForwardedAsync(ForwardHttpRequest request, CancellationToken cancellation) => _router.AnswerHereAsync(request, cancellation);
 
     /// <inheritdoc/>
-    public async Task<RegistryResponse> AnswerAsync(RegistryRequest request, CancellationToken cancellation)
+    public async Task<ForwardHttpResponse> AnswerAsync(ForwardHttpRequest request, CancellationToken cancellation)
     {
         try
         {
@@ -51,7 +50,7 @@ public sealed class RegistrySite : IRegistryServer
         }
         catch (RegistryException e)
         {
-            return new RegistryResponse { Problem = e.Message };
+            return new ForwardHttpResponse { Problem = e.Message };
         }
     }
 

@@ -5,7 +5,7 @@ using Compat.Coordination.Groups.Common;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Groups;
 using Compat.Wire;
-using static Compat.Wire.Messages.ListGroupsResponse;
+using static Compat.Wire.Messages.ReportGroupsResponse;
 
 namespace Compat.Web.Tests.Console.Groups;
 

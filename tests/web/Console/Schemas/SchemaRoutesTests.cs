@@ -60,7 +60,7 @@ public class SchemaRoutesTests
 
     private static async Task AskRegistryAsync(ConsoleFixture fixture, string method, string path, string body)
     {
-        DescribeClusterRequest.RegistryRequest request = new()
+        ForwardHttpRequest request = new()
         {
             Method = method,
             Target = path,

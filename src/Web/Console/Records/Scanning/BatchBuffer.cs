@@ -15,9 +15,9 @@ internal sealed class BatchBuffer : IDisposable
     public NativeBuffer Stored { get; } = new();
 
     /// <summary>The header of the batch that holds an offset or follows it; null if there is none, or if it cannot be read.</summary>
-    public static RecordBatchHeader? HeaderAt(PartitionLog log, long offset)
+    public static RecordBatchHeader? HeaderAt(IRecordLog log, long offset)
     {
-        using LogReadResult read = log.Read(offset, 0, FetchIsolation.LogEnd, minOneBatch: true);
+        using LogReadResult read = log.Read(offset, 0);
         return HeaderOf(read);
     }
 
@@ -27,7 +27,7 @@ internal sealed class BatchBuffer : IDisposable
         Span<byte> header = stackalloc byte[RecordBatch.HeaderSize];
         if (read.Records.Source is not { } source)
         {
-            return null;
+            return read.Records.Size < header.Length ? null : RecordBatchHeader.Read(read.Records.Memory.Span);
         }
 
         source.Read(0, header);

@@ -56,7 +56,7 @@ internal sealed class LatestKeys(Uuid topicId)
         }
 
         /// <summary>Reads the keys from an offset up to those that are known.</summary>
-        public void Extend(PartitionLog log, LogVisibility visibility, long from, BatchBuffer buffer, CancellationToken cancellation)
+        public void Extend(IRecordLog log, long from, BatchBuffer buffer, CancellationToken cancellation)
         {
             lock (_offsets)
             {
@@ -65,12 +65,12 @@ internal sealed class LatestKeys(Uuid topicId)
                 {
                     cancellation.ThrowIfCancellationRequested();
                     int before = Count;
-                    using LogReadResult read = log.Read(next, (int)Math.Min(ChunkBytes / 1024, end - next) * 1024, FetchIsolation.LogEnd, minOneBatch: true);
+                    using LogReadResult read = log.Read(next, (int)Math.Min(ChunkBytes / 1024, end - next) * 1024);
                     next = read.ErrorCode == ErrorCode.None && read.Records.Size == 0 ? end : next + 1;
                     foreach (RecordBatch batch in new RecordBatches(buffer.Load(read)))
                     {
                         next = Math.Max(next, batch.NextOffset);
-                        if (batch.BaseOffset < end && (visibility.StatesOf(batch.Header) & (RecordStates.Marker | RecordStates.Aborted)) == 0)
+                        if (batch.BaseOffset < end && (log.StatesOf(batch.Header) & (RecordStates.Marker | RecordStates.Aborted)) == 0)
                         {
                             Add(buffer, batch);
                         }

@@ -8,7 +8,7 @@ namespace Compat.Web.Console.Records.Scanning;
 /// Reads one partition in either direction, a chunk at a time. Chunks and the number of rows begin small and grow, so a page of many partitions reads
 /// little more than it shows.
 /// </summary>
-internal sealed class PartitionScan(Scan scan, PartitionLog log, ScanRange range, LatestKeys? topicKeys, int quota) : RowSource(range.Partition)
+internal sealed class PartitionScan(Scan scan, IRecordLog log, ScanRange range, LatestKeys? topicKeys, int quota) : RowSource(range.Partition)
 {
     private const int MaxChunkBytes = 1 << 20;
 
@@ -16,7 +16,6 @@ internal sealed class PartitionScan(Scan scan, PartitionLog log, ScanRange range
 
     // Pairs of an offset and the size of its row.
     private readonly List<long> _hits = [];
-    private LogVisibility? _visibility;
     private LatestKeys.PartitionKeys? _keys;
     private int _chunkBytes = 16 << 10;
     private double _bytesPerOffset;
@@ -28,13 +27,14 @@ internal sealed class PartitionScan(Scan scan, PartitionLog log, ScanRange range
     private bool IsFull => Rows.Count >= _quota || _bytesLeft <= 0;
 
     /// <summary>Fits a range to the log, and fills in what is unknown.</summary>
-    public static void Resolve(ScanQuery query, PartitionLog log, ScanRange range)
+    public static void Resolve(ScanQuery query, IRecordLog log, ScanRange range)
     {
-        long start = log.LogStartOffset, end = Math.Max(start, log.EndFor(query.IsCommitted || query.IsLatest ? FetchIsolation.TransactionCommitted : FetchIsolation.LogEnd));
+        long start = log.LogStartOffset;
+        long end = Math.Max(start, query.IsCommitted || query.IsLatest ? log.CommittedEndOffset : log.LogEndOffset);
         long position = range.Position != ScanRange.Unknown ? range.Position
             : query.StartMs == long.MaxValue ? end
             : query.StartMs == long.MinValue ? start
-            : log.OffsetForTimestamp(Math.Max(0, query.StartMs + (query.IsBackward ? 1 : 0)))?.Offset ?? end;
+            : log.OffsetForTimestamp(Math.Max(0, query.StartMs + (query.IsBackward ? 1 : 0))) ?? end;
 
         // A position may lie above the committed end, but after a truncation it also lies above the log.
         position = Math.Clamp(position, start, Math.Max(start, query.IsBackward ? end : log.LogEndOffset));
@@ -63,7 +63,6 @@ internal sealed class PartitionScan(Scan scan, PartitionLog log, ScanRange range
     {
         try
         {
-            _visibility ??= new LogVisibility(log);
             _keys ??= topicKeys?.Of(range.Partition, range.Top);
             _bytesLeft = Math.Min(_query.MaxBytes, 2048L * _quota);
             long span = Math.Max(1, (long)Math.Min(0.7 * _chunkBytes / _bytesPerOffset, 1e15));
@@ -85,8 +84,8 @@ internal sealed class PartitionScan(Scan scan, PartitionLog log, ScanRange range
     {
         while (true)
         {
-            _keys?.Extend(log, _visibility!, from, scan.Buffer, scan.Cancellation);
-            using LogReadResult read = log.Read(from, _chunkBytes, FetchIsolation.LogEnd, minOneBatch: true);
+            _keys?.Extend(log, from, scan.Buffer, scan.Cancellation);
+            using LogReadResult read = log.Read(from, _chunkBytes);
             long end = _query.IsBackward ? range.Position : range.Bound, reached = from + 1;
             if (read.ErrorCode == ErrorCode.OffsetOutOfRange)
             {
@@ -173,7 +172,7 @@ internal sealed class PartitionScan(Scan scan, PartitionLog log, ScanRange range
     /// <summary>Adds the rows of a batch's offsets from <paramref name="low"/> to below <paramref name="high"/>, as far as there is room.</summary>
     private void Take(in RecordBatch stored, long low, long high)
     {
-        RecordStates states = _visibility!.StatesOf(stored.Header);
+        RecordStates states = log.StatesOf(stored.Header);
         bool isSkipped = states == RecordStates.Marker
             ? _query.IsCommitted || _query.IsLatest || _query.Format != RowFormat.List || !scan.Filter.IsEmpty
             : (states & RecordStates.Aborted) != 0 && (_query.IsCommitted || _query.IsLatest);
@@ -227,7 +226,7 @@ internal sealed class PartitionScan(Scan scan, PartitionLog log, ScanRange range
         {
             if (record.Offset == _hits[2 * (first + done)])
             {
-                rows[_query.IsBackward ? count - 1 - done : done] = scan.RowOf(record, range.Partition, states, _visibility!.DueMsOf(batch.Header));
+                rows[_query.IsBackward ? count - 1 - done : done] = scan.RowOf(record, range.Partition, states, log.DueMsOf(batch.Header));
                 if (++done == count)
                 {
                     break;

@@ -1,0 +1,62 @@
+using Compat.Brokers.Faults;
+using Compat.Brokers.Hosting;
+using Compat.Brokers.Peers;
+using Compat.Brokers.Requests;
+using Compat.Brokers.Transport;
+using Compat.Wire;
+using Compat.Wire.Messages;
+
+namespace Compat.Web.Tests.Peers;
+
+/// <summary>Makes a broker answer as Apache Kafka or the former release does.</summary>
+internal sealed class OtherSoftware(PeerKind kind) : IRequestInterceptor
+{
+    /// <summary>Whether a private API has reached the broker.</summary>
+    public bool HasGotPrivateApi { get; private set; }
+
+    /// <summary>An API that fails with an authorization error.</summary>
+    public ApiKey? Denied { get; set; }
+
+    public BrokerOptions ApplyTo(BrokerOptions options) => options with { Faults = new FaultList(), Intercept = _ => this };
+
+    public InterceptedRequest? Intercept(ConnectionInfo connection, in RequestHeader header, ApiHandler handler, ReadOnlyMemory<byte> body)
+    {
+        var request = (IRequest)handler.Decode(body, header.Version);
+        HasGotPrivateApi |= ApiCatalog.IsPrivate(header.Key);
+        if (header.Key == Denied || ApiCatalog.IsPrivate(header.Key))
+        {
+            return new Changed(handler, request.ErrorResponse(header.Version, ErrorCode.TopicAuthorizationFailed, null));
+        }
+
+        return request switch
+        {
+            ApiVersionsRequest => new Changed(handler, null),
+            DescribeClusterRequest { RegistryRequests: [_] } when kind == PeerKind.Foreign => new Changed(handler, new DescribeClusterResponse()),
+            DescribeClusterRequest { RegistryRequests: [{ ClientAddress.IsEmpty: true }] } =>
+                new Changed(handler, new DescribeClusterResponse { ErrorCode = ErrorCode.InvalidRequest }),
+            _ => null,
+        };
+    }
+
+    private sealed class Changed(ApiHandler handler, object? response) : InterceptedRequest
+    {
+        public override ApiHandler Handler => handler;
+
+        public override void Start(RequestContext context, Action carryOut)
+        {
+            if (response is null)
+            {
+                carryOut();
+                return;
+            }
+
+            context.Complete(response);
+        }
+
+        internal override void Encode(PendingRequest request, ResponseWriter output)
+        {
+            (((RequestContext)request).Response as ApiVersionsResponse)?.PrivateApis.Clear();
+            handler.Encode(request, output);
+        }
+    }
+}
