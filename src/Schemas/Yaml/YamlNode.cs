@@ -1,3 +1,4 @@
+using System.Collections;
 using Compat.Platform;
 
 namespace Compat.Schemas.Yaml;
@@ -20,43 +21,37 @@ public enum YamlKind
 
 /// <summary>
 /// A value of a YAML file. Members that expect another kind throw a <see cref="FormatException"/> with file and line. A null counts as an empty list
-/// or map. An alias is the same object as its anchor.
+/// or map. A node is a view that is created on access, so compare contents and not references.
 /// </summary>
 public sealed class YamlNode
 {
     private const int MostShownCharacters = 100;
 
-    private readonly List<YamlNode>? _children;
-    private readonly Dictionary<string, YamlNode>? _values;
-    private readonly string _text;
+    private readonly YamlStore _store;
 
-    internal YamlNode(YamlKind kind, string file, long line, string text = "")
+    internal YamlNode(YamlStore store, int id)
     {
-        Kind = kind;
-        File = file;
-        Line = line;
-        _text = text;
-        _children = kind is YamlKind.List or YamlKind.Map ? [] : null;
-        _values = kind is YamlKind.Map ? [] : null;
+        _store = store;
+        Id = id;
     }
 
     /// <summary>Its kind.</summary>
-    public YamlKind Kind { get; }
+    public YamlKind Kind => _store.KindOf(Id);
 
     /// <summary>The file's name in messages.</summary>
-    public string File { get; }
+    public string File => _store.File;
 
     /// <summary>The line on which it begins, from 1.</summary>
-    public long Line { get; }
+    public long Line => _store.LineOf(Id);
 
     /// <summary>File and line, such as <c>topics.yaml:12</c>.</summary>
     public string Origin => $"{File}:{Line}";
 
     /// <summary>Whether it has an anchor, so that other places can refer to it.</summary>
-    public bool HasAnchor { get; internal set; }
+    public bool HasAnchor => _store.HasAnchor(Id);
 
     /// <summary>The text of a scalar.</summary>
-    public string Text => Kind == YamlKind.Scalar ? _text : throw Unexpected("a single value");
+    public string Text => Kind == YamlKind.Scalar ? _store.TextOf(Id) : throw Unexpected("a single value");
 
     /// <summary>The items of a list.</summary>
     public IReadOnlyList<YamlNode> Items => ChildrenOf(YamlKind.List, "a list");
@@ -64,17 +59,21 @@ public sealed class YamlNode
     /// <summary>The keys of a map in the order of the file. Merged keys come last.</summary>
     public IReadOnlyList<YamlNode> Keys => ChildrenOf(YamlKind.Map, "keys with values");
 
-    /// <summary>Its size with all aliases expanded.</summary>
-    internal long Weight { get; set; }
-
-    /// <summary>Its levels with all aliases expanded.</summary>
-    internal int Height { get; set; }
+    internal int Id { get; }
 
     /// <summary>The value of one of <see cref="Keys"/>, which may be of the kind <see cref="YamlKind.Null"/>.</summary>
-    public YamlNode ValueOf(YamlNode key) => _values![key.Text];
+    public YamlNode ValueOf(YamlNode key) => new(_store, _store.Find(Id, key.Text)!.Value);
 
     /// <summary>The value of a key; null if the key is missing or has no value.</summary>
-    public YamlNode? Find(string key) => Keys.Count > 0 && _values!.TryGetValue(key, out YamlNode? value) && value.Kind != YamlKind.Null ? value : null;
+    public YamlNode? Find(string key)
+    {
+        if (Keys.Count == 0 || _store.Find(Id, key) is not { } value || _store.KindOf(value) == YamlKind.Null)
+        {
+            return null;
+        }
+
+        return new YamlNode(_store, value);
+    }
 
     /// <summary>The value of a key that must have one.</summary>
     public YamlNode Require(string key) => Find(key) ?? throw Error($"{key} is missing");
@@ -131,25 +130,37 @@ public sealed class YamlNode
         YamlKind.Null => "nothing",
         YamlKind.List => "a list",
         YamlKind.Map => "keys with values",
-        _ => _text.Length > MostShownCharacters ? $"\"{_text[..MostShownCharacters]}...\"" : $"\"{_text}\"",
+        _ => Text.Length > MostShownCharacters ? $"\"{Text[..MostShownCharacters]}...\"" : $"\"{Text}\"",
     };
 
-    internal void Add(YamlNode item) => _children!.Add(item);
-
-    internal bool TryAdd(YamlNode key, YamlNode value)
+    private Children ChildrenOf(YamlKind kind, string expected)
     {
-        bool isNew = _values!.TryAdd(key.Text, value);
-        if (isNew)
+        if (Kind != kind && Kind != YamlKind.Null)
         {
-            Add(key);
+            throw Unexpected(expected);
         }
 
-        return isNew;
+        return new Children(_store, Id, step: kind == YamlKind.Map ? 2 : 1);
     }
-
-    private IReadOnlyList<YamlNode> ChildrenOf(YamlKind kind, string expected) =>
-        Kind == kind ? _children! : Kind == YamlKind.Null ? Array.Empty<YamlNode>() : throw Unexpected(expected);
 
     // The text is not shown, because it may be a password.
     private FormatException Unexpected(string expected) => Error($"expected {expected}, but found {(Kind == YamlKind.Scalar ? "a single value" : this)}");
+
+    private sealed class Children(YamlStore store, int parent, int step) : IReadOnlyList<YamlNode>
+    {
+        public int Count => store.ChildCount(parent) / step;
+
+        public YamlNode this[int index]
+        {
+            get
+            {
+                ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual((uint)index, (uint)Count, nameof(index));
+                return new YamlNode(store, store.Child(parent, index * step));
+            }
+        }
+
+        public IEnumerator<YamlNode> GetEnumerator() => Enumerable.Range(0, Count).Select(index => this[index]).GetEnumerator();
+
+        IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+    }
 }

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Compat.Platform;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
@@ -5,7 +6,7 @@ using YamlDotNet.Core.Events;
 namespace Compat.Schemas.Yaml;
 
 /// <summary>Reads YAML, and so JSON, into trees. It resolves aliases and merge keys, and ignores tags.</summary>
-public sealed class YamlReader
+public sealed partial class YamlReader
 {
     /// <summary>The largest file.</summary>
     public const int MaxBytes = 16 * 1024 * 1024;
@@ -16,12 +17,17 @@ public sealed class YamlReader
     /// <summary>The most values that the aliases of a file may repeat. A long scalar counts once for each 32 characters.</summary>
     public const int MaxRepeatedValues = 5_000_000;
 
+    /// <summary>The most keys and values of a file. Declarations reach <see cref="MaxBytes"/> first.</summary>
+    public const int MaxValues = 4_000_000;
+
     private const int CharactersPerValue = 32;
 
-    private readonly Dictionary<string, YamlNode> _anchors = [];
+    private readonly Dictionary<string, Subtree> _anchors = [];
     private readonly string _text;
     private readonly string _file;
     private readonly Parser _parser;
+    private readonly YamlStore _store;
+    private int _values;
     private long _repeated;
     private long _line = 1;
 
@@ -29,6 +35,7 @@ public sealed class YamlReader
     {
         _text = text;
         _file = file;
+        _store = new YamlStore(file, text.Length);
         _parser = new Parser(new StringReader(text));
     }
 
@@ -48,11 +55,14 @@ public sealed class YamlReader
         if (file.EndsWith(".json", StringComparison.OrdinalIgnoreCase))
         {
             // Editors allow comment lines in JSON, whose strings cannot span lines.
-            text = string.Join('\n', Array.ConvertAll(text.Split('\n'), line => line.AsSpan().TrimStart().StartsWith("//", StringComparison.Ordinal) ? "" : line));
+            text = CommentLine().Replace(text, "");
         }
 
         return new YamlReader(text, file).ReadDocuments();
     }
+
+    [GeneratedRegex(@"^[^\S\n]*//.*", RegexOptions.Multiline)]
+    private static partial Regex CommentLine();
 
     private List<YamlNode> ReadDocuments()
     {
@@ -68,7 +78,8 @@ public sealed class YamlReader
             if (next is DocumentStart)
             {
                 _anchors.Clear();
-                if (ReadNode(Next(), 1) is { Kind: not YamlKind.Null } document)
+                var document = new YamlNode(_store, ReadNode(Next(), 1).Id);
+                if (document.Kind != YamlKind.Null)
                 {
                     documents.Add(document);
                 }
@@ -123,97 +134,129 @@ public sealed class YamlReader
         return new FormatException($"{_file}:{_line}: not valid YAML or JSON: {reason}{advice}");
     }
 
-    private YamlNode ReadNode(ParsingEvent first, int depth)
+    private Subtree ReadNode(ParsingEvent first, int depth)
     {
+        if (++_values > MaxValues)
+        {
+            throw new FormatException($"{_file}:{_line}: the file has more than {MaxValues} keys and values; split it");
+        }
+
         if (first is AnchorAlias alias)
         {
             return Resolve(alias.Value.Value, depth);
         }
 
-        YamlNode node = first switch
+        CheckDepth(depth);
+        int line = (int)_line;
+        Subtree node = first switch
         {
-            Scalar { Style: ScalarStyle.Plain, Tag.IsEmpty: true, Value: "" or "~" or "null" or "Null" or "NULL" } => new(YamlKind.Null, _file, _line),
-            Scalar scalar => new(YamlKind.Scalar, _file, _line, scalar.Value) { Weight = scalar.Value.Length / CharactersPerValue },
-            SequenceStart => new(YamlKind.List, _file, _line),
-            MappingStart => new(YamlKind.Map, _file, _line),
+            Scalar { Style: ScalarStyle.Plain, Tag.IsEmpty: true, Value: "" or "~" or "null" or "Null" or "NULL" } =>
+                new Subtree(_store.Add(YamlKind.Null, line, [])),
+            Scalar scalar => new Subtree(_store.AddScalar(scalar.Value, line), Weight: 1 + (scalar.Value.Length / CharactersPerValue)),
+            SequenceStart => ReadList(line, depth),
+            MappingStart => ReadMap(line, depth),
             _ => throw Invalid("a value is missing"),
         };
-        node.Weight++;
-        CheckDepth(depth);
-        if (node.Kind == YamlKind.List)
-        {
-            while (Next() is var next and not SequenceEnd)
-            {
-                node.Add(ReadChild(node, next, depth));
-            }
-        }
-        else if (node.Kind == YamlKind.Map)
-        {
-            ReadEntries(node, depth);
-        }
 
         // An anchor is known only after its value, so no value can contain itself.
         if (first is NodeEvent { Anchor.IsEmpty: false } anchored)
         {
-            node.HasAnchor = true;
+            _store.MarkAnchor(node.Id);
             _anchors[anchored.Anchor.Value] = node;
         }
 
         return node;
     }
 
-    private YamlNode ReadChild(YamlNode parent, ParsingEvent first, int depth)
+    private YamlNode ReadChild(ref Subtree parent, ParsingEvent first, int depth)
     {
-        YamlNode child = ReadNode(first, depth + 1);
+        Subtree child = ReadNode(first, depth + 1);
         parent.Weight += child.Weight;
         parent.Height = Math.Max(parent.Height, child.Height + 1);
-        return child;
+        return new YamlNode(_store, child.Id);
     }
 
-    private void ReadEntries(YamlNode map, int depth)
+    private Subtree ReadList(int line, int depth)
     {
-        List<YamlNode>? merged = null;
+        var list = new Subtree(Id: -1);
+        List<int> items = [];
+        while (Next() is var next and not SequenceEnd)
+        {
+            items.Add(ReadChild(ref list, next, depth).Id);
+        }
+
+        return list with { Id = _store.Add(YamlKind.List, line, items) };
+    }
+
+    private Subtree ReadMap(int line, int depth)
+    {
+        var map = new Subtree(Id: -1);
+        var keys = new HashSet<int>(_store);
+        List<int> entries = [];
+        List<YamlNode> merged = [];
         while (Next() is var next and not MappingEnd)
         {
-            YamlNode key = ReadChild(map, next, depth);
-            if (key.Kind is YamlKind.List or YamlKind.Map)
-            {
-                throw Invalid("a key must be a single value");
-            }
-
-            // A topic may be called null.
-            key = key.Kind == YamlKind.Null ? new YamlNode(YamlKind.Scalar, _file, key.Line, (next as Scalar)?.Value ?? "") : key;
-            YamlNode value = ReadChild(map, Next(), depth);
+            YamlNode key = AsKey(ReadChild(ref map, next, depth), next);
+            YamlNode value = ReadChild(ref map, Next(), depth);
             if (next is Scalar { Style: ScalarStyle.Plain, Value: "<<" })
             {
-                (merged ??= []).AddRange(value.Kind == YamlKind.List ? value.Items : [value]);
+                merged.AddRange(value.Kind == YamlKind.List ? value.Items : [value]);
+                continue;
             }
-            else if (!map.TryAdd(key, value))
+
+            if (keys.TryGetValue(key.Id, out int earlier))
             {
-                throw key.Error($"the key {key} is given twice, first on line {map.Keys.First(other => other.Text == key.Text).Line}");
+                throw key.Error($"the key {key} is given twice, first on line {_store.LineOf(earlier)}");
             }
+
+            AddIfNew(key, value);
         }
 
         // The map's own keys win, and then those of the first merged map.
-        for (int i = 0; i < merged?.Count; i++)
+        foreach (YamlNode source in merged)
         {
-            foreach (YamlNode key in merged[i].Keys)
+            foreach (YamlNode key in source.Keys)
             {
-                map.TryAdd(key, merged[i].ValueOf(key));
+                AddIfNew(key, source.ValueOf(key));
+            }
+        }
+
+        return map with { Id = _store.Add(YamlKind.Map, line, entries) };
+
+        void AddIfNew(YamlNode key, YamlNode value)
+        {
+            if (keys.Add(key.Id))
+            {
+                entries.Add(key.Id);
+                entries.Add(value.Id);
             }
         }
     }
 
-    private YamlNode Resolve(string anchor, int depth)
+    private YamlNode AsKey(YamlNode node, ParsingEvent source) => node.Kind switch
     {
-        if (!_anchors.TryGetValue(anchor, out YamlNode? node))
+        YamlKind.Scalar => node,
+
+        // A topic may be called null.
+        YamlKind.Null => new YamlNode(_store, _store.AddScalar((source as Scalar)?.Value ?? "", (int)node.Line)),
+        _ => throw Invalid("a key must be a single value"),
+    };
+
+    private Subtree Resolve(string anchor, int depth)
+    {
+        if (!_anchors.TryGetValue(anchor, out Subtree node))
         {
             throw Invalid("the alias has no complete anchor before it in the same document");
         }
 
         CheckDepth(depth + node.Height);
         _repeated += node.Weight;
-        return _repeated <= MaxRepeatedValues ? node : throw new FormatException($"{_file}:{_line}: aliases repeat more than {MaxRepeatedValues} values; use fewer or split the file");
+        if (_repeated > MaxRepeatedValues)
+        {
+            throw new FormatException($"{_file}:{_line}: aliases repeat more than {MaxRepeatedValues} values; use fewer or split the file");
+        }
+
+        return node;
     }
 
     private void CheckDepth(int depth)
@@ -223,4 +266,7 @@ public sealed class YamlReader
             throw new FormatException($"{_file}:{_line}: values are nested more than {MaxDepth} levels deep");
         }
     }
+
+    /// <summary>A value in the store, with the size and the levels that it has when all aliases are expanded.</summary>
+    private record struct Subtree(int Id, int Weight = 1, int Height = 0);
 }
