@@ -70,6 +70,15 @@ public sealed class ProtobufSchema : ParsedSchema
         return new ProtobufSchema(files);
     }
 
+    /// <summary>The imports of a text that are not built in, and so need a reference.</summary>
+    /// <exception cref="SchemaException">The syntax is invalid.</exception>
+    public static List<string> ImportsOf(string text)
+    {
+        var file = Read(text, isStrict: false);
+        IEnumerable<string> names = file.Imports.Concat(file.PublicImports).Select(import => import.Name);
+        return [.. names.Distinct().Where(name => BuiltInFiles.FindFile(name) == null)];
+    }
+
     /// <inheritdoc/>
     public override string TextAs(string format) =>
         format.Equals("serialized", StringComparison.OrdinalIgnoreCase) ? _serialized ??= Convert.ToBase64String(DescriptorWriter.Write(_files))

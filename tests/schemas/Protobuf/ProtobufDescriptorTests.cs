@@ -1,4 +1,5 @@
 using Compat.Schemas.Formats;
+using Compat.Schemas.Tests.Registry;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Google.Protobuf.WellKnownTypes;
@@ -66,16 +67,20 @@ public class ProtobufDescriptorTests
     }
 
     [Fact]
-    public void The_serialized_form_has_Confluent_s_names_and_omissions()
+    public void The_serialized_form_has_protoc_s_names_types_and_labels()
     {
         var file = Serialized(Parse(Library));
 
         var book = file.MessageType[0];
         Assert.Equal("default", file.Name);
-        Assert.Equal(["due", "lost", "title", "weight", "copies"], book.Field.Select(field => field.Name));
-        Assert.Equal(["Limit", "copiesEntry"], book.NestedType.Select(type => type.Name));
-        Assert.True(book.Field[4] is { HasType: false, TypeName: "copiesEntry" });
-        Assert.Null(book.Field[2].Options);
+        Assert.Equal(["title", "weight", "copies", "note", "due", "lost"], book.Field.Select(field => field.Name));
+        Assert.Equal(["Limit", "CopiesEntry", "Note"], book.NestedType.Select(type => type.Name));
+        Assert.True(book.Field[2] is { Type: FieldType.Message, TypeName: ".town.library.Book.CopiesEntry" });
+        Assert.True(book.Field[3] is { Type: FieldType.Group, TypeName: ".town.library.Book.Note" });
+        Assert.True(book.NestedType[1].Field[1] is { HasLabel: true, Type: FieldType.Enum, TypeName: ".town.library.Shelf" });
+        Assert.Equal(".town.library.Book", file.Extension[0].Extendee);
+        Assert.Equal(".town.library.Book", file.Service[0].Method[0].InputType);
+        Assert.Null(book.Field[0].Options);
         Assert.True(book.ExtensionRange[0] is { Start: 100, End: 1 << 29 });
         Assert.True(file.EnumType[0].ReservedRange[0] is { Start: 7, End: 9 });
     }
@@ -127,6 +132,71 @@ public class ProtobufDescriptorTests
 
         Assert.Contains("edition_defaults = {", schema.Text);
         Assert.Equal(schema.Text, Parse(schema.TextAs("serialized")).Text);
+    }
+
+    [Fact]
+    public void The_serialized_form_of_a_text_equals_the_descriptor_that_protoc_generated()
+    {
+        var file = Serialized(Three("""
+            package google.protobuf;
+            message Struct { map<string, Value> fields = 1; }
+            message Value {
+              oneof kind {
+                NullValue null_value = 1; double number_value = 2; string string_value = 3;
+                bool bool_value = 4; Struct struct_value = 5; ListValue list_value = 6;
+              }
+            }
+            message ListValue { repeated Value values = 1; }
+            """));
+
+        Assert.Equal(StructReflection.Descriptor.ToProto().MessageType, file.MessageType);
+    }
+
+    [Fact]
+    public void Implied_names_avoid_declared_ones()
+    {
+        var file = Load(Three("message A { map<bool, bool> my_ID = 1; message MyIDEntry {} optional bool _n = 2; }"));
+
+        Assert.Equal("XMyIDEntry", file.MessageTypes[0].Fields[1].MessageType.Name);
+        Assert.Equal("X_n", file.MessageTypes[0].Oneofs[0].Name);
+    }
+
+    [Theory]
+    [InlineData("int32", "-0x1F", "-31")]
+    [InlineData("uint64", "017", "15")]
+    [InlineData("string", "'017'", "017")]
+    public void A_numeric_default_is_serialized_in_decimal(string type, string written, string expected)
+    {
+        var file = Serialized(Parse($"message A {{ optional {type} a = 1 [default = {written}]; }}"));
+
+        Assert.Equal(expected, file.MessageType[0].Field[0].DefaultValue);
+    }
+
+    [Fact]
+    public void Features_are_serialized_only_together_with_an_edition()
+    {
+        var file = Serialized(Parse("message A { optional string id = 1; }"));
+        file.Syntax = "editions";
+        file.Edition = Edition._2023;
+        file.Options = new() { Features = new() { FieldPresence = FeatureSet.Types.FieldPresence.Implicit } };
+        var schema = Parse(Base64(file));
+
+        Assert.Equal(file, Serialized(Stored(schema.Text)));
+        Assert.Equal(file, Serialized(Stored(schema.NormalizedText)));
+        Assert.Null(Serialized(Three("option features = { field_presence: IMPLICIT };")).Options);
+    }
+
+    [Fact]
+    public void A_subject_finds_a_version_by_its_serialized_form()
+    {
+        const string Text = "message A { optional A next = 1; map<string, A> more = 2; }";
+        var registry = new MemoryRegistry();
+        int id = registry.Register("s", new { schemaType = "PROTOBUF", schema = Text }).Id;
+        var serialized = new { schemaType = "PROTOBUF", schema = Parse(Text).TextAs("serialized") };
+
+        Assert.Equal(id, registry.LookUp("s", serialized).Id);
+        Assert.Equal(id, registry.Register("s", serialized).Id);
+        registry.Refuses(40403, () => registry.LookUp("s", serialized with { schema = Parse("message A {}").TextAs("serialized") }));
     }
 
     [Fact]

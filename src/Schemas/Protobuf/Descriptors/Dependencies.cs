@@ -7,7 +7,7 @@ namespace Compat.Schemas.Protobuf.Descriptors;
 internal sealed class Dependencies
 {
     private readonly FileSet _files;
-    private readonly HashSet<Element> _listed = [], _public = [], _visible = [], _used = [];
+    private readonly HashSet<Element> _listed = [], _public = [], _visible = [];
 
     public Dependencies(FileSet files)
     {
@@ -41,9 +41,6 @@ internal sealed class Dependencies
     public List<ProtoFile> Files { get; } = [];
 
     public bool IsPublic(ProtoFile file) => _public.Contains(file);
-
-    /// <summary>Whether the file refers to the type by name.</summary>
-    public bool IsUsed(Declaration type) => _used.Contains(type);
 
     private void Add(ProtoFile? file)
     {
@@ -93,14 +90,7 @@ internal sealed class Dependencies
 
     private void Use(Declaration? type)
     {
-        if (type == null || !_used.Add(type))
-        {
-            return;
-        }
-
-        // A type within a group needs the group.
-        Use(type.Scope.Parent?.Type is { } outer && outer.File == type.File ? outer : null);
-        if (!_visible.Contains(type.File))
+        if (type != null && !_visible.Contains(type.File))
         {
             Add(_files.Find(type.File.Name));
         }

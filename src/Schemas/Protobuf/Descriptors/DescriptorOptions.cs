@@ -44,7 +44,7 @@ internal static class DescriptorOptions
     }
 
     /// <summary>Writes an element's options as the field <paramref name="number"/>. It omits the field if no option remains.</summary>
-    public static void Write(ProtoWriter output, int number, string typeName, Element owner, bool evenIfEmpty = false)
+    public static void Write(ProtoWriter output, int number, string typeName, Element owner, bool keepsFeatures)
     {
         int before = output.Length, start = output.Open(number);
         if (owner.Options.Count > 0)
@@ -53,7 +53,8 @@ internal static class DescriptorOptions
             foreach (var option in owner.Options)
             {
                 // Confluent's registry reads a path only after a custom option.
-                if (option.IsCustom || option.Kind != OptionKind.Path)
+                bool isReadable = option.IsCustom || option.Kind != OptionKind.Path;
+                if (IsFeature(option) ? keepsFeatures : isReadable)
                 {
                     options.Add(option.Named(option.IsCustom ? $"({option.Name.TrimStart('.')})" : option.Name).WithoutPath());
                 }
@@ -67,8 +68,10 @@ internal static class DescriptorOptions
         }
 
         output.Close(start);
-        output.Length = output.Length > start || evenIfEmpty ? output.Length : before;
+        output.Length = output.Length > start ? output.Length : before;
     }
+
+    public static bool IsFeature(ProtoOption option) => option is { IsCustom: false, Name: "features" };
 
     private static bool IsKept(Field field) => field.Name
         is not ("uninterpreted_option" or "lazy" or "unverified_lazy" or "weak" or "message_set_wire_format" or "deprecated_legacy_json_field_conflicts");

@@ -1,4 +1,3 @@
-using System.Text;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Protobuf.Binary;
 using Compat.Schemas.Protobuf.Linking;
@@ -8,31 +7,72 @@ using Compat.Schemas.Protobuf.Syntax;
 
 namespace Compat.Schemas.Protobuf.Descriptors;
 
-/// <summary>Writes the <c>FileDescriptorProto</c> that Confluent's registry returns for <c>format=serialized</c>. The field numbers are those of <c>descriptor.proto</c>.</summary>
+/// <summary>
+/// Writes the <c>FileDescriptorProto</c> of <c>format=serialized</c>. Types, labels and names are complete, as in the code that protoc
+/// generates, because JavaScript's runtime infers none of them. The field numbers are those of <c>descriptor.proto</c>.
+/// </summary>
 internal sealed class DescriptorWriter
 {
+    private const int Edition2023 = 1000;
+
     private readonly ProtoWriter _out = new();
+    private readonly ImpliedNames _names = new();
     private readonly Dependencies _dependencies;
 
-    private DescriptorWriter(FileSet files) => _dependencies = new Dependencies(files);
+    // A descriptor of an edition is stored as a text with features and without a syntax. Runtimes refuse features outside editions.
+    private readonly bool _mayHaveFeatures;
+    private bool _hasFeatures;
+
+    private DescriptorWriter(FileSet files)
+    {
+        _dependencies = new Dependencies(files);
+        _mayHaveFeatures = files.Main.Syntax == null;
+    }
+
+    /// <summary>The start of every result in base64: the file name <c>default</c>, which Confluent's registry uses too.</summary>
+    public static ReadOnlySpan<byte> Base64Start => "CgdkZWZhdWx0"u8;
 
     public static ReadOnlySpan<byte> Write(FileSet files) => new DescriptorWriter(files).WriteFile(files.Main);
 
-    // Confluent's name. Unlike protoc's, it keeps a lower-case first letter unless the field's name has an underscore.
-    private static string EntryName(string field)
+    private static string? DefaultOf(Field field)
     {
-        if (!field.Contains('_'))
+        if (field.Default is not { } text || field.Owner.File.IsProto3)
         {
-            return field + "Entry";
+            return null;
         }
 
-        var name = new StringBuilder();
-        foreach (string word in field.Split('_', StringSplitOptions.RemoveEmptyEntries))
+        if (field.Kind == FieldKind.Bytes)
         {
-            name.Append(char.ToUpperInvariant(word[0])).Append(word[1..].ToLowerInvariant());
+            return Literals.Escape(text, isBytes: true);
         }
 
-        return name.Append("Entry").ToString();
+        // Runtimes expect decimal digits, and a text may have 0x1F or 017.
+        if (field.Kind != FieldKind.String && Literals.TryInteger(text, out bool isNegative, out ulong magnitude))
+        {
+            return isNegative ? $"-{magnitude}" : $"{magnitude}";
+        }
+
+        return text;
+    }
+
+    private static bool IsProto3Optional(Field field) => field.Label == Label.Optional && field.Owner.File.IsProto3;
+
+    private static Label LabelOf(Field field) => field switch
+    {
+        { IsRepeated: true } => Label.Repeated,
+        { Label: Label.Required } => Label.Required,
+        _ => Label.Optional,
+    };
+
+    private string? TypeNameOf(Field field)
+    {
+        if (field.IsWrittenAsMap)
+        {
+            string scope = field.Owner.FullName.Length == 0 ? "" : "." + field.Owner.FullName;
+            return $"{scope}.{_names.EntryOf(field)}";
+        }
+
+        return field.Kind.Keyword() == null ? field.QualifiedTypeName : null;
     }
 
     private ReadOnlySpan<byte> WriteFile(ProtoFile file)
@@ -52,7 +92,7 @@ internal sealed class DescriptorWriter
         }
 
         WriteExtensions(7, file);
-        DescriptorOptions.Write(_out, 8, "FileOptions", file);
+        WriteOptions(_out, 8, "FileOptions", file);
         for (int i = 0; i < _dependencies.Files.Count; i++)
         {
             if (_dependencies.IsPublic(_dependencies.Files[i]))
@@ -61,7 +101,12 @@ internal sealed class DescriptorWriter
             }
         }
 
-        _out.Text(12, file.Syntax);
+        _out.Text(12, _hasFeatures ? "editions" : file.Syntax);
+        if (_hasFeatures)
+        {
+            _out.Integer(14, Edition2023);
+        }
+
         return _out.Written;
     }
 
@@ -72,18 +117,19 @@ internal sealed class DescriptorWriter
             WriteMessage(number, message);
         }
 
+        // Implied messages come last, so that a record's message index means the same in the text and in the descriptor.
         foreach (var field in Linker.DeclaredFields(container))
         {
             if (field.IsWrittenAsMap)
             {
                 int start = _out.Open(number);
-                _out.Text(1, EntryName(field.Name));
+                _out.Text(1, _names.EntryOf(field));
                 WriteField(2, field.MapEntry!.Key);
                 WriteField(2, field.MapEntry.Value);
                 _out.Bytes(7, [7 << 3, 1]); // map_entry = true
                 _out.Close(start);
             }
-            else if (field.Kind == FieldKind.Group && _dependencies.IsUsed(field.Type!))
+            else if (field.Kind == FieldKind.Group)
             {
                 WriteMessage(number, (Message)field.Type!);
             }
@@ -94,28 +140,25 @@ internal sealed class DescriptorWriter
     {
         int start = _out.Open(number);
         _out.Text(1, message.Name);
-        var oneofs = new List<Element>();
-        foreach (var oneof in message.Oneofs)
-        {
-            foreach (var field in oneof.Fields)
-            {
-                WriteField(2, field, oneofs.Count);
-            }
 
-            // No runtime loads a oneof without fields.
-            if (oneof.Fields.Exists(static field => field.Kind != FieldKind.Group))
-            {
-                oneofs.Add(oneof);
-            }
-        }
-
+        // No runtime loads a oneof without fields. Those of optional fields must come last.
+        List<FieldBlock> declared = message.Oneofs.FindAll(static oneof => oneof.Fields.Count > 0);
+        List<Element> oneofs = [.. declared];
         foreach (var field in message.Fields)
         {
-            bool needsOneof = field is { Label: Label.Optional, Kind: not FieldKind.Group } && message.File.IsProto3;
+            bool needsOneof = IsProto3Optional(field);
             WriteField(2, field, needsOneof ? oneofs.Count : -1);
             if (needsOneof)
             {
-                oneofs.Add(new Element { Name = (message.Index.Find("_" + field.Name) == null ? "_" : "X_") + field.Name });
+                oneofs.Add(new Element { Name = _names.NewOneofFor(field) });
+            }
+        }
+
+        for (int index = 0; index < declared.Count; index++)
+        {
+            foreach (var field in declared[index].Fields)
+            {
+                WriteField(2, field, index);
             }
         }
 
@@ -123,12 +166,12 @@ internal sealed class DescriptorWriter
         WriteEnums(4, message);
         WriteRanges(5, message.ExtensionRanges, includesEnd: false, hasOptions: true);
         WriteExtensions(6, message);
-        DescriptorOptions.Write(_out, 7, "MessageOptions", message);
+        WriteOptions(_out, 7, "MessageOptions", message);
         foreach (var oneof in oneofs)
         {
             int oneofStart = _out.Open(8);
             _out.Text(1, oneof.Name);
-            DescriptorOptions.Write(_out, 2, "OneofOptions", oneof, evenIfEmpty: true);
+            WriteOptions(_out, 2, "OneofOptions", oneof);
             _out.Close(oneofStart);
         }
 
@@ -143,43 +186,33 @@ internal sealed class DescriptorWriter
         {
             foreach (var field in extend.Fields)
             {
-                WriteField(number, field, extended: extend.Name);
+                WriteField(number, field, extended: extend.Extended == null ? extend.Name : "." + extend.Extended.FullName);
             }
         }
     }
 
     private void WriteField(int number, Field field, int oneof = -1, string? extended = null)
     {
-        // Confluent's registry leaves groups out.
-        if (field.Kind == FieldKind.Group)
-        {
-            return;
-        }
-
         int start = Open(number);
         _out.Text(1, field.Name);
         _out.Text(2, extended);
         _out.Integer(3, field.Number);
-        if ((field.IsRepeated ? Label.Repeated : oneof >= 0 ? Label.Optional : field.Label) is not Label.None and var label)
-        {
-            _out.Integer(4, (int)label);
-        }
-
-        if (!field.IsWrittenAsMap && field.Kind != FieldKind.Unknown)
+        _out.Integer(4, (int)LabelOf(field));
+        if (field.Kind != FieldKind.Unknown)
         {
             _out.Integer(5, (int)field.Kind);
         }
 
-        _out.Text(6, field.IsWrittenAsMap ? EntryName(field.Name) : field.Kind.Keyword() == null ? field.TypeName : null);
-        _out.Text(7, field is { Kind: FieldKind.Bytes, Default: { } bytes } ? Literals.Escape(bytes, isBytes: true) : field.Default);
-        DescriptorOptions.Write(_out, 8, "FieldOptions", field);
+        _out.Text(6, TypeNameOf(field));
+        _out.Text(7, DefaultOf(field));
+        WriteOptions(_out, 8, "FieldOptions", field);
         if (oneof >= 0)
         {
             _out.Integer(9, oneof);
         }
 
         _out.Text(10, field.DeclaredJsonName);
-        if (oneof >= 0 && field.Oneof == null)
+        if (IsProto3Optional(field))
         {
             _out.Integer(17, 1);
         }
@@ -201,11 +234,11 @@ internal sealed class DescriptorWriter
                 int valueStart = _out.Open(2);
                 _out.Text(1, value.Name);
                 _out.Integer(2, value.Number);
-                DescriptorOptions.Write(_out, 3, "EnumValueOptions", value);
+                WriteOptions(_out, 3, "EnumValueOptions", value);
                 _out.Close(valueStart);
             }
 
-            DescriptorOptions.Write(_out, 3, "EnumOptions", type);
+            WriteOptions(_out, 3, "EnumOptions", type);
             WriteRanges(4, type.Reserved, includesEnd: true);
             WriteReservedNames(5, type.Reserved);
             _out.Close(start);
@@ -219,7 +252,7 @@ internal sealed class DescriptorWriter
             var options = new ProtoWriter();
             if (hasOptions)
             {
-                DescriptorOptions.Write(options, 3, "ExtensionRangeOptions", list, evenIfEmpty: true);
+                WriteOptions(options, 3, "ExtensionRangeOptions", list);
             }
 
             foreach (var range in list.Ranges.FindAll(static range => !range.IsName))
@@ -250,21 +283,35 @@ internal sealed class DescriptorWriter
         _out.Text(1, service.Name);
         foreach (var method in service.Methods)
         {
-            int methodStart = _out.Open(2);
+            int methodStart = Open(2);
             _out.Text(1, method.Name);
-            _out.Text(2, method.Request.TypeName);
-            _out.Text(3, method.Response.TypeName);
-            DescriptorOptions.Write(_out, 4, "MethodOptions", method);
-            _out.Integer(5, method.Request.IsRepeated ? 1 : 0);
-            _out.Integer(6, method.Response.IsRepeated ? 1 : 0);
+            _out.Text(2, method.Request.QualifiedTypeName);
+            _out.Text(3, method.Response.QualifiedTypeName);
+            WriteOptions(_out, 4, "MethodOptions", method);
+            if (method.Request.IsRepeated)
+            {
+                _out.Integer(5, 1);
+            }
+
+            if (method.Response.IsRepeated)
+            {
+                _out.Integer(6, 1);
+            }
+
             _out.Close(methodStart);
         }
 
-        DescriptorOptions.Write(_out, 3, "ServiceOptions", service);
+        WriteOptions(_out, 3, "ServiceOptions", service);
         _out.Close(start);
     }
 
-    // Each range repeats the options of its statement, and each extension the name of its block.
+    private void WriteOptions(ProtoWriter output, int number, string typeName, Element owner)
+    {
+        _hasFeatures |= _mayHaveFeatures && owner.Options.Any(DescriptorOptions.IsFeature);
+        DescriptorOptions.Write(output, number, typeName, owner, keepsFeatures: _mayHaveFeatures);
+    }
+
+    // Each range repeats the options of its statement, and each field or method the full names of its types.
     private int Open(int number) => _out.Length <= IndentedText.MaxLength ? _out.Open(number)
         : throw new SchemaException($"The descriptor is larger than the limit of {IndentedText.MaxLength} bytes. Request the schema as text.");
 }

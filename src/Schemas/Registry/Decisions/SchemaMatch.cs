@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Text;
+using Compat.Schemas.Protobuf.Descriptors;
 
 namespace Compat.Schemas.Registry.Decisions;
 
@@ -9,8 +11,21 @@ namespace Compat.Schemas.Registry.Decisions;
 internal sealed class SchemaMatch(RegistryCall call, Subject? subject, Predicate<SchemaVersion> admits)
 {
     /// <summary>Searches for a schema as it was sent. An invalid one is refused, unless the subject has that very text.</summary>
-    public FoundSchema? Find(string name, SchemaContent content, bool normalize) =>
-        content.Text.Length == 0 ? null : (normalize ? null : FindSame(content)) ?? Find(Candidate.Parse(call, name, content, normalize, isNew: false));
+    public FoundSchema? Find(string name, SchemaContent content, bool normalize)
+    {
+        if (content.Text.Length == 0)
+        {
+            return null;
+        }
+
+        if (!normalize && FindSame(content) is { } same)
+        {
+            return same;
+        }
+
+        Candidate candidate = Candidate.Parse(call, name, content, normalize, isNew: false);
+        return Find(candidate) ?? FindSerialized(content, candidate.Input);
+    }
 
     public FoundSchema? Find(Candidate candidate) => FindSame(candidate.Content) ?? FindEquivalent(candidate);
 
@@ -64,6 +79,30 @@ internal sealed class SchemaMatch(RegistryCall call, Subject? subject, Predicate
 
         SchemaCache cache = call.Work.Cache;
         return call.Work.Run("match", inputs, () => FirstEquivalent(cache, inputs)) is int[] and [int index] ? new(versions[index - 1]) : null;
+    }
+
+    /// <summary>Finds the version whose <c>format=serialized</c> a client sends back. Its qualified names give another text.</summary>
+    private FoundSchema? FindSerialized(SchemaContent sent, ResolvedSchema input)
+    {
+        if (subject is null || !sent.Text.AsSpan().StartsWith(DescriptorWriter.Base64Start))
+        {
+            return null;
+        }
+
+        bool HasSameMembers(SchemaVersion version) => version.Content.Type == sent.Type
+            && version.Content.HasReferences(input.References)
+            && version.Content.RuleSet?.GuidInput == sent.RuleSet?.GuidInput
+            && HasMetadata(version, sent.Metadata);
+
+        List<SchemaVersion> versions = [.. subject.Versions.Where(version => admits(version) && HasSameMembers(version))];
+        List<ResolvedSchema> stored = versions.ConvertAll(version => ResolvedSchema.Of(call.State, version));
+        SchemaCache cache = call.Work.Cache;
+        int index = (int)call.Work.Run("match serialized", [input, .. stored], () =>
+        {
+            string descriptor = Encoding.UTF8.GetString(sent.Text);
+            return stored.FindLastIndex(each => cache.Parse(each).Schema?.TextAs("serialized") == descriptor);
+        });
+        return index < 0 ? null : new FoundSchema(versions[index]);
     }
 
     /// <summary>The index of the first input that is equivalent to input 0, or nothing.</summary>
