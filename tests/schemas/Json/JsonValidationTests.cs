@@ -123,7 +123,7 @@ public class JsonValidationTests
     }
 
     [Fact]
-    public void A_class_that_ends_elsewhere_in_each_dialect_gives_a_reason() => Assert.Contains("cannot be evaluated", Schema("{'pattern':'[].]'}").Objection("'a'"));
+    public void A_leading_bracket_in_a_class_stands_for_itself() => Assert.Null(Schema("{'pattern':'^[].]+$'}").Objection("'].'"));
 
     [Fact]
     public void An_incomplete_escape_in_a_pattern_is_refused() => Assert.Contains("invalid regular expression", Refusal(@"{'pattern':'\\uD800\\uDC\u0000\u0000'}"));

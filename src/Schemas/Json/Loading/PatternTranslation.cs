@@ -80,9 +80,12 @@ internal sealed class PatternTranslation
     private void ReadClass()
     {
         _result.Append(Skip("^") ? "[^" : "[");
+
+        // A leading bracket stands for itself, as in Java. .NET must see the same end, or it reads "-[" as a nested class, by recursion.
+        int start = _position;
         while (_position < _text.Length)
         {
-            if (Skip("]"))
+            if (_position > start && Skip("]"))
             {
                 _result.Append(']');
                 return;
@@ -111,7 +114,7 @@ internal sealed class PatternTranslation
     /// <summary>Reads one character of a class; empty if it is above U+FFFF.</summary>
     private string ReadClassCharacter() =>
         ReadCodePoint() is >= 0 and var code ? (code > char.MaxValue ? "" : Escaped(code))
-        : Rest[0] is '[' or '-' or '^' ? Escaped(_text[_position++])
+        : Rest[0] is '[' or ']' or '-' or '^' ? Escaped(_text[_position++])
         : ReadVerbatim();
 
     private string ReadVerbatim()

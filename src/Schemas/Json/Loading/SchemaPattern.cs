@@ -13,11 +13,17 @@ internal sealed class SchemaPattern(string text)
 {
     public const int MaxLength = 50_000;
 
+    private const int MaxParts = 100_000;
+
+    /// <summary>The backtracking engine keeps about 20 bytes for each part that it visits.</summary>
+    private const int MaxVisitedParts = 2_000_000;
+
     private const int LinearAttempt = 3;
     private const long MaxAutomatonBytes = 8 << 20;
     private const int StepsPerMillisecond = 25_000;
 
     private Regex?[]? _engines;
+    private Translated? _translated;
     private bool _startsLinear;
     private long _automatonBytes;
 
@@ -52,12 +58,20 @@ internal sealed class SchemaPattern(string text)
     {
         budget.Spend(2 + (input.Length / 16));
         Regex?[] engines = _engines ??= new Regex?[TimeoutsMs.Length];
-        for (int attempt = _startsLinear ? LinearAttempt : 0; attempt < engines.Length; attempt++)
+        Translated translated = _translated ??= Translate();
+        bool mayBacktrack = translated.PartsPerCharacter * input.Length <= MaxVisitedParts;
+        int first = _startsLinear || !mayBacktrack ? LinearAttempt : 0;
+        int last = mayBacktrack ? engines.Length - 1 : LinearAttempt + 1;
+        
+        // A match that never backtracks has no timeout that would count against the budget.
+        long visits = mayBacktrack ? translated.PartsPerCharacter * input.Length : 0;
+        budget.Spend((translated.Parts + visits) / 4);
+        for (int attempt = first; attempt <= last; attempt++)
         {
             try
             {
                 int engine = attempt == LinearAttempt + 1 ? LinearAttempt : attempt;
-                Regex regex = engines[engine] ??= Compile(engine, budget);
+                Regex regex = engines[engine] ??= Compile(translated.Text, engine, budget);
                 return engine == LinearAttempt ? MatchLinearly(regex, input, budget) : regex.IsMatch(input);
             }
             catch (RegexMatchTimeoutException)
@@ -67,8 +81,8 @@ internal sealed class SchemaPattern(string text)
             }
             catch (RegexParseException)
             {
-                // The translation ends a class at a leading bracket, as ECMA-262 does, but .NET does not.
-                throw new SchemaException($"The pattern {SchemaJson.Quote(text)} cannot be evaluated. Escape each bracket that stands for itself.");
+                // The syntax check reads a shorter translation.
+                throw CannotEvaluate("Escape each special character that stands for itself.");
             }
             catch (NotSupportedException)
             {
@@ -77,7 +91,7 @@ internal sealed class SchemaPattern(string text)
             }
         }
 
-        throw new SchemaException($"The pattern {SchemaJson.Quote(text)} takes longer than {TimeoutsMs[^1]} ms for {SchemaJson.Quote(input)}. Simplify the pattern.");
+        throw new SchemaException($"The pattern {SchemaJson.Quote(text)} needs too much time or memory for {SchemaJson.Quote(input)}. Simplify the pattern.");
     }
 
     private bool MatchLinearly(Regex regex, string input, WorkBudget budget)
@@ -104,18 +118,42 @@ internal sealed class SchemaPattern(string text)
         }
     }
 
-    private Regex Compile(int attempt, WorkBudget budget)
+    private Translated Translate()
     {
-        string? problem = SyntaxError();
-        PatternTranslation? translation = problem is null ? new PatternTranslation(text, isForSyntax: false) : null;
-        if ((problem ?? translation!.Unsupported) is { } reason)
+        if (SyntaxError() is { } error)
         {
-            throw new SchemaException($"The pattern {SchemaJson.Quote(text)} cannot be evaluated. {reason}");
+            throw CannotEvaluate(error);
         }
 
-        string translated = translation!.Result;
+        var translation = new PatternTranslation(text, isForSyntax: false);
+        if (translation.Unsupported is { } unsupported)
+        {
+            throw CannotEvaluate(unsupported);
+        }
+
+        string result = translation.Result;
+        var size = new PatternSize(result);
+        if (size.Depth > SchemaLimits.MaxDepth)
+        {
+            throw CannotEvaluate($"Its groups are nested deeper than the limit of {SchemaLimits.MaxDepth} levels.");
+        }
+
+        if (size.Parts > MaxParts)
+        {
+            throw CannotEvaluate($"With its repetitions it exceeds the limit of {MaxParts} parts. Use lower counts.");
+        }
+
+        return new Translated(result, (long)size.Parts, (long)size.PartsPerCharacter);
+    }
+
+    private SchemaException CannotEvaluate(string reason) => new($"The pattern {SchemaJson.Quote(text)} cannot be evaluated. {reason}");
+
+    private static Regex Compile(string translated, int attempt, WorkBudget budget)
+    {
         budget.Spend((attempt == LinearAttempt ? 50_000 : 200) + (5L * translated.Length));
         RegexOptions engine = attempt == LinearAttempt ? RegexOptions.NonBacktracking : RegexOptions.None;
         return new Regex(translated, engine | RegexOptions.CultureInvariant, TimeSpan.FromMilliseconds(TimeoutsMs[attempt]));
     }
+
+    private sealed record Translated(string Text, long Parts, long PartsPerCharacter);
 }

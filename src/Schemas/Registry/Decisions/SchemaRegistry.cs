@@ -3,7 +3,11 @@ namespace Compat.Schemas.Registry.Decisions;
 /// <summary>Runs requests on a store. It keeps the cache of parsed schemas, and moves long parsing and comparing out of the store's lock.</summary>
 public sealed class SchemaRegistry(IRegistryStore store, RegistryOptions options)
 {
+    /// <summary>Bounds the threads and the memory that slow patterns take together.</summary>
+    private const int MaxPatternJobs = 2;
+
     private readonly SchemaCache _cache = new();
+    private readonly SemaphoreSlim _patternJobs = new(MaxPatternJobs);
 
     /// <summary>Runs a request, and waits until all that it saw or wrote is committed.</summary>
     /// <param name="request">Calls the decisions of this folder. It may run several times, and the last run counts.</param>
@@ -25,7 +29,7 @@ public sealed class SchemaRegistry(IRegistryStore store, RegistryOptions options
             }
 
             // The caller's thread also serves other connections.
-            await Task.Run(job, cancellation);
+            await (work.DeferredMayRunPatterns ? RunPatternJobAsync(job, cancellation) : Task.Run(job, cancellation));
         }
 
         IReadOnlyList<RegistryRecord> Run(RegistryState state)
@@ -42,6 +46,19 @@ public sealed class SchemaRegistry(IRegistryStore store, RegistryOptions options
                 refusal = e as RegistryException;
                 return [];
             }
+        }
+    }
+
+    private async Task RunPatternJobAsync(Action job, CancellationToken cancellation)
+    {
+        await _patternJobs.WaitAsync(cancellation);
+        try
+        {
+            await Task.Run(job, cancellation);
+        }
+        finally
+        {
+            _patternJobs.Release();
         }
     }
 }

@@ -4,7 +4,8 @@ namespace Compat.Schemas.Registry.Decisions;
 
 /// <summary>The parsing and comparing of one request.</summary>
 /// <remarks>
-/// A job on small schemas runs at once, under the store's lock. A larger one ends the request's run, and runs outside the lock.
+/// A job on small schemas runs at once, under the store's lock. A larger one, or one on JSON Schema, ends the request's run
+/// and runs outside the lock.
 /// The request then starts again on the current state, and finds the result if the job still has the same inputs.
 /// </remarks>
 internal sealed class SchemaWork(SchemaCache cache)
@@ -22,6 +23,9 @@ internal sealed class SchemaWork(SchemaCache cache)
     /// <summary>Runs the job that ended the last run of the request; null if there is none.</summary>
     public Action? Deferred => _jobs is [.., { Result: null } job] ? job.Run : null;
 
+    /// <summary>Whether the size of the deferred job's inputs says nothing about its cost.</summary>
+    public bool DeferredMayRunPatterns => _jobs is [.., { Result: null, MayRunPatterns: true }];
+
     public ParseResult Parse(ResolvedSchema input) => cache.Find(input) ?? (ParseResult)Run("parse", [input], () => cache.Parse(input));
 
     public byte[] Normalize(ResolvedSchema input, ParseResult parsed) => parsed.Normalized ?? (byte[])Run("normalize", [input], parsed.Normalize);
@@ -33,7 +37,7 @@ internal sealed class SchemaWork(SchemaCache cache)
         if (_jobs.Find(done => done.Name == name && done.Inputs.SequenceEqual(inputs)) is not { } job)
         {
             job = new(name, inputs, compute);
-            if (_jobs.Count < MaxDeferredJobs && job.IsLarge)
+            if (_jobs.Count < MaxDeferredJobs && (job.IsLarge || job.MayRunPatterns))
             {
                 _jobs.Add(job);
                 throw new DeferredException();
@@ -54,6 +58,9 @@ internal sealed class SchemaWork(SchemaCache cache)
         public IReadOnlyList<ResolvedSchema> Inputs => inputs;
 
         public object? Result { get; private set; }
+
+        /// <summary>A regular expression can take a second, however short its schema is.</summary>
+        public bool MayRunPatterns => inputs[0].Content.Type == "JSON";
 
         public bool IsLarge
         {
