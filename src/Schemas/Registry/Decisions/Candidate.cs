@@ -6,6 +6,9 @@ namespace Compat.Schemas.Registry.Decisions;
 /// <summary>A request's schema, parsed and in the form that a subject would store.</summary>
 internal sealed class Candidate
 {
+    private const string ValidationAdvice = "To accept the schema as it is, start the broker with "
+        + "schema.registry.validate.new.schemas=false, or set validateNewSchemas to false with PUT /config.";
+
     private Candidate(SchemaContent content, ResolvedSchema input, ParseResult parsed)
     {
         Content = content;
@@ -54,7 +57,8 @@ internal sealed class Candidate
         bool isStrict = type == SchemaType.Avro ? isNew : !RegistryModes.TakesIds(call.State.ModeOf(subject));
         if (parsed.Schema is null || (isStrict && parsed.Error is not null))
         {
-            throw Errors.InvalidSchema(content.Type, parsed.Error!);
+            bool passesWithoutValidation = type == SchemaType.Avro && parsed.Schema is not null;
+            throw Errors.InvalidSchema(content.Type, passesWithoutValidation ? $"{parsed.Error} {ValidationAdvice}" : parsed.Error!);
         }
 
         return new(

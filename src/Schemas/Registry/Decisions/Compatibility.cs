@@ -26,7 +26,7 @@ public static class Compatibility
         try
         {
             return Reasons(call, config, versions, request.Content.Text.Length > 0
-                ? Candidate.Parse(call, name, request.Content, Candidate.Normalizes(call, name, config, request), isNew: config.ValidateNewSchemas != false)
+                ? Candidate.Parse(call, name, request.Content, Candidate.Normalizes(call, name, config, request), isNew: call.ValidatesNewSchemas(config))
                 : throw Errors.EmptySchema());
         }
         catch (RegistryException invalid) when (verbose && invalid.ErrorCode == 42201)

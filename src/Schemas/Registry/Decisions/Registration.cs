@@ -31,7 +31,7 @@ public static class Registration
         long next = (subject?.Versions[^1].Number ?? 0) + 1L;
         content = isImport ? content : Complete(call, subject?.Latest, content, config, next, hasVersion: request.Version != 0);
         Candidate candidate = content.Text.Length > 0
-            ? Candidate.Parse(call, name, content, normalize, isNew: !isImport && config.ValidateNewSchemas != false)
+            ? Candidate.Parse(call, name, content, normalize, isNew: !isImport && call.ValidatesNewSchemas(config))
             : throw Errors.EmptySchema();
         if (request.Version == 0 && content != searched && known.Find(candidate) is { } completed)
         {

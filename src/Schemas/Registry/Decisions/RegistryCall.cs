@@ -25,6 +25,8 @@ public sealed class RegistryCall
 
     internal SubjectConfig ConfigOf(string subject) => State.ConfigOf(subject, Options.DefaultCompatibility);
 
+    internal bool ValidatesNewSchemas(SubjectConfig config) => config.ValidateNewSchemas ?? Options.ValidatesNewSchemas;
+
     /// <summary>The subject that a request means, after its alias. Rights are checked on that one.</summary>
     internal string Target(string name, RegistryRight right)
     {

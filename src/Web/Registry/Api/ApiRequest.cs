@@ -11,6 +11,7 @@ namespace Compat.Web.Registry.Api;
 internal sealed class ApiRequest
 {
     private readonly RequestTarget _target;
+    private JsonElement? _body;
 
     /// <summary>Takes the raw request target, because ASP.NET Core's decoded path drops the context <c>.</c>.</summary>
     public ApiRequest(string target)
@@ -69,7 +70,9 @@ internal sealed class ApiRequest
     /// <summary>.NET and Python send <c>True</c>. Every other value means false.</summary>
     public bool Flag(string name) => "true".Equals(Text(name), StringComparison.OrdinalIgnoreCase);
 
-    public JsonElement Body()
+    public JsonElement Body() => _body ??= ParseBody();
+
+    private JsonElement ParseBody()
     {
         ReadOnlySpan<byte> text = Content.Span.StartsWith(Encoding.UTF8.Preamble) ? Content.Span[Encoding.UTF8.Preamble.Length..] : Content.Span;
         try

@@ -15,6 +15,7 @@ public sealed class RegistryApi(IRegistryStore store, RegistryOptions options, s
     private const int ChunkBytes = 64 * 1024;
 
     private readonly SchemaRegistry _registry = new(store, options);
+    private readonly IgnoredMembers _ignored = new(options.Warn);
 
     /// <summary>Answers a request. It takes the path from the raw request target. The caller limits the size of the body.</summary>
     /// <param name="context">The request.</param>
@@ -38,6 +39,10 @@ public sealed class RegistryApi(IRegistryStore store, RegistryOptions options, s
 
             operation = handler(request);
             refusal = operation.Reply is null ? await _registry.RunAsync(operation.Run, operation.MayWrite, access, context.RequestAborted) : null;
+            if (refusal is null && operation.MayWrite && !request.Content.IsEmpty)
+            {
+                _ignored.Report(request.Body(), request.Subject());
+            }
         }
         catch (RegistryException e)
         {
