@@ -150,6 +150,33 @@ public sealed class SchemaToolsTests(SharedKafka shared) : IAsyncLifetime
         await Assert.ThrowsAsync<HttpRequestException>(() => LatestAsync($"{_topic}-value"));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Send_registers_the_imports_of_a_proto_file_or_names_the_property_for_references(bool hasImport)
+    {
+        using var call = new ToolCall();
+        call.Files["bill.proto"] = $"import '{_topic}-money.proto'; message Bill {{ optional Money total = 1; }}";
+        call.Files[$"{_topic}-unit.proto"] = "enum Unit { EUR = 1; }";
+        if (hasImport)
+        {
+            call.Files[$"{_topic}-money.proto"] = $"import '{_topic}-unit.proto'; message Money {{ optional Unit unit = 1; }}";
+        }
+
+        const string Value = """{"total":{"unit":"EUR"}}""";
+        ToolResult result = await call.StartAsync(
+            "send", [_topic, Value, "--bootstrap-server", shared.Address, $"--registry={Url}", "--schema", "bill.proto"]);
+
+        if (!hasImport)
+        {
+            Assert.Contains("value.refs", result.Error);
+            return;
+        }
+
+        result.Succeeded();
+        Assert.Equal(Value + "\n", (await ConsumeAsync("protobuf", 1)).Out);
+    }
+
     [Fact]
     public async Task The_plain_tools_know_the_class_names()
     {

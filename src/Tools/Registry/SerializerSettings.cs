@@ -55,7 +55,14 @@ internal sealed class SerializerSettings(Dictionary<string, string> properties, 
         }
 
         // A shell's $(cat FILE) keeps the byte-order mark.
-        return new RemoteSchema(type, text.TrimStart('\uFEFF')) { References = ReadReferences(), Metadata = ObjectOf("metadata"), RuleSet = ObjectOf("rule.set") };
+        text = text.TrimStart('\uFEFF');
+        List<RemoteReference> references = ReadReferences();
+        if (type == SchemaType.Protobuf && Own("refs") is null && Own("schema") is null && Own("schema.file") is { } path)
+        {
+            references = new ProtoImports(files, path, this).Resolve(text, client);
+        }
+
+        return new RemoteSchema(type, text) { References = references, Metadata = ObjectOf("metadata"), RuleSet = ObjectOf("rule.set") };
     }
 
     /// <summary>The subject under the name strategy.</summary>
