@@ -27,13 +27,17 @@ internal ref struct AvroDecoder
     private readonly long Written => _json.BytesCommitted + _json.BytesPending;
 
     /// <summary>Like Confluent's deserializers, it ignores bytes after the value.</summary>
-    public static void Decode(AvroType root, ReadOnlySpan<byte> payload, Utf8JsonWriter json)
+    public static void Decode(AvroType root, ReadOnlySpan<byte> payload, Utf8JsonWriter json, bool namesOuterBranch = true)
     {
         var decoder = new AvroDecoder(payload, json);
         if (root.Kind == AvroKind.Bytes)
         {
             // Confluent's serializers write no length if the whole schema is "bytes".
             json.WriteStringValue(Encoding.Latin1.GetString(decoder.Take(payload.Length)));
+        }
+        else if (root.Kind == AvroKind.Union && !namesOuterBranch)
+        {
+            decoder.Read(root.Branches[decoder.ReadPosition(root, root.Branches.Length, "branch")]);
         }
         else
         {

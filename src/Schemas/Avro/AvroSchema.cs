@@ -75,5 +75,9 @@ public sealed class AvroSchema : ParsedSchema
     public override void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json) => AvroDecoder.Decode(_root, payload, json);
 
     /// <inheritdoc/>
+    public override void DecodeWithoutOuterBranch(ReadOnlySpan<byte> payload, Utf8JsonWriter json) =>
+        AvroDecoder.Decode(_root, payload, json, namesOuterBranch: false);
+
+    /// <inheritdoc/>
     public override void Encode(JsonElement json, IBufferWriter<byte> payload, string? messageName = null) => new AvroEncoder(payload).Encode(_root, JsonValue.From(json));
 }

@@ -18,6 +18,12 @@ public sealed class PayloadText : ISchemaLookup
 
     private const int MaxKnownIds = 10_000;
 
+    /// <summary>Ordinary JSON is at most this many times its payload. So a preview still finds a mismatch at the payload's end.</summary>
+    private const int OrdinaryExpansion = 64;
+
+    /// <summary>The decoder's limit counts escapes, which are removed afterwards.</summary>
+    private const int BytesPerEscape = 6;
+
     private readonly Dictionary<SchemaId, object> _schemasOrProblems = [];
     private readonly ISchemaLookup _schemas;
     private readonly RecordDecoder _decoder;
@@ -43,11 +49,22 @@ public sealed class PayloadText : ISchemaLookup
     public void Reset() => _isCurrent = false;
 
     /// <summary>The text, which is valid until the next <see cref="Reset"/>.</summary>
-    public ReadOnlySpan<byte> Of(in Record record)
+    public ReadOnlySpan<byte> Of(in Record record) => Read(record, cutAfterBytes: int.MaxValue);
+
+    /// <summary>The text, or a start of it that exceeds <paramref name="shownBytes"/>. A few bytes can describe millions of items.</summary>
+    public ReadOnlySpan<byte> StartOf(in Record record, int shownBytes)
+    {
+        int payloadBytes = Math.Min(_isKey ? record.Key.Length : record.Value.Length, MaxDecodedBytes);
+        return Read(record, (shownBytes * BytesPerEscape) + (payloadBytes * OrdinaryExpansion));
+    }
+
+    private ReadOnlySpan<byte> Read(in Record record, int cutAfterBytes)
     {
         ReadOnlySpan<byte> bytes = _isKey ? record.Key : record.Value;
-        if (!_isCurrent)
+        bool isCut = Type is not null && _decoder.IsCut;
+        if (!_isCurrent || isCut)
         {
+            _decoder.CutAfterBytes = cutAfterBytes;
             (_isCurrent, Type, Id, Problem) = (true, null, null, null);
             if ((bytes is [0 or 1, ..] || record.Headers.Count > 0) && !(_isKey ? record.IsKeyNull : record.IsValueNull))
             {

@@ -27,7 +27,7 @@ public abstract class ParsedSchema
     /// <summary>The reasons why this schema cannot read data of <paramref name="writer"/>, which has the same type. Empty if it can.</summary>
     public abstract IReadOnlyList<Incompatibility> ProblemsReading(ParsedSchema writer, Comparison comparison);
 
-    /// <summary>Writes a record's payload as the JSON that Confluent's console consumer prints.</summary>
+    /// <summary>Writes a record's payload as JSON that <see cref="Encode"/> takes back.</summary>
     /// <param name="payload">The bytes after the schema id. For Protobuf they begin with the message index.</param>
     /// <param name="json">Receives one value.</param>
     /// <exception cref="SchemaException">The payload does not fit the schema.</exception>
@@ -35,6 +35,9 @@ public abstract class ParsedSchema
 
     /// <summary>Like <see cref="Decode"/>, but Protobuf fields keep their declared names, as with the console consumer's <c>preserve.json.field.name</c>.</summary>
     public virtual void DecodeWithDeclaredNames(ReadOnlySpan<byte> payload, Utf8JsonWriter json) => Decode(payload, json);
+
+    /// <summary>Like <see cref="Decode"/>, but an outermost Avro union names no branch, as in Confluent's console consumer.</summary>
+    public virtual void DecodeWithoutOuterBranch(ReadOnlySpan<byte> payload, Utf8JsonWriter json) => Decode(payload, json);
 
     /// <summary>Turns the JSON that Confluent's console producer reads into a record's payload.</summary>
     /// <param name="json">The value.</param>

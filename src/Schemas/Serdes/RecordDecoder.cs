@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.Runtime.InteropServices;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Compat.Schemas.Formats;
@@ -12,18 +10,27 @@ namespace Compat.Schemas.Serdes;
 /// <param name="isKey">Whether it decodes keys.</param>
 public sealed class RecordDecoder(ISchemaLookup schemas, bool isKey)
 {
-    private readonly ArrayBufferWriter<byte> _buffer = new();
+    private readonly LimitedBuffer _buffer = new();
     private Utf8JsonWriter? _json;
     private int _length;
 
     /// <summary>Whether Protobuf fields have their declared names instead of their JSON names.</summary>
     public bool KeepsFieldNames { get; init; }
 
+    /// <summary>Whether an outermost Avro union names no branch. Such JSON cannot always be encoded again.</summary>
+    public bool OmitsOuterBranch { get; init; }
+
+    /// <summary>Decoding stops soon after this many bytes of JSON.</summary>
+    internal int CutAfterBytes { get; set; } = int.MaxValue;
+
+    /// <summary>Whether <see cref="Json"/> is only the start of the value.</summary>
+    internal bool IsCut { get; private set; }
+
     /// <summary>The schema id of the last record that was decoded; null if it had none, or if decoding failed.</summary>
     public SchemaId? Id { get; private set; }
 
     /// <summary>The JSON of the last record, if it has an <see cref="Id"/>. It is valid until the next call.</summary>
-    public ReadOnlySpan<byte> Json => _buffer.WrittenSpan[.._length];
+    public ReadOnlySpan<byte> Json => _buffer.Written[.._length];
 
     /// <summary>False if the key or value is null or has no schema id.</summary>
     /// <exception cref="SchemaException">The schema is unknown, or the bytes do not fit it.</exception>
@@ -55,10 +62,15 @@ public sealed class RecordDecoder(ISchemaLookup schemas, bool isKey)
     {
         _json ??= new Utf8JsonWriter(_buffer, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
         _json.Reset();
-        _buffer.ResetWrittenCount();
+        _buffer.Reset(CutAfterBytes);
+        IsCut = false;
         try
         {
-            if (KeepsFieldNames)
+            if (OmitsOuterBranch && schema.Type == SchemaType.Avro)
+            {
+                schema.DecodeWithoutOuterBranch(payload, _json);
+            }
+            else if (KeepsFieldNames)
             {
                 schema.DecodeWithDeclaredNames(payload, _json);
             }
@@ -68,12 +80,17 @@ public sealed class RecordDecoder(ISchemaLookup schemas, bool isKey)
             }
 
             _json.Flush();
-            _length = UnicodeEscapes.Remove(MemoryMarshal.AsMemory(_buffer.WrittenMemory).Span);
-            return null;
+        }
+        catch (LimitedBuffer.FullException)
+        {
+            IsCut = true;
         }
         catch (SchemaException e)
         {
             return e.Message;
         }
+
+        _length = UnicodeEscapes.Remove(_buffer.Written);
+        return null;
     }
 }

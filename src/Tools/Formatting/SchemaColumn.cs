@@ -33,7 +33,11 @@ internal sealed class SchemaColumn(RecordDecoder decoder, bool isKey, byte[]? id
             }
         }
 
-        var decoder = new RecordDecoder(run.RegistryOfConsole(own), isKey) { KeepsFieldNames = own.IsTrue("preserve.json.field.name") };
+        var decoder = new RecordDecoder(run.RegistryOfConsole(own), isKey)
+        {
+            KeepsFieldNames = own.IsTrue("preserve.json.field.name"),
+            OmitsOuterBranch = true,
+        };
         return new SchemaColumn(decoder, isKey, own.IsTrue("print.schema.ids") ? Encoding.UTF8.GetBytes(own.GetValueOrDefault("schema.id.separator", "\t")) : null);
     }
 

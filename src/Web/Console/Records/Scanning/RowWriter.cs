@@ -61,10 +61,11 @@ internal sealed class RowWriter(RecordText text, string fields, bool isDetail = 
         }
 
         text.Reset();
+        int shownBytes = isDetail ? DetailBytes : ListBytes;
         json.WritePropertyName("key"u8);
-        WritePayload(json, text.Key.Of(record), record.IsKeyNull ? -1 : record.Key.Length, isDetail ? DetailBytes : ListBytes, text.Key);
+        WritePayload(json, text.Key.StartOf(record, shownBytes), record.IsKeyNull ? -1 : record.Key.Length, shownBytes, text.Key);
         json.WritePropertyName("value"u8);
-        WritePayload(json, text.Value.Of(record), record.IsValueNull ? -1 : record.Value.Length, isDetail ? DetailBytes : ListBytes, text.Value);
+        WritePayload(json, text.Value.StartOf(record, shownBytes), record.IsValueNull ? -1 : record.Value.Length, shownBytes, text.Value);
         WriteHeaders(json, record.Headers);
         if (_fields.Length > 0)
         {
