@@ -1,17 +1,37 @@
 using System.Net;
 using Compat.Brokers.Configuration;
+using Compat.Schemas.Formats;
 using Microsoft.AspNetCore.Http;
 
 namespace Compat.Web;
 
+/// <summary>The checks that a resource needs in addition to those that <see cref="CrossSiteGuard"/> always makes.</summary>
+[Flags]
+internal enum ExtraChecks
+{
+    None = 0,
+
+    /// <summary>Programs need a known host name too.</summary>
+    HostOfPrograms = 1,
+
+    /// <summary>Foreign pages may not even send a GET, whose response they could not read.</summary>
+    OriginOfReads = 2,
+}
+
+/// <summary>Why a request is refused. Each site sends it in its own error format.</summary>
+internal sealed record SiteRefusal(bool IsForHost, string Message);
+
 /// <summary>
-/// Keeps web pages from changing a resource through the user's browser. A page can post a form to any address, and it can point its own domain at this
-/// machine (DNS rebinding). It cannot forge Origin or Host, and it cannot send JSON to another origin without a preflight, which is never granted.
+/// Keeps web pages from using any HTTP site of the broker through the user's browser. A page can post a form to any address, and it can
+/// point its own domain at this machine (DNS rebinding). It cannot forge Origin or Host. No response has CORS headers.
 /// </summary>
 /// <param name="configuredHosts">The host names in the broker's configuration.</param>
 /// <param name="listedHosts">The names in console.hosts.</param>
 internal sealed class CrossSiteGuard(IReadOnlyCollection<string?> configuredHosts, IReadOnlyList<string>? listedHosts = null)
 {
+    private const string FetchSite = "Sec-Fetch-Site";
+    private const string SameOrigin = "same-origin";
+
     /// <summary>Domains that public DNS does not delegate: those of this machine, of container runtimes and of Kubernetes.</summary>
     private static readonly string[] PrivateDomains = [".localhost", ".localdomain", ".internal", ".svc", ".cluster.local"];
 
@@ -20,49 +40,83 @@ internal sealed class CrossSiteGuard(IReadOnlyCollection<string?> configuredHost
         [config.Metrics.Host, .. registeredHosts ?? [], .. config.Listeners.Listeners.Concat(config.Listeners.Advertised.Values).Concat(config.Registry.Listeners).Select(listener => listener.Host)],
         config.Console.Hosts);
 
-    /// <summary>
-    /// A check for services whose clients use any host name and content type. Browsers send Origin with every request that can change something, and
-    /// programs send none. Returns the origin if it is refused.
-    /// </summary>
-    public string? FindForeignOrigin(HttpRequest request)
+    /// <summary>Adds the protective response headers and checks the request's head. Returns null if the request is allowed.</summary>
+    public SiteRefusal? Check(HttpContext context, ExtraChecks extra = ExtraChecks.None)
     {
-        if ((string?)request.Headers.Origin is not { } origin)
+        context.Response.Headers.XContentTypeOptions = "nosniff";
+        context.Response.Headers["Cross-Origin-Resource-Policy"] = "same-origin";
+
+        // After DNS rebinding, a page's requests have the same origin, and only Host shows the trick.
+        IHeaderDictionary headers = context.Request.Headers;
+        string? host = headers.Host;
+        bool needsOwnHost = extra.HasFlag(ExtraChecks.HostOfPrograms) || IsFromBrowser(headers);
+        if (needsOwnHost && host is not null && !IsOwn(host))
+        {
+            return new SiteRefusal(IsForHost: true, $"{SchemaJson.Quote(host)} is not a name of this broker. "
+                + $"Use an IP address, localhost or an advertised host, or add the name to {ConsoleConfig.HostsSetting}.");
+        }
+
+        bool isRead = context.Request.Method is "GET" or "HEAD";
+        if (isRead && !extra.HasFlag(ExtraChecks.OriginOfReads))
         {
             return null;
         }
 
-        // A UI's own server may pass the browser's request on with another Host.
-        bool isSameOrigin = origin.Equals($"{request.Scheme}://{request.Headers.Host}", StringComparison.OrdinalIgnoreCase) || request.Headers["Sec-Fetch-Site"] == "same-origin";
-        return isSameOrigin && origin.Split("://") is [_, var authority] && IsOwn(authority) ? null : origin;
+        string? site = headers[FetchSite];
+        bool isTypedAddress = isRead && site == "none";
+        if (site is not (null or SameOrigin) && !isTypedAddress)
+        {
+            return new SiteRefusal(IsForHost: false, "Pages of another origin may not send this request. Send it from a program.");
+        }
+
+        string? origin = headers.Origin;
+        if (origin is not null && !IsOwnOrigin(origin, headers))
+        {
+            return new SiteRefusal(IsForHost: false, $"Pages of the origin {SchemaJson.Quote(origin)} may not send this request. "
+                + $"If that is a proxy for this broker, add its name to {ConsoleConfig.HostsSetting}.");
+        }
+
+        return null;
     }
 
-    /// <summary>Checks a request that may change something. Returns null if it is allowed.</summary>
-    public (int Status, string Reason)? FindRefusal(HttpRequest request)
+    /// <summary>A page can omit Referer, and in some browsers replace User-Agent. It cannot remove Accept-Language.</summary>
+    private static bool IsFromBrowser(IHeaderDictionary headers)
     {
-        // Browsers always send a Host.
-        string? host = request.Headers.Host;
-        if (host is not null && !IsOwn(host))
+        if (headers.ContainsKey("Origin") || headers.ContainsKey(FetchSite))
         {
-            return (StatusCodes.Status403Forbidden, $"the host {host} is not a name of this broker; use an IP address, localhost or a host of advertised.listeners");
+            return true;
         }
 
-        if ((string?)request.Headers.Origin is { } origin && !origin.Equals($"{request.Scheme}://{host}", StringComparison.OrdinalIgnoreCase))
+        // Node's fetch sends Accept-Language too. A browser never sends Sec-Fetch-Mode without Sec-Fetch-Site, and a page cannot set it.
+        if (headers.ContainsKey("Accept-Language") && !headers.ContainsKey("Sec-Fetch-Mode"))
         {
-            return (StatusCodes.Status403Forbidden, $"pages of the origin {origin} may not change this broker; send the request from the test's own process");
+            return true;
         }
 
-        // A DELETE has no body to describe, and browsers send none to another origin without a preflight.
-        bool needsType = request.Method == "POST" || request.Body.Length > 0;
-        return needsType && !"application/json".Equals(request.ContentType?.Split(';')[0].Trim(), StringComparison.OrdinalIgnoreCase)
-            ? (StatusCodes.Status415UnsupportedMediaType, "send the header Content-Type: application/json")
-            : null;
+        // PowerShell and uptime monitors also call themselves Mozilla, but name no engine.
+        string agent = headers.UserAgent.ToString();
+        return agent.Contains("Gecko", StringComparison.Ordinal) || agent.Contains("Chrome/", StringComparison.Ordinal);
+    }
+
+    /// <summary>A proxy may end TLS and replace Host. Browsers send Sec-Fetch-Site only to https and to localhost.</summary>
+    private bool IsOwnOrigin(string origin, IHeaderDictionary headers)
+    {
+        if (origin.Split("://") is not [_, var authority] || !IsOwn(authority))
+        {
+            return false;
+        }
+
+        return headers[FetchSite] == SameOrigin
+            || IsListed(authority)
+            || authority.Equals(headers.Host, StringComparison.OrdinalIgnoreCase)
+            || authority.Equals(headers["X-Forwarded-Host"], StringComparison.OrdinalIgnoreCase);
     }
 
     /// <summary>Whether console.hosts names the host of <c>host:port</c>.</summary>
-    public bool IsListed(string authority) => listedHosts?.Any(listed => HostOf(listed).Equals(HostOf(authority), StringComparison.OrdinalIgnoreCase)) == true;
+    private bool IsListed(string authority) => listedHosts?.Any(listed => HostOf(listed).Equals(HostOf(authority), StringComparison.OrdinalIgnoreCase)) == true;
 
     /// <summary>Whether no foreign site can have the host of <c>host:port</c>.</summary>
-    public bool IsOwn(string authority)
+    private bool IsOwn(string authority)
     {
         string host = HostOf(authority);
 

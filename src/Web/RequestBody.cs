@@ -4,18 +4,22 @@ using Microsoft.AspNetCore.Http;
 
 namespace Compat.Web;
 
-/// <summary>A request's body in memory. A large one holds a slot until it is disposed, which bounds the memory of all requests.</summary>
-/// <param name="slots">The large bodies that may be in memory at a time.</param>
-internal sealed class RequestBody(SemaphoreSlim slots) : IDisposable
+/// <summary>A request's body in memory. A large one holds its share of the site's memory until it is disposed.</summary>
+/// <param name="memory">The site's memory for large bodies.</param>
+/// <param name="admitLargeAsync">Runs before more than <see cref="SmallBytes"/> are kept. It throws if the caller lacks the right.</param>
+internal sealed class RequestBody(BodyMemory memory, Func<Task> admitLargeAsync) : IDisposable
 {
     private const int SmallBytes = 64 << 10;
     private const int TimeoutSeconds = 30;
 
-    private bool _hasSlot;
+    /// <summary>The buffer of a chunked body grows by this factor, so its discarded predecessors are small in comparison.</summary>
+    private const int GrowthFactor = 16;
+
+    private IDisposable? _reservation;
 
     public ReadOnlyMemory<byte> Bytes { get; private set; }
 
-    /// <summary>Reads the body, and replaces the request's stream with one over it. Returns false if it is longer than <paramref name="maxBytes"/>.</summary>
+    /// <summary>Reads the body, and replaces the request's stream with one over it. Returns false if it is too long.</summary>
     /// <exception cref="IOException">The body is malformed or incomplete.</exception>
     public async Task<bool> TryReadAsync(HttpRequest request, HttpConnection connection, int maxBytes, TimeProvider time)
     {
@@ -29,47 +33,62 @@ internal sealed class RequestBody(SemaphoreSlim slots) : IDisposable
             return true;
         }
 
-        var buffer = new MemoryStream((int)Math.Min(request.ContentLength ?? 0, SmallBytes));
-        if (!await TryReadAsync(request, buffer, Math.Min(maxBytes, SmallBytes)) && buffer.Length <= maxBytes)
+        var buffer = new MemoryStream();
+        int limit = (int)(request.ContentLength ?? maxBytes);
+        bool isKnownToBeLarge = request.ContentLength > SmallBytes;
+        bool isComplete = !isKnownToBeLarge && await TryFillAsync(request.BodyReader, buffer, Math.Min(limit, SmallBytes));
+        if (!isComplete && limit > SmallBytes)
         {
-            await slots.WaitAsync(connection.Aborted);
-            _hasSlot = true;
-            buffer.Capacity = Math.Max(buffer.Capacity, (int)(request.ContentLength ?? 0));
-            using ITimer deadline = time.CreateTimer(_ => connection.Abort(), null, TimeSpan.FromSeconds(TimeoutSeconds), Timeout.InfiniteTimeSpan);
-            await TryReadAsync(request, buffer, maxBytes);
+            await admitLargeAsync();
+            _reservation = await memory.ReserveAsync(limit, connection.Aborted);
+            buffer.Capacity = isKnownToBeLarge ? limit : SmallBytes;
+            TimeSpan timeout = TimeSpan.FromSeconds(TimeoutSeconds);
+            using ITimer deadline = time.CreateTimer(_ => connection.Abort(), null, timeout, Timeout.InfiniteTimeSpan);
+            isComplete = await TryFillAsync(request.BodyReader, buffer, limit);
+        }
+
+        if (!isComplete)
+        {
+            return false;
         }
 
         Bytes = buffer.GetBuffer().AsMemory(0, (int)buffer.Length);
         buffer.Position = 0;
         request.Body = buffer;
-        return buffer.Length <= maxBytes;
+        return true;
     }
 
     /// <inheritdoc/>
-    public void Dispose()
-    {
-        if (_hasSlot)
-        {
-            _hasSlot = false;
-            slots.Release();
-        }
-    }
+    public void Dispose() => _reservation?.Dispose();
 
-    /// <summary>Reads the rest of the body. Returns false as soon as the buffer has more than <paramref name="maxBytes"/>.</summary>
-    private static async Task<bool> TryReadAsync(HttpRequest request, MemoryStream buffer, int maxBytes)
+    /// <summary>Reads the rest of the body. Returns false, and leaves the last bytes unread, if the buffer would exceed the limit.</summary>
+    private static async Task<bool> TryFillAsync(PipeReader body, MemoryStream buffer, int limit)
     {
-        for (bool isComplete = false; !isComplete && buffer.Length <= maxBytes;)
+        while (true)
         {
-            ReadResult read = await request.BodyReader.ReadAsync();
+            ReadResult read = await body.ReadAsync();
+            long needed = buffer.Length + read.Buffer.Length;
+            if (needed > limit)
+            {
+                body.AdvanceTo(read.Buffer.Start);
+                return false;
+            }
+
+            if (needed > buffer.Capacity)
+            {
+                buffer.Capacity = (int)Math.Clamp((long)buffer.Capacity * GrowthFactor, needed, limit);
+            }
+
             foreach (ReadOnlyMemory<byte> segment in read.Buffer)
             {
                 buffer.Write(segment.Span);
             }
 
-            isComplete = read.IsCompleted;
-            request.BodyReader.AdvanceTo(read.Buffer.End);
+            body.AdvanceTo(read.Buffer.End);
+            if (read.IsCompleted)
+            {
+                return true;
+            }
         }
-
-        return buffer.Length <= maxBytes;
     }
 }

@@ -24,7 +24,7 @@ internal sealed class RequestTarget
         {
             if (segments[index] == "api" && segments[index + 1] == "v1")
             {
-                ApiPath = Segments[(index + 2)..];
+                ApiPath = WithSegmentsOfQuery(Segments[(index + 2)..]);
                 RawApiPath = string.Join('/', segments[(index + 2)..]);
             }
         }
@@ -58,5 +58,12 @@ internal sealed class RequestTarget
         }
 
         return values;
+    }
+
+    /// <summary>Replaces each segment <c>-</c> by the next parameter <c>segment</c>. Proxies rewrite slashes and dots in a path.</summary>
+    private string[] WithSegmentsOfQuery(string[] path)
+    {
+        var names = new Queue<string>(Values("segment"));
+        return Array.ConvertAll(path, segment => segment == "-" && names.TryDequeue(out string? name) ? name : segment);
     }
 }

@@ -9,7 +9,7 @@ namespace Compat.Web;
 /// <summary>A path and its handler. By default a route serves only GET and HEAD, and only its exact path.</summary>
 internal sealed record Route(string Path, RequestDelegate AnswerAsync)
 {
-    /// <summary>Whether it also gets all other methods and all paths below its own. <see cref="CrossSiteGuard"/> checks the requests that can change it.</summary>
+    /// <summary>Whether it also gets all other methods and all paths below its own. A change needs JSON and a known host name.</summary>
     public bool IsResource { get; init; }
 
     public bool Matches(string path) => path == Path || (IsResource && path.StartsWith(Path + "/", StringComparison.Ordinal));
@@ -38,6 +38,14 @@ internal sealed partial class Router(IReadOnlyList<Route> routes, CrossSiteGuard
         using ITimer deadline = time.CreateTimer(_ => connection.Abort(), null, RequestTimeout, Timeout.InfiniteTimeSpan);
         context.Request.IsHttps = connection.IsTls;
         context.Response.Headers.CacheControl = "no-store";
+        Route? route = routes.FirstOrDefault(each => each.Matches(context.Request.Path.Value ?? ""));
+        bool isChange = route is { IsResource: true } && !IsRead(context.Request);
+        if (guard.Check(context, isChange ? ExtraChecks.HostOfPrograms : ExtraChecks.None) is { } refusal)
+        {
+            await context.Response.SendErrorAsync(StatusCodes.Status403Forbidden, refusal.Message);
+            return;
+        }
+
         if (!await TryBufferBodyAsync(context.Request))
         {
             await context.Response.SendTextAsync(StatusCodes.Status400BadRequest, "bad request\n");
@@ -49,7 +57,7 @@ internal sealed partial class Router(IReadOnlyList<Route> routes, CrossSiteGuard
         try
         {
             connection.IsBusy = true;
-            await AnswerAsync(context);
+            await AnswerAsync(context, route);
         }
         catch (Exception e) when (!connection.Aborted.IsCancellationRequested)
         {
@@ -91,17 +99,37 @@ internal sealed partial class Router(IReadOnlyList<Route> routes, CrossSiteGuard
         }
     }
 
-    private Task AnswerAsync(HttpContext context)
+    private static bool IsRead(HttpRequest request) => request.Method is "GET" or "HEAD";
+
+    /// <summary>A browser sends JSON or a DELETE to another origin only after a preflight, which is never granted.</summary>
+    private static bool LacksJsonType(HttpRequest request)
     {
-        bool isRead = context.Request.Method is "GET" or "HEAD";
-        return routes.FirstOrDefault(route => route.Matches(context.Request.Path.Value ?? "")) switch
-        {
-            { IsResource: true } when !isRead && guard.FindRefusal(context.Request) is var (status, reason) => context.Response.SendErrorAsync(status, reason),
-            { } route when isRead || route.IsResource => route.AnswerAsync(context),
-            _ when isRead => context.Response.SendTextAsync(StatusCodes.Status404NotFound, string.Concat(routes.Where(route => !route.IsResource).Select(route => route.Path + "\n"))),
-            _ => context.Response.SendTextAsync(StatusCodes.Status405MethodNotAllowed, "only GET\n"),
-        };
+        bool needsType = request.Method == "POST" || request.Body.Length > 0;
+        return needsType && !"application/json".Equals(request.ContentType?.Split(';')[0].Trim(), StringComparison.OrdinalIgnoreCase);
     }
+
+    private Task AnswerAsync(HttpContext context, Route? route)
+    {
+        HttpResponse response = context.Response;
+        if (IsRead(context.Request))
+        {
+            return route is null ? response.SendTextAsync(StatusCodes.Status404NotFound, ListPaths()) : route.AnswerAsync(context);
+        }
+
+        if (route is not { IsResource: true })
+        {
+            return response.SendTextAsync(StatusCodes.Status405MethodNotAllowed, "only GET\n");
+        }
+
+        if (LacksJsonType(context.Request))
+        {
+            return response.SendErrorAsync(StatusCodes.Status415UnsupportedMediaType, "send the header Content-Type: application/json");
+        }
+
+        return route.AnswerAsync(context);
+    }
+
+    private string ListPaths() => string.Concat(routes.Where(route => !route.IsResource).Select(route => route.Path + "\n"));
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Answering an HTTP request failed")]
     private static partial void LogFailed(ILogger logger, Exception exception);

@@ -94,8 +94,11 @@ while True: consumer.poll(1)`);
         const answer = JSON.parse(await run('sh', ['-c', `${await clipboard(page)} --silent --noproxy '*'`]));
         assert.deepEqual(answer.topics.map((/** @type {{name: string}} */ topic) => topic.name), ['orders-archive']);
 
-        const word = `it's $HOME "a" \\ \`b\`\n*`;
-        assert.equal(await run('sh', ['-c', `printf %s ${await call(page, 'shellQuote', word)}`]), word);
+        for (const word of [`it's $HOME "a" \\ \`b\`\n*`, '-%s\t1\x03!\u202e\n\n', "it's"]) {
+            const quoted = await call(page, 'shellQuote', word);
+            assert.equal(await run('sh', ['-c', `printf %s. ${quoted}`]), `${word}.`);
+            assert.doesNotMatch(quoted, /(?!\n)[\p{Cc}\p{Cf}]/u);
+        }
     });
 
     await t.test('copying works on an insecure origin, or says that it failed', async t => {

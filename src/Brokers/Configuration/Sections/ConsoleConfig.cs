@@ -16,7 +16,7 @@ public sealed class ConsoleConfig(SettingReader read)
         "What the web console on the client listeners allows: write, read or off. Its users and ACLs are those of the listener.")!;
 
     public IReadOnlyList<string> Hosts { get; } = read.List(HostsSetting, "", null,
-        "Further host names by which browsers reach the web console, such as that of a proxy. IP addresses, local names and advertised hosts need no entry. * allows every name.");
+        "Further host names by which browsers reach the web console, the schema registry and metrics.port, such as that of a proxy. IP addresses, local names and advertised hosts need no entry. * allows every name.");
 
     public bool IsOn => _access != "off";
 

@@ -34,7 +34,7 @@ internal sealed partial class ConsoleCall
         {
             json.WriteBoolean("dryRun", DryRun);
             json.WriteString("plan", plan);
-            json.WriteString("command", line);
+            json.WriteString("command", ShellWords.CanRun(line) ? line : null);
             details?.Invoke(json);
         },
         DryRun ? 200 : status);

@@ -1,3 +1,5 @@
+using Compat.Platform;
+
 namespace Compat.Web.Console.Connect;
 
 /// <summary>Puts a text into a program so that it arrives as it is.</summary>
@@ -11,8 +13,14 @@ public static class SourceText
         text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace($"{quote}", $"\\{quote}", StringComparison.Ordinal);
 
     /// <summary>One word of a command.</summary>
-    public static string ForShell(string text, bool isWindows = false) =>
-        text.Length > 0 && text.All(letter => char.IsLetterOrDigit(letter) || "_-+=:,./@%".Contains(letter, StringComparison.Ordinal) || (isWindows && letter == '\\')) ? text
-        : isWindows ? $"\"{text}\""
-        : $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+    public static string ForShell(string text, bool isWindows = false)
+    {
+        if (!isWindows)
+        {
+            return ShellQuoting.Quote(text);
+        }
+
+        bool isPlain = text.Length > 0 && text.All(letter => char.IsLetterOrDigit(letter) || @"_-+=:,./@%\".Contains(letter));
+        return isPlain ? text : $"\"{text}\"";
+    }
 }

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Compat.Web.Console.Hosting;
 
-/// <summary>Keeps other sites that are open in the user's browser from reading or changing anything. No response has CORS headers.</summary>
+/// <summary>Applies <see cref="CrossSiteGuard"/> to the console, and adds the rules that its page needs.</summary>
 internal sealed class BrowserRules(CrossSiteGuard guard)
 {
     /// <summary>The policy of every response. The page adds the sources that it needs.</summary>
@@ -14,9 +14,7 @@ internal sealed class BrowserRules(CrossSiteGuard guard)
     {
         headers.CacheControl = "no-store";
         headers.ContentSecurityPolicy = Policy;
-        headers.XContentTypeOptions = "nosniff";
         headers.XFrameOptions = "DENY";
-        headers["Cross-Origin-Resource-Policy"] = "same-origin";
 
         // With no-referrer, browsers would send the page's own requests with the origin "null".
         headers["Referrer-Policy"] = "same-origin";
@@ -34,41 +32,17 @@ internal sealed class BrowserRules(CrossSiteGuard guard)
     /// <summary>Throws status 421 for a foreign host name, and status 403 for a foreign page's request. A foreign page may only link to the console's page.</summary>
     public void Check(HttpRequest request, bool isApi)
     {
-        // A site can point its own name at this machine (DNS rebinding). Its requests then have the same origin, and only Host shows the trick.
-        string? host = request.Headers.Host;
-        if (host is not null && !guard.IsOwn(host))
-        {
-            throw new ConsoleException(421, "MISDIRECTED_REQUEST", $"{ConsoleException.Quote(host)} is not a name of this broker. Use an IP address, localhost or an advertised host, or add the name to console.hosts.")
-            {
-                Setting = ConsoleConfig.HostsSetting,
-            };
-        }
-
-        bool isRead = request.Method is "GET" or "HEAD";
-        if (isRead && !isApi)
+        ExtraChecks extra = isApi ? ExtraChecks.HostOfPrograms | ExtraChecks.OriginOfReads : ExtraChecks.HostOfPrograms;
+        if (guard.Check(request.HttpContext, extra) is not { } refusal)
         {
             return;
         }
 
-        // "none" is an address that the user typed.
-        string? site = request.Headers["Sec-Fetch-Site"];
-        if (site is not (null or "same-origin") && !(isRead && site == "none"))
+        if (refusal.IsForHost)
         {
-            throw new ConsoleException(403, "FOREIGN_ORIGIN", "Pages of another origin may not use the console's API. Send the request from a program.");
+            throw new ConsoleException(421, "MISDIRECTED_REQUEST", refusal.Message) { Setting = ConsoleConfig.HostsSetting };
         }
 
-        if ((string?)request.Headers.Origin is { } origin && !IsOwnOrigin(origin, request))
-        {
-            throw new ConsoleException(403, "FOREIGN_ORIGIN", $"Pages of the origin {ConsoleException.Quote(origin)} may not use the console's API. If it is a proxy for the console, add its name to console.hosts.")
-            {
-                Setting = ConsoleConfig.HostsSetting,
-            };
-        }
+        throw new ConsoleException(403, "FOREIGN_ORIGIN", refusal.Message) { Setting = ConsoleConfig.HostsSetting };
     }
-
-    /// <summary>A proxy may end TLS and replace Host. Browsers send Sec-Fetch-Site only to https and to localhost.</summary>
-    private bool IsOwnOrigin(string origin, HttpRequest request) => origin.Split("://") is [_, var authority] && guard.IsOwn(authority)
-        && (request.Headers["Sec-Fetch-Site"] == "same-origin" || guard.IsListed(authority)
-            || authority.Equals(request.Headers.Host, StringComparison.OrdinalIgnoreCase)
-            || authority.Equals(request.Headers["X-Forwarded-Host"], StringComparison.OrdinalIgnoreCase));
 }

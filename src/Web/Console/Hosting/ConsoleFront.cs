@@ -2,6 +2,8 @@ using Compat.Brokers.Hosting;
 using Compat.Brokers.Http;
 using Compat.Platform;
 using Compat.Web.Console.Api;
+using Compat.Web.Console.Records;
+using Compat.Wire;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -12,11 +14,12 @@ namespace Compat.Web.Console.Hosting;
 /// <summary>Admits the console's HTTP requests: it checks their host, origin and user, reads the body, and passes them to the page's files or to the API.</summary>
 internal sealed class ConsoleFront(ConsoleHost host, ConsoleRouter router) : IHttpApplication<HttpContext>
 {
-    private const int MaxLargeBodies = 4;
+    /// <summary>The largest upload leaves room for smaller ones.</summary>
+    private const int BodyMemoryBytes = SendRoutes.MaxBodyBytes + (32 << 20);
 
     private readonly BrowserRules _browsers = new(CrossSiteGuard.For(host.Options.Config, host.AdvertisedHosts));
     private readonly PageFiles _page = new();
-    private readonly SemaphoreSlim _largeBodies = new(MaxLargeBodies);
+    private readonly BodyMemory _bodyMemory = new(BodyMemoryBytes);
 
     /// <inheritdoc/>
     public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
@@ -62,6 +65,29 @@ internal sealed class ConsoleFront(ConsoleHost host, ConsoleRouter router) : IHt
     {
     }
 
+    /// <summary>Checks the rights that the path shows, for the routes that take records. Their handlers check the rest.</summary>
+    private static Task AdmitUploadAsync(Caller caller, RequestTarget target)
+    {
+        switch (target.ApiPath)
+        {
+            case ["topics", var topic, "records"]:
+                caller.DemandTopic(AclOperation.Write, topic);
+                break;
+            case ["topics", var source, "records", _, _, "resend"]:
+                caller.DemandTopic(AclOperation.Read, source);
+
+                // The body may name another topic.
+                if (!caller.MayAny(AclOperation.Write, AclResourceType.Topic))
+                {
+                    caller.DemandTopic(AclOperation.Write, source);
+                }
+
+                break;
+        }
+
+        return Task.CompletedTask;
+    }
+
     private async Task CallAsync(HttpContext context, HttpConnection connection, RequestTarget target, Principal principal)
     {
         ConsoleRoute route = router.Find(context, target, isForwarded: false);
@@ -70,7 +96,9 @@ internal sealed class ConsoleFront(ConsoleHost host, ConsoleRouter router) : IHt
             BrowserRules.DemandJson(context.Request);
         }
 
-        using var body = new RequestBody(_largeBodies);
+        ConnectionInfo listener = connection.Listener!;
+        var caller = new Caller(host, principal, listener.RemoteEndPoint.Address);
+        using var body = new RequestBody(_bodyMemory, () => AdmitUploadAsync(caller, target));
         try
         {
             if (!await body.TryReadAsync(context.Request, connection, route.MaxBodyBytes, host.Time))
@@ -95,8 +123,7 @@ internal sealed class ConsoleFront(ConsoleHost host, ConsoleRouter router) : IHt
             context.Response.Body = new MeteredBody(context.Response.Body, host, principal, context.RequestAborted);
         }
 
-        ConnectionInfo listener = connection.Listener!;
-        await router.RunAsync(route, new ConsoleCall(context, target, route, router.Routes, new Caller(host, principal, listener.RemoteEndPoint.Address))
+        await router.RunAsync(route, new ConsoleCall(context, target, route, router.Routes, caller)
         {
             Connection = listener,
             Body = body.Bytes,

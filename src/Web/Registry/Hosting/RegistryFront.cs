@@ -2,6 +2,7 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Http;
 using Compat.Platform;
+using Compat.Schemas.Formats;
 using Compat.Schemas.Registry;
 using Compat.Web.Registry.Api;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -11,16 +12,16 @@ using static Compat.Wire.Messages.DescribeClusterRequest;
 
 namespace Compat.Web.Registry.Hosting;
 
-/// <summary>Admits the registry's HTTP requests: it checks their origin and user, reads the body within the limits, and passes them to the leader.</summary>
+/// <summary>Admits the registry's HTTP requests: it checks their host, origin and user, reads the body within the limits, and passes them to the leader.</summary>
 internal sealed class RegistryFront(RegistryHost host, LeaderRouter router) : IHttpApplication<HttpContext>
 {
     /// <summary>Twice the largest record, because JSON escapes the schema text.</summary>
     public const int MaxBodyBytes = 2 * SchemasTopic.MaxRecordBytes;
 
-    private const int MaxLargeBodies = 8;
+    private const int BodyMemoryBytes = 2 * MaxBodyBytes;
 
     private readonly CrossSiteGuard _guard = CrossSiteGuard.For(host.Options.Config);
-    private readonly SemaphoreSlim _largeBodies = new(MaxLargeBodies);
+    private readonly BodyMemory _bodyMemory = new(BodyMemoryBytes);
     private readonly long[] _responses = new long[10];
 
     /// <inheritdoc cref="IRegistryServer.CountResponses"/>
@@ -35,15 +36,15 @@ internal sealed class RegistryFront(RegistryHost host, LeaderRouter router) : IH
         HttpConnection connection = context.Features.GetRequiredFeature<HttpConnection>();
         HttpRequest request = context.Request;
         request.IsHttps = connection.IsTls;
-        using var body = new RequestBody(_largeBodies);
         try
         {
-            if (request.Method is not ("GET" or "HEAD") && _guard.FindForeignOrigin(request) is { } origin)
+            if (_guard.Check(context) is { } refusal)
             {
-                throw new RegistryException(403, 403, $"Web pages of the origin {origin} may not change the schema registry. Send the request from a program, or through the page's own server.");
+                throw new RegistryException(403, 403, refusal.Message);
             }
 
             Principal principal = await host.AuthenticateAsync(connection, request.Headers.Authorization) ?? throw Unauthorized(context);
+            using var body = new RequestBody(_bodyMemory, () => AdmitUploadAsync(context, connection, principal));
             try
             {
                 if (!await body.TryReadAsync(request, connection, MaxBodyBytes, host.Options.Time))
@@ -82,6 +83,35 @@ internal sealed class RegistryFront(RegistryHost host, LeaderRouter router) : IH
     /// <inheritdoc/>
     public void DisposeContext(HttpContext context, Exception? exception)
     {
+    }
+
+    /// <summary>Refuses a caller who has no right on the path's subject. The decision checks the exact right.</summary>
+    private async Task AdmitUploadAsync(HttpContext context, HttpConnection connection, Principal principal)
+    {
+        var request = new ApiRequest(context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
+        string subject = SubjectNames.Normalize(request.Subject(segment: request.Path is ["compatibility", ..] ? 2 : 1));
+        var access = new AclAccess(host, principal, connection.RemoteEndPoint.Address);
+        bool mayConfigure = access.Allows(RegistryRight.Configure, subject) || access.Allows(RegistryRight.Configure, null);
+        if (mayConfigure || access.Allows(RegistryRight.Read, subject))
+        {
+            return;
+        }
+
+        // The subject may be an alias of one that the caller may use. Only the leader knows the aliases.
+        if (subject.Length > 0)
+        {
+            RegistryRequest probe = HttpMessages.ToMessage(context, default, principal, connection.RemoteEndPoint.Address);
+            probe.Method = "GET";
+            probe.Target = $"/subjects/{Uri.EscapeDataString(subject)}/versions?limit=1";
+            probe.Headers = [];
+            int status = (await router.AnswerAsync(probe, connection.Aborted)).Status;
+            if (status is StatusCodes.Status200OK or StatusCodes.Status404NotFound)
+            {
+                return;
+            }
+        }
+
+        throw new RegistryException(403, 40301, $"User is denied access to Subject: {SchemaJson.Quote(subject)}");
     }
 
     private static RegistryException Unauthorized(HttpContext context)

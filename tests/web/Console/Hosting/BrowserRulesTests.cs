@@ -87,15 +87,30 @@ public class BrowserRulesTests
         Assert.Equal(["groups", "a/b", "a%2Fb", "..", "%zz", "api", "v1"], new RequestTarget("/kafka/api/v1/groups/a%2Fb/a%252Fb/%2E%2E/%zz/api/v1?x=/").ApiPath!);
 
     [Fact]
-    public async Task A_shell_reads_each_quoted_word_as_it_was()
+    public void A_name_may_stand_in_the_query()
     {
-        string[] words = ["plain", "", "it's", "$(id) `id` * ~ !", "a\nb\u001b[31m'\\", "\u009bé😀"];
+        Assert.Equal(["groups", "../a//b", "offsets"], new RequestTarget("/api/v1/groups/-/offsets?segment=..%2Fa%2F%2Fb").ApiPath!);
+        Assert.Equal(["groups", "-"], new RequestTarget("/api/v1/groups/-").ApiPath!);
+    }
+
+    [Fact]
+    public void A_word_with_a_NUL_gives_no_command() => Assert.False(ShellWords.CanRun(ShellWords.Join(["--group", "a\0\tb"])));
+
+    [Fact]
+    public void A_leading_equals_sign_is_quoted_for_zsh() => Assert.Equal("'=ls' a=b", ShellWords.Join(["=ls", "a=b"]));
+
+    [Theory]
+    [InlineData("sh")]
+    [InlineData("bash")]
+    public async Task A_shell_reads_each_quoted_word_as_it_was(string program)
+    {
+        string[] words = ["plain", "", "it's", "$(id) `id` * ~ !", "a\nb\u001b[31m'\\", "\u009bé😀", "-%s\t1\"\u202e\n\n", "\n"];
         string line = ShellWords.Join(["printf", @"%s\0", .. words]);
-        var start = new System.Diagnostics.ProcessStartInfo("bash", ["-c", line]) { RedirectStandardOutput = true, StandardOutputEncoding = Encoding.UTF8 };
+        var start = new System.Diagnostics.ProcessStartInfo(program, ["-c", line]) { RedirectStandardOutput = true, StandardOutputEncoding = Encoding.UTF8 };
         using var shell = System.Diagnostics.Process.Start(start)!;
 
         Assert.Equal(string.Join('\0', words) + '\0', await shell.StandardOutput.ReadToEndAsync());
-        Assert.DoesNotContain(line, char.IsControl);
+        Assert.DoesNotContain(line.Replace("\n", "", StringComparison.Ordinal), char.IsControl);
     }
 
     private static Task<HttpResponseMessage> SendAsync(ConsoleFixture kafka, string method, string path, params string[] headers)

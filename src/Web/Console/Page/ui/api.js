@@ -31,7 +31,20 @@ export class ApiError extends Error {
  * @param {string} path
  * @param {Query} [query]
  */
-export const apiUrl = (path, query) => `${location.origin}${location.pathname.replace(/[^/]*$/, '')}api/v1/${withQuery(path, query)}`;
+export const apiUrl = (path, query) => `${location.origin}${location.pathname.replace(/[^/]*$/, '')}api/v1/${protectNames(withQuery(path, query))}`;
+
+/**
+ * Moves the names that a proxy or the browser would rewrite from the path to the query. nginx decodes slashes and resolves dots.
+ * @param {string} address
+ */
+function protectNames(address) {
+    const [path, ...query] = address.split('?');
+    const isFragile = (/** @type {string} */ segment) => /%(2F|5C|00)|^(\.\.?|-)$/i.test(segment);
+    const segments = path.split('/');
+    const moved = segments.filter(isFragile).map(segment => `segment=${segment}`);
+    if (moved.length === 0) return address;
+    return `${segments.map(segment => isFragile(segment) ? '-' : segment).join('/')}?${[...moved, ...query].join('&')}`;
+}
 
 /** @param {unknown} body */
 export const contentType = body => body instanceof Blob ? 'application/x-ndjson' : 'application/json';
@@ -91,8 +104,18 @@ export const send = async (request, signal) => parseJson(await (await fetchApi(r
  */
 export const get = (path, query, signal) => send({ path, query }, signal);
 
-/** @param {string} word */
-export const shellQuote = word => /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+/**
+ * One argument for dash, bash and zsh. `ShellQuoting.cs` explains the rules.
+ * @param {string} word
+ */
+export function shellQuote(word) {
+    if (/^(?!=)[\w@%+=:,./-]+$/.test(word)) return word;
+    const body = word.replace(/(?<!\n)\n+$/, ''), end = word.slice(body.length);
+    if (!/[\p{Cc}\p{Cf}]/u.test(body)) return `'${word.replaceAll("'", "'\\''")}'`;
+    const octal = (/** @type {number} */ byte) => `\\${byte.toString(8).padStart(3, '0')}`;
+    const format = body.replace(/^-|[\p{Cc}\p{Cf}\\%'"!]/gu, character => [...new TextEncoder().encode(character)].map(octal).join(''));
+    return `"$(printf '${format}')"${end && `'${end}'`}`;
+}
 
 /**
  * The command that sends the same request. With a user, curl asks for the password.
