@@ -100,7 +100,7 @@ internal sealed class RegistryFront(RegistryHost host, LeaderRouter router) : IH
         // The subject may be an alias of one that the caller may use. Only the leader knows the aliases.
         if (subject.Length > 0)
         {
-            RegistryRequest probe = HttpMessages.ToMessage(context, default, principal, connection.RemoteEndPoint.Address);
+            var probe = HttpMessages.ToMessage(context, default, principal, connection.RemoteEndPoint.Address);
             probe.Method = "GET";
             probe.Target = $"/subjects/{Uri.EscapeDataString(subject)}/versions?limit=1";
             probe.Headers = [];
