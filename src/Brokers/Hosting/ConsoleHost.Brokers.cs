@@ -15,7 +15,8 @@ public sealed partial class ConsoleHost
     private static readonly TimeSpan PollTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Sends a request to a broker's console. If the broker does not respond, the response has a problem.</summary>
-    public async Task<ForwardHttpResponse> AskAsync(int brokerId, ForwardHttpRequest request, TimeSpan timeout, CancellationToken cancellation)
+    public async Task<ForwardHttpResponse> AskAsync(
+        int brokerId, ForwardHttpRequest request, TimeSpan timeout, CancellationToken cancellation)
     {
         if (brokerId == NodeId)
         {
@@ -28,7 +29,8 @@ public sealed partial class ConsoleHost
         }
 
         request.Service = HttpServices.Console;
-        using PeerResult<ForwardHttpResponse> answer = await UsePeersAsync(peers => peers.ForwardAsync(brokerId, request, timeout, cancellation));
+        using PeerResult<ForwardHttpResponse> answer =
+            await UsePeersAsync(peers => peers.ForwardAsync(brokerId, request, timeout, cancellation));
         if (answer.Failure == PeerFailure.UnsupportedVersion)
         {
             return new ForwardHttpResponse { Problem = $"Broker {brokerId} has no console: {answer.Reason}." };
@@ -92,7 +94,7 @@ public sealed partial class ConsoleHost
     private bool IsUp(int brokerId) =>
         brokerId == NodeId || (Image.Cluster.TryGetBroker(brokerId, out BrokerRegistration? broker) && !broker.Fenced);
 
-    /// <summary>Lends connections to one request. A connection's responses are in order, so a poll must not share one with a search.</summary>
+    /// <summary>Lends connections to one request. Responses are in order, so a poll must not share one with a search.</summary>
     private async Task<T> UsePeersAsync<T>(Func<PeerClient, Task<T>> use)
     {
         Session session;

@@ -49,7 +49,8 @@ internal sealed class FormerProtocol(BrokerChannels channels, int brokerId, Time
 
     public Task<PeerResult<ForwardKafkaResponse>> ForwardAsync(ForwardKafkaRequest request)
     {
-        RegistryRequest field = new() { Method = KafkaMethod, Body = request.Frame, User = request.User, ClientAddress = request.ClientAddress };
+        RegistryRequest field =
+            new() { Method = KafkaMethod, Body = request.Frame, User = request.User, ClientAddress = request.ClientAddress };
         return SendAsync(new() { RegistryRequests = [field] }, response => response.RegistryResponses is [{ Problem: null } inner]
             ? new ForwardKafkaResponse { Frame = inner.Body }
             : new ForwardKafkaResponse { ErrorCode = FailureOf(response) });

@@ -114,7 +114,8 @@ internal sealed class PeerDirectory : IAsyncDisposable
         }
 
         var question = new ConfirmPeerRequest { ReceiverId = _nodeId, Token = request.Token };
-        using PeerResult<ConfirmPeerResponse> answer = await _channels.SendAsync(request.SenderId, PeerRequest.Of(question, RequestTimeout));
+        using PeerResult<ConfirmPeerResponse> answer =
+            await _channels.SendAsync(request.SenderId, PeerRequest.Of(question, RequestTimeout));
         if (answer.Failure is PeerFailure.Unreachable or PeerFailure.Disconnected or PeerFailure.TimedOut)
         {
             return ErrorCode.NetworkException;

@@ -70,7 +70,9 @@ internal sealed class BrokerReader(int brokerId, LocalSources local, PeerClient 
         else
         {
             ReportGroupsResponse response = await AskAsync(
-                ApiKey.ReportGroups, () => brokers.ReportGroupsAsync(brokerId, ids, timeout, deadline), () => local.Groups.ReportAsync(ids));
+                ApiKey.ReportGroups,
+                () => brokers.ReportGroupsAsync(brokerId, ids, timeout, deadline),
+                () => local.Groups.ReportAsync(ids));
             Note(response.ErrorCode);
             reports = response.Reports;
         }

@@ -84,7 +84,8 @@ public sealed class ForeignBrokerTests
         await using ConsoleFixture cluster = await StartAsync();
         await cluster.PlaceAsync("t", [2], [1]);
         string[] values = [.. Enumerable.Range(0, 300).Select(number => $"{number:000}{new string('x', 100)}")];
-        await cluster.WriteAsync(values.Select((value, index) => RecordCalls.Make("key", value, index % 2, 1000 + index)), batchBytes: 1000);
+        await cluster.WriteAsync(
+            values.Select((value, index) => RecordCalls.Make("key", value, index % 2, 1000 + index)), batchBytes: 1000);
 
         await cluster.Http.JsonAsync("POST", "topics/t/records", new { partition = 0, value = "sent" });
 
@@ -121,7 +122,8 @@ public sealed class ForeignBrokerTests
         await producer.FlushAsync();
         await cluster.ProduceAsync("t", 0, "plain");
 
-        Assert.Equal(["behind-open-transaction", "open-transaction"], (await cluster.Http.PageAsync()).Rows().Select(row => row.Text("state")));
+        Assert.Equal(
+            ["behind-open-transaction", "open-transaction"], (await cluster.Http.PageAsync()).Rows().Select(row => row.Text("state")));
         await cluster.Http.JsonAsync("POST", "transactions/tx/abort");
         await cluster.Http.UntilAsync(
             "topics/t/records", page => page.Rows().Select(row => row.Text("state")).ToArray() is ["marker", null, "aborted"]);

@@ -31,7 +31,8 @@ internal sealed class OtherSoftware(PeerKind kind) : IRequestInterceptor
         return request switch
         {
             ApiVersionsRequest => new Changed(handler, null),
-            DescribeClusterRequest { RegistryRequests: [_] } when kind == PeerKind.Foreign => new Changed(handler, new DescribeClusterResponse()),
+            DescribeClusterRequest { RegistryRequests: [_] } when kind == PeerKind.Foreign =>
+                new Changed(handler, new DescribeClusterResponse()),
             DescribeClusterRequest { RegistryRequests: [{ ClientAddress.IsEmpty: true }] } =>
                 new Changed(handler, new DescribeClusterResponse { ErrorCode = ErrorCode.InvalidRequest }),
             _ => null,

@@ -91,7 +91,8 @@ public sealed class PrivateApiTests
     public async Task Former_tags_carry_console_and_registry_until_the_former_broker_stops()
     {
         var former = new OtherSoftware(PeerKind.Former);
-        await using ConsoleFixture cluster = await ConsoleFixture.StartAsync(2, [.. ConsoleFixture.Secure, GroupAnswers.NoDelay], former.ApplyTo);
+        await using ConsoleFixture cluster =
+            await ConsoleFixture.StartAsync(2, [.. ConsoleFixture.Secure, GroupAnswers.NoDelay], former.ApplyTo);
         await cluster.PlaceAsync("t", [2]);
         await cluster.PlaceAsync("_schemas", [2]);
         string group = await cluster.CreateGroupAsync(coordinator: 1);

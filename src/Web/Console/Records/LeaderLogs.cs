@@ -7,8 +7,9 @@ using Compat.Wire;
 
 namespace Compat.Web.Console.Records;
 
-/// <summary>The partitions of a topic on one leader: this broker, or a foreign broker for which it reads. Callers check the rights.</summary>
-internal sealed class LeaderLogs(ConsoleCall call, TopicImage topic, ForeignLeader? foreign, Dictionary<TopicPartition, ForeignBounds> bounds)
+/// <summary>A topic's partitions on one leader: this broker, or a foreign broker for which it reads. Callers check the rights.</summary>
+internal sealed class LeaderLogs(
+    ConsoleCall call, TopicImage topic, ForeignLeader? foreign, Dictionary<TopicPartition, ForeignBounds> bounds)
 {
     private const string LeaderParameter = "leader";
 

@@ -19,7 +19,8 @@ internal sealed partial class BrokerSchemaTopic(RegistryHost host, ILogger logge
     public int? Leader => Find()?.Partitions[0].Leader;
 
     /// <summary>Identifies the current leadership; null if this broker does not know the topic.</summary>
-    public Leadership? Leadership => Find() is { Partitions: [var first, ..] } topic ? new(topic.Id, first.Leader, first.LeaderEpoch) : null;
+    public Leadership? Leadership =>
+        Find() is { Partitions: [var first, ..] } topic ? new(topic.Id, first.Leader, first.LeaderEpoch) : null;
 
     /// <summary>Throws if the topic has several partitions.</summary>
     public void CheckPartitions()

@@ -106,7 +106,8 @@ internal sealed partial class LeaderRouter
     }
 
     /// <summary>Runs the API on this broker, with a user's rights.</summary>
-    public Task RunAsync(HttpContext context, Principal principal, IPAddress client) => _api.HandleAsync(context, AccessOf(principal, client));
+    public Task RunAsync(HttpContext context, Principal principal, IPAddress client) =>
+        _api.HandleAsync(context, AccessOf(principal, client));
 
     /// <summary>The error that a client gets for an exception. An unexpected one is logged.</summary>
     public RegistryException ToError(Exception failure)
@@ -120,7 +121,8 @@ internal sealed partial class LeaderRouter
         return new RegistryException(500, 500, "Internal error. The broker's log has the details.");
     }
 
-    private static ForwardHttpResponse LeaderChanged() => new() { Problem = "The leader of the topic _schemas changed.", MayHaveRun = true };
+    private static ForwardHttpResponse LeaderChanged() =>
+        new() { Problem = "The leader of the topic _schemas changed.", MayHaveRun = true };
 
     private AclAccess? AccessOf(Principal principal, IPAddress client) => _host.HasAuthorizer ? new(_host, principal, client) : null;
 
