@@ -9,7 +9,8 @@ namespace Compat.Web;
 /// <param name="admitLargeAsync">Runs before more than <see cref="SmallBytes"/> are kept. It throws if the caller lacks the right.</param>
 internal sealed class RequestBody(BodyMemory memory, Func<Task> admitLargeAsync) : IDisposable
 {
-    private const int SmallBytes = 64 << 10;
+    public const int SmallBytes = 64 << 10;
+
     private const int TimeoutSeconds = 30;
 
     /// <summary>The buffer of a chunked body grows by this factor, so its discarded predecessors are small in comparison.</summary>
@@ -41,7 +42,7 @@ internal sealed class RequestBody(BodyMemory memory, Func<Task> admitLargeAsync)
         {
             await admitLargeAsync();
             _reservation = await memory.ReserveAsync(limit, connection.Aborted);
-            buffer.Capacity = isKnownToBeLarge ? limit : SmallBytes;
+            memory.Grow(buffer, isKnownToBeLarge ? limit : SmallBytes);
             TimeSpan timeout = TimeSpan.FromSeconds(TimeoutSeconds);
             using ITimer deadline = time.CreateTimer(_ => connection.Abort(), null, timeout, Timeout.InfiniteTimeSpan);
             isComplete = await TryFillAsync(request.BodyReader, buffer, limit);
@@ -62,7 +63,7 @@ internal sealed class RequestBody(BodyMemory memory, Func<Task> admitLargeAsync)
     public void Dispose() => _reservation?.Dispose();
 
     /// <summary>Reads the rest of the body. Returns false, and leaves the last bytes unread, if the buffer would exceed the limit.</summary>
-    private static async Task<bool> TryFillAsync(PipeReader body, MemoryStream buffer, int limit)
+    private async Task<bool> TryFillAsync(PipeReader body, MemoryStream buffer, int limit)
     {
         while (true)
         {
@@ -76,7 +77,7 @@ internal sealed class RequestBody(BodyMemory memory, Func<Task> admitLargeAsync)
 
             if (needed > buffer.Capacity)
             {
-                buffer.Capacity = (int)Math.Clamp((long)buffer.Capacity * GrowthFactor, needed, limit);
+                memory.Grow(buffer, (int)Math.Clamp((long)buffer.Capacity * GrowthFactor, needed, limit));
             }
 
             foreach (ReadOnlyMemory<byte> segment in read.Buffer)

@@ -35,8 +35,11 @@ public class PatternCostTests
         Assert.NotNull(new SchemaPattern(string.Concat(Enumerable.Repeat("[]-", 12_000)) + "[a" + new string(']', 12_001)).SyntaxError());
 
     [Fact]
-    public void Deeply_nested_groups_are_not_evaluated() =>
-        Assert.Contains("256 levels", Assert.Throws<SchemaException>(() => Matches(new string('(', 257) + new string(')', 257), "")).Message);
+    public void Patterns_that_are_slow_to_parse_are_refused()
+    {
+        Assert.Contains("256 levels", new SchemaPattern(new string('(', 257) + new string(')', 257)).SyntaxError());
+        Assert.Contains("ignore case", new SchemaPattern("(?i)" + string.Concat(Enumerable.Repeat(@"\S", 501))).SyntaxError());
+    }
 
     [Fact]
     public void The_registry_releases_its_lock_to_compare_small_JSON_schemas()

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Compat.Schemas.Json.Loading;
 
 /// <summary>
-/// Measures a translated pattern whose syntax is valid. .NET checks its timeout only when it backtracks, so a timeout limits neither the
+/// Measures a translated pattern. .NET checks its timeout only when it backtracks, so a timeout limits neither the
 /// compilation nor a loop that keeps succeeding. Each round of such a loop takes memory, even if it matches nothing.
 /// </summary>
 internal sealed class PatternSize
@@ -12,6 +12,7 @@ internal sealed class PatternSize
     private readonly string _text;
     private OpenGroup _group = new();
     private int _position;
+    private bool _mayIgnoreCase;
 
     public PatternSize(string translated)
     {
@@ -30,6 +31,9 @@ internal sealed class PatternSize
 
     /// <summary>The deepest nesting of groups.</summary>
     public int Depth { get; private set; }
+
+    /// <summary>The classes after the first option <c>i</c>. .NET's parser looks up the other case of each character in them.</summary>
+    public int CaseInsensitiveClasses { get; private set; }
 
     private ReadOnlySpan<char> Rest => _text.AsSpan(_position);
 
@@ -54,6 +58,7 @@ internal sealed class PatternSize
                 Add(inner + 1, isSimple: false);
                 break;
             case '[':
+                CaseInsensitiveClasses += _mayIgnoreCase ? 1 : 0;
                 SkipClass();
                 Add(1, isSimple: true);
                 break;
@@ -81,6 +86,7 @@ internal sealed class PatternSize
         bool ignoresSpace = _group.IgnoresSpace;
         if (Rest is ['?', .. var options] && options.IndexOfAnyExcept("imnsxIMNSX+-") is > 0 and var length)
         {
+            _mayIgnoreCase |= options[..length].ContainsAny('i', 'I');
             int flag = options[..length].LastIndexOfAny('x', 'X');
             if (flag >= 0)
             {

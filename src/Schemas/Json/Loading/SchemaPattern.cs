@@ -14,6 +14,7 @@ internal sealed class SchemaPattern(string text)
     public const int MaxLength = 50_000;
 
     private const int MaxParts = 100_000;
+    private const int MaxCaseInsensitiveClasses = 500;
 
     /// <summary>The backtracking engine keeps about 20 bytes for each part that it visits.</summary>
     private const int MaxVisitedParts = 2_000_000;
@@ -38,10 +39,22 @@ internal sealed class SchemaPattern(string text)
             return $"It exceeds the limit of {MaxLength} characters.";
         }
 
+        string translated = new PatternTranslation(text, isForSyntax: true).Result;
+        var size = new PatternSize(translated);
+        if (size.Depth > SchemaLimits.MaxDepth)
+        {
+            return $"Its groups are nested deeper than the limit of {SchemaLimits.MaxDepth} levels.";
+        }
+
+        if (size.CaseInsensitiveClasses > MaxCaseInsensitiveClasses)
+        {
+            return $"It exceeds the limit of {MaxCaseInsensitiveClasses} character classes that ignore case.";
+        }
+
         try
         {
             // This option turns off the optimizations, which take most of the time.
-            _ = new Regex(new PatternTranslation(text, isForSyntax: true).Result, RegexOptions.RightToLeft | RegexOptions.CultureInvariant);
+            _ = new Regex(translated, RegexOptions.RightToLeft | RegexOptions.CultureInvariant);
             return null;
         }
         catch (RegexParseException invalid)
@@ -133,11 +146,6 @@ internal sealed class SchemaPattern(string text)
 
         string result = translation.Result;
         var size = new PatternSize(result);
-        if (size.Depth > SchemaLimits.MaxDepth)
-        {
-            throw CannotEvaluate($"Its groups are nested deeper than the limit of {SchemaLimits.MaxDepth} levels.");
-        }
-
         if (size.Parts > MaxParts)
         {
             throw CannotEvaluate($"With its repetitions it exceeds the limit of {MaxParts} parts. Use lower counts.");
