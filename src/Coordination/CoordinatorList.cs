@@ -22,6 +22,19 @@ public sealed class CoordinatorList(params IReadOnlyList<Coordinator> coordinato
     public void OnNotLeading(Partition partition) => OwnerOf(partition.TopicPartition.Topic)?.Runtime.StopServing(partition.TopicPartition.Partition);
 
     /// <inheritdoc/>
+    public void OnSuspensionChanged(Partition partition)
+    {
+        if (partition.IsSuspended)
+        {
+            OnNotLeading(partition);
+        }
+        else
+        {
+            OnLeading(partition);
+        }
+    }
+
+    /// <inheritdoc/>
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
     {
         // Partition changes arrive through IPartitionListener.

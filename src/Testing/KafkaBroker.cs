@@ -138,6 +138,7 @@ public sealed class KafkaBroker
     /// <summary>Cuts it off from the other brokers.</summary>
     /// <param name="fromClients">
     /// Whether clients cannot reach it either. Otherwise it serves them its stale state, for example as a former leader.
+    /// A former leader refuses them after <c>broker.session.timeout.ms</c>.
     /// </param>
     public void Isolate(bool fromClients = false)
     {

@@ -14,6 +14,9 @@ internal sealed class ClusterView(string clusterId, Func<MetadataImage> image, N
 
     public NodeAddress AddressOf => addressOf;
 
+    /// <summary>Whether this broker has suspended its leadership of a topic's partition, although the image names it as leader.</summary>
+    public Func<string, int, bool> IsSuspended { get; init; } = (_, _) => false;
+
     /// <summary>
     /// The broker to report as controller, or -1 if there is none. Every broker forwards controller requests, so any reachable one serves.
     /// </summary>
@@ -56,6 +59,17 @@ internal sealed class PartitionView(MetadataImage image, ClusterView cluster, Co
 
     /// <summary>Whether the broker is unfenced, and clients of this listener can reach it.</summary>
     public bool IsAlive(int brokerId) => image.Cluster.TryGetBroker(brokerId, out BrokerRegistration? broker) && !broker.Fenced && IsReachable(brokerId);
+
+    /// <summary>Whether <see cref="IsSuspended"/> has returned true.</summary>
+    public bool HasFoundSuspended { get; private set; }
+
+    /// <summary>Whether this broker has suspended its leadership of a partition.</summary>
+    public bool IsSuspended(string topic, int index)
+    {
+        bool isSuspended = cluster.IsSuspended(topic, index);
+        HasFoundSuspended |= isSuspended;
+        return isSuspended;
+    }
 
     /// <summary>The error for a partition without a reachable leader, or None.</summary>
     /// <param name="partition">The partition.</param>

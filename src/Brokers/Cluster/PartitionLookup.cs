@@ -57,8 +57,14 @@ internal sealed class PartitionLookup(PartitionRegistry partitions, Func<Metadat
     /// <summary>The leader of a partition and its epoch, as far as this broker knows (KIP-951); null when there is none.</summary>
     public (int Id, int Epoch)? FindLeader(string topic, Uuid topicId, int index)
     {
+        Partition? replica = Replica(topic, topicId, index);
+        if (replica is { IsSuspended: true })
+        {
+            return null;
+        }
+
         // A local replica learns of an election before the image is published.
-        PartitionRegistration? partition = Replica(topic, topicId, index)?.Registration ?? Registration(topic, topicId, index);
+        PartitionRegistration? partition = replica?.Registration ?? Registration(topic, topicId, index);
 
         // Kafka sends an epoch without a leader. librdkafka then reads uninitialized memory and may crash.
         return partition is null or { Leader: PartitionRegistration.NoLeader } ? null : (partition.Leader, partition.LeaderEpoch);

@@ -58,6 +58,7 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
         PartitionLog log = partition.Log;
         return target.FetchOffset < log.EndFor(plan.Isolation)
             || target.FetchOffset < log.LogStartOffset
+            || (partition.IsSuspended && plan.Replica is null)
             || partition.CheckLeaderEpoch(target.CurrentLeaderEpoch) != ErrorCode.None;
     }
 
@@ -150,6 +151,11 @@ internal sealed class FetchReader(PartitionLookup partitions, PreferredReplicas?
 
     private static ErrorCode Check(FetchPlan plan, FetchTarget target, Partition partition)
     {
+        if (partition.IsSuspended && plan.Replica is null)
+        {
+            return ErrorCode.NotLeaderOrFollower;
+        }
+
         ErrorCode fenced = partition.CheckLeaderEpoch(target.CurrentLeaderEpoch);
         return fenced == ErrorCode.None && plan.Replica is { } replica
             ? partition.CheckFollower(replica.BrokerId, target.CurrentLeaderEpoch)

@@ -68,6 +68,11 @@ internal sealed class ListOffsetsHandler(PartitionLookup partitions) : ApiHandle
         // Consumers see only committed records. Older brokers and debugging tools see the whole log.
         PartitionLog log = partition!.Log;
         bool isConsumer = request.ReplicaId == ConsumerReplicaId;
+        if (isConsumer && partition.IsSuspended)
+        {
+            return (ErrorCode.NotLeaderOrFollower, null);
+        }
+
         bool isStale = isConsumer && partition.IsHighWatermarkStale;
         long bound = log.EndFor(!isConsumer ? FetchIsolation.LogEnd : request.IsolationLevel == 1 ? FetchIsolation.TransactionCommitted : FetchIsolation.HighWatermark);
         OffsetByTimestamp? found = Find(log, wanted.Timestamp, bound, partition.LeaderEpoch);

@@ -100,6 +100,11 @@ internal sealed class MetadataHandler(ClusterView cluster, AutoTopicCreator? cre
         }
 
         AddBrokers(response, image, context);
+        if (description.HasSuspendedLeader)
+        {
+            SuspendedLeaders.Disconnect(context);
+        }
+
         return response;
     }
 
@@ -134,6 +139,8 @@ internal sealed class MetadataHandler(ClusterView cluster, AutoTopicCreator? cre
         IReadOnlyDictionary<string, ErrorCode>? failures)
     {
         private readonly PartitionView _view = new(image, cluster, context.Connection);
+
+        public bool HasSuspendedLeader => _view.HasFoundSuspended;
 
         public List<MetadataResponse.MetadataResponseTopic> Topics()
         {
@@ -178,15 +185,17 @@ internal sealed class MetadataHandler(ClusterView cluster, AutoTopicCreator? cre
             };
             for (int i = 0; i < topic.Partitions.Length; i++)
             {
-                described.Partitions.Add(Partition(i, topic.Partitions[i]));
+                described.Partitions.Add(Partition(topic.Name, i, topic.Partitions[i]));
             }
 
             return WithOperations(described);
         }
 
-        private MetadataResponse.MetadataResponsePartition Partition(int index, PartitionRegistration partition)
+        private MetadataResponse.MetadataResponsePartition Partition(string topic, int index, PartitionRegistration partition)
         {
-            ErrorCode error = _view.LeaderError(partition, context.ApiVersion >= FirstWithListenerNotFound);
+            ErrorCode error = _view.IsSuspended(topic, index)
+                ? ErrorCode.LeaderNotAvailable
+                : _view.LeaderError(partition, context.ApiVersion >= FirstWithListenerNotFound);
             var described = new MetadataResponse.MetadataResponsePartition
             {
                 ErrorCode = error,

@@ -3,7 +3,6 @@ using Compat.Brokers.Requests;
 using Compat.Coordination;
 using Compat.Coordination.Shares;
 using Compat.Replication.Controller;
-using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Found = Compat.Wire.Messages.FindCoordinatorResponse.Coordinator;
@@ -17,9 +16,8 @@ namespace Compat.Brokers.Handlers;
 /// </summary>
 /// <param name="coordinators">This broker's coordinators.</param>
 /// <param name="topics">Creates their topics.</param>
-/// <param name="image">The current metadata.</param>
-/// <param name="addressOf">Finds a broker's address for a client.</param>
-internal sealed class FindCoordinatorHandler(CoordinatorList coordinators, AutoTopicCreator topics, Func<MetadataImage> image, NodeAddress addressOf)
+/// <param name="cluster">The cluster.</param>
+internal sealed class FindCoordinatorHandler(CoordinatorList coordinators, AutoTopicCreator topics, ClusterView cluster)
     : ApiHandler<FindCoordinatorRequest, FindCoordinatorResponse>(FindCoordinatorRequest.UpToV6)
 {
     private const short BatchedVersion = 4;
@@ -59,7 +57,7 @@ internal sealed class FindCoordinatorHandler(CoordinatorList coordinators, AutoT
     {
         if ((type != CoordinatorType.Share || context.ApiVersion >= ShareVersion) && coordinators.Find(type) is { } coordinator)
         {
-            if (!image().Topics.TryGet(coordinator.Topic, out _))
+            if (!cluster.Image.Topics.TryGet(coordinator.Topic, out _))
             {
                 await topics.CreateAsync([coordinator.Topic], context.ConnectionClosed).ConfigureAwait(false);
             }
@@ -77,9 +75,16 @@ internal sealed class FindCoordinatorHandler(CoordinatorList coordinators, AutoT
             return Fail(key, ErrorCode.InvalidRequest);
         }
 
-        return coordinators.Find(type) is { } coordinator
-            && image().Topics.Partition(new TopicPartition(coordinator.Topic, coordinator.PartitionFor(key))) is { } partition
-            && addressOf(partition.Leader, context.Connection) is var (host, port)
+        Coordinator coordinator = coordinators.Find(type)!;
+        int index = coordinator.PartitionFor(key);
+        if (cluster.IsSuspended(coordinator.Topic, index))
+        {
+            SuspendedLeaders.Disconnect(context);
+            return Fail(key, ErrorCode.CoordinatorNotAvailable);
+        }
+
+        return cluster.Image.Topics.Partition(new TopicPartition(coordinator.Topic, index)) is { } partition
+            && cluster.AddressOf(partition.Leader, context.Connection) is var (host, port)
             ? new Found { Key = key, NodeId = partition.Leader, Host = host, Port = port }
             : Fail(key, ErrorCode.CoordinatorNotAvailable);
     }

@@ -81,7 +81,7 @@ internal sealed class DescribeTopicPartitionsHandler(ClusterView cluster, int ma
             };
             for (int i = firstPartition; i < end; i++)
             {
-                described.Partitions.Add(Describe(i, topic.Partitions[i]));
+                described.Partitions.Add(Describe(name, i, topic.Partitions[i]));
                 _left--;
             }
 
@@ -104,10 +104,12 @@ internal sealed class DescribeTopicPartitionsHandler(ClusterView cluster, int ma
         }
 
         private DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponsePartition Describe(
-            int index, PartitionRegistration partition) => new()
+            string topic, int index, PartitionRegistration partition) => new()
             {
                 PartitionIndex = index,
-                LeaderId = view.IsReachable(partition.Leader) ? partition.Leader : PartitionRegistration.NoLeader,
+                LeaderId = view.IsReachable(partition.Leader) && !view.IsSuspended(topic, index)
+                    ? partition.Leader
+                    : PartitionRegistration.NoLeader,
                 LeaderEpoch = partition.LeaderEpoch,
                 ReplicaNodes = view.Share(partition.Replicas),
                 IsrNodes = view.Share(partition.Isr),

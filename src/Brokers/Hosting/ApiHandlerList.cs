@@ -97,7 +97,7 @@ internal static class ApiHandlerList
             new MetadataHandler(cluster, config.Topics.AutoCreateEnable ? parts.TopicCreator : null, parts.Replication.Vanished, parts.Quotas),
             new OffsetCommitHandler(parts.Groups, () => parts.Image),
             new OffsetFetchHandler(parts.Groups, () => parts.Image),
-            new FindCoordinatorHandler(parts.Coordinators, parts.TopicCreator, () => parts.Image, parts.Requests.AddressOf),
+            new FindCoordinatorHandler(parts.Coordinators, parts.TopicCreator, cluster),
             new LeaveGroupHandler(parts.Groups),
             new SaslHandshakeHandler(parts.Unsupported),
             new ApiVersionsHandler(handlers, parts.Metadata),
@@ -147,5 +147,6 @@ internal static class ApiHandlerList
 
     private static ControllerApis ControllerOf(BrokerParts parts) => new(parts.Controller, parts.Quotas);
 
-    private static ClusterView ViewOf(BrokerParts parts) => new(parts.ClusterId, () => parts.Image, parts.Requests.AddressOf);
+    private static ClusterView ViewOf(BrokerParts parts) =>
+        new(parts.ClusterId, () => parts.Image, parts.Requests.AddressOf) { IsSuspended = parts.Partitions.IsSuspended };
 }

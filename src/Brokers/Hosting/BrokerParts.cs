@@ -137,6 +137,8 @@ internal sealed class BrokerParts : IAsyncDisposable
     {
         try
         {
+            // This comes first, because a resumed leadership would load a coordinator that has stopped.
+            Replication.Isolation.Dispose();
             await Registry.StopAsync();
             await Views.StopAsync();
             await Sharing.StopAsync();

@@ -45,14 +45,27 @@ internal static class MonitoredParts
         var directories = new LogDirectoriesCheck(() => parts.Logs.Directories.Select(directory => (directory.Path, directory.Failure)), parts.Options.Storage);
         return
         [
-            new("metadata", _ => new(
-                isBroker && !parts.Image.Cluster.IsActive(parts.NodeId) ? "the broker is not registered, or fenced"
-                : !parts.Quorum.Leader.HasLeader ? "no controller is active"
-                : null)),
+            new("metadata", _ => new(FindMetadataProblem(parts, isBroker))),
             new("log directories", _ => new(directories.Run())),
             .. isBroker ? [new("listeners", cancellation => ListenersCheck.RunAsync(listeners, isBroker, cancellation))] : Array.Empty<HealthCheck>(),
             new("groups", _ => new(parts.Groups.IsLoaded ? null : "the group coordinator is loading")),
         ];
+    }
+
+    private static string? FindMetadataProblem(BrokerParts parts, bool isBroker)
+    {
+        if (isBroker && !parts.Image.Cluster.IsActive(parts.NodeId))
+        {
+            return "the broker is not registered, or fenced";
+        }
+
+        if (!parts.Quorum.Leader.HasLeader)
+        {
+            return "no controller is active";
+        }
+
+        // The checks above use the last known state, which does not change while the node is cut off.
+        return parts.Replication.Isolation.IsIsolated ? "this node has no contact with an active controller" : null;
     }
 
     private static void WriteRegistry(MetricWriter writer, IRegistryServer? registry)

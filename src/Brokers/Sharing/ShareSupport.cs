@@ -41,6 +41,12 @@ internal sealed class ShareSupport(PartitionLookup lookup, SharePartitions parti
     public ErrorCode Find(ShareTarget target, Func<string, bool>? mayRead, out Partition? partition)
     {
         ErrorCode error = lookup.Find(target.TopicId, target.Partition, out partition);
+        if (partition is { IsSuspended: true })
+        {
+            partition = null;
+            error = ErrorCode.NotLeaderOrFollower;
+        }
+
         if (mayRead is null)
         {
             return error;

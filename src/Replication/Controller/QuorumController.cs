@@ -60,6 +60,9 @@ public sealed partial class QuorumController : IDisposable
         _tokenTimer = CreateTimer(RemoveExpiredTokens);
     }
 
+    /// <summary>broker.session.timeout.ms of this node.</summary>
+    public TimeSpan SessionTimeout => _options.SessionTimeout;
+
     /// <summary>True if this node is the active controller.</summary>
     public bool IsActive
     {

@@ -18,6 +18,11 @@ public interface IPartitionListener
     {
     }
 
+    /// <summary><see cref="Partition.IsSuspended"/> has changed within a leader epoch.</summary>
+    void OnSuspensionChanged(Partition partition)
+    {
+    }
+
     /// <summary>This broker has a replica that it does not lead: the leader, its epoch or the in-sync set changed, or the replica is new.</summary>
     void OnFollowing(Partition partition)
     {

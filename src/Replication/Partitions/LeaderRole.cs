@@ -39,6 +39,10 @@ internal sealed partial class LeaderRole : PartitionRole
 
     public override AppendResult Append(PartitionLog log, Memory<byte> batches, short requiredAcks, AppendOrigin origin, short transactionVersion)
     {
+        if (IsSuspended)
+        {
+            return NotLeading(log);
+        }
         if (origin != AppendOrigin.Client)
         {
             return AppendIfEnoughInSync(log, batches, requiredAcks, origin, transactionVersion);

@@ -12,6 +12,12 @@ public sealed partial class Partition
     public long NowMs => _environment.NowMs;
 
     /// <summary>
+    /// True while this leader is cut off and may have a successor (<see cref="IsolationMonitor"/>). It refuses clients, but serves
+    /// followers, whose fetches end the suspension.
+    /// </summary>
+    public bool IsSuspended => _role.IsSuspended;
+
+    /// <summary>
     /// Checks whether a broker may fetch as a follower. NOT_LEADER_OR_FOLLOWER if this broker does not lead. A broker that is not
     /// a known replica gets UNKNOWN_LEADER_EPOCH if it sent the current epoch, because it may have seen a reassignment first. If
     /// it sent no epoch, it gets NOT_LEADER_OR_FOLLOWER.
@@ -185,5 +191,12 @@ public sealed partial class Partition
         }
 
         return result;
+    }
+
+    /// <summary>Suspends or resumes the leadership. The next role starts without a suspension.</summary>
+    internal void SetSuspended(bool isSuspended)
+    {
+        _role.IsSuspended = isSuspended;
+        _waiters.Notify(this);
     }
 }

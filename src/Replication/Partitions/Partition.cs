@@ -221,6 +221,10 @@ public sealed partial class Partition
         {
             return isForAll ? role.CheckCommitted(Log) : ErrorCode.None;
         }
+        if (role.IsSuspended)
+        {
+            return ErrorCode.NotLeaderOrFollower;
+        }
         return Log.IsFailed || Log.IsFlushRefused ? ErrorCode.KafkaStorageError : null;
     }
 

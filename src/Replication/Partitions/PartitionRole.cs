@@ -8,6 +8,14 @@ namespace Compat.Replication.Partitions;
 internal abstract class PartitionRole(PartitionRegistration registration)
 {
     private volatile PartitionRegistration _registration = registration;
+    private volatile bool _isSuspended;
+
+    /// <summary>Whether this is a leader that refuses clients, because it may have a successor.</summary>
+    public bool IsSuspended
+    {
+        get => _isSuspended;
+        set => _isSuspended = value;
+    }
 
     /// <summary>The newest registration of the role's leader epoch.</summary>
     public PartitionRegistration Registration

@@ -71,7 +71,7 @@ public sealed partial class KRaftQuorum
             Suspend(cause);
             return;
         }
-        Volatile.Write(ref _currentUntilMs, _core.CurrentUntilMs);
+        PublishCurrentUntil();
         if (_wantsFlush)
         {
             _wantsFlush = false;

@@ -8,9 +8,24 @@ namespace Compat.Replication.Quorum;
 /// <param name="LogEndOffset">The end of its metadata log.</param>
 public readonly record struct QuorumStanding(string State, int VotedFor, long LogEndOffset);
 
-/// <summary>This node's state, for metrics.</summary>
+/// <summary>This node's state, for metrics and health checks.</summary>
 public sealed partial class KRaftQuorum
 {
+    private long _confirmations;
+
+    /// <summary>This node's contact with the quorum.</summary>
+    public QuorumContact Contact
+    {
+        get
+        {
+            lock (_gate)
+            {
+                bool canBeOutvoted = !_core.IsVoter || _core.Voters.Voters.Length > 2;
+                return new QuorumContact(_confirmations, _core.IsOnlyVoter, canBeOutvoted, _isSuspended);
+            }
+        }
+    }
+
     /// <summary>This node's current role.</summary>
     public QuorumStanding Standing
     {
@@ -30,5 +45,15 @@ public sealed partial class KRaftQuorum
                 return new QuorumStanding(state, _core.State.VotedFor.Id, _core.Log.EndOffset);
             }
         }
+    }
+
+    private void PublishCurrentUntil()
+    {
+        long untilMs = _core.CurrentUntilMs;
+        if (untilMs > _currentUntilMs)
+        {
+            _confirmations++;
+        }
+        Volatile.Write(ref _currentUntilMs, untilMs);
     }
 }

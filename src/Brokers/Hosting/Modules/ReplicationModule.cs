@@ -32,6 +32,8 @@ internal sealed class ReplicationModule
             _isrKeeper,
             node.Time,
             node.Logger<PartitionRegistry>());
+        Isolation = new IsolationMonitor(
+            () => metadata.Quorum.Contact, Partitions, metadata.Controller.SessionTimeout, node.Time, node.Logger<IsolationMonitor>());
         Directories = new DirectoryAssignments(node.NodeId, () => lifecycle.BrokerEpoch, storage.Logs, metadata.Channel, node.Time);
         Vanished = new VanishedBrokers(metadata.Loader, node.Time);
         Throttle = new ReplicationThrottle(node.NodeId, NewQuota(config), NewQuota(config));
@@ -51,6 +53,8 @@ internal sealed class ReplicationModule
 
     public FollowerFetchers Followers { get; }
 
+    public IsolationMonitor Isolation { get; }
+
     /// <summary>Tells the controller in which log directory each replica is.</summary>
     public DirectoryAssignments Directories { get; }
 
@@ -67,6 +71,7 @@ internal sealed class ReplicationModule
             Directories.Start();
         }
 
+        Isolation.Start();
         _isrKeeper.Start(Partitions, _node.Config.Replication.LagTimeMaxMs);
     }
 
