@@ -59,6 +59,8 @@ internal sealed class BrokerParts : IAsyncDisposable
         Config.Changed += (_, after) => Apply(after);
         Apply(options.Config);
 
+        Loader.AddPublisher(new AddressConflicts(NodeId, _node.IncarnationId, _node.Logger<AddressConflicts>()));
+
         // The order matters: settings apply before logs are opened or created, and a snapshot covers only metadata that the others have applied.
         IMetadataPublisher?[] publishers =
             [Membership.Registrar, Membership.Voters, Config, Partitions, Replication.Directories, Coordinators, Metadata.Snapshots, Lifecycle, Metadata.Events];

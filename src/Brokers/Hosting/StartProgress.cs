@@ -35,7 +35,12 @@ internal sealed partial class StartProgress(BrokerParts parts, IChannelDialer di
                 return;
             }
 
-            LogWaiting(await DescribeAsync(cancellation));
+            // The broker has logged a conflict already.
+            if (parts.Lifecycle.IdConflict is null)
+            {
+                LogWaiting(await DescribeAsync(cancellation));
+            }
+
             pause = TimeSpan.FromTicks(Math.Min(pause.Ticks * Slowdown, LongestPause.Ticks));
         }
     }
@@ -43,6 +48,11 @@ internal sealed partial class StartProgress(BrokerParts parts, IChannelDialer di
     /// <summary>What the node waits for, as the end of "Waiting for".</summary>
     public async ValueTask<string> DescribeAsync(CancellationToken cancellation)
     {
+        if (parts.Lifecycle.IdConflict is { } conflict)
+        {
+            return $"the registration: {conflict}";
+        }
+
         LeaderAndEpoch leader = parts.Quorum.Leader;
         if (!leader.HasLeader)
         {

@@ -145,7 +145,11 @@ public sealed partial class LogManager
     {
         if (!LogDirectoryName.TryParse(name, out TopicPartition partition, out LogDirectoryKind kind))
         {
-            LogMessages.UnknownDirectory(_context.Logger, directory.Path, name);
+            if (!IsExpectedFolder(directory, name))
+            {
+                LogMessages.UnknownDirectory(_context.Logger, directory.Path, name);
+            }
+
             return;
         }
 
@@ -163,6 +167,10 @@ public sealed partial class LogManager
                 break;
         }
     }
+
+    // File systems create the named folders at the root of a volume. Each broker of --brokers has a log directory inside this one.
+    private bool IsExpectedFolder(LogDirectory directory, string name) =>
+        name is "lost+found" or ".snapshot" || _context.Storage.FileExists(Path.Combine(directory.Path, name, MetaProperties.FileName));
 
     private void LoadCurrent(LogDirectory directory, TopicPartition partition, bool isDuplicate, Func<FoundLog, LogConfig?> configOf)
     {

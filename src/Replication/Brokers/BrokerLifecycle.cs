@@ -28,6 +28,10 @@ public sealed partial class BrokerLifecycle(
     private static TimeSpan FirstRetry => TimeSpan.FromMilliseconds(20);
     private static TimeSpan ShutdownPoll => TimeSpan.FromMilliseconds(50);
 
+    // Requests fail during every election, so only a longer failure is logged. A controller's refusal is logged sooner.
+    private static TimeSpan ElectionGrace => TimeSpan.FromSeconds(5);
+    private static TimeSpan RefusalGrace => TimeSpan.FromSeconds(1);
+
     /// <summary>
     /// How long a broker stays listed after its partitions have other leaders. Clients that still send to it learn the new leader, even after librdkafka's pause of up to
     /// 100 ms. A client whose metadata response no longer lists the old leader forgets the partition, and retries after up to a second.
@@ -37,8 +41,9 @@ public sealed partial class BrokerLifecycle(
     private readonly RequestLoop _loop = new(time);
     private readonly TaskCompletionSource _serving = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly RepeatedFailure _failure = new(time);
     private int _failures;
-    private string? _failure;
+    private volatile string? _idConflict;
     private MetadataImage _image = MetadataImage.Empty;
     private long _brokerEpoch = -1;
     private volatile bool _isRegistered;
@@ -70,6 +75,9 @@ public sealed partial class BrokerLifecycle(
     /// <summary>True once a controller has unfenced this process. Before that it leads nothing.</summary>
     public bool IsAdmitted => _serving.Task.IsCompletedSuccessfully;
 
+    /// <summary>A message for the user while the controller refuses this broker's id as a duplicate; otherwise null.</summary>
+    public string? IdConflict => _idConflict;
+
     /// <summary>Whether a controller has been told that a log directory failed.</summary>
     public bool HasReported(Uuid directoryId) => _reported.Contains(directoryId);
 
@@ -93,6 +101,10 @@ public sealed partial class BrokerLifecycle(
             catch (TimeoutException) when (isBusy?.Invoke() == true || hadImage != HasImage)
             {
                 // The time restarts: no controller unfences a broker that has not opened its logs.
+            }
+            catch (TimeoutException e) when (IdConflict is { } conflict)
+            {
+                throw new BrokerRegistrationException(conflict, e);
             }
             catch (TimeoutException e)
             {
@@ -162,6 +174,7 @@ public sealed partial class BrokerLifecycle(
         using PeerResult<BrokerRegistrationResponse> answer = await controller.SendAsync(
             PeerRequest.Of(Registration(), options.HeartbeatInterval), stopping).ConfigureAwait(false);
         ErrorCode? error = answer.IsAnswered ? answer.Response.ErrorCode : null;
+        _idConflict = error == ErrorCode.DuplicateBrokerRegistration ? DescribeIdConflict() : null;
         switch (error)
         {
             case ErrorCode.None:
@@ -178,6 +191,13 @@ public sealed partial class BrokerLifecycle(
                 break;
         }
         return Failed("register", error, answer.Reason);
+    }
+
+    private string DescribeIdConflict()
+    {
+        BrokerRegistration? other = Volatile.Read(ref _image).Cluster.Brokers.GetValueOrDefault(options.BrokerId);
+        string address = other is { Endpoints: [var first, ..] } ? $" at {first.Host}:{first.Port}" : "";
+        return $"node.id={options.BrokerId} is in use by another broker{address}; give each node its own id, or stop the other broker";
     }
 
     private void Refuse(string reason) =>
@@ -220,22 +240,24 @@ public sealed partial class BrokerLifecycle(
     private TimeSpan Succeeded(TimeSpan pause)
     {
         _failures = 0;
-        _failure = null;
+        _failure.End();
         return pause;
     }
 
     private TimeSpan Failed(string what, ErrorCode? error, string? reason)
     {
-        var retries = new Backoff(FirstRetry, options.HeartbeatInterval);
-        TimeSpan pause = retries.After(++_failures);
-        string failure = error is { } code ? $"the controller returned {code}" : reason ?? "no response";
-        // A failure may last for hours, so it is logged once.
-        if (retries.After(_failures + 1) == retries.Longest && failure != _failure)
+        string failure = reason ?? "no response";
+        if (error is { } code)
         {
-            _failure = failure;
+            failure = IdConflict ?? $"the controller returned {code}";
+        }
+        TimeSpan grace = error is null or ErrorCode.NotController ? ElectionGrace : RefusalGrace;
+        if (_failure.ShouldLog(failure, grace))
+        {
             LogFailed(options.BrokerId, what, failure);
         }
-        return pause;
+        _failures++;
+        return new Backoff(FirstRetry, options.HeartbeatInterval).After(_failures);
     }
 
     private BrokerRegistrationRequest Registration() => new()

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Compat.Client.Peers;
+using Compat.Platform;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Wire;
@@ -27,33 +28,72 @@ public sealed partial class ControllerRegistrar(
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ConflictPause = TimeSpan.FromSeconds(10);
 
     private readonly RequestLoop _loop = new(time);
+    private readonly RepeatedFailure _failure = new(time);
     private volatile bool _isNeeded;
+    private bool _wasRegistered;
+    private bool _mustPause;
 
     /// <summary>Starts the registration loop.</summary>
-    public void Start() =>
-        _loop.Start(async stopping => _isNeeded && !await RegisterAsync(stopping).ConfigureAwait(false) ? RetryPause : Timeout.InfiniteTimeSpan);
+    public void Start() => _loop.Start(StepAsync);
 
     /// <inheritdoc/>
     public void OnMetadataUpdate(MetadataDelta delta, MetadataImage image)
     {
-        _isNeeded = image.Features.MetadataVersion is { HasControllerRegistration: true }
-            && image.Cluster.Controllers.GetValueOrDefault(nodeId)?.IncarnationId != incarnationId;
-        if (_isNeeded)
+        if (image.Features.MetadataVersion is not { HasControllerRegistration: true })
         {
-            _loop.Wake();
+            return;
         }
+
+        Uuid? registered = image.Cluster.Controllers.GetValueOrDefault(nodeId)?.IncarnationId;
+        if (registered == incarnationId)
+        {
+            _wasRegistered = true;
+            _isNeeded = false;
+            return;
+        }
+
+        bool isReplaced = _wasRegistered && registered is not null;
+        if (isReplaced && _isNeeded)
+        {
+            return;
+        }
+
+        if (isReplaced && _failure.ShouldLog("replaced"))
+        {
+            LogReplaced(nodeId);
+        }
+
+        // Without a pause, two processes with one id would flood the metadata log by replacing each other's registration.
+        Volatile.Write(ref _mustPause, isReplaced);
+        _isNeeded = true;
+        _loop.Wake();
     }
 
     /// <summary>Sends no further requests.</summary>
     public ValueTask DisposeAsync() => _loop.DisposeAsync();
 
+    private async Task<TimeSpan> StepAsync(CancellationToken stopping)
+    {
+        if (!_isNeeded)
+        {
+            return Timeout.InfiniteTimeSpan;
+        }
+        if (Interlocked.Exchange(ref _mustPause, false))
+        {
+            await Task.Delay(ConflictPause, time, stopping).ConfigureAwait(false);
+        }
+        return await RegisterAsync(stopping).ConfigureAwait(false) ? Timeout.InfiniteTimeSpan : RetryPause;
+    }
+
     private async Task<bool> RegisterAsync(CancellationToken stopping)
     {
         using PeerResult<ControllerRegistrationResponse> answer = await controller.SendAsync(
             PeerRequest.Of(Registration(), RequestTimeout), stopping).ConfigureAwait(false);
-        if (answer.IsAnswered && answer.Response.ErrorCode is not (ErrorCode.None or ErrorCode.NotController))
+        if (answer.IsAnswered && answer.Response.ErrorCode is not (ErrorCode.None or ErrorCode.NotController)
+            && _failure.ShouldLog($"{answer.Response.ErrorCode}"))
         {
             LogRefused(nodeId, answer.Response.ErrorCode, answer.Response.ErrorMessage);
         }
@@ -81,4 +121,7 @@ public sealed partial class ControllerRegistrar(
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Controller {NodeId} could not register: {Error} {Reason}")]
     private partial void LogRefused(int nodeId, ErrorCode error, string? reason);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Another controller has registered with node.id={NodeId}; give each node its own id")]
+    private partial void LogReplaced(int nodeId);
 }

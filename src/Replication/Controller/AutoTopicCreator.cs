@@ -1,4 +1,5 @@
 using Compat.Client.Peers;
+using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -37,8 +38,8 @@ public sealed partial class AutoTopicCreator(
     // Much longer, because a timeout closes the connection, which other requests share.
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
-    // Clients retry several times a second, so consecutive equal failures are logged once.
-    private volatile string? _lastFailure;
+    // Clients retry several times a second, so equal failures are logged once.
+    private readonly RepeatedFailure _failure = new(time);
 
     /// <summary>Creates topics and waits briefly until they are in this broker's image. A topic that another request has just created counts as a success.</summary>
     /// <param name="topics">The names; invalid ones get an error.</param>
@@ -126,15 +127,13 @@ public sealed partial class AutoTopicCreator(
         switch (result?.ErrorCode)
         {
             case ErrorCode.None or ErrorCode.TopicAlreadyExists:
-                _lastFailure = null;
+                _failure.End();
                 return ErrorCode.None;
             case ErrorCode.InvalidTopicException:
                 return ErrorCode.InvalidTopicException;
             default:
-                string failure = $"{topic}: {result?.ErrorCode}";
-                if (failure != _lastFailure)
+                if (_failure.ShouldLog($"{topic}: {result?.ErrorCode}"))
                 {
-                    _lastFailure = failure;
                     LogNotCreated(topic, result?.ErrorCode, result?.ErrorMessage ?? reason);
                 }
                 return ErrorCode.UnknownTopicOrPartition;

@@ -43,6 +43,9 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
     /// <summary>The number of errors since the last successful fetch.</summary>
     public int Failures { get; set; }
 
+    /// <summary>The last error that was logged since the last successful fetch.</summary>
+    public ErrorCode LoggedError { get; set; }
+
     /// <summary>Whether the leader rejected the fetch offset, so that the leader's offsets must be looked up first.</summary>
     public bool IsOutOfRange { get; set; }
 
@@ -53,7 +56,10 @@ internal sealed class FollowedPartition(Partition partition, int leaderEpoch)
     public bool IsAwaiting => IsInSession && IsReady && _sent.Offset == Partition.Log.LogEndOffset;
 
     /// <summary>Whether the next request must include the partition.</summary>
-    public bool HasMoved => !IsInSession || _sent != Position;
+    public bool HasMoved => !IsInSession || !IsAtSentPosition;
+
+    /// <summary>Whether the log is unchanged since the last fetch was sent.</summary>
+    public bool IsAtSentPosition => _sent == Position;
 
     private FetchPosition Position => new(Partition.Log.LogEndOffset, Partition.Log.LatestEpoch, Partition.Log.LogStartOffset);
 

@@ -184,6 +184,11 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
             ErrorCode code = error != ErrorCode.None
                 ? error
                 : Try(followed, () => followed.Partition.ResetToLeader(followed.LeaderEpoch, startOffset, endOffset, producers));
+            if (code == ErrorCode.None && followed.IsAtSentPosition)
+            {
+                // The same fetch may be out of range again, so it needs a backoff.
+                code = ErrorCode.OffsetOutOfRange;
+            }
             Conclude(followed, code, nowMs);
         }
     }
@@ -258,10 +263,14 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
         {
             case ErrorCode.None:
                 followed.Failures = 0;
+                followed.LoggedError = ErrorCode.None;
                 if (followed.HasMoved)
                 {
                     _moved.Add(followed);
                 }
+                break;
+            case ErrorCode.KafkaStorageError when followed.Partition.IsDeleted:
+                Drop(followed);
                 break;
             case ErrorCode.KafkaStorageError when followed.Partition.Log.IsFailed || followed.Partition.Log.IsClosed:
                 LogStopped(followed.Partition.TopicPartition);
@@ -294,8 +303,9 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
     private void Pause(FollowedPartition followed, ErrorCode code, long nowMs)
     {
         long pauseMs = options.PauseMs(followed.Failures++);
-        if (pauseMs == options.BackoffMs)
+        if (pauseMs == options.BackoffMs && code != followed.LoggedError)
         {
+            followed.LoggedError = code;
             LogPaused(followed.Partition.TopicPartition, code);
         }
         Rest(followed, nowMs + pauseMs);
@@ -316,7 +326,12 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
-            LogFailed(followed.Partition.TopicPartition, e);
+            // A topic may be deleted while its response is applied.
+            if (!followed.Partition.IsDeleted && followed.LoggedError != ErrorCode.KafkaStorageError)
+            {
+                followed.LoggedError = ErrorCode.KafkaStorageError;
+                LogFailed(followed.Partition.TopicPartition, e);
+            }
             return ErrorCode.KafkaStorageError;
         }
     }
@@ -379,7 +394,7 @@ internal sealed partial class FollowedPartitions(ReplicaFetchOptions options, Fo
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Starting a new fetch session: {Code}")]
+    [LoggerMessage(Level = LogLevel.Debug, Message = "Starting a new fetch session: {Code}")]
     private partial void LogSessionError(ErrorCode code);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Paused fetching {Partition}: {Code}")]

@@ -1,5 +1,6 @@
 using Compat.Client.Admin;
 using Compat.Client.Peers;
+using Compat.Platform;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging;
@@ -44,11 +45,11 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
     private readonly SilenceLimit _silence;
     private readonly CatchUpPauses _pauses = new();
     private readonly PeerChannel _leader;
+    private readonly RepeatedFailure _failure;
 
     // The connection of the in-flight fetch, or null.
     private IPeerConnection? _asked;
     private int _failures;
-    private bool _isReachable = true;
 
     public LeaderFetcher(FetcherEnvironment environment, int leaderId, FollowerPace pace)
     {
@@ -57,6 +58,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
         Pace = pace;
         _logger = environment.Logger;
         _start = environment.Time.GetTimestamp();
+        _failure = new RepeatedFailure(environment.Time);
         _silence = new SilenceLimit(environment.Options);
         Partitions = new FollowedPartitions(environment.Options, pace, environment.Logger);
         _leader = new PeerChannel(environment.Peers, () => environment.EndpointOf(leaderId), "its address is not known", this);
@@ -68,6 +70,9 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
 
     /// <summary>Its partitions.</summary>
     public FollowedPartitions Partitions { get; }
+
+    /// <summary>Fetches fail for a moment whenever a leader starts or stops, or evicts a session.</summary>
+    private static TimeSpan WarningDelay => TimeSpan.FromSeconds(3);
 
     private ReplicaFetchOptions Options => _environment.Options;
 
@@ -128,7 +133,10 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
         catch (Exception e) when (e is not OperationCanceledException)
         {
             // Without this loop no partition of the leader is replicated, so it continues after any exception.
-            LogFailed(_leaderId, e);
+            if (_failure.ShouldLog(e.Message))
+            {
+                LogFailed(_leaderId, e);
+            }
             Partitions.OnFailure();
             await PauseAsync(cancellation, Options.PauseMs(_failures++)).ConfigureAwait(false);
         }
@@ -157,14 +165,18 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
             _silence.OnSilence();
         }
         Partitions.OnFailure();
-        NoteUnreachable(answer.Reason!);
-        await PauseAsync(cancellation, Options.PauseMs(_failures++)).ConfigureAwait(false);
+        await BackOffAsync(answer.Reason!, cancellation).ConfigureAwait(false);
     }
 
     private async ValueTask TakeAsync(FetchResponse response, CancellationToken cancellation)
     {
         long started = _environment.Time.GetTimestamp();
         FetchOutcome outcome = Partitions.OnAnswer(response, NowMs);
+        if (response.ErrorCode != ErrorCode.None)
+        {
+            await BackOffAsync(DescribeRefusal(response.ErrorCode), cancellation).ConfigureAwait(false);
+            return;
+        }
         NoteReachable();
         foreach (FollowedPartition misplaced in outcome.Misplaced)
         {
@@ -289,21 +301,29 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
 
     private void NoteReachable()
     {
-        _failures = 0;
-        if (!_isReachable)
+        if (_failures > 0 && _failure.End())
         {
-            _isReachable = true;
             LogReachable(_leaderId);
         }
+        _failures = 0;
     }
 
-    private void NoteUnreachable(string reason)
+    private Task BackOffAsync(string reason, CancellationToken cancellation)
     {
-        if (_isReachable)
+        if (_failure.ShouldLog(reason, WarningDelay))
         {
-            _isReachable = false;
             LogUnreachable(_leaderId, reason);
         }
+        return PauseAsync(cancellation, Options.PauseMs(_failures++));
+    }
+
+    private string DescribeRefusal(ErrorCode error)
+    {
+        string peer = _environment.EndpointOf(_leaderId) is { } endpoint ? $"{endpoint.Host}:{endpoint.Port}" : "it";
+        string refusal = $"{peer} returned {error}";
+        return error == ErrorCode.InvalidRequest
+            ? $"{refusal}. That address may be a controller listener; check advertised.listeners of broker {_leaderId}"
+            : refusal;
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Fetching from broker {Leader} fails: {Reason}")]

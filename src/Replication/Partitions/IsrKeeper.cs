@@ -1,4 +1,5 @@
 using Compat.Client.Peers;
+using Compat.Platform;
 using Compat.Replication.Controller;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -28,6 +29,8 @@ public sealed partial class IsrKeeper(
     private readonly Lock _lock = new();
     private readonly Dictionary<Partition, IsrProposal> _waiting = [];
     private readonly CancellationTokenSource _stopping = new();
+    private readonly RepeatedFailure _exceptions = new(time);
+    private readonly RepeatedFailure _refusals = new(time);
     private ITimer? _timer;
     private Task _sending = Task.CompletedTask;
 
@@ -135,7 +138,10 @@ public sealed partial class IsrKeeper(
         catch (Exception e) when (e is not OperationCanceledException || !_stopping.IsCancellationRequested)
         {
             // A leader makes no further proposal until this one is answered, so it must be retried after any exception.
-            LogFailed(e);
+            if (_exceptions.ShouldLog(e.Message))
+            {
+                LogFailed(e);
+            }
             Array.ForEach(proposals, SendAgain);
             return true;
         }
@@ -177,7 +183,11 @@ public sealed partial class IsrKeeper(
             }
             else if (answer.ErrorCode != ErrorCode.None)
             {
-                LogRefused(proposal.Partition.TopicPartition, Format(proposal), answer.ErrorCode);
+                // The follower's next fetch repeats a rejected proposal.
+                if (_refusals.ShouldLog($"{proposal.Partition.TopicPartition}: {answer.ErrorCode}"))
+                {
+                    LogRefused(proposal.Partition.TopicPartition, Format(proposal), answer.ErrorCode);
+                }
             }
             else
             {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Compat.Client.Peers;
+using Compat.Platform;
 using Compat.Replication.Controller;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -32,6 +33,7 @@ public sealed partial class LeaderHandovers(
     private readonly Dictionary<(Uuid TopicId, int Partition), Handover> _waiting = [];
     private readonly Dictionary<(Uuid TopicId, int Partition), (long LogEndOffset, long Timestamp)> _decided = [];
     private readonly Lock _lock = new();
+    private readonly RepeatedFailure _exceptions = new(time);
     private bool _isSending;
 
     /// <summary>
@@ -82,7 +84,10 @@ public sealed partial class LeaderHandovers(
             }
             catch (Exception e)
             {
-                LogFailed(logger, e);
+                if (_exceptions.ShouldLog(e.Message))
+                {
+                    LogFailed(logger, e);
+                }
             }
             await Task.Delay(RequestInterval, time).ConfigureAwait(false);
         }

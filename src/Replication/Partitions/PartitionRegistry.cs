@@ -35,6 +35,9 @@ public sealed partial class PartitionRegistry(
     private readonly ConcurrentDictionary<Uuid, TopicPartitions> _byId = new();
     private readonly List<IPartitionListener> _listeners = [];
     private readonly PartitionEnvironment _environment = new(options, isrChanges, time);
+
+    // Logged after the registration. Until then the replicas may be those of another running broker with the same id.
+    private readonly Dictionary<TopicPartition, IOException> _openFailures = [];
     private bool _isLoaded;
     private bool _isRegistered;
     private int _count;
@@ -86,6 +89,7 @@ public sealed partial class PartitionRegistry(
         if (!_isRegistered && IsRegistered(image.Cluster))
         {
             _isRegistered = true;
+            LogOpenFailures();
             FollowOtherLeaders(image);
         }
         // Settings come before ISR changes, because the high watermark depends on both min.insync.replicas and the ISR.
@@ -251,9 +255,22 @@ public sealed partial class PartitionRegistry(
         {
             _awaitingSpace.Remove((topicId, name.Partition));
             // The other partitions keep serving. Until a restart, this one is treated as if another broker led it.
-            LogNotOpened(name, e);
+            _openFailures[name] = e;
+            if (_isRegistered)
+            {
+                LogOpenFailures();
+            }
             return null;
         }
+    }
+
+    private void LogOpenFailures()
+    {
+        foreach ((TopicPartition name, IOException failure) in _openFailures)
+        {
+            LogNotOpened(name, failure);
+        }
+        _openFailures.Clear();
     }
 
     private void Delete(TopicImage topic)
