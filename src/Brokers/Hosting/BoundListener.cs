@@ -13,9 +13,9 @@ internal sealed record BoundListener(ListenerEndpoint Endpoint, IReadOnlyList<IC
 {
     /// <summary>Binds every address of a listener. Port 0 selects a port that is free on all of them.</summary>
     /// <exception cref="BrokerStartException">The port is in use, or the host is not this machine.</exception>
-    public static BoundListener Bind(ListenerEndpoint endpoint, INetwork network)
+    public static BoundListener Bind(ListenerEndpoint endpoint, INetwork network, params IEnumerable<ListenerEndpoint> allListeners)
     {
-        IReadOnlyList<IPAddress> addresses = endpoint.BindAddresses ?? Resolve(endpoint);
+        IReadOnlyList<IPAddress> addresses = endpoint.BindAddressesAmong(allListeners) ?? Resolve(endpoint);
         try
         {
             List<IChannelListener> sockets = SharedPort.Bind(addresses, endpoint.Port, network.Bind, socket => socket.EndPoint.Port);

@@ -85,8 +85,11 @@ public sealed partial class Broker
         }
     }
 
-    private IReadOnlyList<BoundListener> Bind(IReadOnlyList<ListenerEndpoint> endpoints) =>
-        [.. endpoints.Select(endpoint => BoundListener.Bind(endpoint, _network!))];
+    private IReadOnlyList<BoundListener> Bind(IReadOnlyList<ListenerEndpoint> endpoints)
+    {
+        ListenerEndpoint[] all = [.. Config.Listeners.Listeners, .. Config.Listeners.ControllerListeners];
+        return [.. endpoints.Select(endpoint => BoundListener.Bind(endpoint, _network!, all))];
+    }
 
     /// <summary>Clients may use half of the broker's file descriptors. The other half is for logs, other nodes and the runtime.</summary>
     private void ApplyLimits(DynamicBrokerConfig config, ConnectionTable connections)

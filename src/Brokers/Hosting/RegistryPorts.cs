@@ -45,7 +45,8 @@ internal sealed partial class RegistryPorts(BrokerOptions options, ILogger logge
             _ports.Add(port);
             try
             {
-                port.Bind(endpoint.BindAddresses ?? Dns.GetHostAddresses(endpoint.Host!), endpoint.Port);
+                IReadOnlyList<IPAddress>? addresses = endpoint.BindAddressesAmong(options.Config.Registry.Listeners);
+                port.Bind(addresses ?? Dns.GetHostAddresses(endpoint.Host!), endpoint.Port);
                 Urls.Add((endpoint with { Host = endpoint.IsEveryAddress ? "localhost" : endpoint.Host, Port = port.Port }).ToString());
             }
             catch (SocketException e)

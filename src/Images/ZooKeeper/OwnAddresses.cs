@@ -75,6 +75,11 @@ internal sealed class OwnAddresses
         {
             IPAddress address = _bound.BindAddresses?[0] ?? IPAddress.Any;
             using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            if (address.Equals(IPAddress.IPv6Any))
+            {
+                socket.DualMode = true;
+            }
+
             socket.Bind(new IPEndPoint(address, port));
             return true;
         }

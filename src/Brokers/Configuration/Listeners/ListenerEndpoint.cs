@@ -21,10 +21,23 @@ public sealed record ListenerEndpoint(string Name, SecurityProtocol Protocol, st
     /// </summary>
     public IReadOnlyList<IPAddress>? BindAddresses => Host switch
     {
-        null => [Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any],
+        // Java binds 0.0.0.0 for both address families.
+        null or "0.0.0.0" => [Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any],
         _ when Host.Equals("localhost", StringComparison.OrdinalIgnoreCase) => [IPAddress.Loopback, IPAddress.IPv6Loopback],
         _ => IPAddress.TryParse(Host, out IPAddress? address) ? [address] : null,
     };
+
+    /// <summary>Like <see cref="BindAddresses"/>, but 0.0.0.0 leaves IPv6 to another listener on the same port (KIP-797).</summary>
+    /// <param name="listeners">The node's listeners, which may include this one.</param>
+    public IReadOnlyList<IPAddress>? BindAddressesAmong(IEnumerable<ListenerEndpoint> listeners)
+    {
+        if (Host == "0.0.0.0" && Port != 0 && listeners.Any(other => other.Port == Port && other != this))
+        {
+            return [IPAddress.Any];
+        }
+
+        return BindAddresses;
+    }
 
     /// <summary>The endpoint in the syntax of <c>listeners</c>.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Name}://{HostAndPort.WithBrackets(Host ?? "")}:{Port}");
