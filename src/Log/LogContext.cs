@@ -124,7 +124,15 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
     /// </summary>
     internal void DeleteLater(TimeSpan delay, string path, Action? delete = null, Action? whenGone = null) => Later.Add(delay, () =>
     {
-        (delete ?? (() => Storage.DeleteDirectory(path)))();
+        try
+        {
+            (delete ?? (() => Storage.DeleteDirectory(path)))();
+        }
+        catch (IOException exception) when (Errno.IsDirectoryInUse(exception.HResult))
+        {
+            // NFS keeps an open file under another name, and the cleaner may have just created one.
+        }
+
         if (Storage.DirectoryExists(path))
         {
             DeleteLater(DeletionPause, path, delete, whenGone);
@@ -141,6 +149,10 @@ public sealed class LogContext(IStorage storage, TimeProvider time, Random rando
         try
         {
             action();
+            return true;
+        }
+        catch (Exception exception) when (log.IsDeleted && exception is IOException or UnauthorizedAccessException)
+        {
             return true;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

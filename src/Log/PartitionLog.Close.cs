@@ -6,6 +6,11 @@ namespace Compat.Log;
 /// <summary>Closing a log so that it can be opened again, and deleting it.</summary>
 public sealed partial class PartitionLog
 {
+    private volatile bool _isDeleted;
+
+    /// <summary>Whether the log was deleted. Work that is still running then misses its files, which is no failure.</summary>
+    internal bool IsDeleted => _isDeleted;
+
     /// <summary>
     /// Writes the in-memory state (indexes, producers, leader epochs) and closes the files. After a flush, the next open needs no recovery.
     /// </summary>
@@ -59,6 +64,7 @@ public sealed partial class PartitionLog
         {
             // A concurrent flush of the leader epochs would miss the directory, or write into that of a new log.
             using Lock.Scope epochs = _epochs.FileLock.EnterScope();
+            _isDeleted = true;
             Volatile.Write(ref _isClosed, true);
             _context.Storage.MoveAside(_folder.Path, newPath, PartitionMetadataFile.FileName);
             _folder.Path = newPath;
@@ -69,6 +75,7 @@ public sealed partial class PartitionLog
     /// <exception cref="IOException">The device fails.</exception>
     public void Delete()
     {
+        _isDeleted = true;
         CloseFiles();
         _context.Storage.DeleteDirectory(_folder.Path);
     }

@@ -31,7 +31,11 @@ public sealed partial class PartitionLog
         }
         catch (Exception exception) when (exception is IOException or ObjectDisposedException or UnauthorizedAccessException)
         {
-            LogMessages.ReadFailed(_context.Logger, TopicPartition, _folder.Path, exception);
+            if (!IsDeleted)
+            {
+                LogMessages.ReadFailed(_context.Logger, TopicPartition, _folder.Path, exception);
+            }
+
             return Result(ErrorCode.KafkaStorageError, RecordsPayload.Empty, Volatile.Read(ref _end), null);
         }
     }

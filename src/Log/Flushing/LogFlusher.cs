@@ -85,6 +85,10 @@ internal sealed class LogFlusher(
                 // The segment list is published before the end offset, so it covers everything below the offset.
                 FlushSegments(log.Segments, from, offset);
             }
+            catch (Exception exception) when (log.IsDeleted && exception is IOException or UnauthorizedAccessException)
+            {
+                return;
+            }
             catch (StorageFullException)
             {
                 Volatile.Write(ref _isFlushRefused, true);
@@ -179,7 +183,7 @@ internal sealed class LogFlusher(
             if (segment.Size > 0 && segment.BaseOffset < to)
             {
                 bool isActive = ReferenceEquals(segment, segments.Active);
-                segment.Flush(withIndexes: !isActive);
+                FlushSegment(segment, withIndexes: !isActive);
                 newest = segment.BaseOffset;
                 if (!isActive)
                 {
@@ -204,6 +208,18 @@ internal sealed class LogFlusher(
             context.Storage.FlushDirectory(folder.Path);
             FlushOwnName();
             _namesFlushedUpTo = newest;
+        }
+    }
+
+    private void FlushSegment(Segment segment, bool withIndexes)
+    {
+        try
+        {
+            segment.Flush(withIndexes);
+        }
+        catch (ObjectDisposedException) when (!log.IsClosed)
+        {
+            // Retention, compaction or a truncation has removed this segment. The later ones still need their flush.
         }
     }
 
@@ -299,6 +315,10 @@ internal sealed class LogFlusher(
         try
         {
             closed.FlushIndexes();
+        }
+        catch (Exception exception) when (log.IsDeleted && exception is IOException or UnauthorizedAccessException)
+        {
+            // The indexes were deleted with the log.
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

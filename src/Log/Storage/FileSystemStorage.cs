@@ -173,7 +173,13 @@ public sealed partial class FileSystemStorage : IStorage
     public bool CanFlushVolume => OperatingSystem.IsLinux();
 
     /// <inheritdoc/>
-    public void FlushVolume(string directory) => Synchronize(directory, static descriptor => SynchronizeVolume(descriptor));
+    public void FlushVolume(string directory)
+    {
+        if (!Synchronize(directory, SynchronizeVolume))
+        {
+            SynchronizeAllVolumes();
+        }
+    }
 
     /// <inheritdoc/>
     public long LastModifiedMs(string path)
@@ -200,41 +206,7 @@ public sealed partial class FileSystemStorage : IStorage
     public string? IdentityOf(string path) => FileStatus.IdentityOf(path) ?? (File.Exists(path) ? "" : null);
 
     /// <inheritdoc/>
-    public IDisposable? TryLock(string path)
-    {
-        FileStream stream;
-        try
-        {
-            // Sharing None is flock on Unix: it excludes other handles of this process and other brokers of our kind.
-            stream = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 1);
-        }
-        catch (IOException exception) when (IsInUse(exception))
-        {
-            return null;
-        }
-
-        try
-        {
-            // Apache Kafka takes an fcntl lock on the same file, which flock does not see.
-            if (!OperatingSystem.IsMacOS())
-            {
-                stream.Lock(0, long.MaxValue);
-            }
-
-            return stream;
-        }
-        catch (IOException exception) when (IsInUse(exception))
-        {
-            stream.Dispose();
-            return null;
-        }
-        catch (IOException exception)
-        {
-            // As on a network file system without a lock service.
-            stream.Dispose();
-            throw new IOException($"{path} cannot be locked: {exception.Message}", exception);
-        }
-    }
+    public IDisposable? TryLock(string path) => LockFile.TryTake(path);
 
     // The runtime adds three system calls for an advisory lock that no reader or writer of a log needs. It repeats a failed call to get its exception.
     private static SafeFileHandle OpenHandle(string path, FileMode mode, long reserve)
@@ -249,15 +221,6 @@ public sealed partial class FileSystemStorage : IStorage
 
         // This sharing lets the file be renamed and deleted while it is open.
         return File.OpenHandle(path, mode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, FileOptions.None, reserve);
-    }
-
-    // Everything else, as on a device that can only be read, is a failure of its own.
-    private static bool IsInUse(IOException exception)
-    {
-        const int WindowsSharingViolation = unchecked((int)0x80070020);
-        const int LinuxWouldBlock = 11;
-        const int MacWouldBlock = 35;
-        return exception.HResult == (OperatingSystem.IsWindows() ? WindowsSharingViolation : OperatingSystem.IsMacOS() ? MacWouldBlock : LinuxWouldBlock);
     }
 
     internal static bool IsFull(IOException exception)
@@ -289,8 +252,6 @@ public sealed partial class FileSystemStorage : IStorage
     /// <exception cref="IOException">It may not be: what was written since the last flush can be lost.</exception>
     internal static void Flush(SafeFileHandle handle, string path)
     {
-        const int Interrupted = 4;
-        const int InvalidArgument = 22;
         if (!OperatingSystem.IsLinux())
         {
             RandomAccess.FlushToDisk(handle);
@@ -298,21 +259,33 @@ public sealed partial class FileSystemStorage : IStorage
         }
 
         // The runtime's own call passes over EROFS, which is how a file system says that it has given up.
-        while (SynchronizeFile(handle) != 0)
-        {
-            int error = Marshal.GetLastPInvokeError();
-            if (error == InvalidArgument)
-            {
-                // A file system that has nothing to flush to.
-                return;
-            }
-
-            if (error != Interrupted)
-            {
-                throw new IOException($"Cannot flush {path}: error {error}.");
-            }
-        }
+        RunFlush(path, () => Errno.Of(SynchronizeFile(handle)));
     }
+
+    /// <summary>Makes a flush call, which returns its error number, and repeats it after an interruption.</summary>
+    /// <returns>False if the file system lacks the call. Many shared folders cannot flush a directory.</returns>
+    /// <exception cref="IOException">The flush failed.</exception>
+    internal static bool RunFlush(string path, Func<int> call)
+    {
+        int error = call();
+        while (error == Errno.Interrupted)
+        {
+            error = call();
+        }
+
+        if (error != 0 && !Errno.IsUnsupported(error))
+        {
+            throw FlushFailure(path, error);
+        }
+
+        return error == 0;
+    }
+
+    /// <summary>
+    /// A flush without space is a failure too, not a <see cref="StorageFullException"/>. The kernel may have dropped the pages, and
+    /// a retry would succeed without them.
+    /// </summary>
+    internal static IOException FlushFailure(string path, int error) => new($"Cannot flush {path}: {Errno.Describe(error)}.");
 
     /// <summary>Has the device begin with a part of a file. An error is not looked at: the next flush has it too.</summary>
     internal static void StartFlush(SafeFileHandle handle, long position, long length)
@@ -334,22 +307,19 @@ public sealed partial class FileSystemStorage : IStorage
         RandomAccess.FlushToDisk(file);
     }
 
-    private static void Synchronize(string path, Func<int, int> call)
+    private static bool Synchronize(string path, Func<int, int> call)
     {
         int descriptor = OpenDescriptor(path, 0, 0);
         if (descriptor < 0)
         {
             int error = Marshal.GetLastPInvokeError();
-            IOException exception = new($"Cannot open the directory {path} to flush it: error {error}.", error);
+            IOException exception = new($"Cannot open the directory {path} to flush it: {Errno.Describe(error)}.", error);
             throw IsFull(exception) ? Full(path, exception) : exception;
         }
 
         try
         {
-            if (call(descriptor) != 0)
-            {
-                throw new IOException($"Cannot flush {path}: error {Marshal.GetLastPInvokeError()}.");
-            }
+            return RunFlush(path, () => Errno.Of(call(descriptor)));
         }
         finally
         {
@@ -374,6 +344,9 @@ public sealed partial class FileSystemStorage : IStorage
 
     [LibraryImport("libc", EntryPoint = "syncfs", SetLastError = true)]
     private static partial int SynchronizeVolume(int descriptor);
+
+    [LibraryImport("libc", EntryPoint = "sync")]
+    private static partial void SynchronizeAllVolumes();
 
     [LibraryImport("libc", EntryPoint = "close", SetLastError = true)]
     private static partial int CloseDescriptor(int descriptor);

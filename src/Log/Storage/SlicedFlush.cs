@@ -31,11 +31,14 @@ internal static partial class SlicedFlush
         return Math.Max(from, position);
     }
 
+    /// <summary>Whether an error of <c>msync</c> reports no lost write, so that the <c>fsync</c> can take over.</summary>
+    internal static bool CanFallBack(int error) => error is Errno.Interrupted or Errno.NotPermitted || Errno.IsUnsupported(error);
+
     // Only msync flushes a range through the device's cache. sync_file_range would leave the data there for one long flush. The mapping's pages
     // are never touched.
     private static bool TryFlushSlice(SafeFileHandle file, string path, long position)
     {
-        const int Readable = 1, Shared = 1, Synchronous = 4, InvalidArgument = 22;
+        const int Readable = 1, Shared = 1, Synchronous = 4;
         nint mapping = Map(0, SliceBytes, Readable, Shared, file, position);
         if (mapping == -1)
         {
@@ -43,16 +46,14 @@ internal static partial class SlicedFlush
             return false;
         }
 
-        int error = Synchronize(mapping, SliceBytes, Synchronous) == 0 ? 0 : Marshal.GetLastPInvokeError();
+        int error = Errno.Of(Synchronize(mapping, SliceBytes, Synchronous));
         _ = Unmap(mapping, SliceBytes);
-        return error switch
+        if (error != 0 && !CanFallBack(error))
         {
-            0 => true,
+            throw FileSystemStorage.FlushFailure(path, error);
+        }
 
-            // The file system has no flush, as in FileSystemStorage.Flush.
-            InvalidArgument => false,
-            _ => throw new IOException($"Cannot flush {path}: error {error}."),
-        };
+        return error == 0;
     }
 
     [LibraryImport("libc", EntryPoint = "mmap")]

@@ -93,7 +93,8 @@ public static class StorageText
     /// <summary>Makes a file durable, if there is one.</summary>
     internal static void FlushFile(this IStorage storage, string path)
     {
-        using IStorageFile? file = storage.FileExists(path) ? storage.Open(path, StorageOpenMode.Existing) : null;
+        // Retention may delete a producer snapshot between the two calls.
+        using IStorageFile? file = storage.FileExists(path) ? storage.OpenIfExists(path) : null;
         file?.Flush();
     }
 }
