@@ -94,8 +94,9 @@ internal static partial class LogMessages
     [LoggerMessage(Level = LogLevel.Error, Message = "The log of {Partition} in {Directory} stays closed until there is disk space to repair it: {Reason}")]
     public static partial void LogWithoutSpace(ILogger logger, TopicPartition partition, string directory, string reason);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The clock jumped {Seconds} s ahead; retention ignores the jump until it has lasted {Delay} s")]
-    public static partial void ClockJumped(ILogger logger, double seconds, double delay);
+    [LoggerMessage(Level = LogLevel.Information, Message = "The clock jumped {Seconds} s ahead, as after a sleep. "
+        + "The jump counts for the retention of older data after {Delay} s")]
+    public static partial void ClockJumped(ILogger logger, long seconds, double delay);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Maintenance of the logs in {Directory} failed")]
     public static partial void TaskFailed(ILogger logger, string directory, Exception exception);

@@ -44,7 +44,7 @@ public sealed partial class PartitionLog
     {
         lock (_lock)
         {
-            _producers.RemoveExpired(_context.RetentionClock.NowMs, _context.ProducerIdExpirationMs);
+            _producers.RemoveExpired(_context.RetentionClock.Read(), _context.ProducerIdExpirationMs);
         }
     }
 

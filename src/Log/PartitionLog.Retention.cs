@@ -70,16 +70,32 @@ public sealed partial class PartitionLog
 
     private int CountByTime(int from, LogConfig config)
     {
-        // The retention time starts when consumers can see the records.
-        long now = _context.RetentionClock.NowMs - Math.Max(0, config.DeliveryDelayMs);
+        if (config.RetentionMs < 0)
+        {
+            return from;
+        }
 
         // A closed segment that compaction has emptied has no timestamp and nothing to retain.
-        return config.RetentionMs < 0 ? from : CountFrom(from, (segment, next) =>
-            (segment.Size == 0 && next is not null)
-            || (now - segment.RetentionTimestamp > config.RetentionMs
-                && !(config.TakesDeadLetters && now - segment.LastModifiedMs <= config.RetentionMs)
-                && now - LoadedMs() > config.RetentionMs
-                && now - segment.ConfirmedRetentionTimestamp() > config.RetentionMs));
+        RetentionTime now = _context.RetentionClock.Read();
+        return CountFrom(from, (segment, next) => (segment.Size == 0 && next is not null) || HasExpired(segment, config, now));
+    }
+
+    private bool HasExpired(Segment segment, LogConfig config, RetentionTime now)
+    {
+        if (!IsOld(segment.RetentionTimestamp))
+        {
+            return false;
+        }
+
+        if (config.TakesDeadLetters && !IsOld(segment.LastModifiedMs))
+        {
+            return false;
+        }
+
+        return IsOld(LoadedMs()) && IsOld(segment.ConfirmedRetentionTimestamp());
+
+        // The retention time starts when consumers can see the records.
+        bool IsOld(long timestampMs) => now.AgeOf(timestampMs) - Math.Max(0, config.DeliveryDelayMs) > config.RetentionMs;
     }
 
     // Continues from segment "count" up to the first one that is retained. Returns the total number of segments to delete.

@@ -37,7 +37,7 @@ internal sealed class ShardHostEnvironment(
     {
         lock (_randomLock)
         {
-            return new Turn(shard, new Random(random.Next()), leadership, () => _retentionClock.NowMs);
+            return new Turn(shard, new Random(random.Next()), leadership, _retentionClock);
         }
     }
 }

@@ -1,3 +1,4 @@
+using Compat.Log;
 using Compat.Log.Timing;
 using Compat.Wire;
 
@@ -10,8 +11,8 @@ namespace Compat.Coordination.Runtime;
 /// <param name="shard">The shard that decides.</param>
 /// <param name="random">For new ids.</param>
 /// <param name="leadership">The election that made this broker the partition's leader.</param>
-/// <param name="retentionNowMs">The clock for retention; null for the wall clock.</param>
-internal sealed class Turn(ICoordinatorShard shard, Random random, Leadership leadership, Func<long>? retentionNowMs = null)
+/// <param name="retentionClock">The clock for retention; null for the wall clock.</param>
+internal sealed class Turn(ICoordinatorShard shard, Random random, Leadership leadership, RetentionClock? retentionClock = null)
 {
     private readonly List<Reply> _answered = [];
     private readonly List<PostCommitWork> _work = [];
@@ -34,8 +35,8 @@ internal sealed class Turn(ICoordinatorShard shard, Random random, Leadership le
     /// <summary>The wall clock, in milliseconds since 1970. Use it in records, never for timeouts.</summary>
     public long NowMs { get; private set; }
 
-    /// <summary>The clock for expiring unused state, in milliseconds since 1970. A forward jump of the wall clock expires nothing.</summary>
-    public long RetentionNowMs => retentionNowMs?.Invoke() ?? NowMs;
+    /// <summary>The clock for expiring unused state. A forward jump of the wall clock expires nothing.</summary>
+    public RetentionTime RetentionNow => retentionClock?.Read() ?? new RetentionTime(NowMs);
 
     /// <summary>The monotonic clock, milliseconds since an arbitrary start.</summary>
     public long UptimeMs { get; private set; }

@@ -1,4 +1,5 @@
 using Compat.Coordination.Runtime;
+using Compat.Log;
 using Compat.Platform;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
@@ -132,8 +133,13 @@ internal sealed partial class TransactionShard(
     /// <summary>Removes transactional ids that have been unused for transactional.id.expiration.ms.</summary>
     private void RemoveExpired(Turn turn)
     {
-        long before = turn.RetentionNowMs - config.IdExpirationMs;
-        TransactionEntry[] expired = [.. _transactions.Values.Where(entry => entry.State.IsOver && entry.State.LastUpdateMs <= before).Limit(MaxExpired)];
+        RetentionTime now = turn.RetentionNow;
+        TransactionEntry[] expired =
+        [
+            .. _transactions.Values
+                .Where(entry => entry.State.IsOver && now.AgeOf(entry.State.LastUpdateMs) >= config.IdExpirationMs)
+                .Limit(MaxExpired),
+        ];
         foreach (TransactionEntry entry in expired)
         {
             turn.Append(new TransactionRecord(entry.TransactionalId, null));

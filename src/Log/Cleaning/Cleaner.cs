@@ -54,10 +54,10 @@ internal sealed class Cleaner(LogContext context, CleanerLimits limits, CleanerP
     private bool CleanUpTo(LogToClean dirty, OffsetMap map)
     {
         long end = map.LatestOffset + 1;
-        long now = context.RetentionClock.NowMs;
+        RetentionTime now = context.RetentionClock.Read();
         CleanedTransactions transactions = new();
-        CleanerFilter filter = new(map, transactions, now);
-        BatchFilter copier = new(filter, dirty.Config.MaxDecompressedMessageBytes, Horizon(now, dirty.Config.DeleteRetentionMs));
+        CleanerFilter filter = new(map, transactions, now) { DeleteRetentionMs = dirty.Config.DeleteRetentionMs };
+        BatchFilter copier = new(filter, dirty.Config.MaxDecompressedMessageBytes, Horizon(now.WallMs, dirty.Config.DeleteRetentionMs));
         foreach (Range group in SegmentGroups.Of(dirty, end))
         {
             filter.LastRecords = dirty.Log.LastRecordsOfActiveProducers();

@@ -6,9 +6,12 @@ namespace Compat.Log.Cleaning;
 /// <summary>Decides which records of a compacted log are kept: the latest of each key, and those that readers and producers still need.</summary>
 /// <param name="map">The latest offset of each key of the part that is being cleaned.</param>
 /// <param name="transactions">Tracks transactions. It receives every batch from the start of the log.</param>
-/// <param name="nowMs">When this cleaning began, ms since 1970.</param>
-internal sealed class CleanerFilter(OffsetMap map, CleanedTransactions transactions, long nowMs)
+/// <param name="now">When this cleaning began.</param>
+internal sealed class CleanerFilter(OffsetMap map, CleanedTransactions transactions, RetentionTime now)
 {
+    /// <summary>delete.retention.ms, which tells when a delete horizon was set.</summary>
+    public long DeleteRetentionMs { get; init; }
+
     /// <summary>The last records of the producers that are still active, by producer id.</summary>
     public IReadOnlyDictionary<long, LastRecord> LastRecords { get; set; } = new Dictionary<long, LastRecord>();
 
@@ -22,7 +25,7 @@ internal sealed class CleanerFilter(OffsetMap map, CleanedTransactions transacti
         bool isDiscardable = batch.IsControl ? transactions.PassControl(batch, out aborted) : transactions.Pass(batch);
 
         // A consumer that has read a transaction's records must also see its marker, so the marker is retained as long as a tombstone.
-        bool dropsRecords = isDiscardable && (!batch.IsControl || batch.DeleteHorizonMs <= nowMs);
+        bool dropsRecords = isDiscardable && (!batch.IsControl || IsPastHorizon(batch));
         bool keepsEmpty = IsLastOfProducer(batch) || batch.NextOffset == HighWatermark;
         return new RetentionDecision(dropsRecords, keepsEmpty, isDiscardable && batch.IsControl, aborted);
     }
@@ -36,11 +39,14 @@ internal sealed class CleanerFilter(OffsetMap map, CleanedTransactions transacti
         }
 
         return !record.IsKeyNull && record.Offset >= map.OffsetOf(record.Key)
-            && (!record.IsValueNull || batch.DeleteHorizonMs is not { } horizon || nowMs < horizon);
+            && (!record.IsValueNull || !IsPastHorizon(batch));
     }
 
     /// <summary>Whether the map covers a record. Only then are older records of its key removed, so that a tombstone can get a delete horizon.</summary>
     public bool IsSeen(scoped in Record record) => record.Offset <= map.LatestOffset;
+
+    private bool IsPastHorizon(in RecordBatch batch) =>
+        batch.DeleteHorizonMs is { } horizonMs && horizonMs <= now.NowFor(horizonMs - DeleteRetentionMs);
 
     // The batch header holds the producer's last sequence number. If the producer has no data batch, its last marker holds the epoch.
     private bool IsLastOfProducer(in RecordBatch batch) => batch.HasProducerId

@@ -61,7 +61,7 @@ public sealed class LogCleaner(
     }
 
     /// <summary>The dirty bytes of a log that could be cleaned.</summary>
-    public long CleanableBytes(PartitionLog log) => LogToClean.Of(log, context.RetentionClock.NowMs).CleanableBytes;
+    public long CleanableBytes(PartitionLog log) => LogToClean.Of(log, context.RetentionClock.Read()).CleanableBytes;
 
     /// <summary>
     /// Cleans a log immediately on the calling thread, regardless of its dirty ratio, so that a test need not wait. Returns whether the
@@ -77,7 +77,7 @@ public sealed class LogCleaner(
                 return false;
             }
 
-            dirty = LogToClean.Of(log, context.RetentionClock.NowMs);
+            dirty = LogToClean.Of(log, context.RetentionClock.Read());
             if (dirty.CleanableBytes == 0)
             {
                 return true;
@@ -207,7 +207,7 @@ public sealed class LogCleaner(
     {
         try
         {
-            return LogToClean.Of(log, context.RetentionClock.NowMs);
+            return LogToClean.Of(log, context.RetentionClock.Read());
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ObjectDisposedException)
         {

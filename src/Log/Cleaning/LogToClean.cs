@@ -9,7 +9,7 @@ namespace Compat.Log.Cleaning;
 /// </summary>
 internal sealed class LogToClean
 {
-    private LogToClean(PartitionLog log, long nowMs)
+    private LogToClean(PartitionLog log, RetentionTime now)
     {
         // Read the segments last, so that any later truncation is detected.
         Log = log;
@@ -18,7 +18,7 @@ internal sealed class LogToClean
         LogConfig config = Config = log.Config;
         SegmentList segments = Segments = log.Segments;
         FirstDirtyOffset = FirstDirtyOf(log);
-        CleanableCount = CountCleanable(log, segments, config, FirstDirtyOffset, nowMs);
+        CleanableCount = CountCleanable(log, segments, config, FirstDirtyOffset, now);
         long dirtySinceMs = long.MaxValue;
         for (int index = 0; index < CleanableCount; index++)
         {
@@ -28,7 +28,7 @@ internal sealed class LogToClean
             dirtySinceMs = isDirty ? Math.Min(dirtySinceMs, FirstTimestampOf(segments[index], config)) : dirtySinceMs;
         }
 
-        MaxDelayMs = dirtySinceMs == long.MaxValue ? 0 : Math.Max(0, nowMs - config.MaxCompactionLagMs - dirtySinceMs);
+        MaxDelayMs = dirtySinceMs == long.MaxValue ? 0 : Math.Max(0, now.NowFor(dirtySinceMs) - config.MaxCompactionLagMs - dirtySinceMs);
     }
 
     public PartitionLog Log { get; }
@@ -74,7 +74,7 @@ internal sealed class LogToClean
 
     /// <summary>Captures the state of a log.</summary>
     /// <exception cref="IOException">The device fails.</exception>
-    public static LogToClean Of(PartitionLog log, long nowMs) => new(log, nowMs);
+    public static LogToClean Of(PartitionLog log, RetentionTime now) => new(log, now);
 
     // A truncation or DeleteRecords may have invalidated the cleaned offset.
     private static long FirstDirtyOf(PartitionLog log)
@@ -83,13 +83,13 @@ internal sealed class LogToClean
         return log.CleanedOffset is { } cleaned && cleaned >= start && cleaned <= log.LogEndOffset ? cleaned : start;
     }
 
-    private static int CountCleanable(PartitionLog log, SegmentList segments, LogConfig config, long firstDirtyOffset, long nowMs)
+    private static int CountCleanable(PartitionLog log, SegmentList segments, LogConfig config, long firstDirtyOffset, RetentionTime now)
     {
         // Only stable records that consumers can already see may be cleaned.
         int count = Math.Min(segments.Count - 1, Math.Max(0, segments.FloorIndex(log.EndFor(FetchIsolation.TransactionCommitted))));
         for (int index = Math.Max(0, segments.FloorIndex(firstDirtyOffset)); config.MinCompactionLagMs > 0 && index < count; index++)
         {
-            if (segments[index].RetentionTimestamp > nowMs - config.MinCompactionLagMs)
+            if (now.AgeOf(segments[index].RetentionTimestamp) < config.MinCompactionLagMs)
             {
                 return index;
             }

@@ -17,7 +17,7 @@ internal static class ProducerReplay
     /// <param name="context">Supplies the clock and the producer expiration time.</param>
     public static void Load(ProducerStates producers, ProducerSnapshots snapshots, ReadOnlySpan<Segment> segments, long offset, LogContext context)
     {
-        snapshots.LoadInto(producers, offset, segments[0].BaseOffset, context.RetentionClock.NowMs, context.ProducerIdExpirationMs);
+        snapshots.LoadInto(producers, offset, segments[0].BaseOffset, context.RetentionClock.Read(), context.ProducerIdExpirationMs);
         for (int index = 0; index < segments.Length && segments[index].BaseOffset < offset && producers.EndOffset < offset; index++)
         {
             if (segments[index].Size > 0 && (index + 1 == segments.Length || segments[index + 1].BaseOffset > producers.EndOffset))

@@ -103,11 +103,11 @@ internal sealed class ProducerStates
     public void OnHighWatermark(long highWatermark) => _transactions.Forget(highWatermark);
 
     /// <summary>Removes the producers that have been idle for too long. A producer with an open transaction never expires.</summary>
-    public void RemoveExpired(long nowMs, long expirationMs)
+    public void RemoveExpired(RetentionTime now, long expirationMs)
     {
         foreach (ProducerState state in _producers.Values)
         {
-            if (IsExpired(state, nowMs, expirationMs))
+            if (IsExpired(state, now, expirationMs))
             {
                 _producers.Remove(state.ProducerId);
             }
@@ -165,12 +165,12 @@ internal sealed class ProducerStates
     }
 
     /// <summary>Replaces the state with a snapshot taken at an offset.</summary>
-    public void Load(IEnumerable<ProducerState> producers, long offset, long nowMs, long expirationMs)
+    public void Load(IEnumerable<ProducerState> producers, long offset, RetentionTime now, long expirationMs)
     {
         Reset(offset);
         foreach (ProducerState state in producers)
         {
-            if (!IsExpired(state, nowMs, expirationMs))
+            if (!IsExpired(state, now, expirationMs))
             {
                 Take(state);
             }
@@ -186,8 +186,8 @@ internal sealed class ProducerStates
         }
     }
 
-    private static bool IsExpired(ProducerState state, long nowMs, long expirationMs) =>
-        !state.IsInTransaction && nowMs - state.LastAppendMs >= expirationMs;
+    private static bool IsExpired(ProducerState state, RetentionTime now, long expirationMs) =>
+        !state.IsInTransaction && now.AgeOf(state.LastAppendMs) >= expirationMs;
 
     private EndedTransaction? ApplyData(in RecordBatchHeader header, long appendedMs)
     {

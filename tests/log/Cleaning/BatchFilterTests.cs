@@ -169,7 +169,7 @@ public class BatchFilterTests
     [Fact]
     public void A_marker_of_records_that_are_still_there_stays_without_a_horizon()
     {
-        _filter = new CleanerFilter(_map, _transactions, Now);
+        _filter = new CleanerFilter(_map, _transactions, new RetentionTime(Now));
         Assert.NotNull(Copy(CleanedTransactionsTests.Data(10, producerId: 7)));
 
         RecordBatch marker = CleanedTransactionsTests.Marker(12, producerId: 7, commit: true);
@@ -186,7 +186,7 @@ public class BatchFilterTests
 
     private RecordBatch? Copy(RecordBatch batch, long now = Now, long highWatermark = -1, Dictionary<long, LastRecord>? lastRecords = null)
     {
-        CleanerFilter filter = _filter ?? new CleanerFilter(_map, _transactions, now) { HighWatermark = highWatermark, LastRecords = lastRecords ?? [] };
+        CleanerFilter filter = _filter ?? new CleanerFilter(_map, _transactions, new RetentionTime(now)) { HighWatermark = highWatermark, LastRecords = lastRecords ?? [] };
         ArrayBufferWriter<byte> output = new();
         new BatchFilter(filter, Compression.DefaultMaxDecompressedBytes, NewHorizon).Copy(batch, filter.Decide(batch), output);
         return output.WrittenCount == 0 ? null : new RecordBatch(output.WrittenMemory);

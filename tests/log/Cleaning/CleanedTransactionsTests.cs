@@ -81,7 +81,7 @@ public class CleanedTransactionsTests
     {
         RecordBatch marker = Marker(1, producerId: 7, commit: true);
         System.Buffers.ArrayBufferWriter<byte> output = new();
-        new BatchFilter(new CleanerFilter(new OffsetMap(100, 1, 1, 1), _transactions, 0), 100, 0)
+        new BatchFilter(new CleanerFilter(new OffsetMap(100, 1, 1, 1), _transactions, new RetentionTime(0)), 100, 0)
             .Copy(marker, new RetentionDecision(DropsRecords: true, KeepsEmpty: true, false, null), output);
 
         Assert.True(_transactions.PassControl(new RecordBatch(output.WrittenMemory), out _));

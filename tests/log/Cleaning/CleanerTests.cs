@@ -374,7 +374,7 @@ public class CleanerTests
         fixture.Roll();
         fixture.Append(("a", "2"));
         fixture.Roll();
-        LogToClean dirty = LogToClean.Of(fixture.Log, fixture.NowMs);
+        LogToClean dirty = LogToClean.Of(fixture.Log, new RetentionTime(fixture.NowMs));
         fixture.Log.DeleteRecordsBefore(1);
         Assert.Equal(1, fixture.Log.DeleteOldSegments());
 
@@ -392,7 +392,7 @@ public class CleanerTests
         fixture.Append(("a", "1"));
         fixture.Append(("b", "cut off"));
         fixture.Roll();
-        LogToClean dirty = LogToClean.Of(fixture.Log, fixture.NowMs);
+        LogToClean dirty = LogToClean.Of(fixture.Log, new RetentionTime(fixture.NowMs));
         fixture.Storage.Before = (operation, path) =>
         {
             if (operation == StorageOperation.Write && path.EndsWith(".log.cleaned", StringComparison.Ordinal))
@@ -414,7 +414,7 @@ public class CleanerTests
         CleaningFixture fixture = new();
         fixture.Append(("a", "1"), ("a", "2"));
         fixture.Roll();
-        LogToClean dirty = LogToClean.Of(fixture.Log, fixture.NowMs);
+        LogToClean dirty = LogToClean.Of(fixture.Log, new RetentionTime(fixture.NowMs));
         fixture.Log.MoveAside("/data/topic-0.deleted");
 
         Assert.Throws<ObjectDisposedException>(() => fixture.Cleaner.Clean(dirty));

@@ -59,7 +59,7 @@ internal sealed class CleaningFixture
     public void Roll() => Log.Roll();
 
     /// <summary>Cleans what can be cleaned; false when nothing is due or the cleaning did not come to its end.</summary>
-    public bool Clean() => LogToClean.Of(Log, NowMs) is { IsDue: true } dirty && Cleaner.Clean(dirty);
+    public bool Clean() => LogToClean.Of(Log, new RetentionTime(NowMs)) is { IsDue: true } dirty && Cleaner.Clean(dirty);
 
     public bool RollAndClean()
     {

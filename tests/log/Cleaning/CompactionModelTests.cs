@@ -154,7 +154,7 @@ public class CompactionModelTests
 
             if (_fixture.Clean())
             {
-                Assert.Equal(LogToClean.Of(_fixture.Log, _fixture.NowMs).FirstUncleanableOffset, _fixture.Log.CleanedOffset);
+                Assert.Equal(LogToClean.Of(_fixture.Log, new RetentionTime(_fixture.NowMs)).FirstUncleanableOffset, _fixture.Log.CleanedOffset);
             }
 
             Verify(_fixture.Log, expected);
@@ -181,7 +181,7 @@ public class CompactionModelTests
             bool isDead = false;
             try
             {
-                if (LogToClean.Of(dying.Log, dying.NowMs) is { IsDue: true } dirty)
+                if (LogToClean.Of(dying.Log, new RetentionTime(dying.NowMs)) is { IsDue: true } dirty)
                 {
                     NewCleaner(dying, random).Clean(dirty);
                 }

@@ -65,7 +65,7 @@ public sealed class LogCleanerTests : IDisposable
 
         Assert.True(_manager.TryGet(First, out PartitionLog? again));
         Assert.Equal(2, again.CleanedOffset);
-        Assert.False(LogToClean.Of(again, _time.GetUtcNow().ToUnixTimeMilliseconds()).IsDue);
+        Assert.False(LogToClean.Of(again, new RetentionTime(_time.GetUtcNow().ToUnixTimeMilliseconds())).IsDue);
     }
 
     [Fact]

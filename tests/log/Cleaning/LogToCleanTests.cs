@@ -110,5 +110,5 @@ public class LogToCleanTests
         Assert.Equal(1, Look(fixture).FirstDirtyOffset);
     }
 
-    private static LogToClean Look(CleaningFixture fixture) => LogToClean.Of(fixture.Log, fixture.NowMs);
+    private static LogToClean Look(CleaningFixture fixture) => LogToClean.Of(fixture.Log, new RetentionTime(fixture.NowMs));
 }

@@ -476,7 +476,7 @@ public class TopicSettingsTests
     }
 
     private bool Clean() => _fixture.Log.Config.CleanupCompact
-        && LogToClean.Of(_fixture.Log, _fixture.NowMs) is { IsDue: true } dirty
+        && LogToClean.Of(_fixture.Log, new RetentionTime(_fixture.NowMs)) is { IsDue: true } dirty
         && new Cleaner(_fixture.Context, new CleanerLimits(1 << 20, 0.9, 4096, 4096), new CleanerPace(_fixture.Time), CancellationToken.None).Clean(dirty);
 
     /// <summary>Notes how much room is to be reserved for files that are opened.</summary>

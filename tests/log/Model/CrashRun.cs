@@ -236,7 +236,7 @@ internal sealed class CrashRun
         if (_config.CleanupCompact)
         {
             AdvanceHighWatermark();
-            if (LogToClean.Of(_log, NowMs) is { IsDue: true } dirty)
+            if (LogToClean.Of(_log, new RetentionTime(NowMs)) is { IsDue: true } dirty)
             {
                 _cleaner.Clean(dirty);
             }

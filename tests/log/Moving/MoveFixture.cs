@@ -80,7 +80,7 @@ internal sealed class MoveFixture
         LogConfig config = log.Config;
         log.Config = config with { CleanupCompact = true, CleanupDelete = false, MinCleanableDirtyRatio = 0 };
         new Cleaner(Context, new CleanerLimits(1 << 20, 0.9, 1000, 1000), new CleanerPace(Time), CancellationToken.None)
-            .Clean(LogToClean.Of(log, Time.GetUtcNow().ToUnixTimeMilliseconds()));
+            .Clean(LogToClean.Of(log, new RetentionTime(Time.GetUtcNow().ToUnixTimeMilliseconds())));
         log.Config = config;
     }
 

@@ -1,4 +1,5 @@
 using Compat.Coordination.Groups.Records;
+using Compat.Log;
 using Compat.Wire;
 
 namespace Compat.Coordination.Groups.Offsets;
@@ -18,7 +19,7 @@ internal sealed record CommittedOffset(
     /// Whether the retention has passed since the commit and since <paramref name="retentionStartMs"/>. The commit can be the later one, because consumers that
     /// assign their own partitions commit to an empty group. A commit of versions 2 to 4 sets its own expiry.
     /// </summary>
-    public bool HasExpired(long retentionStartMs, long retentionMs, long nowMs) => ExpireTimestampMs != OffsetCommitRecord.NoExpiry
-        ? nowMs >= ExpireTimestampMs
-        : nowMs - Math.Max(retentionStartMs, CommitTimestampMs) >= retentionMs;
+    public bool HasExpired(long retentionStartMs, long retentionMs, RetentionTime now) => ExpireTimestampMs != OffsetCommitRecord.NoExpiry
+        ? now.NowFor(CommitTimestampMs) >= ExpireTimestampMs
+        : now.AgeOf(Math.Max(retentionStartMs, CommitTimestampMs)) >= retentionMs;
 }

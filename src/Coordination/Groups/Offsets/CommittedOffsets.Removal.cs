@@ -1,6 +1,7 @@
 using Compat.Coordination.Groups.Common;
 using Compat.Coordination.Groups.Records;
 using Compat.Coordination.Runtime;
+using Compat.Log;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -43,7 +44,7 @@ internal sealed partial class CommittedOffsets
     /// <returns>True when the group has no offset left.</returns>
     public bool Expire(Group owner, long retentionStartMs, Turn turn)
     {
-        long now = turn.RetentionNowMs;
+        RetentionTime now = turn.RetentionNow;
         IEnumerable<OffsetKey> expired =
             from entry in _offsets.OfGroup(owner.GroupId)
             where entry.Offset.HasExpired(retentionStartMs, retentionMs, now) && !_transactions.Contains(entry.Key)
