@@ -415,6 +415,22 @@ public class LogManagerTests
         Assert.InRange(storage.Changes - before, 1, 50);
     }
 
+    [Fact]
+    public void LoadLogs_warns_of_unknown_folders_but_not_of_those_of_other_brokers_or_the_file_system()
+    {
+        Open(directories: ["/data/1"]).Dispose();
+        _storage.CreateDirectory("/data/lost+found");
+        _storage.CreateDirectory("/data/photos");
+        var logger = new ListLogger();
+        using LogManager manager = LogManager.Open(
+            new LogContext(_storage, _time, new Random(3), logger),
+            new LogManagerOptions { LogDirs = ["/data"], ClusterId = "cluster", NodeId = 1 });
+
+        manager.LoadLogs(_ => LogConfig.Default);
+
+        Assert.StartsWith("Ignoring photos", Assert.Single(logger.Lines), StringComparison.Ordinal);
+    }
+
     private string? DeletedDirectory() =>
         _storage.List("/data").Select(entry => $"/data/{entry.Name}").FirstOrDefault(path => path.EndsWith("-delete", StringComparison.Ordinal));
 

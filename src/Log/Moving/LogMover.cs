@@ -304,7 +304,13 @@ public sealed class LogMover
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ObjectDisposedException)
         {
             isOver = true;
-            LogMessages.MoveFailed(_context.Logger, move.TopicPartition, move.Target.Path, exception);
+
+            // Deleting the topic cancels its move and removes the files under this step.
+            if (!move.IsCancelled)
+            {
+                LogMessages.MoveFailed(_context.Logger, move.TopicPartition, move.Target.Path, exception);
+            }
+
             EndMove(move);
         }
 

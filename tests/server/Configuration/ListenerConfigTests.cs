@@ -122,6 +122,15 @@ public class ListenerConfigTests
         Assert.Equal("listener.security.protocol.map", Assert.Throws<ConfigException>(() => TestConfig.Load("listener.security.protocol.map=" + map)).Name);
 
     [Fact]
+    public void The_IPv4_wildcard_binds_both_families_unless_an_IPv6_listener_shares_its_port()
+    {
+        var wildcard = new ListenerEndpoint("A", default, "0.0.0.0", 9092);
+
+        Assert.Equal([IPAddress.IPv6Any], wildcard.BindAddressesAmong([wildcard, new("B", default, "::1", 9093)]));
+        Assert.Equal([IPAddress.Any], wildcard.BindAddressesAmong([wildcard, new("B", default, "::1", 9092)]));
+    }
+
+    [Fact]
     public void Localhost_means_both_loopback_addresses_and_no_host_every_address()
     {
         Assert.Equal([IPAddress.Loopback, IPAddress.IPv6Loopback], new ListenerEndpoint("A", default, "localhost", 0).BindAddresses);

@@ -44,6 +44,30 @@ public class WallClockTests
         });
     }
 
+    [Fact]
+    public async Task Records_offsets_and_transactional_ids_from_after_a_sleep_expire_on_time()
+    {
+        await using MemoryBroker broker = await StartAsync("connections.max.idle.ms=86400000");
+        Jump(broker, TimeSpan.FromHours(10));
+        using TestClient client = await broker.ConnectAsync();
+        JoinGroupResponse member = await PrepareAsync(broker, client);
+
+        broker.Time.Advance(TimeSpan.FromMinutes(31));
+
+        // Less than an hour passes in all, so the jump is never accepted.
+        DateTimeOffset limit = broker.Time.GetUtcNow().AddMinutes(25);
+        string[] expected = ["a record was deleted", "a group that rests has lost its offset", "a transactional id was forgotten"];
+        await Eventually.True(async () =>
+        {
+            if (broker.Time.GetUtcNow() < limit)
+            {
+                broker.Time.Advance(TimeSpan.FromSeconds(1));
+            }
+
+            return !expected.Except(await FindWrongsAsync(broker, client, member)).Any();
+        });
+    }
+
     private static Task<MemoryBroker> StartAsync(params string[] more) => MemoryBroker.StartAsync(
     [
         "log.retention.minutes=30", "log.retention.check.interval.ms=1000", "log.initial.task.delay.ms=1000",
@@ -63,7 +87,7 @@ public class WallClockTests
         Assert.Equal(ErrorCode.None, (await client.AskAsync<InitProducerIdRequest, InitProducerIdResponse>(init, 4)).ErrorCode);
         using (var builder = new RecordBatchBuilder())
         {
-            builder.Append(broker.Time.GetUtcNow().ToUnixTimeMilliseconds(), null, "young"u8.ToArray());
+            builder.Append(broker.Clock.GetUtcNow().ToUnixTimeMilliseconds(), null, "young"u8.ToArray());
             Assert.Equal(ErrorCode.None, Orders(broker).AppendAsLeader(builder.Build(), 1, Compat.Log.AppendOrigin.Client).ErrorCode);
         }
 

@@ -1,4 +1,5 @@
 using Compat.Log.Timing;
+using Compat.Platform;
 using Compat.Wire;
 using Microsoft.Extensions.Logging;
 
@@ -21,6 +22,7 @@ public sealed partial class SharePartition : IDisposable
     private readonly CancellationTokenSource _stopped = new();
     private readonly Alarm _alarm;
     private readonly long _startedAt;
+    private RepeatedFailure? _backgroundFailure;
     private InFlightRecords? _records;
     private DeliveryJournal? _journal;
     private int _stateEpoch;
@@ -303,7 +305,8 @@ public sealed partial class SharePartition : IDisposable
         }
         catch (Exception exception)
         {
-            if (!_stopped.IsCancellationRequested)
+            _backgroundFailure ??= new RepeatedFailure(_environment.Time);
+            if (!_stopped.IsCancellationRequested && _backgroundFailure.ShouldLog(exception.Message))
             {
                 LogRetrying(_environment.Logger, Id, exception);
             }

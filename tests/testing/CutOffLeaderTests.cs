@@ -1,0 +1,46 @@
+using Compat.Testing.Tests.Clients;
+using Confluent.Kafka;
+
+namespace Compat.Testing.Tests;
+
+public class CutOffLeaderTests
+{
+    [Fact]
+    public async Task Clients_of_a_cut_off_leader_and_coordinator_move_to_its_successor()
+    {
+        await using TestKafka kafka = await TestKafka.StartAsync(new TestKafkaOptions
+        {
+            Brokers = 3,
+            Settings = new Dictionary<string, string>
+            {
+                ["broker.session.timeout.ms"] = "3000",
+                ["broker.heartbeat.interval.ms"] = "300",
+                ["offsets.topic.num.partitions"] = "1",
+            },
+        });
+        await kafka.CreateTopicAsync("orders");
+        await kafka.ProduceAsync("orders", "1", "before");
+        using IConsumer<string, string> consumer = kafka.CreateConsumer("billing");
+        consumer.Subscribe("orders");
+        consumer.Commit(consumer.Take());
+        KafkaBroker former = kafka.LeaderOf("__consumer_offsets");
+        await kafka.MoveLeaderAsync("orders", 0, former);
+        using IProducer<string, string> producer = kafka.CreateProducer(config =>
+        {
+            config.BootstrapServers = former.Address;
+            config.EnableIdempotence = false;
+            config.Acks = Acks.Leader;
+        });
+        await producer.ProduceAsync("orders", new() { Value = "connected" });
+        Assert.Equal("connected", consumer.Take().Message.Value);
+
+        former.Isolate();
+
+        // The former leader commits nothing, so a record arrives only after both clients have left it.
+        await Eventually.True(() =>
+        {
+            producer.Produce("orders", new() { Value = "after" });
+            return consumer.Consume(TimeSpan.FromMilliseconds(100))?.Message.Value == "after";
+        });
+    }
+}
