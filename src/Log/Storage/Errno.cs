@@ -22,8 +22,9 @@ internal static class Errno
     public static int Of(int result) => result == 0 ? 0 : Marshal.GetLastPInvokeError();
 
     /// <summary>Whether the kernel or the file system lacks the call.</summary>
-    public static bool IsUnsupported(int error) =>
-        OperatingSystem.IsMacOS() ? error is InvalidArgument or MacNotSupported : error is InvalidArgument or NotImplemented or NotSupported;
+    public static bool IsUnsupported(int error) => OperatingSystem.IsMacOS()
+        ? error is InvalidArgument or MacNotSupported
+        : error is InvalidArgument or NotImplemented or NotSupported;
 
     /// <summary>Whether a directory could not be deleted because a file in it is still open, or was just created.</summary>
     public static bool IsDirectoryInUse(int error) => error == Busy || error == (OperatingSystem.IsMacOS() ? MacNotEmpty : NotEmpty);

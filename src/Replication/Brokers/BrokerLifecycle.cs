@@ -60,6 +60,9 @@ public sealed partial class BrokerLifecycle(
     /// <summary>Whether this node cannot follow the metadata because its disk is full. The broker then asks to be fenced.</summary>
     public Func<bool> IsSuspended { get; init; } = () => false;
 
+    /// <summary>Whether the active controller is another process with this node's id. No registration can reach it then.</summary>
+    public Func<bool> HasControllerWithSameId { get; init; } = () => false;
+
     /// <summary>
     /// True while this node is suspended and a controller has fenced it. The cluster continues without it, so its answers would be out of date.
     /// Without a controller, as when all disks are full, the broker keeps serving reads.
@@ -75,7 +78,7 @@ public sealed partial class BrokerLifecycle(
     /// <summary>True once a controller has unfenced this process. Before that it leads nothing.</summary>
     public bool IsAdmitted => _serving.Task.IsCompletedSuccessfully;
 
-    /// <summary>A message for the user while the controller refuses this broker's id as a duplicate; otherwise null.</summary>
+    /// <summary>A message for the user while another running node has this broker's id; otherwise null.</summary>
     public string? IdConflict => _idConflict;
 
     /// <summary>Whether a controller has been told that a log directory failed.</summary>
@@ -174,7 +177,8 @@ public sealed partial class BrokerLifecycle(
         using PeerResult<BrokerRegistrationResponse> answer = await controller.SendAsync(
             PeerRequest.Of(Registration(), options.HeartbeatInterval), stopping).ConfigureAwait(false);
         ErrorCode? error = answer.IsAnswered ? answer.Response.ErrorCode : null;
-        _idConflict = error == ErrorCode.DuplicateBrokerRegistration ? DescribeIdConflict() : null;
+        bool isIdTaken = error == ErrorCode.DuplicateBrokerRegistration || (error != ErrorCode.None && HasControllerWithSameId());
+        _idConflict = isIdTaken ? DescribeIdConflict() : null;
         switch (error)
         {
             case ErrorCode.None:
@@ -197,7 +201,7 @@ public sealed partial class BrokerLifecycle(
     {
         BrokerRegistration? other = Volatile.Read(ref _image).Cluster.Brokers.GetValueOrDefault(options.BrokerId);
         string address = other is { Endpoints: [var first, ..] } ? $" at {first.Host}:{first.Port}" : "";
-        return $"node.id={options.BrokerId} is in use by another broker{address}; give each node its own id, or stop the other broker";
+        return $"node.id={options.BrokerId} is in use by another node{address}; give each node its own id, or stop the other node";
     }
 
     private void Refuse(string reason) =>
@@ -246,11 +250,8 @@ public sealed partial class BrokerLifecycle(
 
     private TimeSpan Failed(string what, ErrorCode? error, string? reason)
     {
-        string failure = reason ?? "no response";
-        if (error is { } code)
-        {
-            failure = IdConflict ?? $"the controller returned {code}";
-        }
+        string cause = error is { } code ? $"the controller returned {code}" : reason ?? "no response";
+        string failure = IdConflict ?? cause;
         TimeSpan grace = error is null or ErrorCode.NotController ? ElectionGrace : RefusalGrace;
         if (_failure.ShouldLog(failure, grace))
         {

@@ -122,6 +122,6 @@ public sealed partial class ControllerRegistrar(
     [LoggerMessage(Level = LogLevel.Warning, Message = "Controller {NodeId} could not register: {Error} {Reason}")]
     private partial void LogRefused(int nodeId, ErrorCode error, string? reason);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Another controller has registered with node.id={NodeId}; give each node its own id")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Another controller registered with node.id={NodeId}; give each node its own id")]
     private partial void LogReplaced(int nodeId);
 }

@@ -50,6 +50,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
     // The connection of the in-flight fetch, or null.
     private IPeerConnection? _asked;
     private int _failures;
+    private bool _hasFetched;
 
     public LeaderFetcher(FetcherEnvironment environment, int leaderId, FollowerPace pace)
     {
@@ -165,6 +166,11 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
             _silence.OnSilence();
         }
         Partitions.OnFailure();
+        if (_hasFetched && _failures == 0)
+        {
+            // A failover ends this fetcher before its warning is due, and the log should still show the cause.
+            LogInterrupted(_leaderId, answer.Reason!);
+        }
         await BackOffAsync(answer.Reason!, cancellation).ConfigureAwait(false);
     }
 
@@ -306,6 +312,7 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
             LogReachable(_leaderId);
         }
         _failures = 0;
+        _hasFetched = true;
     }
 
     private Task BackOffAsync(string reason, CancellationToken cancellation)
@@ -325,6 +332,9 @@ internal sealed partial class LeaderFetcher : IPeerObserver, IAsyncDisposable
             ? $"{refusal}. That address may be a controller listener; check advertised.listeners of broker {_leaderId}"
             : refusal;
     }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Fetching from broker {Leader} was interrupted: {Reason}")]
+    private partial void LogInterrupted(int leader, string reason);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Fetching from broker {Leader} fails: {Reason}")]
     private partial void LogUnreachable(int leader, string reason);

@@ -232,7 +232,11 @@ public sealed partial class KRaftQuorum
         Step(core => core.Flushed(end, Now));
     }
 
-    private void OnAnswer(int from, long correlationId, QuorumReply answer) => Step(core => core.Receive(from, correlationId, answer, Now));
+    private void OnAnswer(int from, long correlationId, QuorumReply answer) => Step(core =>
+    {
+        core.Receive(from, correlationId, answer, Now);
+        NoteReportedLeader(answer.Leader);
+    });
 
     private void OnFailure(int nodeId, long correlationId, RequestFailure failure) => Step(core => core.Fail(nodeId, correlationId, failure, Now));
 

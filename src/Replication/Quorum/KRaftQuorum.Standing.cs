@@ -1,3 +1,4 @@
+using Compat.Replication.Metadata;
 using Compat.Replication.Quorum.Core;
 
 namespace Compat.Replication.Quorum;
@@ -11,7 +12,23 @@ public readonly record struct QuorumStanding(string State, int VotedFor, long Lo
 /// <summary>This node's state, for metrics and health checks.</summary>
 public sealed partial class KRaftQuorum
 {
+    // Longer than the pause between two rounds of PreVotes.
+    private const int LeaderReportLifetimeMs = 4_000;
+
     private long _confirmations;
+    private long _ownIdReportedUntilMs = long.MinValue;
+
+    /// <summary>Whether other nodes report a leader with this node's id, which is then another process.</summary>
+    public bool HasLeaderWithSameId
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return !_core.IsLeader && Now.ElapsedMs < _ownIdReportedUntilMs;
+            }
+        }
+    }
 
     /// <summary>This node's contact with the quorum.</summary>
     public QuorumContact Contact
@@ -45,6 +62,16 @@ public sealed partial class KRaftQuorum
                 return new QuorumStanding(state, _core.State.VotedFor.Id, _core.Log.EndOffset);
             }
         }
+    }
+
+    private void NoteReportedLeader(LeaderAndEpoch leader)
+    {
+        if (!leader.HasLeader)
+        {
+            return;
+        }
+        bool isAnotherProcess = leader.IsLeader(NodeId) && _core.State is not (LeaderState or ResignedState);
+        _ownIdReportedUntilMs = isAnotherProcess ? Now.ElapsedMs + LeaderReportLifetimeMs : long.MinValue;
     }
 
     private void PublishCurrentUntil()

@@ -40,7 +40,7 @@ public sealed class ConflictTests
     [Fact]
     public async Task A_broker_with_a_duplicate_id_names_the_other_broker_once_and_in_its_start_error()
     {
-        const string Expected = "node.id=1 is in use by another broker at host1:9092";
+        const string Expected = "node.id=1 is in use by another node at host1:9092";
         var logger = new ListLogger<BrokerLifecycle>();
         var controller = new ScriptedController { OnRegistration = () => new() { ErrorCode = ErrorCode.DuplicateBrokerRegistration } };
         var options = new BrokerLifecycleOptions { BrokerId = 1, ClusterId = "c", IncarnationId = Id(5), Endpoints = [], Directories = [] };

@@ -47,12 +47,13 @@ public class WallClockTests
     [Fact]
     public async Task Records_offsets_and_transactional_ids_from_after_a_sleep_expire_on_time()
     {
-        await using MemoryBroker broker = await StartAsync("connections.max.idle.ms=86400000");
+        await using MemoryBroker broker = await StartAsync();
         Jump(broker, TimeSpan.FromHours(10));
         using TestClient client = await broker.ConnectAsync();
         JoinGroupResponse member = await PrepareAsync(broker, client);
 
         broker.Time.Advance(TimeSpan.FromMinutes(31));
+        using TestClient reconnected = await broker.ConnectAsync();
 
         // Less than an hour passes in all, so the jump is never accepted.
         DateTimeOffset limit = broker.Time.GetUtcNow().AddMinutes(25);
@@ -64,7 +65,7 @@ public class WallClockTests
                 broker.Time.Advance(TimeSpan.FromSeconds(1));
             }
 
-            return !expected.Except(await FindWrongsAsync(broker, client, member)).Any();
+            return !expected.Except(await FindWrongsAsync(broker, reconnected, member)).Any();
         });
     }
 

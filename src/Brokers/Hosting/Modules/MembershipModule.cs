@@ -40,6 +40,7 @@ internal sealed class MembershipModule
         {
             CordonedDirectories = () => storage.Logs.Directories.Where(directory => directory.IsCordoned).Select(directory => directory.DirectoryId),
             IsSuspended = () => metadata.Quorum.IsSuspended,
+            HasControllerWithSameId = () => metadata.Quorum.HasLeaderWithSameId,
         };
         metadata.LeaderChanged += OnLeaderChange;
     }
