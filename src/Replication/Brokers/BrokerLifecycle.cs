@@ -28,6 +28,10 @@ public sealed partial class BrokerLifecycle(
     private static TimeSpan FirstRetry => TimeSpan.FromMilliseconds(20);
     private static TimeSpan ShutdownPoll => TimeSpan.FromMilliseconds(50);
 
+    // Requests fail during every election, so only a longer failure is logged. A controller's refusal is logged sooner.
+    private static TimeSpan ElectionGrace => TimeSpan.FromSeconds(5);
+    private static TimeSpan RefusalGrace => TimeSpan.FromSeconds(1);
+
     /// <summary>
     /// How long a broker stays listed after its partitions have other leaders. Clients that still send to it learn the new leader, even after librdkafka's pause of up to
     /// 100 ms. A client whose metadata response no longer lists the old leader forgets the partition, and retries after up to a second.
@@ -37,8 +41,9 @@ public sealed partial class BrokerLifecycle(
     private readonly RequestLoop _loop = new(time);
     private readonly TaskCompletionSource _serving = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly RepeatedFailure _failure = new(time);
     private int _failures;
-    private string? _failure;
+    private volatile string? _idConflict;
     private MetadataImage _image = MetadataImage.Empty;
     private long _brokerEpoch = -1;
     private volatile bool _isRegistered;
@@ -55,6 +60,9 @@ public sealed partial class BrokerLifecycle(
     /// <summary>Whether this node cannot follow the metadata because its disk is full. The broker then asks to be fenced.</summary>
     public Func<bool> IsSuspended { get; init; } = () => false;
 
+    /// <summary>Whether the active controller is another process with this node's id. No registration can reach it then.</summary>
+    public Func<bool> HasControllerWithSameId { get; init; } = () => false;
+
     /// <summary>
     /// True while this node is suspended and a controller has fenced it. The cluster continues without it, so its answers would be out of date.
     /// Without a controller, as when all disks are full, the broker keeps serving reads.
@@ -69,6 +77,9 @@ public sealed partial class BrokerLifecycle(
 
     /// <summary>True once a controller has unfenced this process. Before that it leads nothing.</summary>
     public bool IsAdmitted => _serving.Task.IsCompletedSuccessfully;
+
+    /// <summary>A message for the user while another running node has this broker's id; otherwise null.</summary>
+    public string? IdConflict => _idConflict;
 
     /// <summary>Whether a controller has been told that a log directory failed.</summary>
     public bool HasReported(Uuid directoryId) => _reported.Contains(directoryId);
@@ -93,6 +104,10 @@ public sealed partial class BrokerLifecycle(
             catch (TimeoutException) when (isBusy?.Invoke() == true || hadImage != HasImage)
             {
                 // The time restarts: no controller unfences a broker that has not opened its logs.
+            }
+            catch (TimeoutException e) when (IdConflict is { } conflict)
+            {
+                throw new BrokerRegistrationException(conflict, e);
             }
             catch (TimeoutException e)
             {
@@ -162,6 +177,8 @@ public sealed partial class BrokerLifecycle(
         using PeerResult<BrokerRegistrationResponse> answer = await controller.SendAsync(
             PeerRequest.Of(Registration(), options.HeartbeatInterval), stopping).ConfigureAwait(false);
         ErrorCode? error = answer.IsAnswered ? answer.Response.ErrorCode : null;
+        bool isIdTaken = error == ErrorCode.DuplicateBrokerRegistration || (error != ErrorCode.None && HasControllerWithSameId());
+        _idConflict = isIdTaken ? DescribeIdConflict() : null;
         switch (error)
         {
             case ErrorCode.None:
@@ -178,6 +195,13 @@ public sealed partial class BrokerLifecycle(
                 break;
         }
         return Failed("register", error, answer.Reason);
+    }
+
+    private string DescribeIdConflict()
+    {
+        BrokerRegistration? other = Volatile.Read(ref _image).Cluster.Brokers.GetValueOrDefault(options.BrokerId);
+        string address = other is { Endpoints: [var first, ..] } ? $" at {first.Host}:{first.Port}" : "";
+        return $"node.id={options.BrokerId} is in use by another node{address}; give each node its own id, or stop the other node";
     }
 
     private void Refuse(string reason) =>
@@ -220,22 +244,21 @@ public sealed partial class BrokerLifecycle(
     private TimeSpan Succeeded(TimeSpan pause)
     {
         _failures = 0;
-        _failure = null;
+        _failure.End();
         return pause;
     }
 
     private TimeSpan Failed(string what, ErrorCode? error, string? reason)
     {
-        var retries = new Backoff(FirstRetry, options.HeartbeatInterval);
-        TimeSpan pause = retries.After(++_failures);
-        string failure = error is { } code ? $"the controller returned {code}" : reason ?? "no response";
-        // A failure may last for hours, so it is logged once.
-        if (retries.After(_failures + 1) == retries.Longest && failure != _failure)
+        string cause = error is { } code ? $"the controller returned {code}" : reason ?? "no response";
+        string failure = IdConflict ?? cause;
+        TimeSpan grace = error is null or ErrorCode.NotController ? ElectionGrace : RefusalGrace;
+        if (_failure.ShouldLog(failure, grace))
         {
-            _failure = failure;
             LogFailed(options.BrokerId, what, failure);
         }
-        return pause;
+        _failures++;
+        return new Backoff(FirstRetry, options.HeartbeatInterval).After(_failures);
     }
 
     private BrokerRegistrationRequest Registration() => new()
