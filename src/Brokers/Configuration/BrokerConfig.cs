@@ -145,6 +145,9 @@ public sealed class BrokerConfig
     /// <summary>One warning for each name that matches no setting or no listener.</summary>
     public IReadOnlyList<string> Warnings => [.. _static.Warnings, .. ListenerPrefixes.FindUnused(_static, Listeners)];
 
+    /// <summary>Names the ports that are open to all; null if there are none, or if a container's network limits access.</summary>
+    public string? OpenPortsWarning => _static.IsContainer ? null : OpenPorts.Describe(this);
+
     /// <summary>The startup values by name, including this broker's own defaults.</summary>
     public IReadOnlyDictionary<string, string> Static => _static.Values;
 

@@ -208,12 +208,17 @@ public sealed partial class Broker : IAsyncDisposable
     /// <summary>Creates the request handlers in the background. The first request does that otherwise.</summary>
     internal void PrepareHandlers() => _ = Task.Run(() => _handlers?.All);
 
-    /// <summary>Logs the warnings about unknown settings. If several brokers share their settings, call it on only one.</summary>
+    /// <summary>Logs the unknown settings and open ports. If several brokers share their settings, call it on only one.</summary>
     public void WarnOfUnknownSettings()
     {
         foreach (string warning in Config.Warnings)
         {
             LogWarning(_logger, warning);
+        }
+
+        if (Config.OpenPortsWarning is { } open)
+        {
+            LogWarning(_logger, open);
         }
     }
 

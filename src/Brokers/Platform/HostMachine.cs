@@ -77,16 +77,18 @@ public static class HostMachine
     public static string? FindName()
     {
         string name = Dns.GetHostName();
-        try
-        {
-            // /etc/hosts may list the name as an alias of localhost, which is then the canonical name.
-            string canonical = Dns.GetHostEntry(name).HostName;
-            return !IsLocalhost(canonical) ? canonical : !IsLocalhost(name) ? name : null;
-        }
-        catch (SocketException)
+        if (LimitedLookup.Run(() => Dns.GetHostEntry(name), LimitedLookup.Long) is not { } entry)
         {
             return null;
         }
+
+        // /etc/hosts may list the name as an alias of localhost, which is then the canonical name.
+        if (!IsLocalhost(entry.HostName))
+        {
+            return entry.HostName;
+        }
+
+        return IsLocalhost(name) ? null : name;
 
         static bool IsLocalhost(string name) => name.Split('.')[0].Equals("localhost", StringComparison.OrdinalIgnoreCase);
     }
@@ -96,15 +98,10 @@ public static class HostMachine
     {
         string name = Dns.GetHostName();
         HashSet<string> names = new(StringComparer.OrdinalIgnoreCase) { "localhost", "host.docker.internal", "127.0.0.1", "::1", name };
-        try
+        if (LimitedLookup.Run(() => Dns.GetHostEntry(name), LimitedLookup.Short) is { } entry)
         {
-            IPHostEntry entry = Dns.GetHostEntry(name);
             names.Add(entry.HostName);
             names.UnionWith(entry.AddressList.Where(address => address.AddressFamily == AddressFamily.InterNetwork || address.ScopeId == 0).Select(address => address.ToString()));
-        }
-        catch (SocketException)
-        {
-            // The host name does not resolve.
         }
 
         return names;

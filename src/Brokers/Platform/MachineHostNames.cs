@@ -7,17 +7,7 @@ namespace Compat.Brokers.Platform;
 public sealed class MachineHostNames : IHostNames
 {
     /// <inheritdoc/>
-    public IReadOnlyList<IPAddress> Resolve(string host)
-    {
-        try
-        {
-            return Dns.GetHostAddresses(host);
-        }
-        catch (Exception e) when (e is SocketException or ArgumentException)
-        {
-            return [];
-        }
-    }
+    public IReadOnlyList<IPAddress> Resolve(string host) => LimitedLookup.Run(() => Dns.GetHostAddresses(host), LimitedLookup.Long) ?? [];
 
     /// <inheritdoc/>
     public bool IsLocal(IPAddress address)

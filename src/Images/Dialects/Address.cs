@@ -1,3 +1,5 @@
+using Compat.Brokers.Configuration.Sources;
+
 namespace Compat.Images.Dialects;
 
 /// <summary>An entry of a list of listeners. Its parts stay text, because the broker validates them.</summary>
@@ -28,11 +30,20 @@ internal sealed record Address(string Name, string Host, string Port)
     public static Address[] ListIn(Translation translation, string setting) => Array.ConvertAll(translation.ListOf(setting), entry => Parse(entry));
 
     /// <summary>The listeners that the broker will have.</summary>
-    public static Address[] ListenersOf(Translation translation) =>
-        ListIn(translation, "listeners") is [_, ..] listeners ? listeners
-        : translation.IsFromVariable("advertised.listeners") && ListIn(translation, "advertised.listeners") is [_, ..] advertised
-            ? Array.ConvertAll(advertised, address => address with { Host = "" })
-        : [new Address(Plaintext, translation.IsContainer ? "" : "localhost", KafkaPort)];
+    public static Address[] ListenersOf(Translation translation)
+    {
+        if (ListIn(translation, "listeners") is [_, ..] listeners)
+        {
+            return listeners;
+        }
+
+        if (translation.IsFromVariable("advertised.listeners") && ListIn(translation, "advertised.listeners") is [_, ..] advertised)
+        {
+            return [.. advertised.Select(each => each with { Host = ImpliedListeners.HostToBind(each.Host, translation.IsContainer) })];
+        }
+
+        return [new Address(Plaintext, translation.IsContainer ? "" : "localhost", KafkaPort)];
+    }
 
     public override string ToString() => $"{Name}://{HostAndPort}";
 }

@@ -1,4 +1,5 @@
 using Compat.Brokers.Configuration;
+using Compat.Brokers.Configuration.Sources;
 
 namespace Compat.Images.Dialects;
 
@@ -49,8 +50,15 @@ internal static class Apache
             && voters.FirstOrDefault(voter => voter.StartsWith($"{id}@", StringComparison.Ordinal)) is { } own
             && Address.Parse(own).Port is var port && listeners.All(listener => listener.Port != port))
         {
+            string host = listeners[0].Host;
+            if (translation.Find("listeners") is null && translation.IsFromVariable("advertised.listeners"))
+            {
+                // The other nodes dial the voter's address, even if the first listener is only for local clients.
+                host = ImpliedListeners.HostToBind(Address.Parse(own.Split('@')[1]).Host, translation.IsContainer);
+            }
+
             IEnumerable<Address> others = roles is ["controller"] && translation.Find("listeners") is null ? [] : listeners;
-            translation.Replace("listeners", string.Join(',', others.Append(new Address(name, listeners[0].Host, port))), "from controller.quorum.voters");
+            translation.Replace("listeners", string.Join(',', others.Append(new Address(name, host, port))), "from controller.quorum.voters");
         }
     }
 

@@ -25,7 +25,10 @@ internal static class LegacyAddresses
         }
         else if ((boundPort ?? boundHost ?? (isAdvertised ? null : host ?? port)) is { } source)
         {
-            translation.Default("listeners", $"{new Address(Address.Plaintext, boundHost?.Value ?? "", boundPort?.Value ?? Address.KafkaPort)}", $"from {source.Name}, {source.Origin}");
+            string told = Address.ListIn(translation, "advertised.listeners").FirstOrDefault()?.Host ?? host?.Value ?? "";
+            string bound = boundHost?.Value ?? ImpliedListeners.HostToBind(told, translation.IsContainer);
+            var listener = new Address(Address.Plaintext, bound, boundPort?.Value ?? Address.KafkaPort);
+            translation.Default("listeners", $"{listener}", $"from {source.Name}, {source.Origin}");
         }
 
         if (isAdvertised || Address.ListenersOf(translation).FirstOrDefault(listener => listener.Name == Address.Plaintext) is not { } plain)

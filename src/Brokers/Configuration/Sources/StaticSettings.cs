@@ -15,6 +15,9 @@ internal sealed record StaticSettings(
     /// <summary>Whether zookeeper.connect is set and no KRaft setting is.</summary>
     public bool UsesZooKeeper { get; private init; }
 
+    /// <summary>Whether the broker runs in a container.</summary>
+    public bool IsContainer { get; private init; }
+
     /// <summary>The result of the discovery; null before it has run, and without ZooKeeper.</summary>
     public DiscoveredQuorum? Discovered { get; private init; }
 
@@ -48,10 +51,14 @@ internal sealed record StaticSettings(
         }
 
         AddNodeId(given, values, profile);
-        AddListeners(given, values, profile);
+        AddListeners(given, values, profile, inputs.Host.IsContainer);
         AddReplicationFactor(values, profile);
         RemoveDefaultRegistry(given, values, profile);
-        return new StaticSettings(values, profile, SettingOrigins.Of(given.Values, profile), warnings) { UsesZooKeeper = usesZooKeeper };
+        return new StaticSettings(values, profile, SettingOrigins.Of(given.Values, profile), warnings)
+        {
+            UsesZooKeeper = usesZooKeeper,
+            IsContainer = inputs.Host.IsContainer,
+        };
     }
 
     /// <summary>The settings with the ids and controllers that a discovery has found.</summary>
@@ -136,20 +143,17 @@ internal sealed record StaticSettings(
         }
     }
 
-    /// <summary>
-    /// If only advertised.listeners is set, the broker binds all addresses. It uses the advertised ports if they come from the
-    /// environment, like Apache Kafka's image, and otherwise 9092, like Apache Kafka.
-    /// </summary>
-    private static void AddListeners(Dictionary<string, ConfigAssignment> given, Dictionary<string, string> values, HashSet<string> profile)
+    /// <summary>If only advertised.listeners is set, the listeners follow from it.</summary>
+    private static void AddListeners(
+        Dictionary<string, ConfigAssignment> given, Dictionary<string, string> values, HashSet<string> profile, bool isContainer)
     {
         if (!profile.Contains("listeners") || !given.TryGetValue("advertised.listeners", out ConfigAssignment? advertised))
         {
             return;
         }
 
-        values["listeners"] = advertised.Origin.StartsWith("environment", StringComparison.Ordinal)
-            ? string.Join(',', ConfigText.SplitList(advertised.Value).Select(WithoutHost))
-            : BrokerDefaults.KafkaListeners;
+        bool isFromEnvironment = advertised.Origin.StartsWith("environment", StringComparison.Ordinal);
+        values["listeners"] = ImpliedListeners.For(advertised.Value, isFromEnvironment, isContainer);
         given["listeners"] = advertised with { Name = "listeners", Value = values["listeners"], Origin = $"from advertised.listeners, {advertised.Origin}" };
     }
 
@@ -174,12 +178,5 @@ internal sealed record StaticSettings(
         {
             values.Remove(BrokerDefaults.RegistrySetting);
         }
-    }
-
-    private static string WithoutHost(string entry)
-    {
-        int scheme = entry.IndexOf("://", StringComparison.Ordinal);
-        int colon = entry.LastIndexOf(':');
-        return scheme < 0 || colon < scheme + 3 ? entry : entry[..(scheme + 3)] + entry[colon..];
     }
 }
