@@ -23,14 +23,14 @@ COPY global.json Directory.Build.props Directory.Packages.props .editorconfig ./
 COPY src/ src/
 # PublishAot stands in the server's project file: on the command line it would reach the source generator and break it.
 RUN dotnet publish src/Server --configuration Release --output /app --runtime "linux-$(echo "$TARGETARCH" | sed s/amd64/x64/)" \
-    && mkdir /data
+    && install --directory --mode=777 /data/compat /data/kafka/data
 # Kafka's names for the tools. The binary may be for another architecture, so a build for this machine creates the links.
 RUN dotnet run --project src/Server --configuration Release --property:Precompile=false -- links /links --target /app/compat \
     && ln -s /app/compat /links/compat
 
 FROM $BASE AS released
 COPY --from=release --chmod=755 compat /app/compat
-RUN /app/compat links /links && ln -s /app/compat /links/compat && mkdir /data
+RUN /app/compat links /links && ln -s /app/compat /links/compat && install --directory --mode=777 /data/compat /data/kafka/data
 
 FROM $BINARY AS binary
 
@@ -40,9 +40,8 @@ COPY --from=binary /app/compat /app/compat
 COPY --from=binary /links/ /usr/local/bin/
 COPY --from=binary /links/ /opt/kafka/bin/
 COPY LICENSE src/Server/THIRD-PARTY-NOTICES.txt /usr/share/doc/compat/
-COPY --from=binary --chown=1654:1654 /data /var/lib/compat
-# Where Kafka's images have their data, and Aspire mounts a volume: an empty one takes its owner from here.
-COPY --from=binary --chown=1654:1654 /data /var/lib/kafka/data
+# A new volume takes its owner and mode from the image. Aspire mounts one at /var/lib/kafka/data, where Kafka's images have their data.
+COPY --from=binary --chown=1654:1654 /data/ /var/lib/
 USER 1654
 ENV DOTNET_RUNNING_IN_CONTAINER=true KAFKA_LOG_DIRS=/var/lib/compat KAFKA_METRICS_PORT=9404
 VOLUME /var/lib/compat
@@ -65,10 +64,12 @@ RUN bash /usr/lib/compat/install
 # The broker starts as root to take over its volume, and then changes its user. The group tells it that no file has asked for root.
 USER 0:1654
 ENV COMPAT_IMAGE=1 DOTNET_RUNNING_IN_CONTAINER=true KAFKA_METRICS_PORT=9404 KAFKA_HOME=/opt/kafka
+# Compose passes an anonymous volume on to the next container only if the image declares it.
 VOLUME /var/lib/compat
 EXPOSE 9092 9404
-# Docker's first check comes after one interval. A start period would delay it to 5 s, and Debian's buildah rejects --start-interval.
-HEALTHCHECK --interval=1s --retries=60 CMD ["/usr/lib/compat/health"]
+# Each check costs the engine far more than the idle broker uses. A file's own check inherits these options, so they allow the same 90 s as
+# Docker's defaults, and there is no start period.
+HEALTHCHECK --interval=10s --retries=9 CMD ["/usr/lib/compat/health"]
 ENTRYPOINT ["/usr/lib/compat/entrypoint"]
 
 # An earlier name of the default image.

@@ -18,7 +18,7 @@ internal static class Layers
         ["Replication"] = ["Wire", "Platform", "Security", "Client", "Log"],
         ["Coordination"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication"],
         ["Brokers"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination"],
-        ["Images"] = ["Wire", "Platform", "Security", "Client", "Log", "Replication", "Coordination", "Brokers"],
+        ["Images"] = ["Wire", "Platform", "Security", "Client", "Schemas", "Log", "Replication", "Coordination", "Brokers"],
         ["Seeding"] = ["Wire", "Platform", "Security", "Client", "Schemas", "Log", "Replication", "Coordination", "Brokers"],
         ["Tools"] = ["Wire", "Platform", "Security", "Client", "Schemas", "Log", "Replication", "Coordination"],
         ["Web"] = ["Wire", "Platform", "Security", "Client", "Schemas", "Log", "Replication", "Coordination", "Brokers"],

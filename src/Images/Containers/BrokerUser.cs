@@ -53,6 +53,29 @@ internal sealed record BrokerUser(uint User, uint Group)
         }
     }
 
+    /// <summary>Names the user to set if this process may write to none of the data directories. One is enough for a start.</summary>
+    /// <exception cref="IOException">They belong to another user.</exception>
+    public static void CheckAccess(IReadOnlyList<string> directories)
+    {
+        string[] denied = [.. directories.Select(FindDenied).OfType<string>()];
+        uint user = ContainerSystem.Identity.User;
+        if (denied.Length < directories.Count || ContainerSystem.OwnerOf(denied[0]) is not { } owner || owner.User == user)
+        {
+            return;
+        }
+
+        throw new IOException($"{denied[0]} belongs to the user {owner.User}, and the container's user {user} may not write to it. "
+            + $"Set user: \"{owner.User}\" in the compose file, use docker run --user {owner.User}, or change the owner");
+    }
+
+    // A volume that all users may write to can still have the lock file of one of them.
+    private static string? FindDenied(string directory)
+    {
+        string existing = PathAndParents(directory).FirstOrDefault(path => ContainerSystem.OwnerOf(path) is not null) ?? directory;
+        string[] paths = [existing, Path.Combine(directory, ".lock")];
+        return Array.Find(paths, ContainerSystem.IsWriteDenied);
+    }
+
     private static IEnumerable<string> PathAndParents(string path)
     {
         for (string? each = path; each is not null; each = Path.GetDirectoryName(each))

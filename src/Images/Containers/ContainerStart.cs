@@ -29,24 +29,44 @@ public sealed class ContainerStart : IDisposable
 
     /// <summary>One line with the words that Testcontainers and scripts wait for in the log of the replaced images.</summary>
     public static string DescribeReady(int nodeId) =>
-        $"For scripts that wait for Kafka's log: [KafkaServer id={nodeId}] started (kafka.server.KafkaServer); Transitioning from RECOVERY to RUNNING; Kafka Server started";
+        "For scripts that wait for Redpanda's log: Started Kafka API server; Successfully started Redpanda! "
+        + $"For scripts that wait for Kafka's log: [KafkaServer id={nodeId}] started (kafka.server.KafkaServer); "
+        + "Transitioning from RECOVERY to RUNNING; Kafka Server started";
 
     /// <summary>The default of init.from: the folder that database images load, if it exists.</summary>
     public static IReadOnlyList<string> FindInitFolder() => HostMachine.CreateStorage().DirectoryExists(InitFolder) ? [InitFolder] : [];
 
-    /// <summary>The inputs with a data directory, unless they name one.</summary>
+    /// <summary>The inputs with a data directory. If that is on a new volume, the anonymous volume's data moves there first.</summary>
+    /// <exception cref="IOException">The data cannot be moved.</exception>
     public ConfigInputs AddDataDirectory(ConfigInputs inputs)
     {
-        // Earlier images set KAFKA_LOG_DIRS to their volume, which overrode a mounted file. Their data must still be found.
-        if (ContainerSystem.HasData(DataVolume.Own))
+        var volume = new DataVolume(Mount.Parse(_files.ReadText("/proc/self/mountinfo")), Dns.GetHostName(), ContainerSystem.HasData);
+        inputs = volume.AddTo(inputs);
+        string directory = DataVolume.SettingIn(inputs)!.Value;
+        string? target = volume.FindMoveTarget(inputs);
+        try
         {
-            return inputs with { Environment = [new("log.dirs", DataVolume.Own, Origin), .. inputs.Environment] };
+            var move = new DataMove(HostMachine.CreateStorage(), DataVolume.Own, target ?? directory);
+            move.Resume();
+            if (target is not null && move.TryMove())
+            {
+                _warnings.Add($"The data has moved from the anonymous volume at {DataVolume.Own} to {target}");
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new IOException(
+                $"Moving the data from {DataVolume.Own} to {directory} has failed, and nothing is lost: {e.Message.TrimEnd('.')}. "
+                + "Check the free space and the owners of both volumes, and start the container again", e);
         }
 
-        return (inputs.Find("log.dirs") ?? inputs.Find("log.dir")) is not null ? inputs : inputs with
+        if (volume.HasAnonymousData && !directory.Contains(DataVolume.Own, StringComparison.Ordinal))
         {
-            File = [new("log.dirs", DataVolume.Select(_files.ReadText("/proc/self/mountinfo"), Dns.GetHostName(), ContainerSystem.HasData), Origin), .. inputs.File],
-        };
+            _warnings.Add($"The broker uses {directory}, and not the other data in the anonymous volume at {DataVolume.Own}. "
+                + $"To use that data, set KAFKA_LOG_DIRS={DataVolume.Own} before you remove the container");
+        }
+
+        return inputs;
     }
 
     /// <summary>The inputs without the image's metrics port if that is taken, as by another broker on the host's network.</summary>
@@ -77,19 +97,22 @@ public sealed class ContainerStart : IDisposable
         return new PublishedPorts(_isPod || !_files.Exists(Routes) ? "" : _files.ReadText(Routes)).IsLocal;
     }
 
-    /// <summary>Changes to a user without privileges who owns the data directories. Does nothing if the container was given a user, including root.</summary>
+    /// <summary>Changes to a user without privileges who owns the data directories. A user that the container was given stays.</summary>
+    /// <exception cref="IOException">The broker's user may not write to its data.</exception>
     public void LeaveRoot(IReadOnlyList<BrokerConfig> configs, IReadOnlyList<string> otherFiles)
     {
-        // The image starts as root with its own group. A file that asks for root gets the group 0.
-        if (ContainerSystem.Identity != (0, BrokerUser.Own))
-        {
-            return;
-        }
-
         string[] directories = [.. configs.SelectMany(config => config.Storage.LogDirs.Append(config.Storage.MetadataLogDir)).OfType<string>().Distinct()];
 
         // The brokers of one process have their directories in a common one, where --secure writes its certificates.
         directories = configs.Count > 1 ? [.. directories.Select(path => Path.GetDirectoryName(path)!).Distinct()] : directories;
+
+        // The image starts as root with its own group. A file that asks for root gets the group 0.
+        if (ContainerSystem.Identity != (0, BrokerUser.Own))
+        {
+            BrokerUser.CheckAccess(configs[0].Storage.LogDirs);
+            return;
+        }
+
         string[] files = [.. configs[0].Static.Values.Where(value => value.StartsWith('/') && _files.Exists(value) && !directories.Contains(Path.GetDirectoryName(value))), .. otherFiles];
         try
         {
@@ -99,6 +122,7 @@ public sealed class ContainerStart : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
+            BrokerUser.CheckAccess(configs[0].Storage.LogDirs);
             _warnings.Add($"The broker runs as root, because {e.Message}. To avoid that, give the container a user who owns these files");
         }
     }

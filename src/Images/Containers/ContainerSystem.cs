@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
 
 // Like HostMachine, this class replaces the banned names.
 #pragma warning disable RS0030
@@ -18,6 +19,8 @@ internal static partial class ContainerSystem
     private const int OfTheLink = 0x100;
     private const uint TypeModeAndOwner = 0x1b;
     private const int MaxGroups = 1024;
+    private const int WriteAccess = 2;
+    private const int PermissionDenied = 13;
 
     public static (uint User, uint Group) Identity => (GetUser(), GetGroup());
 
@@ -31,6 +34,18 @@ internal static partial class ContainerSystem
     public static bool IsLink(string path) => new FileInfo(path).LinkTarget is not null;
 
     public static void CreateDirectory(string path) => Directory.CreateDirectory(path);
+
+    public static bool IsWriteDenied(string path) => Access(path, WriteAccess) != 0 && Marshal.GetLastPInvokeError() == PermissionDenied;
+
+    /// <summary>Copies a file with its mode and modification time, and flushes the copy.</summary>
+    public static void CopyFile(string from, string to)
+    {
+        File.Copy(from, to);
+        using SafeFileHandle copy = File.OpenHandle(to);
+        RandomAccess.FlushToDisk(copy);
+    }
+
+    public static void CopyLink(string from, string to) => File.CreateSymbolicLink(to, new FileInfo(from).LinkTarget!);
 
     /// <summary>Null if there is no such file.</summary>
     public static FileOwner? OwnerOf(string path, bool followsLink = true)
@@ -91,6 +106,9 @@ internal static partial class ContainerSystem
 
     [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int ReadStatus(int directory, string path, int flags, uint mask, ref byte status);
+
+    [LibraryImport("libc", EntryPoint = "access", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Access(string path, int mode);
 
     [LibraryImport("libc", EntryPoint = "lchown", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int ChangeOwner(string path, uint user, uint group);

@@ -56,7 +56,7 @@ internal static class Redpanda
     {
         const string Flag = "--schema-registry-addr";
         string[] entries = options.TakeList(Flag, "REDPANDA_SCHEMA_REGISTRY_ADDRESS");
-        bool hasDefault = translation.IsContainer && !hasOwnListeners && !HasOwnYaml(translation, options);
+        bool hasDefault = translation.IsContainer && !hasOwnListeners && !options.HasFile;
         if (translation.Find(RegistryConfig.ListenersSetting) is not null || (entries.Length == 0 && !hasDefault))
         {
             return;
@@ -75,9 +75,6 @@ internal static class Redpanda
         IEnumerable<string> urls = entries.DefaultIfEmpty("0.0.0.0").Select(entry => $"http://{Address.Parse(entry.Split('|')[0], "8081").HostAndPort}");
         translation.Default(RegistryConfig.ListenersSetting, string.Join(',', urls), Flag);
     }
-
-    private static bool HasOwnYaml(Translation translation, RedpandaOptions options) =>
-        options.Flags.ContainsKey("--config") || (translation.IsContainer && translation.Files.Exists("/etc/redpanda/redpanda.yaml"));
 
     /// <summary>Returns for each listener whether it needs a login.</summary>
     private static Dictionary<string, bool> AddListeners(Translation translation, RedpandaOptions options, bool hasSasl)
@@ -100,7 +97,7 @@ internal static class Redpanda
             {
                 [_] => hasSasl,
                 [_, "sasl" or "none"] => entry[1] == "sasl",
-                _ => throw new ConfigException("--kafka-addr supports the authentication methods sasl and none"),
+                _ => throw new ConfigException("--kafka-addr and kafka_api support the authentication methods sasl and none"),
             };
         }
 
@@ -111,7 +108,12 @@ internal static class Redpanda
             .Select((address, index) => address with { Name = bound[index].Name })];
         translation.Default("listeners", string.Join(',', bound), "--kafka-addr");
         translation.Default("advertised.listeners", string.Join(',', told.AsEnumerable()), "--advertise-kafka-addr");
-        translation.Default("inter.broker.listener.name", (told.FirstOrDefault(address => !address.IsLoopback) ?? told[0]).Name, Origin);
+
+        // A loopback address with another port than its listener's exists only on the container's host.
+        Address internalAddress = told.FirstOrDefault(address => !address.IsLoopback)
+            ?? told.Where((address, index) => address.Port == bound[index].Port).FirstOrDefault()
+            ?? told[0];
+        translation.Default("inter.broker.listener.name", internalAddress.Name, Origin);
         return listeners;
     }
 
@@ -216,12 +218,6 @@ internal static class Redpanda
         if (options.TakeList("--pandaproxy-addr", "REDPANDA_PANDAPROXY_ADDRESS").Length + options.TakeList("--advertise-pandaproxy-addr", "REDPANDA_ADVERTISE_PANDAPROXY_ADDRESS").Length > 0)
         {
             translation.Warnings.Add("--pandaproxy-addr is ignored: the HTTP proxy is not included");
-        }
-
-        if (HasOwnYaml(translation, options))
-        {
-            options.Flags.Remove("--config");
-            translation.Warnings.Add("redpanda.yaml is not read; give its addresses as flags and its properties with --set");
         }
 
         // Redpanda passes unknown flags on to its runtime. An option of this program among them would be lost.
