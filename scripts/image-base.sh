@@ -1,15 +1,15 @@
 #!/usr/bin/env bash
 # Makes the images that the tests of the Dockerfile build on, without an image registry: `base` from this machine's Debian packages, with what
 # the Dockerfile's usual base has, and `system`, the stage that adds packages to it. It needs root.
-# Usage: scripts/image-base.sh FOLDER. Then set COMPAT_IMAGE_STORE=FOLDER for the tests.
+# Usage: scripts/image-base.sh FOLDER. scripts/image-engine.sh then runs the tests.
 set -euo pipefail
 store=$(realpath --canonicalize-missing "$1")
 cd "$(dirname "$0")/.."
 buildah=(env CONTAINERS_STORAGE_CONF="$store/storage.conf" buildah)
 
-# Makes an empty store. The tests use the same configuration.
+# Makes an empty store. image-engine.sh uses the same configuration.
 create_store() {
-    # The tests leave containers mounted.
+    # An interrupted build leaves containers mounted.
     [ ! -f "$store/storage.conf" ] || "${buildah[@]}" umount --all >/dev/null 2>&1 || true
     rm -rf "$store"
     mkdir -p "$store"

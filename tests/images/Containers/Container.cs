@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Text.Json;
+using System.Text.RegularExpressions;
 
 namespace Compat.Images.Tests.Containers;
 
-/// <summary>What <c>docker run</c> would be given.</summary>
+/// <summary>What <c>docker run</c> is given.</summary>
 internal sealed record ContainerOptions
 {
     /// <summary>Variables as NAME=VALUE.</summary>
@@ -17,64 +19,60 @@ internal sealed record ContainerOptions
     public string[] Command { get; init; } = [];
 
     public string? User { get; init; }
+
+    public string Image { get; init; } = Engine.Image;
+
+    /// <summary>Other options of <c>docker run</c>.</summary>
+    public string[] Flags { get; init; } = [];
 }
 
-/// <summary>A container that buildah runs. It has a network and process ids of its own, so it uses the usual ports and leaves no process behind.</summary>
-internal sealed class Container(BuiltImage image, string name, string root) : IAsyncDisposable
+/// <summary>A container of the private <see cref="Engine"/>.</summary>
+internal sealed class Container : IAsyncDisposable
 {
-    public const string HostName = "broker";
-
     private readonly ConcurrentQueue<string> _lines = [];
+    private readonly List<string> _ids = [];
     private ChildProcess? _process;
-    private ContainerOptions _options = new();
-    private string _firstProcess = "";
 
     public string Log => $"{string.Join('\n', _lines)}\n{_process?.ErrorText}";
 
-    public static async Task<Container> StartAsync(ContainerOptions options, BuiltImage? image = null)
-    {
-        image ??= await BuiltImage.Default;
-        string name = await BuiltImage.BuildahAsync("from", "--pull-never", "--name", Guid.NewGuid().ToString("N"), image.Name);
+    private string Id => _ids[^1];
 
-        // buildah chooses at random between the image's anonymous volume and a mount at the same path.
-        await BuiltImage.BuildahAsync("config", "--volume", "/var/lib/compat-", name);
-        var container = new Container(image, name, await BuiltImage.BuildahAsync("mount", name));
-        container.Copy("/etc/hosts", $"127.0.0.1 localhost\n127.0.0.2 {HostName}\n");
+    public static async Task<Container> StartAsync(ContainerOptions options)
+    {
+        var container = new Container();
         await container.RunAsync(options);
         return container;
     }
 
-    /// <summary>Starts the container again after it has ended.</summary>
+    /// <summary>Replaces the container after it has ended. The new one gets the volumes of the first.</summary>
     public async Task RunAsync(ContainerOptions options)
     {
         _process?.Dispose();
+        _process = null;
         _lines.Clear();
-        _options = options;
-        _process = ChildProcess.Start(
-            "unshare",
-            [
-                "--net", "--pid", "--mount-proc", "--kill-child", "sh", "-c", "ip link set lo up && exec \"$@\"", "sh",
-                .. BuiltImage.Buildah, "run", "--isolation", "chroot", "--no-hosts", "--hostname", HostName,
-                .. options.Environment.Select(variable => $"--env={variable}"), .. options.Volumes.Select(volume => $"--volume={volume}"),
-                .. options.User is null ? [] : new[] { $"--user={options.User}" }, name, "--", .. options.Entrypoint ?? image.Entrypoint, .. options.Command,
-            ],
-            _lines.Enqueue);
-        await Wait.UntilAsync(() => (_firstProcess = FindInside(_process.Id.ToString(CultureInfo.InvariantCulture)) ?? "") != "" || _process.HasExited, () => $"the container's start\n{Log}");
-    }
-
-    /// <summary>Like <c>docker cp</c>: the file is executable, and appears whole.</summary>
-    public void Copy(string path, string text)
-    {
-        File.WriteAllText($"{root}{path}.new", text);
-        if (!OperatingSystem.IsWindows())
+        List<string> arguments = ["run", "--detach", "--pull=never", "--hostname=broker", .. options.Flags];
+        arguments.AddRange(options.Environment.Select(variable => $"--env={variable}"));
+        arguments.AddRange(options.Volumes.Select(volume => $"--volume={volume}"));
+        if (_ids.Count > 0)
         {
-            File.SetUnixFileMode($"{root}{path}.new", (UnixFileMode)Convert.ToInt32("755", 8));
+            arguments.Add($"--volumes-from={_ids[0]}");
         }
 
-        File.Move($"{root}{path}.new", root + path, overwrite: true);
+        if (options.User is not null)
+        {
+            arguments.Add($"--user={options.User}");
+        }
+
+        if (options.Entrypoint is not null)
+        {
+            arguments.Add($"--entrypoint={options.Entrypoint[0]}");
+        }
+
+        _ids.Add(await Engine.DockerAsync([.. arguments, options.Image, .. options.Entrypoint?[1..] ?? [], .. options.Command]));
+        _process = ChildProcess.Start("docker", ["logs", "--follow", Id], _lines.Enqueue);
     }
 
-    /// <summary>Like <c>docker exec</c> with a shell. Returns the output, and fails the test if the exit code is another one.</summary>
+    /// <summary>Runs a script in the container. Returns the output, and fails the test if the exit code is another one.</summary>
     public async Task<string> ShellAsync(string script, int exitCode = 0)
     {
         (int actual, string output, string error) = await ExecAsync(["/bin/sh", "-c", script]);
@@ -82,33 +80,44 @@ internal sealed class Container(BuiltImage image, string name, string root) : IA
         return output.Trim();
     }
 
-    /// <summary>Waits until the image's health check succeeds.</summary>
-    public Task HealthyAsync() => Wait.UntilAsync(async () => IsRunning() && (await ExecAsync(image.HealthCheck)).ExitCode == 0, () => Task.FromResult($"health\n{Log}"));
+    /// <summary>Runs the image's health check until it succeeds, without waiting for the engine's interval.</summary>
+    public async Task HealthyAsync()
+    {
+        await LoggedAsync(" is ready on ");
+        string[] check = JsonSerializer.Deserialize<string[]>(await Engine.InspectAsync(Id, "json .Config.Healthcheck.Test"))![1..];
+        await Wait.UntilAsync(async () => IsRunning() && (await ExecAsync(check)).ExitCode == 0, () => Task.FromResult($"health\n{Log}"));
+    }
 
     public Task LoggedAsync(string pattern) =>
-        Wait.UntilAsync(() => System.Text.RegularExpressions.Regex.IsMatch(Log, pattern) || !IsRunning(), () => $"{pattern}\n{Log}");
+        Wait.UntilAsync(() => Regex.IsMatch(Log, pattern) || !IsRunning(), () => $"{pattern}\n{Log}");
 
     /// <summary>The user ids of the broker: real, effective and saved.</summary>
     public async Task<string> BrokerUserAsync() =>
         (await ShellAsync("ps -eo ruid=,euid=,suid=,comm= | awk '$4 ~ /^(compat|kafka-server-st)/ { print $1, $2, $3 }'")).Split(' ', StringSplitOptions.RemoveEmptyEntries).Distinct().Single();
 
-    /// <summary>Like <c>docker stop</c>, without the kill that would follow.</summary>
     public async Task StopAsync()
     {
-        await ChildProcess.RunAsync("sh", ["-c", $"kill -TERM {_firstProcess}"]);
+        await Engine.DockerAsync("stop", "--time=100", Id);
         Assert.True(await ExitAsync() == 0 && Log.Contains("Stopped", StringComparison.Ordinal), Log);
     }
 
+    /// <summary>Waits for the container's end and its whole log, and returns its exit code.</summary>
     public async Task<int> ExitAsync()
     {
-        Assert.True(await _process!.ExitsWithinAsync(Wait.Limit), Log);
-        return _process.ExitCode;
+        string exitCode = await Engine.DockerAsync("wait", Id);
+
+        // A follower of the log can miss the last lines.
+        _process?.Dispose();
+        _lines.Clear();
+        _process = ChildProcess.Start("docker", ["logs", Id], _lines.Enqueue);
+        Assert.True(await _process.ExitsWithinAsync(Wait.Limit), Log);
+        return int.Parse(exitCode, CultureInfo.InvariantCulture);
     }
 
     public async ValueTask DisposeAsync()
     {
         _process?.Dispose();
-        await BuiltImage.BuildahAsync("rm", name);
+        await Engine.TryAsync(["docker", "rm", "--force", "--volumes", .. _ids]);
     }
 
     private bool IsRunning()
@@ -117,24 +126,6 @@ internal sealed class Container(BuiltImage image, string name, string root) : IA
         return true;
     }
 
-    private async Task<(int ExitCode, string Output, string Error)> ExecAsync(string[] command) => (await ChildProcess.RunAsync(
-        "nsenter", ["--target", _firstProcess, "--all", "--root", "--wd", "/usr/bin/env", "-i", .. image.Environment, .. _options.Environment, .. command]))!.Value;
-
-    /// <summary>The first descendant that runs a program of the image. buildah's helpers are its ancestors.</summary>
-    private static string? FindInside(string process)
-    {
-        try
-        {
-            return File.Exists(Path.Combine("/proc", process, "root", "app", "compat")) && !File.ReadAllText($"/proc/{process}/cmdline").StartsWith("buildah", StringComparison.Ordinal)
-                && File.ReadAllText($"/proc/{process}/comm") != "exe\n"
-                ? process
-                : Directory.GetDirectories($"/proc/{process}/task").SelectMany(task => File.ReadAllText($"{task}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries))
-                    .Select(FindInside).FirstOrDefault(found => found is not null);
-        }
-        catch (IOException)
-        {
-            // A process or thread has ended meanwhile.
-            return null;
-        }
-    }
+    private Task<(int ExitCode, string Output, string Error)> ExecAsync(string[] command) =>
+        Engine.TryAsync(["docker", "exec", Id, .. command]);
 }

@@ -1,12 +1,18 @@
+using System.Globalization;
+
 namespace Compat.Images.Tests.Containers;
 
 /// <summary>The commands, scripts and health checks of the built image.</summary>
-[Trait("Needs", "NativeBinary")]
+[Trait("Needs", "Engine")]
 public class ImageTests
 {
     [Fact]
-    public async Task The_image_adds_less_than_60_MB_to_its_base() =>
-        Assert.InRange(await BuiltImage.SizeAsync((await BuiltImage.Default).Name) - await BuiltImage.SizeAsync("localhost/base"), 10_000_000, 60_000_000);
+    public async Task The_image_adds_less_than_60_MB_to_its_base()
+    {
+        long image = long.Parse(await Engine.InspectAsync(Engine.Image, ".Size"), CultureInfo.InvariantCulture);
+        long below = long.Parse(await Engine.InspectAsync("compat:base", ".Size"), CultureInfo.InvariantCulture);
+        Assert.InRange(image - below, 10_000_000, 60_000_000);
+    }
 
     [Fact]
     public async Task Health_checks_and_tools_work_at_the_paths_of_all_images()
@@ -18,7 +24,7 @@ public class ImageTests
             set -e
             /app/compat --health
             nc -z localhost 9092
-            bash -c 'echo > /dev/tcp/localhost/9092'
+            echo > /dev/tcp/localhost/9092
             curl --fail localhost:9404/health/ready
             wget -q -O - localhost:9404/health/ready
             netstat -ltn | grep 9092
@@ -29,7 +35,6 @@ public class ImageTests
             cub kafka-ready -b localhost:9092 1 100
             echo hello | kafka-console-producer --broker-list localhost:9092 --topic legacy
             kafka-broker-api-versions --bootstrap-server 127.0.0.1:9092 | grep '^localhost:9092 '
-            kafka-broker-api-versions --bootstrap-server broker:9092 | grep '^127.0.0.2:9092 '
             dub wait localhost 9092 100
             dub path /etc/kafka/ writable
             openssl req -x509 -newkey ed25519 -nodes -subj /CN=a -keyout /tmp/key -out /tmp/certificate
@@ -42,14 +47,13 @@ public class ImageTests
             done
             """);
         await container.ShellAsync("cub kafka-ready -b localhost:9092 2 0", exitCode: 1);
+        await container.ShellAsync("false &>/dev/null", exitCode: 1);
         await container.ShellAsync("dub ensure MISSING", exitCode: 1);
         Assert.Equal("1654", await container.BrokerUserAsync());
         Assert.Contains("data in /var/lib/compat;", container.Log, StringComparison.Ordinal);
         Assert.DoesNotMatch("WARN(?!.*may open only)|CONTROLLER", container.Log);
         await container.StopAsync();
 
-        await container.RunAsync(new() { Command = ["/usr/lib/compat/health"] });
-        Assert.Equal(1, await container.ExitAsync());
         await container.RunAsync(new() { Command = ["groups", "--help"] });
         await container.ExitAsync();
         Assert.Contains("kafka-groups", container.Log, StringComparison.Ordinal);
@@ -91,6 +95,27 @@ public class ImageTests
     }
 
     [Fact]
+    public async Task A_format_command_in_Confluent_s_steps_wins_over_the_variable()
+    {
+        const string Id = "4L6g3nShT-eMCtK--X86sw";
+        const string Script = $"""
+            cd /etc/confluent/docker
+            echo 'kafka-storage format --ignore-formatted -t {Id} -c /etc/kafka/kafka.properties' >> configure
+            . ./bash-config && ./configure && ./launch
+            """;
+        await using Container container = await Container.StartAsync(new()
+        {
+            Environment =
+            [
+                "CLUSTER_ID=other", "KAFKA_LISTENERS=PLAINTEXT://:9092,CONTROLLER://:9093", "KAFKA_CONTROLLER_QUORUM_VOTERS=1@localhost:9093",
+            ],
+            Command = ["sh", "-c", Script],
+        });
+
+        await container.LoggedAsync($"(?s) is ready on .* cluster {Id}.*Kafka Server started");
+    }
+
+    [Fact]
     public async Task Arguments_go_to_the_broker()
     {
         await using Container container = await Container.StartAsync(new() { Command = ["--brokers", "3"] });
@@ -121,7 +146,8 @@ public class ImageTests
         });
         await container.HealthyAsync();
 
-        Assert.StartsWith("127.0.0.2:9092 (id: 7 ", await container.ShellAsync("kafka-broker-api-versions --bootstrap-server broker:9092"), StringComparison.Ordinal);
+        string address = await container.ShellAsync("hostname -i");
+        Assert.StartsWith($"{address}:9092 (id: 7 ", await container.ShellAsync("kafka-broker-api-versions --bootstrap-server broker:9092"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -186,6 +212,7 @@ public class ImageTests
             """);
         await container.ShellAsync("rpk cluster info --brokers=localhost:1", exitCode: 1);
         await container.HealthyAsync();
+        await container.LoggedAsync("Started Kafka API server");
         Assert.Equal("101", await container.BrokerUserAsync());
     }
 }

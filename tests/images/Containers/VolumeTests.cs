@@ -1,7 +1,7 @@
 namespace Compat.Images.Tests.Containers;
 
 /// <summary>Where the built image keeps its data, which user runs the broker, and which mounted files it reads.</summary>
-[Trait("Needs", "NativeBinary")]
+[Trait("Needs", "Engine")]
 public class VolumeTests
 {
     private const string Write = "echo kept | kafka-console-producer --strict --bootstrap-server localhost:9092 --topic t";
@@ -53,7 +53,7 @@ public class VolumeTests
     {
         using TemporaryDirectory volume = new(), other = new();
         var options = new ContainerOptions { Volumes = [$"{await Volumes.CreateAsync(volume, "1654")}:/var/lib/compat", $"{other.Path}:/var/lib/kafka/data"] };
-        await using (Container minimal = await Container.StartAsync(options, await BuiltImage.BuildAsync("minimal")))
+        await using (Container minimal = await Container.StartAsync(options with { Image = "compat:minimal" }))
         {
             await minimal.HealthyAsync();
             await minimal.ShellAsync(Write);
@@ -89,6 +89,34 @@ public class VolumeTests
         Assert.Equal("kept", await container.ShellAsync(Read));
         Assert.Equal("1654", await container.BrokerUserAsync());
         Assert.Equal("0", await container.ShellAsync("find /var/lib/compat ! -uid 1654; stat -c %u /etc/passwd"));
+    }
+
+    [Theory]
+    [InlineData("/var/lib/compat")]
+    [InlineData("/var/lib/kafka/data")]
+    public async Task The_minimal_image_starts_as_any_user_on_a_new_volume(string path)
+    {
+        await using Container container = await Container.StartAsync(
+            new() { Image = "compat:minimal", User = "1000", Volumes = [path], Environment = [$"KAFKA_LOG_DIRS={path}"] });
+
+        await container.HealthyAsync();
+    }
+
+    [Fact]
+    public async Task Without_capabilities_the_error_names_a_user_that_can_open_the_volume()
+    {
+        await using Container container = await Container.StartAsync(new());
+        await container.HealthyAsync();
+        await container.ShellAsync(Write);
+        await container.StopAsync();
+
+        await container.RunAsync(new() { Flags = ["--cap-drop=ALL"] });
+        Assert.Equal(1, await container.ExitAsync());
+        Assert.Contains("--user 1654", container.Log, StringComparison.Ordinal);
+
+        await container.RunAsync(new() { Flags = ["--cap-drop=ALL", "--read-only"], User = "1654" });
+        await container.HealthyAsync();
+        Assert.Equal("kept", await container.ShellAsync(Read));
     }
 
     [Fact]
