@@ -26,7 +26,8 @@ public class ComposeTests
         await file.UpAsync(After);
 
         Assert.Equal("old\nnew", await file.ShellAsync(
-            "kafka", "kafka-console-consumer --bootstrap-server kafka:9092 --topic t --from-beginning --max-messages 2 --timeout-ms 100000"));
+            "kafka",
+            "kafka-console-consumer --bootstrap-server kafka:9092 --topic t --from-beginning --max-messages 2 --timeout-ms 100000"));
     }
 
     [Fact]

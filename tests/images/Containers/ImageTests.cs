@@ -107,7 +107,8 @@ public class ImageTests
         {
             Environment =
             [
-                "CLUSTER_ID=other", "KAFKA_LISTENERS=PLAINTEXT://:9092,CONTROLLER://:9093", "KAFKA_CONTROLLER_QUORUM_VOTERS=1@localhost:9093",
+                "CLUSTER_ID=other", "KAFKA_LISTENERS=PLAINTEXT://:9092,CONTROLLER://:9093",
+                "KAFKA_CONTROLLER_QUORUM_VOTERS=1@localhost:9093",
             ],
             Command = ["sh", "-c", Script],
         });

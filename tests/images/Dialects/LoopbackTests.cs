@@ -41,7 +41,8 @@ public class LoopbackTests
     [InlineData("kafka", "")]
     public void An_implied_controller_listener_follows_the_voter_s_host(string voter, string bound)
     {
-        string[] variables = ["KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:1", $"KAFKA_CONTROLLER_QUORUM_VOTERS=1@{voter}:2,2@{voter}:3"];
+        string[] variables =
+            ["KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:1", $"KAFKA_CONTROLLER_QUORUM_VOTERS=1@{voter}:2,2@{voter}:3"];
 
         new Service(variables) { IsContainer = false }.Has($"listeners=PLAINTEXT://localhost:1,CONTROLLER://{bound}:2");
     }

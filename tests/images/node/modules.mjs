@@ -84,7 +84,7 @@ const scenarios = {
   // The module chooses ZooKeeper for versions before 8.
   async zookeeper() {
     execFileSync('docker', ['tag', 'compat', 'compat:7.9.0']);
-    const kafka = await new Kafka('compat:7.9.0').withWaitStrategy(Wait.forHealthCheck()).withStartupTimeout(limitMs).start();
+    const kafka = await new Kafka('compat:7.9.0').withWaitStrategy(Wait.forListeningPorts()).withStartupTimeout(limitMs).start();
     assertRoundTrip(`localhost:${kafka.getMappedPort(9093)}`);
     return kafka;
   },
