@@ -61,7 +61,7 @@ internal static class Arguments
             return result.Errors is [var error, ..] ? throw new FormatException(error.Message) : result;
         }
 
-        result.Invoke(new InvocationConfiguration { Output = output });
+        result.Invoke(new InvocationConfiguration { Output = output, EnableDefaultExceptionHandler = false });
         return null;
     }
 

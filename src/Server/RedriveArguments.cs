@@ -3,6 +3,7 @@ using System.Globalization;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
+using Compat.Client.Cluster;
 using Compat.Client.Lines;
 using Compat.Client.Redrive;
 using Compat.Platform;
@@ -45,7 +46,7 @@ internal static class RedriveArguments
         return new RedriveOptions
         {
             Topic = result.GetValue(topic) is { Length: > 0 } name ? name : throw new FormatException("redrive needs the name of a dead-letter topic"),
-            BootstrapServers = Array.ConvertAll((result.Last(servers) ?? "localhost:9092").Split(','), ParseServer),
+            BootstrapServers = Array.ConvertAll(ClientSettings.WithDefaultHost(result.Last(servers) ?? "localhost:9092").Split(','), ParseServer),
             ClientSettings = result.Last(config) is { } file ? ReadSettings(file) : [],
             IsDryRun = result.GetValue(dryRun),
             SourceTopic = result.Last(source),
@@ -84,7 +85,7 @@ internal static class RedriveArguments
             settings[setting.Name] = setting.Value;
         }
 
-        return settings;
+        return Tools.Framework.ClientEnvironment.Apply(settings, new Tools.Framework.ToolFiles(), Environment.GetEnvironmentVariable);
     }
 
     private static (string Host, int Port) ParseServer(string value)

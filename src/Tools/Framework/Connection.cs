@@ -13,7 +13,6 @@ public static class Connection
 
     private const string Servers = "bootstrap.servers";
     private const string Controllers = "bootstrap.controllers";
-    private const string JaasFile = "java.security.auth.login.config";
     private const int MaxWarnings = 100;
 
     /// <summary><c>--bootstrap-server</c>.</summary>
@@ -51,23 +50,16 @@ public static class Connection
         properties.SetAll(arguments.Declares("command-property") ? arguments.Properties("command-property") : []);
         if (TextOf("bootstrap-controller") is { } controllers)
         {
-            properties[Controllers] = controllers;
+            properties[Controllers] = ClientSettings.WithDefaultHost(controllers);
             properties.Remove(Servers);
         }
         else if (TextOf("bootstrap-server") is { } servers)
         {
-            properties[Servers] = servers;
+            properties[Servers] = ClientSettings.WithDefaultHost(servers);
             properties.Remove(Controllers);
         }
 
-        const string JaasOption = $"-D{JaasFile}=";
-        string[] jvmOptions = run.Context.Variable("KAFKA_OPTS")?.Split([' ', '\t', '\n', '\r']) ?? [];
-        if (Array.FindLast(jvmOptions, option => option.StartsWith(JaasOption, StringComparison.Ordinal)) is { } jaas)
-        {
-            properties[JaasFile] = run.Files.FullPath(jaas[JaasOption.Length..].Trim('"', '\'', '='));
-        }
-
-        return properties;
+        return ClientEnvironment.Apply(properties, run.Files, run.Context.Variable);
 
         string? TextOf(string option) => arguments.Declares(option) ? arguments.Text(option) : null;
     }
@@ -77,6 +69,12 @@ public static class Connection
     {
         Dictionary<string, string> properties = run.ClientProperties();
         properties.TryAdd(Servers, DefaultServer);
+        properties.TryAdd(ClientOptions.FallbackSetting, "true");
+        if (Array.Find(SettingText.ListOf(properties[Servers]), address => HostOf(address) is null) is { } invalid)
+        {
+            throw new ToolException($"{invalid} is not a broker's address; use HOST:PORT, such as {DefaultServer}", ToolException.Config);
+        }
+
         return properties;
     }
 
@@ -105,7 +103,7 @@ public static class Connection
         }
 
         HashSet<string> causes = [];
-        ClientOptions options = ClientOptions.From(settings) with { OnRetry = Report, IsReadOnly = isReadOnly };
+        ClientOptions options = ClientOptions.From(settings) with { OnRetry = Report, OnWarning = WarnOnce, IsReadOnly = isReadOnly };
         KafkaClient client = Create(options);
         if (!isController)
         {
@@ -136,12 +134,20 @@ public static class Connection
 
         void Report(KafkaException error)
         {
+            if (error.Error == ErrorCode.NetworkException)
+            {
+                string node = error.Message.StartsWith("broker ", StringComparison.Ordinal) ? "a broker" : $"node -1 (/{properties[Servers]})";
+                WarnOnce($"Connection to {node} could not be established. Node may not be available. Cause: {error.Message}");
+            }
+        }
+
+        void WarnOnce(string warning)
+        {
             lock (causes)
             {
-                if (error.Error == ErrorCode.NetworkException && causes.Count < MaxWarnings && causes.Add(error.Message))
+                if (causes.Count < MaxWarnings && causes.Add(warning))
                 {
-                    string node = error.Message.StartsWith("broker ", StringComparison.Ordinal) ? "a broker" : $"node -1 (/{properties[Servers]})";
-                    run.Warn($"Connection to {node} could not be established. Node may not be available. Cause: {error.Message}");
+                    run.Warn(warning);
                 }
             }
         }

@@ -19,7 +19,15 @@ public static class RedriveCommand
 
     internal static async Task<bool> RunAsync(RedriveOptions options, string version, TextWriter output, IChannelDialer dialer, TimeProvider time)
     {
-        var clientOptions = new ClientOptions { BootstrapServers = options.BootstrapServers, ClientId = "compat-redrive", Timeout = options.Timeout };
+        output = TextWriter.Synchronized(output);
+        var clientOptions = new ClientOptions
+        {
+            BootstrapServers = options.BootstrapServers,
+            ClientId = "compat-redrive",
+            Timeout = options.Timeout,
+            FallsBackToBootstrap = true,
+            OnWarning = output.WriteLine,
+        };
 
         // Every record names its partition, so nothing is random.
         await using var client = KafkaClient.Create(new ClientSettings(options.ClientSettings), clientOptions, dialer, version, time, new Random(0));
