@@ -1,6 +1,5 @@
 using Compat.Brokers.Clients;
 using Compat.Brokers.Configuration;
-using Compat.Brokers.Hosting;
 using Compat.Log.States;
 using Compat.Log.Storage;
 using Compat.Seeding.Sources;

@@ -1,5 +1,4 @@
 using Compat.Wire.Messages;
-using Compat.Wire.Tests.Schemas;
 
 namespace Compat.Wire.Tests.Messages;
 

@@ -75,7 +75,7 @@ internal sealed class SchemaPattern(string text)
         bool mayBacktrack = translated.PartsPerCharacter * input.Length <= MaxVisitedParts;
         int first = _startsLinear || !mayBacktrack ? LinearAttempt : 0;
         int last = mayBacktrack ? engines.Length - 1 : LinearAttempt + 1;
-        
+
         // A match that never backtracks has no timeout that would count against the budget.
         long visits = mayBacktrack ? translated.PartsPerCharacter * input.Length : 0;
         budget.Spend((translated.Parts + visits) / 4);
