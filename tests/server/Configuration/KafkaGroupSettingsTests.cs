@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Resources;
 
@@ -27,10 +28,14 @@ public class KafkaGroupSettingsTests
             {
                 expected.Add($"{name}={tried.Name}: {tried.Value.GetString()}");
                 string? problem = ResourceConfigChange.CheckGroup("g", new Dictionary<string, string> { [name] = tried.Name }, broker)?.Message;
-                answered.Add($"{name}={tried.Name}: {problem ?? "accepted"}");
+                answered.Add($"{name}={tried.Name}: {WithoutAdvice(problem ?? "accepted")}");
             }
         }
 
         Assert.Equal(expected, answered);
     }
+
+    // This broker adds a sentence to Kafka's message. Only Kafka's message for a range ends with a full stop.
+    private static string WithoutAdvice(string message) =>
+        Regex.Replace(message, @"(?:(?<!inclusive)\.)? The broker setting \S+ changes this limit\.$", "");
 }
