@@ -17,7 +17,7 @@ internal static class NodeSettingsReader
     {
         ConfigInputs inputs = new ImageSettings(new ImageInputs(InputsOf(PropertiesText.Parse(text, file), environment), environment) { HasOwnFile = true }).Inputs;
         using var container = ContainerStart.Detect(environment);
-        inputs = container?.AddDataDirectory(inputs) ?? inputs;
+        inputs = container?.AddDataDirectory(inputs, mayMove: false) ?? inputs;
 
         // A broker has a default for it. But a file without it is more likely the wrong file, such as one for ZooKeeper mode. The image's own file has no settings.
         if (container is null && inputs.Find("process.roles") is null)

@@ -38,12 +38,19 @@ public sealed class ContainerStart : IDisposable
 
     /// <summary>The inputs with a data directory. If that is on a new volume, the anonymous volume's data moves there first.</summary>
     /// <exception cref="IOException">The data cannot be moved.</exception>
-    public ConfigInputs AddDataDirectory(ConfigInputs inputs)
+    public ConfigInputs AddDataDirectory(ConfigInputs inputs, bool mayMove = true)
     {
         var volume = new DataVolume(Mount.Parse(_files.ReadText("/proc/self/mountinfo")), Dns.GetHostName(), ContainerSystem.HasData);
         inputs = volume.AddTo(inputs);
         string directory = DataVolume.SettingIn(inputs)!.Value;
         string? target = volume.FindMoveTarget(inputs);
+
+        // A tool may be given other settings than the broker, whose next start would not find the moved data.
+        if (target is not null && !mayMove && !ContainerSystem.HasData(target))
+        {
+            return inputs with { Overrides = [.. inputs.Overrides, new("log.dirs", DataVolume.Own, "the image")] };
+        }
+
         try
         {
             var move = new DataMove(HostMachine.CreateStorage(), DataVolume.Own, target ?? directory);

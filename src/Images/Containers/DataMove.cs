@@ -35,7 +35,7 @@ internal sealed class DataMove(IStorage storage, string source, string target)
         Publish();
     }
 
-    /// <summary>Moves the data. Returns false and moves nothing if the target has data, or if a broker uses the source.</summary>
+    /// <summary>Moves the data. Returns false and moves nothing if the target has data.</summary>
     /// <exception cref="IOException">The move has failed. The source or the target has all data.</exception>
     public bool TryMove()
     {
@@ -49,15 +49,10 @@ internal sealed class DataMove(IStorage storage, string source, string target)
         {
             foreach (string directory in LogDirectoriesIn(source))
             {
-                if (storage.TryLock(Path.Combine(directory, LockName)) is not { } held)
-                {
-                    return false;
-                }
-
-                locks.Add(held);
+                locks.Add(Lock(directory));
             }
 
-            storage.CreateDirectory(target);
+            CreateDurably(target);
             locks.Add(Lock(target));
 
             // Another container may have filled the target before the lock was taken.
@@ -75,6 +70,19 @@ internal sealed class DataMove(IStorage storage, string source, string target)
         {
             locks.ForEach(held => held.Dispose());
         }
+    }
+
+    // The copy must survive a power failure after the source is deleted, and so must the directories above it.
+    private void CreateDurably(string directory)
+    {
+        if (storage.DirectoryExists(directory) || Path.GetDirectoryName(directory) is not { } parent)
+        {
+            return;
+        }
+
+        CreateDurably(parent);
+        storage.CreateDirectory(directory);
+        storage.FlushDirectory(parent);
     }
 
     private IDisposable Lock(string directory) =>

@@ -64,7 +64,7 @@ internal sealed class DataVolume(IReadOnlyList<Mount> mounts, string hostName, F
             return null;
         }
 
-        return Mount.Holding(directory, mounts) is { IsInMemory: false, Target: not Own } ? directory : null;
+        return Mount.Holding(directory, mounts) is { IsInMemory: false, IsAnonymous: false, Target: not Own } ? directory : null;
     }
 
     /// <summary>The first directory on a volume that has data already, or else the first on a volume, or else <see cref="Own"/>.</summary>

@@ -67,7 +67,7 @@ public sealed class DataMoveTests : IDisposable
     {
         using IDisposable? broker = _storage.TryLock(Path.Combine(_source.Path, "1", ".lock"));
 
-        Assert.False(Move.TryMove());
+        Assert.Throws<IOException>(() => Move.TryMove());
 
         Assert.Equal(Data, FilesIn(_source));
     }
