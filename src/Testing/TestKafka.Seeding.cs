@@ -1,6 +1,7 @@
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Platform;
 using Compat.Log.Storage;
+using Compat.Seeding.Saving;
 using Compat.Seeding.Start;
 using Microsoft.Extensions.Logging;
 
@@ -18,7 +19,20 @@ public sealed partial class TestKafka
     {
         IStorage storage = Brokers[0].Machine.Device;
         _ = DataLayout.Check(_configs, storage);
+        RefusePendingRestore(storage);
         return _options.From.Count > 0 || SeedHost.HasWork(_configs[0], storage) ? StartSeededAsync(cancellationToken) : StartBrokersAsync(cancellationToken);
+    }
+
+    // The program's next start completes the restore, and would remove the records that this cluster accepts meanwhile.
+    private void RefusePendingRestore(IStorage storage)
+    {
+        foreach (string directory in _configs.SelectMany(config => config.Storage.LogDirs))
+        {
+            if (storage.FileExists(Path.Combine(directory, RestoreFiles.MarkerName)))
+            {
+                throw new BrokerStartException($"{directory} has a pending restore. Start compat on it once to complete the restore.");
+            }
+        }
     }
 
     private Task StartSeededAsync(CancellationToken cancellationToken)

@@ -177,11 +177,11 @@ public sealed class RestoreFiles
     }
 
     /// <summary>Cancels the pending restore. If it has changed data, the next start loads the undo file.</summary>
-    /// <param name="allowsRedo">Whether a replacement that was never applied becomes the undo file.</param>
+    /// <param name="allowsRedo">Whether a replacement that was never applied becomes the undo file, if there was none before.</param>
     internal void RollBack(bool allowsRedo)
     {
         Enter(Phase == RestorePhase.Waiting ? RestorePhase.Cancelled : RestorePhase.RollingBack);
-        if (allowsRedo && Phase == RestorePhase.Cancelled && Pending == RestoreMode.Replace)
+        if (allowsRedo && Phase == RestorePhase.Cancelled && Pending == RestoreMode.Replace && !_storage.FileExists(EarlierUndoPath))
         {
             MoveIfExists(ReceivedPath, EarlierUndoPath);
         }

@@ -41,7 +41,7 @@ internal sealed record ModelState(Contents Data, Contents? Undo)
             return this with { Pending = Pending with { Mode = null, Next = Data } };
         }
 
-        return Pending.Mode == RestoreMode.Replace ? this with { Undo = Pending.Next, Pending = null } : RolledBack();
+        return Pending.Mode == RestoreMode.Replace ? this with { Undo = Pending.EarlierUndo ?? Pending.Next, Pending = null } : RolledBack();
     }
 
     public ModelState RolledBack() => this with { Undo = Pending?.EarlierUndo ?? Undo, Pending = null };
