@@ -70,7 +70,7 @@ internal sealed class CrossSiteGuard(IReadOnlyCollection<string?> configuredHost
         }
 
         string? origin = headers.Origin;
-        if (origin is not null && !IsOwnOrigin(origin, headers))
+        if (origin is not null && !IsOwnOrigin(origin, headers, extra))
         {
             return new SiteRefusal(IsForHost: false, $"Pages of the origin {SchemaJson.Quote(origin)} may not send this request. "
                 + $"If that is a proxy for this broker, add its name to {ConsoleConfig.HostsSetting}.");
@@ -99,15 +99,16 @@ internal sealed class CrossSiteGuard(IReadOnlyCollection<string?> configuredHost
     }
 
     /// <summary>A proxy may end TLS and replace Host. Browsers send Sec-Fetch-Site only to https and to localhost.</summary>
-    private bool IsOwnOrigin(string origin, IHeaderDictionary headers)
+    private bool IsOwnOrigin(string origin, IHeaderDictionary headers, ExtraChecks extra)
     {
         if (origin.Split("://") is not [_, var authority] || !IsOwn(authority))
         {
             return false;
         }
 
+        // A listed name counts with any port, so only the console's page behind a proxy may rely on it.
         return headers[FetchSite] == SameOrigin
-            || IsListed(authority)
+            || (extra.HasFlag(ExtraChecks.OriginOfReads) && IsListed(authority))
             || authority.Equals(headers.Host, StringComparison.OrdinalIgnoreCase)
             || authority.Equals(headers["X-Forwarded-Host"], StringComparison.OrdinalIgnoreCase);
     }

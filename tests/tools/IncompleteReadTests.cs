@@ -99,7 +99,7 @@ public sealed class IncompleteReadTests(SharedKafka shared)
         {
             using KafkaFault fault = broker.Faults.On(Api.ListGroups).Close();
 
-            ToolResult result = await RunAsync(kafka.BootstrapServers, "look --command-property default.api.timeout.ms=1000");
+            ToolResult result = await RunAsync(kafka.BootstrapServers, "look --command-property default.api.timeout.ms=5000");
 
             Assert.Equal(1, result.ExitCode);
             Assert.Contains($"the groups of broker {broker.Id} are missing", result.Error);

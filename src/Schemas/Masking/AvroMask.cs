@@ -15,7 +15,7 @@ internal sealed class AvroMask(MaskSet rules, byte[] data)
     private long _stepsLeft = 100_000 + (16L * data.Length);
 
     /// <exception cref="SchemaException">The payload does not fit the schema.</exception>
-    public byte[] Apply(AvroType root)
+    public byte[] Apply(AvroType root, bool isKey)
     {
         ulong selection = rules.Start();
         if (root.Kind == AvroKind.Bytes)
@@ -26,10 +26,20 @@ internal sealed class AvroMask(MaskSet rules, byte[] data)
 
         // A single value has no field that a rule could name. Kafka Connect writes an optional one as a union.
         AvroType value = root.Kind == AvroKind.Union ? ReadBranch(root) : root;
+        if (isKey && selection == 0 && HasNoHash(value))
+        {
+            // All keys would become equal, and compaction would keep one record. The caller hashes their bytes instead.
+            throw Mismatch();
+        }
+
         _position = 0;
         Copy(root, value.Kind is AvroKind.Record or AvroKind.Array or AvroKind.Map ? selection : rules.Whole(), 0);
         return _position == data.Length ? _output.Written.ToArray() : throw Mismatch();
     }
+
+    private static bool HasNoHash(AvroType type) =>
+        type.Kind is AvroKind.Fixed or AvroKind.Enum or AvroKind.Float or AvroKind.Double or AvroKind.Boolean
+        || LogicalTypes.NameOf(type) is not (null or "uuid");
 
     private static SchemaException Mismatch() => new("The data does not fit its Avro schema.");
 

@@ -160,7 +160,7 @@ public sealed class RecordMask
         {
             return _schemas.Find(id, WireFormat.SubjectOf(_topic, isKey)) switch
             {
-                AvroSchema avro => new AvroMask(rules, payload.ToArray()).Apply(avro.Root),
+                AvroSchema avro => new AvroMask(rules, payload.ToArray()).Apply(avro.Root, isKey),
                 ProtobufSchema protobuf => new ProtobufMask(rules, protobuf.Files, payload.ToArray()).Apply(),
                 _ => null,
             };

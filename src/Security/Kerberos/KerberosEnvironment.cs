@@ -40,6 +40,7 @@ public static partial class KerberosEnvironment
     /// <summary>The text of a krb5.conf. Java separates KDCs with colons; a number among them is the port of the one before.</summary>
     internal static string ConfigOf(string realm, string kdcs)
     {
+        kdcs = kdcs.Replace(',', ':');
         if (!(realm + kdcs).All(character => char.IsLetterOrDigit(character) || character is '.' or '-' or '_' or ':'))
         {
             throw new FormatException($"{RealmProperty} needs a realm's name, and {KdcProperty} host names separated by colons");
