@@ -1,6 +1,6 @@
 using Compat.Brokers.Configuration.Sources;
 using Compat.Images.Commands;
-using Compat.Platform;
+using Compat.Platform.Files;
 
 namespace Compat.Images;
 

@@ -1,8 +1,8 @@
 using Compat.Log.Configuration;
 using Compat.Log.Flushing;
 using Compat.Log.Segments;
-using Compat.Log.Storage;
 using Compat.Log.Timing;
+using Compat.Platform.Files;
 using Compat.Wire;
 using Microsoft.Extensions.Logging;
 

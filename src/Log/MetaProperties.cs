@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
-using Compat.Log.Storage;
-using Compat.Platform;
+using Compat.Platform.Files;
+using Compat.Text;
 using Compat.Wire;
 
 namespace Compat.Log;

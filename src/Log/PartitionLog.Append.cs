@@ -1,8 +1,8 @@
 using Compat.Log.Configuration;
 using Compat.Log.Producers;
 using Compat.Log.Segments;
-using Compat.Log.Storage;
 using Compat.Log.Validation;
+using Compat.Platform.Files;
 using Compat.Wire;
 using Compat.Wire.Records;
 

@@ -1,6 +1,6 @@
 using Compat.Log.Epochs;
 using Compat.Log.Segments;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Wire.Records;
 
 namespace Compat.Log;

@@ -1,7 +1,7 @@
 using Compat.Log.Configuration;
 using Compat.Log.Producers;
 using Compat.Log.Segments;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 
 namespace Compat.Log;
 

@@ -5,7 +5,7 @@ using Compat.Log.Flushing;
 using Compat.Log.Loading;
 using Compat.Log.Producers;
 using Compat.Log.Segments;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Wire;
 
 namespace Compat.Log;

@@ -1,4 +1,4 @@
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Security.Sasl;
 using Compat.Security.Tls;
 

@@ -1,8 +1,8 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Brokers.Platform;
 using Compat.Images.Containers;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
+using Compat.Platform.Processes;
 using Compat.Seeding.Saving;
 
 namespace Compat.Server;

@@ -4,14 +4,16 @@ using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Faults;
 using Compat.Brokers.Health;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
-using Compat.Client.Redrive;
+using Compat.Brokers.Logging;
 using Compat.Images;
 using Compat.Images.Containers;
 using Compat.Images.ZooKeeper;
 using Compat.Log;
-using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Operations.Redrive;
+using Compat.Platform.Files;
+using Compat.Platform.Network;
+using Compat.Platform.Processes;
+using Compat.Text.Settings;
 using Compat.Web;
 using Compat.Web.Console.Hosting;
 using Compat.Web.Registry.Hosting;
@@ -41,8 +43,8 @@ internal static class BrokerProcess
             Task<bool> running = arguments switch
             {
                 [] => RunBrokerAsync(new CommandLine(), output, onMachine),
-                ["redrive", ..] => RedriveArguments.RunAsync([.. arguments.Drop(1)], output),
-                [var name and ("save" or "restore"), ..] => StateCommand.Run(name, arguments.Drop(1), output, error),
+                ["redrive", ..] => RedriveArguments.RunAsync([.. arguments.Skip(1)], output),
+                [var name and ("save" or "restore"), ..] => StateCommand.Run(name, arguments.Skip(1), output, error),
                 _ => CommandLine.Parse(arguments, output) switch
                 {
                     null => Task.FromResult(true),

@@ -1,9 +1,9 @@
 using System.Net.Sockets;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
 using Compat.Images;
 using Compat.Images.Containers;
 using Compat.Images.Dialects;
+using Compat.Platform.Processes;
 using Compat.Seeding.Saving;
 using Compat.Web;
 using Microsoft.Extensions.Hosting;

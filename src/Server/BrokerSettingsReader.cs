@@ -1,7 +1,7 @@
 using Compat.Brokers.Configuration.Sources;
-using Compat.Brokers.Platform;
 using Compat.Images;
-using Compat.Platform;
+using Compat.Platform.Processes;
+using Compat.Text;
 
 namespace Compat.Server;
 

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Globalization;
 using Compat.Brokers.Hosting;
 using Compat.Images.Commands;
-using Compat.Platform;
 
 namespace Compat.Server;
 
@@ -77,7 +76,7 @@ internal sealed record CommandLine
             UserFiles = Array.ConvertAll(result.GetValue(userFiles) ?? [], name => ParseFile(userFiles.Name, name)),
             Users = Array.ConvertAll(result.GetValue(users) ?? [], user => SecureUsers.Parse(user, users.Name)),
             ChecksHealth = result.GetValue(health),
-            ImageCommand = [.. arguments.Drop(own)],
+            ImageCommand = [.. arguments.Skip(own)],
         };
         if (!line.IsSecure && line.Users.Count + line.UserFiles.Count > 0)
         {

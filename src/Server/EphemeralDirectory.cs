@@ -1,5 +1,5 @@
-using Compat.Brokers.Platform;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
+using Compat.Platform.Processes;
 
 namespace Compat.Server;
 

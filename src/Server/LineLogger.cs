@@ -1,5 +1,5 @@
 using System.Globalization;
-using Compat.Brokers.Platform;
+using Compat.Brokers.Logging;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Server;

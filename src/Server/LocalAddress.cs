@@ -2,10 +2,10 @@ using System.Net;
 using System.Net.Sockets;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
 using Compat.Client.Cluster;
 using Compat.Client.Peers;
-using Compat.Platform;
+using Compat.Platform.Network;
+using Compat.Platform.Processes;
 using Compat.Wire.Messages;
 
 namespace Compat.Server;

@@ -1,10 +1,10 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Brokers.Platform;
 using Compat.Client.Peers;
 using Compat.Images;
 using Compat.Images.Containers;
+using Compat.Platform.Processes;
 using Compat.Tools.Framework;
 
 namespace Compat.Server;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Brokers.Platform;
+using Compat.Platform.Processes;
 
 namespace Compat.Server;
 

@@ -2,11 +2,11 @@ using System.CommandLine;
 using System.Globalization;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
 using Compat.Client.Cluster;
-using Compat.Client.Lines;
-using Compat.Client.Redrive;
-using Compat.Platform;
+using Compat.Operations.Redrive;
+using Compat.Platform.Processes;
+using Compat.Text;
+using Compat.Text.Times;
 using Compat.Tools.Redrive;
 
 namespace Compat.Server;

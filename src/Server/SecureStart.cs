@@ -2,10 +2,10 @@ using System.Security.Cryptography;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Brokers.Platform;
-using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Platform.Files;
+using Compat.Platform.Processes;
 using Compat.Security.Tls;
+using Compat.Text.Settings;
 
 namespace Compat.Server;
 

@@ -1,5 +1,5 @@
-using Compat.Brokers.Platform;
-using Compat.Platform;
+using Compat.Platform.Processes;
+using Compat.Text;
 
 namespace Compat.Server;
 

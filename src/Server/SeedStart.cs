@@ -1,8 +1,8 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
 using Compat.Images;
 using Compat.Images.Containers;
+using Compat.Platform.Processes;
 using Compat.Seeding.Saving;
 using Compat.Seeding.Start;
 using Microsoft.Extensions.Logging;

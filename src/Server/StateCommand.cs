@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
-using Compat.Brokers.Platform;
+using Compat.Brokers.Logging;
 using Compat.Log.States;
+using Compat.Platform.Processes;
 using Compat.Seeding.Saving;
 using Compat.Seeding.Sources;
 using Compat.Tools.Framework;

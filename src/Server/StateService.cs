@@ -1,5 +1,5 @@
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
+using Compat.Platform.Processes;
 using Compat.Seeding.Saving;
 
 namespace Compat.Server;

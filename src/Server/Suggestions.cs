@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Compat.Platform;
+using Compat.Text;
 
 namespace Compat.Server;
 

@@ -4,9 +4,9 @@ using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
 using Compat.Images.LegacyTools;
-using Compat.Platform;
+using Compat.Platform.Network;
+using Compat.Platform.Processes;
 using Compat.Tools;
 using Compat.Tools.Framework;
 

@@ -1,6 +1,6 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Testing.Cluster;
 
 namespace Compat.Testing;

@@ -1,7 +1,6 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Peers;
-using Compat.Platform;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -20,7 +19,7 @@ public sealed class KafkaScope : IAsyncDisposable
         _kafka = kafka;
 
         // Only letters and digits, which are valid in every kind of name.
-        _suffix = "." + string.Concat(id.ToString().Where(char.IsAsciiLetterOrDigit).Limit(IdLength));
+        _suffix = "." + string.Concat(id.ToString().Where(char.IsAsciiLetterOrDigit).Take(IdLength));
     }
 
     /// <summary>The addresses for a client's <c>bootstrap.servers</c>: those of the shared Kafka.</summary>

@@ -32,7 +32,7 @@ public sealed class TestBroker : IAsyncDisposable
 
     /// <summary>Starts a broker; it serves when the task completes.</summary>
     /// <exception cref="BrokerStartException">The start failed, for example because a configured port is in use.</exception>
-    /// <exception cref="Compat.Platform.Settings.ConfigException">A setting is not valid.</exception>
+    /// <exception cref="Compat.Text.Settings.ConfigException">A setting is not valid.</exception>
     public static async Task<TestBroker> StartAsync(TestBrokerOptions? options = null, CancellationToken cancellationToken = default)
     {
         options ??= new TestBrokerOptions();

@@ -1,6 +1,6 @@
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
+using Compat.Platform.Processes;
 using Compat.Seeding.Saving;
 using Compat.Seeding.Start;
 using Microsoft.Extensions.Logging;

@@ -1,7 +1,6 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Log;
-using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Testing.Cluster;
@@ -97,7 +96,7 @@ public sealed partial class TestKafka
         {
             var request = new AlterPartitionReassignmentsRequest
             {
-                Topics = [new() { Name = topic, Partitions = [new() { PartitionIndex = partition, Replicas = [.. replicas.Limit(count)] }] }],
+                Topics = [new() { Name = topic, Partitions = [new() { PartitionIndex = partition, Replicas = [.. replicas.Take(count)] }] }],
             };
             AlterPartitionReassignmentsResponse response = await Client.Requests.SendAsync(Destination.Any, request);
 

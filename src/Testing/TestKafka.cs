@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
+using Compat.Platform.Processes;
 using Compat.Testing.Cluster;
 using Compat.Testing.Records;
 using Compat.Testing.Traffic;
@@ -87,7 +87,7 @@ public sealed partial class TestKafka : IAsyncDisposable
 
     /// <summary>Starts a cluster. It serves when the task completes.</summary>
     /// <exception cref="BrokerStartException">The start failed, for example because a configured port is in use.</exception>
-    /// <exception cref="Compat.Platform.Settings.ConfigException">A setting is not valid.</exception>
+    /// <exception cref="Compat.Text.Settings.ConfigException">A setting is not valid.</exception>
     [OverloadResolutionPriority(1)] // So that StartAsync(new() { ... }) means the options and not the number of brokers.
     public static async Task<TestKafka> StartAsync(TestKafkaOptions? options = null, CancellationToken cancellationToken = default)
     {

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Runtime.InteropServices;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Wire.Messages;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;

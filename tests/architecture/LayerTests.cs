@@ -104,7 +104,7 @@ public partial class LayerTests
                 .Select(line => $"{path}:{line.Line}: {line.Text.Trim()}"));
         }
 
-        Rule.Holds(offences, "Only a test assembly may be named a friend, or Compat.Testing, which has the broker in it and makes it fail.");
+        Rule.Holds(offences, "Only a test assembly may be named a friend. The exceptions are Compat.Testing for faults and Compat.Operations for masks.");
     }
 
     private static bool IsOrIsIn(string used, string project) =>
@@ -120,12 +120,12 @@ public partial class LayerTests
         return [.. metadata.AssemblyReferences.Select(handle => metadata.GetString(metadata.GetAssemblyReference(handle).Name))];
     }
 
-    [GeneratedRegex(@"\bCompat\.((?:Wire\.Generator|Wire|Platform|Security|Client|Schemas|Tools|Log|Replication|Coordination|Brokers|Images|Seeding|Web|Server|Testing|Aspire)\b[\w.]*)")]
+    [GeneratedRegex(@"\bCompat\.((?:Wire\.Generator|Wire|Text|Operations|Checking|Platform|Security|Client|Schemas|Tools|Log|Replication|Coordination|Brokers|Images|Seeding|Web|Server|Testing|Aspire)\b[\w.]*)")]
     private static partial Regex NamespaceUse();
 
     [GeneratedRegex(@"^\s*namespace\s+([\w.]+)")]
     private static partial Regex NamespaceDeclaration();
 
-    [GeneratedRegex("""InternalsVisibleTo(\(|\s+Include=)"(Compat\.[\w.]*Tests|Compat\.Simulation|Compat\.Testing|DynamicProxyGenAssembly2)""")]
+    [GeneratedRegex("""InternalsVisibleTo(\(|\s+Include=)"(Compat\.[\w.]*Tests|Compat\.Simulation|Compat\.Testing|Compat\.Operations|DynamicProxyGenAssembly2)""")]
     private static partial Regex TestFriend();
 }

@@ -101,7 +101,7 @@ public class SolutionTests
         Rule.Holds(
             new[]
             {
-                "README.md", "Dockerfile", "docs/ARCHITECTURE.md", ".ci/run", "global.json", ".editorconfig",
+                "README.md", "Dockerfile", "docs/internals/ARCHITECTURE.md", ".ci/run", "global.json", ".editorconfig",
                 "Directory.Build.props", "Directory.Packages.props", "Compat.sln",
             }.Except(Repository.Files),
             "These files are missing.");

@@ -2,7 +2,7 @@ using BenchmarkDotNet.Attributes;
 using Compat.Log;
 using Compat.Log.Configuration;
 using Compat.Log.Loading;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Wire;
 using Compat.Wire.Records;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,5 +1,5 @@
 using System.Net;
-using Compat.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Benchmarks.Tests;
 

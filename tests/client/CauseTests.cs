@@ -1,7 +1,8 @@
 using System.Net.Sockets;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
-using Compat.Platform;
+using Compat.Platform.Files;
+using Compat.Platform.Network;
 using Compat.Security.Tls;
 using Compat.Testing;
 using Compat.Wire;

@@ -3,7 +3,7 @@ using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Producing;
 using Compat.Client.Reading;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Testing;
 using Compat.Wire;
 
@@ -37,7 +37,7 @@ internal static class Clients
         return kafka;
     }
 
-    public static ProducerRecord Text(string value, int? partition = 0) => new(Topic, null, Encoding.UTF8.GetBytes(value)) { Partition = partition };
+    public static ProducerRecord TextRecord(string value, int? partition = 0) => new(Topic, null, Encoding.UTF8.GetBytes(value)) { Partition = partition };
 
     public static string[] Numbers(int count, int first = 0) => [.. Enumerable.Range(first, count).Select(number => $"{number}")];
 
@@ -45,7 +45,7 @@ internal static class Clients
     {
         foreach (string value in values)
         {
-            await producer.SendAsync(Text(value, partition));
+            await producer.SendAsync(TextRecord(value, partition));
         }
     }
 

@@ -1,5 +1,5 @@
 using Compat.Client.Peers;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Security;
 using Compat.Security.Sasl;
 using Compat.Wire;

@@ -1,6 +1,6 @@
 using System.Net;
 using Compat.Client.Peers;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Wire.Messages;
 
 namespace Compat.Client.Tests;

@@ -55,7 +55,7 @@ public class ProducerTests
         List<long> offsets = [];
         foreach (string value in Numbers(2000))
         {
-            await producer.SendAsync(Text(value), delivery => offsets.Add(delivery.Offset));
+            await producer.SendAsync(TextRecord(value), delivery => offsets.Add(delivery.Offset));
         }
 
         await producer.FlushAsync();
@@ -72,7 +72,7 @@ public class ProducerTests
         await using var producer = new Producer(client, new ProducerOptions { Linger = TimeSpan.FromDays(1) });
         Delivery oversized = default;
         await producer.SendAsync(Numbers(200));
-        await producer.SendAsync(Text(new string('x', 600)), delivery => oversized = delivery);
+        await producer.SendAsync(TextRecord(new string('x', 600)), delivery => oversized = delivery);
         await producer.SendAsync(Numbers(200, first: 200));
 
         Assert.Equal(ErrorCode.MessageTooLarge, (await Assert.ThrowsAsync<KafkaException>(() => producer.FlushAsync())).Error);
@@ -88,16 +88,16 @@ public class ProducerTests
         await using KafkaClient client = kafka.Connect();
         await using var producer = new Producer(client, new ProducerOptions { BufferBytes = 1500 });
         KafkaFault hold = kafka.Faults.On(Api.Produce).Hold();
-        await producer.SendAsync(Text(new string('a', 1000)));
-        ValueTask second = producer.SendAsync(Text(new string('b', 1000)));
+        await producer.SendAsync(TextRecord(new string('a', 1000)));
+        ValueTask second = producer.SendAsync(TextRecord(new string('b', 1000)));
         await hold.HitAsync();
         Assert.False(second.IsCompleted);
         hold.Release();
         await second;
 
-        Assert.Equal(ErrorCode.MessageTooLarge, (await Assert.ThrowsAsync<KafkaException>(() => producer.ProduceAsync(Text(new string('c', 2000))))).Error);
-        Assert.Equal(ErrorCode.UnknownTopicOrPartition, (await Assert.ThrowsAsync<KafkaException>(() => producer.ProduceAsync(Text("d", partition: 1)))).Error);
-        Assert.Equal(2, (await producer.ProduceAsync(Text("e"))).Offset);
+        Assert.Equal(ErrorCode.MessageTooLarge, (await Assert.ThrowsAsync<KafkaException>(() => producer.ProduceAsync(TextRecord(new string('c', 2000))))).Error);
+        Assert.Equal(ErrorCode.UnknownTopicOrPartition, (await Assert.ThrowsAsync<KafkaException>(() => producer.ProduceAsync(TextRecord("d", partition: 1)))).Error);
+        Assert.Equal(2, (await producer.ProduceAsync(TextRecord("e"))).Offset);
     }
 
     [Fact]
@@ -107,7 +107,7 @@ public class ProducerTests
         await using KafkaClient client = kafka.Connect();
         await client.WriteAsync(["first"]);
         await using var producer = new Producer(client, SmallBatches with { DeliveryTimeout = TimeSpan.Zero });
-        await producer.ProduceAsync(Text("second"));
+        await producer.ProduceAsync(TextRecord("second"));
         using (kafka.Faults.On(Api.Produce).Answer(ErrorCode.NotEnoughReplicas))
         {
             await producer.SendAsync(Numbers(100));
@@ -115,7 +115,7 @@ public class ProducerTests
             Assert.Equal($"timed out after 0 ms: {First}: {ErrorCode.NotEnoughReplicas.Message()}", error.Message);
         }
 
-        await producer.ProduceAsync(Text("last"));
+        await producer.ProduceAsync(TextRecord("last"));
         Assert.Equal(["first", "second", "last"], await kafka.ValuesAsync());
     }
 
@@ -126,7 +126,7 @@ public class ProducerTests
         await using KafkaClient client = kafka.Connect();
         await using var producer = new Producer(client, new ProducerOptions { Linger = TimeSpan.FromDays(1) });
         await producer.SendAsync(new ProducerRecord(Topic, "abc"u8.ToArray(), null) { Headers = [new("h", "v"u8.ToArray())], Timestamp = 1_700_000_000_000 });
-        ProducerRecord record = Text("x", partition: null);
+        ProducerRecord record = TextRecord("x", partition: null);
         await producer.SendAsync(record);
         long before = GC.GetAllocatedBytesForCurrentThread();
         for (int i = 0; i < 300; i++)
@@ -149,13 +149,13 @@ public class ProducerTests
         await using KafkaClient client = kafka.Connect();
         var options = new ProducerOptions { TransactionalId = "t" };
         await using var producer = new Producer(client, options);
-        await producer.ProduceAsync(Text("aborted"));
+        await producer.ProduceAsync(TextRecord("aborted"));
         await producer.SendAsync([new string('x', 600)]);
         await Assert.ThrowsAsync<KafkaException>(() => producer.CommitAsync());
         await producer.AbortAsync();
         await producer.SendAsync(["a"]);
         await producer.CommitAsync();
-        await producer.ProduceAsync(Text("fenced"));
+        await producer.ProduceAsync(TextRecord("fenced"));
 
         await using var successor = new Producer(client, options);
         await successor.SendAsync(["b"]);
@@ -173,10 +173,10 @@ public class ProducerTests
         await using KafkaClient client = kafka.Connect();
         var producer = new Producer(client, new ProducerOptions());
         KafkaFault hold = kafka.Faults.On(Api.Produce).Hold();
-        Task<Delivery> pending = producer.ProduceAsync(Text("a"));
+        Task<Delivery> pending = producer.ProduceAsync(TextRecord("a"));
         await hold.HitAsync();
         await producer.DisposeAsync();
         Assert.Contains("the producer was closed", (await Assert.ThrowsAsync<KafkaException>(() => pending)).Message);
-        await Assert.ThrowsAsync<ObjectDisposedException>(() => producer.ProduceAsync(Text("b")));
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => producer.ProduceAsync(TextRecord("b")));
     }
 }

@@ -3,7 +3,7 @@ using Compat.Client.Cluster;
 using Compat.Client.Peers;
 using Compat.Client.Producing;
 using Compat.Client.Reading;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Testing;
 using Compat.Wire;
 using Compat.Wire.Messages;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

@@ -2,8 +2,8 @@ using System.Buffers.Binary;
 using Compat.Cluster.Tests.Brokers;
 using Compat.Cluster.Tests.Histories;
 using Compat.Cluster.Tests.Workloads;
-using Compat.Log.Storage;
 using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
 using Confluent.Kafka;
 
 namespace Compat.Cluster.Tests;

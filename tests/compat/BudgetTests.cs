@@ -6,7 +6,7 @@ namespace Compat.Clients.Tests;
 
 /// <summary>
 /// Limits for the native binary. They are counts, so a busy machine does not change them. Each limit is about 20 % above the figure in
-/// docs/PERFORMANCE.md.
+/// docs/reference/PERFORMANCE.md.
 /// </summary>
 [Trait("Needs", "NativeBinary")]
 public class BudgetTests

@@ -3,7 +3,7 @@ using Compat.Log.Configuration;
 using Compat.Log.Epochs;
 using Compat.Log.Producers;
 using Compat.Log.Segments;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Wire.Records;
 
 namespace Compat.Log.Tests;

@@ -1,6 +1,6 @@
 using Compat.Log.Configuration;
-using Compat.Log.Storage;
 using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Compat.Log.Tests;

@@ -1,5 +1,5 @@
 using Compat.Log.Configuration;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;

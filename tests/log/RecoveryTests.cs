@@ -1,6 +1,6 @@
 using Compat.Log.Configuration;
 using Compat.Log.Loading;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Wire;
 using Compat.Wire.Records;
 

@@ -1,5 +1,5 @@
-using Compat.Log.Storage;
 using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
 
 namespace Compat.Log.Tests;
 

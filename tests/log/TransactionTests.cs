@@ -190,7 +190,7 @@ public class TransactionTests
         _fixture.AppendValues("x");
         Marker(0x0102030405060708, commit: false);
 
-        byte[] bytes = Storage.StorageText.ReadAllBytes(_fixture.Storage, $"{_fixture.Directory}/00000000000000000000.txnindex")!;
+        byte[] bytes = Platform.Files.StorageText.ReadAllBytes(_fixture.Storage, $"{_fixture.Directory}/00000000000000000000.txnindex")!;
 
         Assert.Equal(
             "0000" + "0102030405060708" + "0000000000000000" + "0000000000000002" + "0000000000000003",

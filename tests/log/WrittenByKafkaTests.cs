@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 using Compat.Log.Configuration;
 using Compat.Log.Segments;
-using Compat.Log.Storage;
 using Compat.Log.Tests.Cleaning;
+using Compat.Platform.Files;
 using Compat.Wire;
 
 namespace Compat.Log.Tests;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using Compat.Log.Storage;
-using Compat.Platform;
+using Compat.Platform.Files;
+using Compat.Platform.Network;
 using Compat.Wire;
 
 namespace Compat.Log.Tests;

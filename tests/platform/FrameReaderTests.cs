@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
+using Compat.Platform.Network;
 
 namespace Compat.Platform.Tests;
 

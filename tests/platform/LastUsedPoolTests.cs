@@ -1,3 +1,5 @@
+using Compat.Platform.Network;
+
 namespace Compat.Platform.Tests;
 
 public class LastUsedPoolTests

@@ -1,4 +1,5 @@
 using System.Net;
+using Compat.Platform.Network;
 
 namespace Compat.Platform.Tests;
 

@@ -1,3 +1,5 @@
+using Compat.Platform.Files;
+
 namespace Compat.Platform.Tests;
 
 public sealed class SettingFilesTests : IDisposable

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Compat.Platform.Network;
 
 namespace Compat.Platform.Tests;
 

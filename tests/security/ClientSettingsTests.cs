@@ -1,5 +1,5 @@
-using Compat.Platform.Settings;
 using Compat.Security.Configuration;
+using Compat.Text.Settings;
 
 namespace Compat.Security.Tests;
 

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 
 namespace Compat.Testing.Tests;
 

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Net.Sockets;
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Compat.Wire.Records;

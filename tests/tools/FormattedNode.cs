@@ -1,7 +1,7 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
+using Compat.Platform.Processes;
 using Compat.Server;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Text;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Testing;
 using Compat.Wire;
 using Compat.Wire.Messages;

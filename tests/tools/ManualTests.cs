@@ -6,12 +6,14 @@ namespace Compat.Tools.Tests;
 /// <summary>Runs the tool examples of each page in order, against a cluster of the page's own.</summary>
 public sealed class ManualTests
 {
-    private const string ClustersPage = "docs/CLUSTERS.md";
+    private const string ClustersPage = "docs/guides/CLUSTERS.md";
     private const string Module = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 
     public static TheoryData<string> Pages =>
     [
-        .. Directory.GetFiles(Path.Combine(Paths.Repository, "docs"), "*.md").Select(path => $"docs/{Path.GetFileName(path)}").Append("README.md")
+        .. Directory.GetFiles(Path.Combine(Paths.Repository, "docs"), "*.md", SearchOption.AllDirectories)
+            .Select(path => Path.GetRelativePath(Paths.Repository, path).Replace('\\', '/'))
+            .Append("README.md")
             .Where(page => page != ClustersPage && ManualExample.Of(page).Exists(example => example.Text.StartsWith("kafka-") || example.Tool is not null)),
     ];
 
@@ -90,7 +92,7 @@ public sealed class ManualTests
     [Fact]
     public void The_table_of_tools_names_every_tool_and_no_other()
     {
-        string table = File.ReadAllText(Path.Combine(Paths.Repository, "docs", "TOOLS.md")).Split("\n## ").Single(section => section.StartsWith("Tools\n"));
+        string table = File.ReadAllText(Path.Combine(Paths.Repository, "docs", "reference", "TOOLS.md")).Split("\n## ").Single(section => section.StartsWith("Tools\n"));
 
         Assert.Equal(ToolList.All().Select(tool => tool.Program).Order(), Regex.Matches(table, "`(.+?)`").Select(name => name.Groups[1].Value).Order());
     }

@@ -130,7 +130,7 @@ public sealed class PullToolTests(SharedKafka shared)
     public async Task A_read_only_client_sends_nothing_else()
     {
         await using var setup = new GroupSetup(shared.Kafka);
-        using var dialer = new Platform.SocketChannelDialer(new Platform.SocketOptions(-1, -1, 0));
+        using var dialer = new Platform.Network.SocketChannelDialer(new Platform.Network.SocketOptions(-1, -1, 0));
         await using var client = KafkaClient.Create(new ClientSettings(new Dictionary<string, string>()), setup.Client.Options with { IsReadOnly = true }, dialer, "1", TimeProvider.System, new Random(1));
         string topic = Names.Unique("topic");
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Tools.Framework;
 
 namespace Compat.Tools.Tests;

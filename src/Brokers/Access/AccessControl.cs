@@ -2,7 +2,7 @@ using System.Net;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Security;
 using Compat.Brokers.Transport;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Microsoft.Extensions.Logging;

@@ -1,7 +1,7 @@
 using System.Net;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 

@@ -15,7 +15,7 @@ internal sealed partial class ConnectionActivity(ConnectionInfo connection, long
     private ClientIdentity? _identity;
     private string? _clientId;
     private string? _software;
-    private Compat.Platform.Principal? _principal;
+    private Compat.Platform.Network.Principal? _principal;
     private long _requests;
     private long _failures;
     private long _lastRequestAt;
@@ -55,7 +55,7 @@ internal sealed partial class ConnectionActivity(ConnectionInfo connection, long
     {
         lock (this)
         {
-            Compat.Platform.Principal? principal = connection.IsAdmitted ? connection.Principal : null;
+            Compat.Platform.Network.Principal? principal = connection.IsAdmitted ? connection.Principal : null;
             if (_identity is null || _clientId != connection.ClientId || _software != connection.SoftwareVersion || _principal != principal)
             {
                 (_clientId, _software, _principal) = (connection.ClientId, connection.SoftwareVersion, principal);

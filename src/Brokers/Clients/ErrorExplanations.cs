@@ -1,5 +1,5 @@
 using Compat.Brokers.Requests;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Wire;

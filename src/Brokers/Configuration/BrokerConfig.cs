@@ -6,10 +6,10 @@ using Compat.Coordination.Groups;
 using Compat.Coordination.Transactions;
 using Compat.Log;
 using Compat.Log.Configuration;
-using Compat.Platform.Settings;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum.Core;
+using Compat.Text.Settings;
 
 namespace Compat.Brokers.Configuration;
 

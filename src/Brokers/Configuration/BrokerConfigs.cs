@@ -5,12 +5,12 @@ using Compat.Coordination.Shares;
 using Compat.Coordination.Transactions;
 using Compat.Log;
 using Compat.Log.Configuration;
-using Compat.Platform.Settings;
 using Compat.Replication.Brokers;
 using Compat.Replication.Controller;
 using Compat.Replication.Following;
 using Compat.Replication.Quorum;
 using Compat.Security.Configuration;
+using Compat.Text.Settings;
 
 namespace Compat.Brokers.Configuration;
 

@@ -1,9 +1,9 @@
 using Compat.Brokers.Configuration.Description;
 using Compat.Brokers.Configuration.Resources;
 using Compat.Log.Configuration;
-using Compat.Platform.Settings;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
+using Compat.Text.Settings;
 
 namespace Compat.Brokers.Configuration;
 

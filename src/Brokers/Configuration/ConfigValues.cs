@@ -1,6 +1,6 @@
 using System.Globalization;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 
 namespace Compat.Brokers.Configuration;
 

@@ -1,6 +1,6 @@
 using Compat.Brokers.Configuration.Resources;
-using Compat.Platform.Settings;
 using Compat.Replication.Metadata;
+using Compat.Text.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Configuration;

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Compat.Coordination.Groups;
-using Compat.Platform.Settings;
 using Compat.Replication.Metadata;
+using Compat.Text.Settings;
 
 namespace Compat.Brokers.Configuration;
 

@@ -1,7 +1,7 @@
 using Compat.Coordination.Groups.Assignors;
-using Compat.Platform.Settings;
 using Compat.Security.Configuration;
-using static Compat.Platform.Settings.ConfigRule;
+using Compat.Text.Settings;
+using static Compat.Text.Settings.ConfigRule;
 
 namespace Compat.Brokers.Configuration;
 

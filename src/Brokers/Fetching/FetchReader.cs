@@ -2,7 +2,7 @@ using Compat.Brokers.Cluster;
 using Compat.Log;
 using Compat.Log.Epochs;
 using Compat.Log.Segments;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Partitions;
 using Compat.Replication.Throttling;
 using Compat.Wire;

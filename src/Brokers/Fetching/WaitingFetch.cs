@@ -1,5 +1,5 @@
-using Compat.Brokers.Platform;
 using Compat.Log.Timing;
+using Compat.Platform.Processes;
 using Compat.Replication.Partitions;
 using Compat.Wire;
 

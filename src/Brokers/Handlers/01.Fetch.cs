@@ -1,10 +1,10 @@
 using Compat.Brokers.Clients;
 using Compat.Brokers.Cluster;
 using Compat.Brokers.Fetching;
-using Compat.Brokers.Platform;
 using Compat.Brokers.Requests;
 using Compat.Log;
 using Compat.Log.Timing;
+using Compat.Platform.Processes;
 using Compat.Replication.Quorum;
 using Compat.Replication.Throttling;
 using Compat.Wire;

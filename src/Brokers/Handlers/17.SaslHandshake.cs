@@ -1,6 +1,6 @@
 using Compat.Brokers.Requests;
 using Compat.Brokers.Security;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

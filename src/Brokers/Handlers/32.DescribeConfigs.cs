@@ -1,7 +1,7 @@
 using System.Globalization;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Description;
-using Compat.Brokers.Platform;
+using Compat.Brokers.Logging;
 using Compat.Brokers.Requests;
 using Compat.Replication.Metadata;
 using Compat.Wire;

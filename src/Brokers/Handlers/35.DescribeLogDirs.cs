@@ -1,7 +1,7 @@
 using Compat.Brokers.Requests;
 using Compat.Log;
 using Compat.Log.Moving;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

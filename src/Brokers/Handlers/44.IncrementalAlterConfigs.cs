@@ -1,6 +1,6 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Resources;
-using Compat.Brokers.Platform;
+using Compat.Brokers.Logging;
 using Compat.Brokers.Requests;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;

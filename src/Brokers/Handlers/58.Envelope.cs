@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Net;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Controller;
 using Compat.Wire;
 using Compat.Wire.Messages;

@@ -1,10 +1,10 @@
 using Compat.Brokers.Clients;
 using Compat.Brokers.Cluster;
-using Compat.Brokers.Platform;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Sharing;
 using Compat.Coordination.Shares.Delivery;
 using Compat.Log.Timing;
+using Compat.Platform.Processes;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using PartitionData = Compat.Wire.Messages.ShareFetchResponse.PartitionData;

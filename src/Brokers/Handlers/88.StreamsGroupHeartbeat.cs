@@ -1,7 +1,6 @@
 using Compat.Brokers.Requests;
 using Compat.Coordination.Groups;
 using Compat.Coordination.Groups.Streams;
-using Compat.Platform;
 using Compat.Replication.Controller;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -48,7 +47,7 @@ internal sealed class StreamsGroupHeartbeatHandler(
             return request.MemberEpoch == 0 ? (await groups.StreamsHeartbeatAsync(request, context.ForGroups())).Response : heartbeat.Response;
         }
 
-        IEnumerable<string> told = failures.Limit(MaxReportedFailures).Select(failure => $"{failure.Key} ({failure.Value})");
+        IEnumerable<string> told = failures.Take(MaxReportedFailures).Select(failure => $"{failure.Key} ({failure.Value})");
         return WithDetail(heartbeat.Response, $"Creation failed: {string.Join(", ", told)}");
     }
 

@@ -2,8 +2,8 @@ using System.Globalization;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Resources;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Platform.Settings;
 using Compat.Replication.Metadata;
+using Compat.Text.Settings;
 using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Handlers;

@@ -1,8 +1,8 @@
 using Compat.Brokers.Configuration.Listeners;
-using Compat.Brokers.Platform;
 using Compat.Client.Cluster;
 using Compat.Client.Peers;
-using Compat.Platform;
+using Compat.Platform.Network;
+using Compat.Platform.Processes;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

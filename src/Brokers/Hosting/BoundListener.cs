@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using Compat.Brokers.Configuration.Listeners;
-using Compat.Brokers.Platform;
 using Compat.Brokers.Transport;
+using Compat.Platform.Network;
 
 namespace Compat.Brokers.Hosting;
 

@@ -11,7 +11,7 @@ using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Client.Peers;
 using Compat.Log;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Brokers;
 using Compat.Replication.Metadata;
 using Microsoft.Extensions.Logging;

@@ -2,13 +2,14 @@ using System.Net;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Faults;
 using Compat.Brokers.Http;
+using Compat.Brokers.Logging;
 using Compat.Brokers.Metrics;
-using Compat.Brokers.Platform;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Log.Flushing;
-using Compat.Log.Storage;
-using Compat.Platform;
+using Compat.Platform.Files;
+using Compat.Platform.Network;
+using Compat.Platform.Processes;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Hosting;

@@ -6,7 +6,7 @@ using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Client.Cluster;
 using Compat.Client.Peers;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Microsoft.Extensions.Logging;

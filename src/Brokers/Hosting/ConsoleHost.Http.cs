@@ -5,7 +5,7 @@ using Compat.Brokers.Peers;
 using Compat.Brokers.Security;
 using Compat.Brokers.Transport;
 using Compat.Client.Cluster;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Hosting;

@@ -2,8 +2,8 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Description;
 using Compat.Log;
 using Compat.Log.Configuration;
-using Compat.Platform.Settings;
 using Compat.Replication.Metadata;
+using Compat.Text.Settings;
 using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Hosting;

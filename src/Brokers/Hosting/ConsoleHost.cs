@@ -5,7 +5,7 @@ using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Hosting.Modules;
 using Compat.Brokers.Transport;
 using Compat.Brokers.Views;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Wire;

@@ -1,6 +1,6 @@
 using Compat.Brokers.Configuration;
 using Compat.Log;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 
 namespace Compat.Brokers.Hosting;
 

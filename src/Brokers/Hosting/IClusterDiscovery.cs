@@ -1,5 +1,5 @@
 using Compat.Brokers.Configuration;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 
 namespace Compat.Brokers.Hosting;

@@ -2,10 +2,9 @@ using System.Globalization;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Brokers.Platform;
 using Compat.Log;
-using Compat.Log.Storage;
-using Compat.Platform;
+using Compat.Platform.Files;
+using Compat.Platform.Network;
 using Compat.Replication.Controller;
 using Compat.Wire;
 

@@ -6,7 +6,7 @@ using Compat.Brokers.Peers;
 using Compat.Brokers.Security;
 using Compat.Client.Peers;
 using Compat.Log.Configuration;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Security.Configuration;

@@ -4,7 +4,7 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Http;
 using Compat.Brokers.Security;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Security.Configuration;
 using Compat.Security.Tls;
 using Microsoft.Extensions.Logging;

@@ -1,14 +1,15 @@
 using System.Net;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
-using Compat.Brokers.Platform;
 using Compat.Brokers.Transport;
 using Compat.Client.Cluster;
 using Compat.Client.Peers;
 using Compat.Coordination.Transactions;
 using Compat.Log;
-using Compat.Log.Storage;
 using Compat.Platform;
+using Compat.Platform.Files;
+using Compat.Platform.Network;
+using Compat.Platform.Processes;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;

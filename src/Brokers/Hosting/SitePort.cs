@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Http;
 using Compat.Brokers.Security;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Security.Configuration;
 using Compat.Security.Tls;
 using Microsoft.Extensions.Logging;

@@ -1,7 +1,7 @@
 using System.Net;
 using Compat.Brokers.Transport;
 using Compat.Client.Peers;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Wire;
 
 namespace Compat.Brokers.Hosting;

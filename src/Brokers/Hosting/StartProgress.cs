@@ -1,5 +1,5 @@
 using Compat.Brokers.Configuration;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;
 using Microsoft.Extensions.Logging;

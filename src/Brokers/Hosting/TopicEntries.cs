@@ -1,7 +1,7 @@
 using System.Globalization;
 using Compat.Log.Configuration;
-using Compat.Platform.Settings;
 using Compat.Replication.Metadata;
+using Compat.Text.Settings;
 
 namespace Compat.Brokers.Hosting;
 

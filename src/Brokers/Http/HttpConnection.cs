@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.IO.Pipelines;
 using System.Net;
 using Compat.Brokers.Transport;
-using Compat.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Brokers.Http;
 

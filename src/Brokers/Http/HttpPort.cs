@@ -1,8 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using Compat.Brokers.Platform;
 using Compat.Brokers.Transport;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Http;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using Compat.Brokers.Platform;
-using Compat.Platform;
+using Compat.Platform.Network;
+using Compat.Platform.Processes;
 
 namespace Compat.Brokers.Metrics;
 

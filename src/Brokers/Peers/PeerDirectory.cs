@@ -1,8 +1,8 @@
 using System.Globalization;
-using Compat.Brokers.Platform;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Client.Peers;
+using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;

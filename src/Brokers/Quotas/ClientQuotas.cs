@@ -1,6 +1,6 @@
 using System.Collections.Frozen;
 using Compat.Brokers.Requests;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 
@@ -91,7 +91,7 @@ internal sealed class ClientQuotas(Func<MetadataImage> image, TimeProvider time,
         TimeSpan now = time.GetElapsedTime(0);
         return _rates.All.Select(pair => new MeterReading(pair.Key, pair.Value.Measure(now)))
             .Concat(_changes.All.Select(pair => new MeterReading(pair.Key, pair.Value.Measure(now))))
-            .OrderByDescending(each => each.Use.WaitMs).Limit(most);
+            .OrderByDescending(each => each.Use.WaitMs).Take(most);
     }
 
     private static QuotaKey SharedBy(string quota) => new(quota, null, null);

@@ -1,5 +1,4 @@
 using Compat.Brokers.Transport;
-using Compat.Platform;
 
 namespace Compat.Brokers.Requests;
 
@@ -12,7 +11,7 @@ internal static class ClientText
     public static string Describe(string? clientId, ConnectionInfo connection)
     {
         // The client chooses its id, which must not flood the log or forge a line.
-        string id = string.Concat((clientId ?? "").Limit(MaxIdLength).Where(character => !char.IsControl(character)));
+        string id = string.Concat((clientId ?? "").Take(MaxIdLength).Where(character => !char.IsControl(character)));
         string name = id.Length == 0 ? "A client without an id" : $"Client {id}";
         return connection.SoftwareName == ConnectionInfo.UnknownSoftware ? name : $"{name} ({connection.SoftwareName} {connection.SoftwareVersion})";
     }

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
-using Compat.Brokers.Platform;
 using Compat.Brokers.Transport;
-using Compat.Platform;
+using Compat.Platform.Network;
+using Compat.Platform.Processes;
 using Compat.Wire;
 
 namespace Compat.Brokers.Requests;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using Compat.Brokers.Configuration;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Security.Configuration;
 using Compat.Security.Kerberos;

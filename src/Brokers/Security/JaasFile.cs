@@ -1,7 +1,7 @@
 using System.Text;
 using Compat.Brokers.Configuration;
-using Compat.Brokers.Platform;
-using Compat.Platform;
+using Compat.Platform.Files;
+using Compat.Platform.Processes;
 using Compat.Security.Jaas;
 
 namespace Compat.Brokers.Security;

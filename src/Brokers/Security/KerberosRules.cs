@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Compat.Coordination.Patterns;
+using Compat.Text.Patterns;
 
 namespace Compat.Brokers.Security;
 

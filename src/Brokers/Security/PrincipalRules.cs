@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using Compat.Coordination.Patterns;
 using Compat.Security.Tls;
+using Compat.Text.Patterns;
 
 namespace Compat.Brokers.Security;
 

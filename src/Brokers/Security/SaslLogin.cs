@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using Compat.Brokers.Transport;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Security.Sasl;
 using Compat.Wire;
 using Compat.Wire.Messages;

@@ -1,5 +1,5 @@
 using Compat.Brokers.Configuration;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Security;
 using Compat.Security.Configuration;
 using Compat.Security.Jaas;

@@ -1,6 +1,6 @@
 using Compat.Brokers.Fetching;
-using Compat.Brokers.Platform;
 using Compat.Log.Timing;
+using Compat.Platform.Processes;
 using Compat.Replication.Partitions;
 using Compat.Wire;
 

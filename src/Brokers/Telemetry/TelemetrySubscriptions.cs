@@ -2,8 +2,8 @@ using System.Globalization;
 using System.Text;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Requests;
-using Compat.Coordination.Patterns;
 using Compat.Replication.Metadata;
+using Compat.Text.Patterns;
 using Compat.Wire;
 using Compat.Wire.Records;
 

@@ -1,4 +1,4 @@
-using Compat.Platform;
+using Compat.Platform.Network;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Brokers.Transport;

@@ -1,5 +1,5 @@
 using System.Net;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Controller;
 
 namespace Compat.Brokers.Transport;

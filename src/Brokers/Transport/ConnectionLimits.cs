@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
-using Compat.Platform.Settings;
-using static Compat.Platform.Settings.ConfigRule;
+using Compat.Text.Settings;
+using static Compat.Text.Settings.ConfigRule;
 
 namespace Compat.Brokers.Transport;
 

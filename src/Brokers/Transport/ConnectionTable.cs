@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using Compat.Platform;
 
 namespace Compat.Brokers.Transport;
 
@@ -184,7 +183,7 @@ internal sealed class ConnectionTable(ConnectionLimits limits)
 
         // The selection includes connections that are closed but still counted.
         foreach (Connection connection in _connections.Values
-            .Where(connection => connection.Info.ListenerName != current.ProtectedListener).OrderBy(connection => connection.LastActiveAt).Limit(Count - current.MaxConnections))
+            .Where(connection => connection.Info.ListenerName != current.ProtectedListener).OrderBy(connection => connection.LastActiveAt).Take(Count - current.MaxConnections))
         {
             connection.Abort();
         }

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Threading.Channels;
-using Compat.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Brokers.Transport;
 

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
-using Compat.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Brokers.Transport;
 

@@ -1,4 +1,4 @@
-using Compat.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Brokers.Transport;
 

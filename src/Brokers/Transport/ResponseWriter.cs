@@ -1,5 +1,5 @@
 using System.Buffers;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Wire;
 
 namespace Compat.Brokers.Transport;

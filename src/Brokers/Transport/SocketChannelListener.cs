@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using Compat.Brokers.Platform;
-using Compat.Platform;
+using Compat.Platform.Network;
+using Compat.Platform.Processes;
 
 namespace Compat.Brokers.Transport;
 

@@ -1,12 +1,13 @@
 using System.Net.Sockets;
-using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Platform.Files;
+using Compat.Platform.Network;
 using Compat.Security;
 using Compat.Security.Configuration;
 using Compat.Security.Jaas;
 using Compat.Security.OAuth;
 using Compat.Security.Sasl;
 using Compat.Security.Tls;
+using Compat.Text.Settings;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Compat.Client.Cluster;

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
-using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Platform.Files;
+using Compat.Text;
+using Compat.Text.Settings;
 
 namespace Compat.Client.Cluster;
 

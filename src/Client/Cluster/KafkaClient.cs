@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Compat.Client.Peers;
 using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Wire;
 
 namespace Compat.Client.Cluster;

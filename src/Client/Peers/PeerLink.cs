@@ -1,4 +1,4 @@
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Compat.Wire.Records;

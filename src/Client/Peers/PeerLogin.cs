@@ -1,4 +1,4 @@
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Wire;
 
 namespace Compat.Client.Peers;

@@ -2,11 +2,11 @@ using System.Globalization;
 using Compat.Coordination.Groups.Consumer;
 using Compat.Coordination.Groups.Share;
 using Compat.Coordination.Groups.Streams;
-using Compat.Platform.Settings;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
+using Compat.Text.Settings;
 using Compat.Wire.Records;
-using static Compat.Platform.Settings.ConfigRule;
+using static Compat.Text.Settings.ConfigRule;
 
 #pragma warning disable CS1591 // A setting has its description in its declaration.
 

@@ -1,7 +1,7 @@
 using Compat.Coordination.Groups.Assigned;
-using Compat.Coordination.Patterns;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
+using Compat.Text.Patterns;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Compat.Replication.Metadata;
+using Compat.Text.Patterns;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Coordination.Patterns;

@@ -1,9 +1,9 @@
 using System.Globalization;
-using Compat.Platform.Settings;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
+using Compat.Text.Settings;
 using Compat.Wire.Records;
-using static Compat.Platform.Settings.ConfigRule;
+using static Compat.Text.Settings.ConfigRule;
 
 #pragma warning disable CS1591 // A setting has its description in its declaration.
 

@@ -1,5 +1,5 @@
-using Compat.Coordination.Patterns;
 using Compat.Coordination.Runtime;
+using Compat.Text.Patterns;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
-using Compat.Platform.Settings;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
-using static Compat.Platform.Settings.ConfigRule;
+using Compat.Text.Settings;
+using static Compat.Text.Settings.ConfigRule;
 
 #pragma warning disable CS1591 // A setting has its description in its declaration.
 

@@ -1,6 +1,5 @@
 using Compat.Coordination.Runtime;
 using Compat.Log;
-using Compat.Platform;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Wire;
@@ -138,7 +137,7 @@ internal sealed partial class TransactionShard(
         [
             .. _transactions.Values
                 .Where(entry => entry.State.IsOver && now.AgeOf(entry.State.LastUpdateMs) >= config.IdExpirationMs)
-                .Limit(MaxExpired),
+                .Take(MaxExpired),
         ];
         foreach (TransactionEntry entry in expired)
         {

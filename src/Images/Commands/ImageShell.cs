@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using Compat.Platform;
+using Compat.Platform.Files;
 
 namespace Compat.Images.Commands;
 

@@ -1,5 +1,4 @@
-using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 
 namespace Compat.Images.Commands;
 
@@ -45,7 +44,7 @@ public sealed record StartCommand
 
         if (IsShell(arguments[0]))
         {
-            return FindIn(string.Join(' ', arguments.Drop(1)), variables, MostShellLevels) is { } found
+            return FindIn(string.Join(' ', arguments.Skip(1)), variables, MostShellLevels) is { } found
                 ? found with { IsInShell = true }
                 : throw new ConfigException($"the {NameOf(arguments[0])} command names no start script of Kafka, and this program is not a shell; make the shell the entrypoint");
         }
@@ -69,7 +68,7 @@ public sealed record StartCommand
         {
             for (int i = 0; i < words.Count; i++)
             {
-                string[] rest = [.. words.Drop(i + 1)];
+                string[] rest = [.. words.Skip(i + 1)];
                 StartCommand? found = words[i].Any(char.IsWhiteSpace) ? levels > 1 ? FindIn(words[i], variables, levels - 1) : null
                     : IsServerStart(words[i]) ? OfServerStart(rest)
                     : NameOf(words[i]) is "redpanda" or "rpk" && rest is ["start", .. var options] ? new StartCommand { RedpandaOptions = options }

@@ -1,5 +1,3 @@
-using Compat.Platform;
-
 namespace Compat.Images.Containers;
 
 /// <summary>The user that a broker runs as after the container has started as root.</summary>
@@ -18,7 +16,7 @@ internal sealed record BrokerUser(uint User, uint Group)
         string[] closed =
         [
             .. files.Where(file => Lacks(file, UnixFileMode.OtherRead)),
-            .. files.Concat(directories).SelectMany(path => PathAndParents(path).Drop(1)).Where(parent => Lacks(parent, UnixFileMode.OtherExecute)),
+            .. files.Concat(directories).SelectMany(path => PathAndParents(path).Skip(1)).Where(parent => Lacks(parent, UnixFileMode.OtherExecute)),
         ];
         FileOwner? owner = (closed.Length > 0 ? closed : PathAndParents(directories[0])).Select(ownerOf).FirstOrDefault(found => found is not null);
         if (Array.Find(closed, path => ownerOf(path)?.User is var user && (user == 0 || user != owner?.User)) is { } unreadable)

@@ -1,8 +1,8 @@
 using System.Net;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Brokers.Platform;
-using Compat.Platform;
+using Compat.Platform.Files;
+using Compat.Platform.Processes;
 
 namespace Compat.Images.Containers;
 

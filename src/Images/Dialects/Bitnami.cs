@@ -1,8 +1,8 @@
 using Compat.Brokers.Configuration.Sources;
 using Compat.Images.Commands;
 using Compat.Images.Containers;
-using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Text;
+using Compat.Text.Settings;
 
 namespace Compat.Images.Dialects;
 

@@ -1,8 +1,8 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Platform.Settings;
 using Compat.Security.Configuration;
+using Compat.Text.Settings;
 
 namespace Compat.Images.Dialects;
 

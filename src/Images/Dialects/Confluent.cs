@@ -1,6 +1,6 @@
 using Compat.Brokers.Configuration.Sources;
-using Compat.Platform.Settings;
 using Compat.Security.Configuration;
+using Compat.Text.Settings;
 
 namespace Compat.Images.Dialects;
 

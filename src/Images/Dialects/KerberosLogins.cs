@@ -1,5 +1,5 @@
 using Compat.Brokers.Configuration.Sources;
-using Compat.Platform;
+using Compat.Platform.Files;
 using Compat.Security.Jaas;
 using Compat.Security.Kerberos;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Compat.Brokers.Configuration;
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 
 namespace Compat.Images.Dialects;
 

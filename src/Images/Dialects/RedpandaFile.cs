@@ -1,5 +1,5 @@
 using Compat.Brokers.Configuration;
-using Compat.Schemas.Yaml;
+using Compat.Text.Yaml;
 
 namespace Compat.Images.Dialects;
 

@@ -1,6 +1,6 @@
 using Compat.Brokers.Configuration.Sources;
-using Compat.Platform;
 using Compat.Security.Configuration;
+using Compat.Text;
 
 namespace Compat.Images.Dialects;
 
@@ -85,7 +85,7 @@ internal static class SettingVariables
     /// <summary>A value with only single backslashes, one of which is no escape, as in <c>\w+</c>, was not written for a properties file.</summary>
     private static bool IsEscaped(string value) =>
         value.Contains(@"\\", StringComparison.Ordinal)
-        || (value.Split('\\') is [_, _, ..] parts && parts.Drop(1).All(part => part.Length > 0 && "nrtfu=:#! \"'\r\n".Contains(part[0], StringComparison.Ordinal)));
+        || (value.Split('\\') is [_, _, ..] parts && parts.Skip(1).All(part => part.Length > 0 && "nrtfu=:#! \"'\r\n".Contains(part[0], StringComparison.Ordinal)));
 
     private static void ReadJavaOptions(Translation translation)
     {

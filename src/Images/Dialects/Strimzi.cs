@@ -1,7 +1,7 @@
 using Compat.Brokers.Configuration.Sources;
-using Compat.Platform.Settings;
 using Compat.Security.Configuration;
 using Compat.Security.Jaas;
+using Compat.Text.Settings;
 
 namespace Compat.Images.Dialects;
 

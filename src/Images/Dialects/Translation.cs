@@ -1,7 +1,7 @@
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
-using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Platform.Files;
+using Compat.Text.Settings;
 
 namespace Compat.Images.Dialects;
 

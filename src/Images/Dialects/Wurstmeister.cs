@@ -1,6 +1,6 @@
 using Compat.Brokers.Hosting;
 using Compat.Images.Commands;
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 
 namespace Compat.Images.Dialects;
 

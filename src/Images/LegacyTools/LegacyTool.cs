@@ -1,7 +1,7 @@
-using Compat.Brokers.Platform;
+using Compat.Brokers.Logging;
 using Compat.Images.ZooKeeper;
 using Compat.Images.ZooKeeper.Protocol;
-using Compat.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Images.LegacyTools;
 
@@ -107,7 +107,7 @@ public sealed class LegacyTool(IChannelDialer dialer, TimeProvider time, TextWri
                 {
                     null => "no broker is registered in ZooKeeper",
                     [] => throw new InvalidDataException($"--zookeeper needs a broker with a PLAINTEXT listener. {Advice}, and --command-config with a login"),
-                    _ => $"no broker is reachable at {string.Join(", ", endpoints.Limit(3))}",
+                    _ => $"no broker is reachable at {string.Join(", ", endpoints.Take(3))}",
                 };
             }
             catch (ZooKeeperException e)
@@ -129,7 +129,7 @@ public sealed class LegacyTool(IChannelDialer dialer, TimeProvider time, TextWri
         const int MostProbes = 10;
 
         // An address on the loopback interface is meant for the host, and leads elsewhere in a container.
-        foreach (Address endpoint in endpoints.Where(each => !IsLoopback(each)).Limit(MostProbes).Concat(endpoints.Where(IsLoopback).Limit(MostProbes)))
+        foreach (Address endpoint in endpoints.Where(each => !IsLoopback(each)).Take(MostProbes).Concat(endpoints.Where(IsLoopback).Take(MostProbes)))
         {
             if (await endpoint.ProbeAsync(dialer, time, interrupted) is null)
             {

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Client.Peers;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 
 namespace Compat.Images.ZooKeeper;

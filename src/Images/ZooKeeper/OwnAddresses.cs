@@ -2,7 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
-using Compat.Brokers.Platform;
+using Compat.Platform.Network;
+using Compat.Platform.Processes;
 
 namespace Compat.Images.ZooKeeper;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Compat.Brokers.Configuration;
-using Compat.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Images.ZooKeeper;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Compat.Images.ZooKeeper.Protocol;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;
 using Compat.Security.Sasl;

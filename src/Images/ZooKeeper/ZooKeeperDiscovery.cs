@@ -1,9 +1,8 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
 using Compat.Images.ZooKeeper.Protocol;
 using Compat.Log;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 
 namespace Compat.Log.Checkpoints;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Wire;
 
 namespace Compat.Log.Checkpoints;

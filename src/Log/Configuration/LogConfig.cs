@@ -1,7 +1,7 @@
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 using Compat.Wire.Records;
-using static Compat.Platform.Settings.ConfigRule;
-using static Compat.Platform.Settings.ConfigSynonym;
+using static Compat.Text.Settings.ConfigRule;
+using static Compat.Text.Settings.ConfigSynonym;
 using Codec = Compat.Wire.Records.CompressionType;
 
 #pragma warning disable CS1591 // A setting has its description in its declaration.

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 
 namespace Compat.Log.Configuration;
 

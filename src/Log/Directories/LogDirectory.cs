@@ -1,5 +1,5 @@
 using Compat.Log.Checkpoints;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Wire;
 
 namespace Compat.Log;

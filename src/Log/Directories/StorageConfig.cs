@@ -1,7 +1,7 @@
 using Compat.Log.Cleaning;
-using Compat.Platform.Settings;
-using static Compat.Platform.Settings.ConfigRule;
-using static Compat.Platform.Settings.ConfigTime;
+using Compat.Text.Settings;
+using static Compat.Text.Settings.ConfigRule;
+using static Compat.Text.Settings.ConfigTime;
 
 #pragma warning disable CS1591 // A setting has its description in its declaration.
 

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using Compat.Log.Checkpoints;
 using Compat.Log.Segments;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 
 namespace Compat.Log.Epochs;
 

@@ -2,7 +2,7 @@ using Compat.Log.Checkpoints;
 using Compat.Log.Epochs;
 using Compat.Log.Producers;
 using Compat.Log.Segments;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 
 namespace Compat.Log.Flushing;
 

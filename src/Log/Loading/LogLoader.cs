@@ -4,8 +4,7 @@ using Compat.Log.Configuration;
 using Compat.Log.Epochs;
 using Compat.Log.Producers;
 using Compat.Log.Segments;
-using Compat.Log.Storage;
-using Compat.Platform;
+using Compat.Platform.Files;
 using Compat.Wire;
 using Compat.Wire.Records;
 
@@ -261,7 +260,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
     private void CutOff(int index, InvalidEnd end)
     {
         Segment segment = _segments[index];
-        Segment[] following = [.. _segments.Drop(index + 1).Where(each => each.Size > 0)];
+        Segment[] following = [.. _segments.Skip(index + 1).Where(each => each.Size > 0)];
         if (following.Length == 0 && !end.IsFollowedByBatch)
         {
             LogMessages.TornBatchTruncated(context.Logger, segment, segment.Size - end.Position, end.NextOffset, end.Problem);
@@ -345,7 +344,7 @@ internal sealed class LogLoader(LogContext context, LogFolder folder, LogLoadOpt
 
     private void DeleteSegmentsFrom(int index)
     {
-        foreach (Segment segment in _segments.Drop(index))
+        foreach (Segment segment in _segments.Skip(index))
         {
             segment.DeleteFiles();
         }

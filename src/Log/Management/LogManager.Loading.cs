@@ -1,7 +1,6 @@
 using Compat.Log.Checkpoints;
 using Compat.Log.Configuration;
-using Compat.Log.Storage;
-using Compat.Platform;
+using Compat.Platform.Files;
 using Compat.Wire;
 
 namespace Compat.Log;
@@ -102,7 +101,7 @@ public sealed partial class LogManager
     private HashSet<string> FindDuplicates(List<(LogDirectory Directory, string Name)> found, Func<FoundLog, LogConfig?> configOf, HashSet<FoundLog> outdated)
     {
         HashSet<string> duplicates = [];
-        foreach (IGrouping<string, (LogDirectory Directory, string Name)> same in found.GroupBy(each => UsualName(each.Name)).Where(same => same.Drop(1).Any()))
+        foreach (IGrouping<string, (LogDirectory Directory, string Name)> same in found.GroupBy(each => UsualName(each.Name)).Where(same => same.Skip(1).Any()))
         {
             if (!IsCurrentLog(same.Key, out TopicPartition partition))
             {

@@ -4,7 +4,7 @@ using Compat.Log.Cleaning;
 using Compat.Log.Configuration;
 using Compat.Log.Loading;
 using Compat.Log.Moving;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Wire;
 
 namespace Compat.Log;

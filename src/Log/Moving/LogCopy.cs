@@ -1,7 +1,7 @@
 using System.Buffers;
 using Compat.Log.Checkpoints;
 using Compat.Log.Segments;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 
 namespace Compat.Log.Moving;
 

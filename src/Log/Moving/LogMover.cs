@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Compat.Log.Checkpoints;
 using Compat.Log.Configuration;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Wire;
 
 namespace Compat.Log.Moving;

@@ -1,5 +1,5 @@
 using Compat.Log.Segments;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 
 namespace Compat.Log.Producers;
 

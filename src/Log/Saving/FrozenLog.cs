@@ -1,6 +1,6 @@
 using Compat.Log.Segments;
 using Compat.Log.States;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Wire;
 using Compat.Wire.Records;
 

@@ -1,6 +1,6 @@
 using Compat.Log.Segments;
 using Compat.Log.States;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 
 namespace Compat.Log.Saving;
 

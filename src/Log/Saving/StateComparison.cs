@@ -1,5 +1,5 @@
 using Compat.Log.States;
-using Compat.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Log.Saving;
 

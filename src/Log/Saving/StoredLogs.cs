@@ -1,7 +1,7 @@
 using Compat.Log.Checkpoints;
 using Compat.Log.Loading;
 using Compat.Log.Segments;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Wire;
 
 namespace Compat.Log.Saving;

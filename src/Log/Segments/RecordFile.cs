@@ -1,6 +1,6 @@
 using Compat.Log.Configuration;
-using Compat.Log.Storage;
-using Compat.Platform;
+using Compat.Platform.Files;
+using Compat.Platform.Network;
 
 namespace Compat.Log.Segments;
 

@@ -1,5 +1,3 @@
-using Compat.Platform;
-
 namespace Compat.Log.Segments;
 
 /// <summary>The segments of a log by base offset, never empty. Immutable: the log replaces the list, readers keep the one they took.</summary>
@@ -57,7 +55,7 @@ internal sealed class SegmentList(Segment[] segments)
     public SegmentList? Replace(IReadOnlyList<Segment> removed, IReadOnlyList<Segment> added)
     {
         int from = Array.IndexOf(segments, removed[0]);
-        return from >= 0 && from + removed.Count <= segments.Length && removed.SequenceEqual(segments.Drop(from).Limit(removed.Count))
+        return from >= 0 && from + removed.Count <= segments.Length && removed.SequenceEqual(segments.Skip(from).Take(removed.Count))
             ? new([.. segments[..from], .. added, .. segments[(from + removed.Count)..]])
             : null;
     }

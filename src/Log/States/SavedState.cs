@@ -78,7 +78,7 @@ public sealed class SavedPartition
     public List<SavedSegment> Segments { get; } = [];
 }
 
-/// <summary>Reads a segment at a position, and returns the number of bytes read. <see cref="Storage.IStorageFile.Read"/> is one.</summary>
+/// <summary>Reads a segment at a position, and returns the number of bytes read. <see cref="Platform.Files.IStorageFile.Read"/> is one.</summary>
 public delegate int SegmentContent(Span<byte> destination, long position);
 
 /// <summary>A segment file of a state: whole batches of magic 2.</summary>

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Wire.Records;
 using static Compat.Log.States.StateFileException;
 

@@ -1,6 +1,6 @@
 using System.IO.Compression;
 using Compat.Log.Segments;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Wire.Records;
 
 namespace Compat.Log.States;

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Compat.Client.Peers;
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 using Compat.Wire;
-using static Compat.Platform.Settings.ConfigTime;
+using static Compat.Text.Settings.ConfigTime;
 
 #pragma warning disable CS1591 // A setting has its description in its declaration.
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Compat.Client.Peers;
 using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Wire;

@@ -1,8 +1,8 @@
-using Compat.Platform.Settings;
 using Compat.Replication.Metadata;
+using Compat.Text.Settings;
 using Compat.Wire;
-using static Compat.Platform.Settings.ConfigRule;
-using static Compat.Platform.Settings.ConfigTime;
+using static Compat.Text.Settings.ConfigRule;
+using static Compat.Text.Settings.ConfigTime;
 
 #pragma warning disable CS1591 // A setting has its description in its declaration.
 

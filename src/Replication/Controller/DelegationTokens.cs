@@ -1,4 +1,3 @@
-using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -95,7 +94,7 @@ public static class DelegationTokens
     /// <summary>Removes expired tokens. The result is true if there may be more.</summary>
     internal static Decision<bool> DecideExpired(ControllerTurn turn, long now)
     {
-        MetadataRecord[] records = [.. turn.Image.Retained.Of<DelegationTokenRecord>().Where(token => HasExpired(token, now)).Limit(MaxRemovals).Select(Remove)];
+        MetadataRecord[] records = [.. turn.Image.Retained.Of<DelegationTokenRecord>().Where(token => HasExpired(token, now)).Take(MaxRemovals).Select(Remove)];
         return new Decision<bool>(records, records.Length == MaxRemovals);
     }
 

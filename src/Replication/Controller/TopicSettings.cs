@@ -1,5 +1,5 @@
-using Compat.Platform.Settings;
 using Compat.Replication.Metadata;
+using Compat.Text.Settings;
 
 namespace Compat.Replication.Controller;
 

@@ -1,7 +1,7 @@
 using Compat.Platform;
-using Compat.Platform.Settings;
 using Compat.Replication.Throttling;
-using static Compat.Platform.Settings.ConfigRule;
+using Compat.Text.Settings;
+using static Compat.Text.Settings.ConfigRule;
 
 #pragma warning disable CS1591 // A setting has its description in its declaration.
 

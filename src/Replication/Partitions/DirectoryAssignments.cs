@@ -192,7 +192,7 @@ public sealed class DirectoryAssignments(
         lock (_lock)
         {
             _isReporting = _unreported.Count > 0;
-            return [.. _unreported.Limit(MaxPerRequest).Select(each => (each.Key.TopicId, each.Value))];
+            return [.. _unreported.Take(MaxPerRequest).Select(each => (each.Key.TopicId, each.Value))];
         }
     }
 

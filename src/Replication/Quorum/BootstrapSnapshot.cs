@@ -1,4 +1,4 @@
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 
 namespace Compat.Replication.Quorum;

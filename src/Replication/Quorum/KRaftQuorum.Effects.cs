@@ -1,4 +1,4 @@
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum.Core;
 using Compat.Wire;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Compat.Client.Peers;
 using Compat.Log;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum.Core;
 using Compat.Wire;

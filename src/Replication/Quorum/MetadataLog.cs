@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Compat.Log;
 using Compat.Log.Configuration;
 using Compat.Log.Loading;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum.Core;
 using Compat.Wire;

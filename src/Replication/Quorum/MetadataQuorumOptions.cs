@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using Compat.Client.Peers;
-using Compat.Platform.Settings;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum.Core;
+using Compat.Text.Settings;
 using Compat.Wire;
-using static Compat.Platform.Settings.ConfigRule;
+using static Compat.Text.Settings.ConfigRule;
 
 #pragma warning disable CS1591 // A setting has its description in its declaration.
 

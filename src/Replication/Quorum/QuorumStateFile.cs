@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 

@@ -1,5 +1,5 @@
 using System.Buffers;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Wire.Records;
 

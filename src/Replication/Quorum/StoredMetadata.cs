@@ -1,5 +1,5 @@
 using Compat.Log.Saving;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Wire.Records;
 

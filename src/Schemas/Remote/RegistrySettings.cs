@@ -1,10 +1,11 @@
 using System.Text;
 using Compat.Client.Cluster;
 using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Platform.Files;
 using Compat.Security.Configuration;
 using Compat.Security.Jaas;
 using Compat.Security.Tls;
+using Compat.Text.Settings;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Compat.Schemas.Remote;

@@ -1,5 +1,5 @@
 using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 using static Compat.Security.Configuration.SecuritySettings;
 
 #pragma warning disable CS1591 // A setting has its description in its declaration.

@@ -1,5 +1,5 @@
 using System.Text;
-using Compat.Platform;
+using Compat.Text;
 
 namespace Compat.Security.Jaas;
 

@@ -2,7 +2,7 @@ using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using Compat.Platform;
+using Compat.Platform.Files;
 using Compat.Security.Configuration;
 
 namespace Compat.Security.OAuth;

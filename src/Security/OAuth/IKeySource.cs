@@ -1,5 +1,5 @@
 using System.Text;
-using Compat.Platform;
+using Compat.Platform.Files;
 
 namespace Compat.Security.OAuth;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
-using Compat.Platform;
+using Compat.Text;
 
 namespace Compat.Security.OAuth;
 

@@ -1,8 +1,8 @@
-using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Platform.Files;
 using Compat.Security.Configuration;
 using Compat.Security.Jaas;
 using Compat.Security.Tls;
+using Compat.Text.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Security.OAuth;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
-using Compat.Platform;
+using Compat.Platform.Files;
 
 namespace Compat.Security.OAuth;
 

@@ -1,5 +1,4 @@
 using System.Net.Security;
-using Compat.Platform;
 using Compat.Security.Tls;
 
 namespace Compat.Security.OAuth;
@@ -74,7 +73,7 @@ internal sealed class ProviderClient(TlsSettings? tls, TimeProvider time, TimeSp
         }
 
         string word = JsonText.TryReadObject(body)?.Text("error") ?? "";
-        word = string.Concat(word.Limit(MaxErrorCharacters).Where(character => char.IsAsciiLetterOrDigit(character) || character is '_' or '-' or '.'));
+        word = string.Concat(word.Take(MaxErrorCharacters).Where(character => char.IsAsciiLetterOrDigit(character) || character is '_' or '-' or '.'));
         return status is >= 300 and < 400 ? $"it answers with {status}, and redirections are not followed" : $"it answers with {status}{(word.Length > 0 ? $" ({word})" : "")}";
     }
 }

@@ -1,7 +1,6 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text.Json;
-using Compat.Platform;
 
 namespace Compat.Security.OAuth;
 
@@ -20,7 +19,7 @@ internal sealed class SigningKey(JsonElement key, string? curve, RSAParameters r
     /// <exception cref="FormatException">It is not a key set.</exception>
     public static IReadOnlyList<SigningKey> ReadSet(ReadOnlyMemory<byte> json) =>
         JsonText.TryReadObject(json) is { } set && set.TryGetProperty("keys", out JsonElement keys) && keys.ValueKind == JsonValueKind.Array
-            ? [.. keys.EnumerateArray().Select(TryRead).OfType<SigningKey>().Limit(MaxKeys)]
+            ? [.. keys.EnumerateArray().Select(TryRead).OfType<SigningKey>().Take(MaxKeys)]
             : throw new FormatException("it is not a JSON web key set");
 
     /// <summary>Whether a token may be signed with it.</summary>

@@ -1,7 +1,7 @@
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Text;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Security.Kerberos;
 using Compat.Security.OAuth;
 using Compat.Wire;

@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Compat.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Security.Tls;
 

@@ -3,7 +3,6 @@ using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Compat.Platform;
 using Compat.Wire;
 
 namespace Compat.Security.Tls;
@@ -78,7 +77,7 @@ internal sealed class JksStore
         X509Certificate2 certificate = chain[0];
         try
         {
-            return new KeyAndChain(WithKey(certificate, key), [.. chain.Drop(1)]);
+            return new KeyAndChain(WithKey(certificate, key), [.. chain.Skip(1)]);
         }
         catch (ArgumentException e)
         {

@@ -3,7 +3,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Compat.Platform;
+using Compat.Platform.Files;
 
 namespace Compat.Security.Tls;
 

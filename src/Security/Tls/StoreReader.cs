@@ -2,8 +2,9 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.Pkcs;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
-using Compat.Platform;
+using Compat.Platform.Files;
 using Compat.Security.Configuration;
+using Compat.Text;
 
 namespace Compat.Security.Tls;
 

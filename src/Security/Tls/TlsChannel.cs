@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Security.Configuration;
 
 namespace Compat.Security.Tls;

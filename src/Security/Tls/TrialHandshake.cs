@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Compat.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Security.Tls;
 

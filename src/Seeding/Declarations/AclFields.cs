@@ -1,4 +1,4 @@
-using Compat.Schemas.Yaml;
+using Compat.Text.Yaml;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

@@ -1,8 +1,8 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
-using Compat.Platform;
-using Compat.Schemas.Yaml;
+using Compat.Platform.Files;
 using Compat.Seeding.Sources;
+using Compat.Text.Yaml;
 
 namespace Compat.Seeding.Declarations;
 

@@ -1,4 +1,4 @@
-using Compat.Schemas.Yaml;
+using Compat.Text.Yaml;
 using Compat.Wire;
 using static Compat.Wire.AclOperation;
 using static Compat.Wire.AclResourceType;

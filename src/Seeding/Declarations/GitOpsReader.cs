@@ -1,6 +1,6 @@
-using Compat.Platform;
-using Compat.Schemas.Yaml;
 using Compat.Seeding.Sources;
+using Compat.Text;
+using Compat.Text.Yaml;
 
 namespace Compat.Seeding.Declarations;
 

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text;
 using Compat.Replication.Metadata;
-using Compat.Schemas.Yaml;
 using Compat.Security.Sasl;
 using Compat.Seeding.Sources;
+using Compat.Text.Yaml;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

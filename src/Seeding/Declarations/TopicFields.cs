@@ -1,7 +1,7 @@
 using System.Globalization;
 using Compat.Replication.Metadata;
-using Compat.Schemas.Yaml;
 using Compat.Seeding.Sources;
+using Compat.Text.Yaml;
 
 namespace Compat.Seeding.Declarations;
 

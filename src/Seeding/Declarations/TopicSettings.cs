@@ -1,7 +1,7 @@
 using System.Globalization;
 using Compat.Log.Configuration;
-using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Text;
+using Compat.Text.Settings;
 
 namespace Compat.Seeding.Declarations;
 

@@ -1,7 +1,7 @@
 using System.IO.Hashing;
-using Compat.Client.Lines;
 using Compat.Client.Producing;
-using Compat.Platform;
+using Compat.Operations.Records;
+using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Seeding.Sources;
 using Compat.Wire.Records;

@@ -1,8 +1,9 @@
-using Compat.Client.Lines;
 using Compat.Log.States;
+using Compat.Operations.Records;
 using Compat.Replication.Metadata;
 using Compat.Seeding.Declarations;
 using Compat.Seeding.Sources;
+using Compat.Text.Times;
 
 namespace Compat.Seeding.Records;
 

@@ -1,6 +1,6 @@
 using Compat.Brokers.Configuration;
-using Compat.Client.Lines;
 using Compat.Log.Configuration;
+using Compat.Operations.Records;
 using Compat.Seeding.Declarations;
 
 namespace Compat.Seeding.Records;

@@ -1,7 +1,7 @@
 using Compat.Brokers.Clients;
 using Compat.Brokers.Configuration;
 using Compat.Log.States;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Seeding.Sources;
 using Compat.Seeding.Start;
 using Compat.Wire.Records;

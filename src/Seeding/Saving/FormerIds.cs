@@ -2,7 +2,7 @@ using System.Text;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Log;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Schemas.Registry.Merging;
 using Compat.Seeding.Sources;

@@ -1,6 +1,6 @@
 using Compat.Brokers.Hosting;
 using Compat.Log.States;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Seeding.Declarations;
 using Compat.Seeding.Sources;

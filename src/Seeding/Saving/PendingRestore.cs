@@ -1,7 +1,7 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Log.States;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Seeding.Sources;
 using Microsoft.Extensions.Logging;
 

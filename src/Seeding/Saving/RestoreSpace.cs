@@ -1,5 +1,5 @@
 using Compat.Log.States;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 
 namespace Compat.Seeding.Saving;
 

@@ -2,7 +2,7 @@ using Compat.Brokers.Clients;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Log.States;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 
 namespace Compat.Seeding.Saving;
 

@@ -3,7 +3,7 @@ using Compat.Brokers.Hosting;
 using Compat.Log;
 using Compat.Log.Saving;
 using Compat.Log.States;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;
 using Compat.Seeding.Start;

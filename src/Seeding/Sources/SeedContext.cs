@@ -1,7 +1,7 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
-using Compat.Platform;
+using Compat.Brokers.Logging;
+using Compat.Platform.Files;
 using Compat.Security.Sasl;
 using Microsoft.Extensions.Logging;
 

@@ -1,7 +1,7 @@
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
 using Compat.Client.Cluster;
 using Compat.Client.Peers;
+using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Wire;

@@ -1,4 +1,4 @@
-using Compat.Brokers.Platform;
+using Compat.Brokers.Logging;
 
 namespace Compat.Seeding.Sources;
 

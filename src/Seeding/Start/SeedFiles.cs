@@ -1,4 +1,4 @@
-using Compat.Platform;
+using Compat.Platform.Files;
 using Compat.Seeding.Sources;
 
 // The user's files are outside of the broker's storage, like those of SettingFiles.
@@ -71,7 +71,7 @@ internal sealed class SeedFiles
         string[] entries;
         try
         {
-            entries = [.. Directory.EnumerateFileSystemEntries(folder).Limit(MaxFiles + 1)];
+            entries = [.. Directory.EnumerateFileSystemEntries(folder).Take(MaxFiles + 1)];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -1,5 +1,5 @@
 using Compat.Brokers.Hosting;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 
 namespace Compat.Seeding.Start;
 

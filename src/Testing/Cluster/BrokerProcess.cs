@@ -1,8 +1,8 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Http;
-using Compat.Brokers.Platform;
-using Compat.Platform;
+using Compat.Platform.Network;
+using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
 using Compat.Testing.Traffic;
 using Compat.Testing.Versions;

@@ -1,8 +1,9 @@
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
 using Compat.Client.Cluster;
 using Compat.Client.Peers;
 using Compat.Platform;
+using Compat.Platform.Network;
+using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
 
 namespace Compat.Testing.Cluster;

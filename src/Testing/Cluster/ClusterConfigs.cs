@@ -2,9 +2,9 @@ using System.Globalization;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
-using Compat.Log.Storage;
-using Compat.Platform.Settings;
+using Compat.Platform.Files;
+using Compat.Platform.Processes;
+using Compat.Text.Settings;
 
 namespace Compat.Testing.Cluster;
 

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Compat.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Testing.Cluster;
 

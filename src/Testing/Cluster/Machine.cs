@@ -1,5 +1,5 @@
 using System.Net;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 
 namespace Compat.Testing.Cluster;
 

@@ -1,5 +1,5 @@
-using Compat.Brokers.Platform;
 using Compat.Client.Cluster;
+using Compat.Platform.Processes;
 
 namespace Compat.Testing.Cluster;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Compat.Brokers.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Testing.Cluster;
 

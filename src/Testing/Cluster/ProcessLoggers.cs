@@ -1,4 +1,4 @@
-using Compat.Brokers.Platform;
+using Compat.Brokers.Logging;
 using Microsoft.Extensions.Logging;
 
 namespace Compat.Testing.Cluster;

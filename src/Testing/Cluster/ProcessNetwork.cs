@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using Compat.Brokers.Transport;
-using Compat.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Testing.Cluster;
 

@@ -1,7 +1,7 @@
 using System.Net;
-using Compat.Brokers.Platform;
 using Compat.Brokers.Transport;
-using Compat.Platform;
+using Compat.Platform.Network;
+using Compat.Platform.Processes;
 
 namespace Compat.Testing.Cluster;
 

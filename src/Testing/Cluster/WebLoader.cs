@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 using System.Runtime.Loader;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Http;
-using Compat.Brokers.Platform;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
+using Compat.Platform.Processes;
 
 namespace Compat.Testing.Cluster;
 

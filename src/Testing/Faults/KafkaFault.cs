@@ -1,5 +1,5 @@
 using Compat.Brokers.Faults;
-using Compat.Brokers.Platform;
+using Compat.Platform.Processes;
 using Compat.Testing.Cluster;
 
 namespace Compat.Testing;

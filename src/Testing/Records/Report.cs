@@ -1,5 +1,4 @@
 using System.Text;
-using Compat.Platform;
 using Compat.Replication.Metadata;
 
 namespace Compat.Testing.Records;
@@ -42,7 +41,7 @@ internal static class Report
     // The other topics are listed, because a similar name reveals a typo.
     private static string Others(TopicsImage topics)
     {
-        string[] others = [.. topics.ByName.Keys.Where(topic => !topic.StartsWith("__", StringComparison.Ordinal)).Order(StringComparer.Ordinal).Limit(MaxLines)];
+        string[] others = [.. topics.ByName.Keys.Where(topic => !topic.StartsWith("__", StringComparison.Ordinal)).Order(StringComparer.Ordinal).Take(MaxLines)];
         return others.Length == 0 ? "" : $", but {string.Join(", ", others)}";
     }
 
@@ -51,7 +50,7 @@ internal static class Report
     private static string Lines<T>(IEnumerable<T> items)
     {
         var text = new StringBuilder();
-        foreach (T item in items.Limit(MaxLines))
+        foreach (T item in items.Take(MaxLines))
         {
             text.Append("  ").Append(item).Append('\n');
         }

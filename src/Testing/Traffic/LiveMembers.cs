@@ -1,6 +1,6 @@
-using Compat.Brokers.Platform;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Platform.Processes;
 using Compat.Wire;
 
 namespace Compat.Testing.Traffic;

@@ -1,4 +1,4 @@
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Tools.Framework;
 using Compat.Wire;
 

@@ -1,5 +1,5 @@
 using Compat.Client.Cluster;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Tools.Framework;
 using Compat.Wire;
 using Compat.Wire.Messages;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Compat.Client.Cluster;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Tools.Framework;
 using Compat.Wire.Messages;
 using Token = Compat.Wire.Messages.DescribeDelegationTokenResponse.DescribedDelegationToken;

@@ -17,7 +17,7 @@ internal static class QuotaConfigs
     {
         foreach (DescribeClientQuotasResponse.EntryData entry in (await FindAsync(run, client, entities)).OrderBy(Describe, StringComparer.Ordinal))
         {
-            entry.Values.SortInPlace((one, other) => string.CompareOrdinal(one.Key, other.Key));
+            entry.Values.Sort((one, other) => string.CompareOrdinal(one.Key, other.Key));
             run.Print($"Quota configs for {run.OneLine(Describe(entry))} are {string.Join(", ", entry.Values.Select(quota => $"{quota.Key}={JavaNumber.Print(quota.Value)}"))}", new()
             {
                 ["entity"] = entry.Entity.ToDictionary(part => part.EntityType, part => part.EntityName),

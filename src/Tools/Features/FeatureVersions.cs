@@ -1,4 +1,3 @@
-using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Tools.Framework;
 
@@ -30,7 +29,7 @@ internal static class FeatureVersions
     /// <summary>The level of metadata.version for 4.0-IV1, or the last level of a release for 4.0 or 4.0.1.</summary>
     public static short ParseRelease(string release)
     {
-        string name = string.Join('.', release.Split('.').Limit(2));
+        string name = string.Join('.', release.Split('.').Take(2));
         int index = Array.FindLastIndex(Releases, each => each == name || each.StartsWith($"{name}-", StringComparison.Ordinal));
         return index >= 0
             ? (short)(MetadataVersion.MinLevel + index)

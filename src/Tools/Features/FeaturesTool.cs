@@ -162,7 +162,7 @@ internal static class FeaturesTool
             Add(name, level);
         }
 
-        updates.SortInPlace((one, other) => string.CompareOrdinal(one.Feature, other.Feature));
+        updates.Sort((one, other) => string.CompareOrdinal(one.Feature, other.Feature));
         return updates.Count > 0 ? updates : throw new ToolException($"You must specify at least one feature to {verb}");
 
         void Add(string name, short level) => updates.Add(updates.Exists(update => update.Feature == name)

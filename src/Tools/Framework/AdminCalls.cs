@@ -34,7 +34,7 @@ internal static class AdminCalls
             metadata.Brokers.ForEach(broker => cluster.Brokers.Add(new() { BrokerId = broker.NodeId, Host = broker.Host, Port = broker.Port, Rack = broker.Rack }));
         }
 
-        cluster.Brokers.SortInPlace((one, other) => one.BrokerId.CompareTo(other.BrokerId));
+        cluster.Brokers.Sort((one, other) => one.BrokerId.CompareTo(other.BrokerId));
         return cluster;
     }
 

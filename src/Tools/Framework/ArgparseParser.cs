@@ -1,5 +1,3 @@
-using Compat.Platform;
-
 namespace Compat.Tools.Framework;
 
 /// <summary>Parses arguments with the syntax and the error messages of argparse4j.</summary>
@@ -41,7 +39,7 @@ internal static class ArgparseParser
             }
             else
             {
-                result.Words.Add((result.Subcommand ?? tool).Words is null ? throw new UsageException($"unrecognized arguments: '{string.Join(' ', words.Drop(i))}'") : words[i]);
+                result.Words.Add((result.Subcommand ?? tool).Words is null ? throw new UsageException($"unrecognized arguments: '{string.Join(' ', words.Skip(i))}'") : words[i]);
             }
         }
     }

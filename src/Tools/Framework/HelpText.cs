@@ -1,5 +1,5 @@
 using System.Text;
-using Compat.Platform;
+using Compat.Text;
 
 namespace Compat.Tools.Framework;
 
@@ -50,7 +50,7 @@ internal static class HelpText
         string[] similar =
         [
             .. options.Where(option => option.RemovalAdvice is null && name.Length > 2 && (option.Name.StartsWith(name, StringComparison.Ordinal) || Spelling.Distance(name, option.Name) <= 2))
-                .Limit(2).Select(option => $"--{option.Name}"),
+                .Take(2).Select(option => $"--{option.Name}"),
         ];
         return similar.Length > 0 ? $"Did you mean {string.Join(" or ", similar)}?" : null;
     }

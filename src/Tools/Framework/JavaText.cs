@@ -1,6 +1,6 @@
 using System.Globalization;
-using Compat.Coordination.Patterns;
 using Compat.Schemas.Values;
+using Compat.Text.Patterns;
 using Compat.Wire;
 
 namespace Compat.Tools.Framework;

@@ -1,5 +1,3 @@
-using Compat.Platform;
-
 namespace Compat.Tools.Framework;
 
 /// <summary>Parses arguments with the syntax and the error messages of jopt-simple.</summary>
@@ -13,7 +11,7 @@ internal static class JoptParser
             string word = words[i];
             if (word == "--" || (tool.StopsAtFirstWord && !IsOption(word)))
             {
-                result.Words.AddRange(words.Drop(word == "--" ? i + 1 : i));
+                result.Words.AddRange(words.Skip(word == "--" ? i + 1 : i));
                 return;
             }
 

@@ -5,12 +5,6 @@ namespace Compat.Tools.Framework;
 
 internal static class ListSorting
 {
-    /// <summary>
-    /// Replaces <c>List.Sort</c>. One call of that method on a list of classes makes the native compiler generate sorting types for every such list in
-    /// the program, and each start would pay for them.
-    /// </summary>
-    public static void SortInPlace<T>(this List<T> list, Comparison<T> comparison) => CollectionsMarshal.AsSpan(list).Sort(comparison);
-
     /// <summary>Sorts texts by their characters.</summary>
     public static List<string> Sorted(this IEnumerable<string> texts) => [.. texts.Order(StringComparer.Ordinal)];
 
@@ -18,7 +12,7 @@ internal static class ListSorting
     public static List<TopicPartition> Sorted(this IEnumerable<TopicPartition> partitions)
     {
         List<TopicPartition> sorted = [.. partitions.Distinct()];
-        sorted.SortInPlace(Compare);
+        sorted.Sort(Compare);
         return sorted;
     }
 

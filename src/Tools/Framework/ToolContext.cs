@@ -1,5 +1,5 @@
-using Compat.Log.Storage;
-using Compat.Platform;
+using Compat.Platform.Files;
+using Compat.Platform.Network;
 
 namespace Compat.Tools.Framework;
 

@@ -2,7 +2,8 @@
 #pragma warning disable RS0030
 
 using System.Text;
-using Compat.Platform;
+using Compat.Platform.Files;
+using Compat.Text;
 
 namespace Compat.Tools.Framework;
 

@@ -1,5 +1,5 @@
 using Compat.Client.Admin;
-using Compat.Coordination.Patterns;
+using Compat.Text.Patterns;
 using Compat.Tools.Framework;
 using Compat.Wire;
 using static Compat.Tools.Groups.GroupColumns;

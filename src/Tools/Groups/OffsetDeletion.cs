@@ -47,7 +47,7 @@ internal static class OffsetDeletion
 
         selection.Failed.ForEach(_ => session.NoteFailure());
         rows.AddRange(selection.Failed.Select(topic => new Row(topic.Name, null, topic.Error)));
-        rows.SortInPlace((one, other) => ListSorting.Compare(new(one.Topic, one.Partition ?? -1), new(other.Topic, other.Partition ?? -1)));
+        rows.Sort((one, other) => ListSorting.Compare(new(one.Topic, one.Partition ?? -1), new(other.Topic, other.Partition ?? -1)));
         var table = new Table(TableLayout.FullyPadded, GroupColumns.Name("TOPIC"), GroupColumns.Partition, Column.Fixed("STATUS", 15)) { StartsWithEmptyLine = true };
         rows.ForEach(row => table.Add(row.Topic, row.Partition, row.Error == ErrorCode.None ? "Successful" : $"Error: {GroupSession.ErrorOf(group, row.Error).WithClass}"));
         session.Run.Print(table);

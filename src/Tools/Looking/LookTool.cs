@@ -1,6 +1,5 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
-using Compat.Platform;
 using Compat.Tools.Framework;
 using Compat.Tools.Reading;
 using Compat.Wire;
@@ -70,7 +69,7 @@ internal static class LookTool
         problems.ForEach(problem => run.Error.WriteLine($"compat look: {OutputWriter.Escape(problem)}"));
         if (name is not null && topics.Count == 0 && named is null)
         {
-            string[] similar = [.. all.Select(topic => topic.Name).Union(listed.Select(group => group.Id)).Where(each => each.Contains(name, StringComparison.OrdinalIgnoreCase)).Limit(MaxSuggestions)];
+            string[] similar = [.. all.Select(topic => topic.Name).Union(listed.Select(group => group.Id)).Where(each => each.Contains(name, StringComparison.OrdinalIgnoreCase)).Take(MaxSuggestions)];
             throw new ToolException(hasAllGroups ? $"no topic or group is named {name}" : $"no topic or reachable group is named {name}")
             {
                 Advice = similar.Length == 0 ? null : OutputWriter.Escape($"Similar names: {string.Join(", ", similar)}"),

@@ -1,4 +1,3 @@
-using Compat.Platform;
 using Compat.Wire;
 
 namespace Compat.Tools.Membership;
@@ -58,7 +57,7 @@ internal static class Assignor
             (int share, int extra) = Math.DivRem(topic.Count(), subscribers.Count);
             for (int i = 0; i < subscribers.Count; i++)
             {
-                subscribers[i].Assigned.AddRange(topic.Drop((i * share) + Math.Min(i, extra)).Limit(i < extra ? share + 1 : share));
+                subscribers[i].Assigned.AddRange(topic.Skip((i * share) + Math.Min(i, extra)).Take(i < extra ? share + 1 : share));
             }
         }
     }

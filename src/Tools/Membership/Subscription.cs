@@ -58,7 +58,7 @@ internal sealed class Subscription
         }
 
         topics.RemoveAll(topic => topic.Error != ErrorCode.None || (_matches is not null && ((topic.IsInternal && options.ExcludesInternalTopics) || !_matches(topic.Name))));
-        topics.SortInPlace((a, b) => string.CompareOrdinal(a.Name, b.Name));
+        topics.Sort((a, b) => string.CompareOrdinal(a.Name, b.Name));
         Topics = topics;
 
         // Old brokers report the same empty id for every topic.

@@ -29,8 +29,8 @@ internal static class QuorumDescription
         ToolException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
         Quorum quorum = response.Topics[0].Partitions[0];
         ToolException.ThrowIfError(quorum.ErrorCode, quorum.ErrorMessage);
-        quorum.CurrentVoters.SortInPlace((one, other) => one.ReplicaId.CompareTo(other.ReplicaId));
-        quorum.Observers.SortInPlace((one, other) => one.ReplicaId.CompareTo(other.ReplicaId));
+        quorum.CurrentVoters.Sort((one, other) => one.ReplicaId.CompareTo(other.ReplicaId));
+        quorum.Observers.Sort((one, other) => one.ReplicaId.CompareTo(other.ReplicaId));
 
         // A leader that removes itself is an observer until it resigns.
         Replica leader = quorum.CurrentVoters.Concat(quorum.Observers).FirstOrDefault(each => each.ReplicaId == quorum.LeaderId) ?? throw ToolException.Of(ErrorCode.LeaderNotAvailable);

@@ -1,8 +1,8 @@
-using Compat.Coordination.Patterns;
 using Compat.Log.States;
-using Compat.Schemas.Masking;
+using Compat.Operations.Masking;
 using Compat.Schemas.Serdes;
-using Compat.Schemas.Yaml;
+using Compat.Text.Patterns;
+using Compat.Text.Yaml;
 using Compat.Tools.Framework;
 
 namespace Compat.Tools.Pulling;

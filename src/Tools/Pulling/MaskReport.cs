@@ -1,5 +1,5 @@
 using Compat.Log.States;
-using Compat.Schemas.Masking;
+using Compat.Operations.Masking;
 using Compat.Tools.Framework;
 
 namespace Compat.Tools.Pulling;

@@ -1,6 +1,6 @@
 using Compat.Client.Cluster;
 using Compat.Log.States;
-using Compat.Platform;
+using Compat.Text;
 using Compat.Tools.Framework;
 using Compat.Wire;
 

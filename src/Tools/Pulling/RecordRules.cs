@@ -1,5 +1,5 @@
-using Compat.Schemas.Filtering;
-using Compat.Schemas.Masking;
+using Compat.Operations.Filtering;
+using Compat.Operations.Masking;
 using Compat.Wire.Records;
 
 namespace Compat.Tools.Pulling;

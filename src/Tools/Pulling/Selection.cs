@@ -1,5 +1,5 @@
 using System.Text;
-using Compat.Schemas.Filtering;
+using Compat.Operations.Filtering;
 using Compat.Tools.Framework;
 using Compat.Tools.Reading;
 using Compat.Wire.Records;

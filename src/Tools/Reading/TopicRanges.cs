@@ -1,7 +1,6 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Reading;
-using Compat.Platform;
 using Compat.Wire;
 using Compat.Wire.Records;
 
@@ -64,7 +63,7 @@ internal sealed class TopicRanges(KafkaClient client, ReaderOptions options, Log
         }
 
         Dictionary<TopicPartition, long> starts = [];
-        foreach (Mark mark in tails.Values.SelectMany(tail => tail).OrderByDescending(mark => mark.Time).Limit((int)Math.Min(count, int.MaxValue)))
+        foreach (Mark mark in tails.Values.SelectMany(tail => tail).OrderByDescending(mark => mark.Time).Take((int)Math.Min(count, int.MaxValue)))
         {
             starts[mark.Partition] = mark.Offset;
         }

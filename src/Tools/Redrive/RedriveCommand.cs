@@ -1,7 +1,7 @@
 using System.Globalization;
 using Compat.Client.Cluster;
-using Compat.Client.Redrive;
-using Compat.Platform;
+using Compat.Operations.Redrive;
+using Compat.Platform.Network;
 
 namespace Compat.Tools.Redrive;
 

@@ -1,4 +1,3 @@
-using Compat.Platform;
 using Compat.Tools.Framework;
 
 namespace Compat.Tools.Shell;
@@ -22,7 +21,7 @@ internal static class ServerStartTool
         {
             [] => throw new UsageException("USAGE: kafka-server-start [-daemon] server.properties [--override property=value]*"),
             [var only] => only,
-            var words => throw new UsageException($"Found non argument parameters: {string.Join(',', words.Drop(1))}"),
+            var words => throw new UsageException($"Found non argument parameters: {string.Join(',', words.Skip(1))}"),
         };
         string? log = null;
         if (run.Arguments.Has("daemon"))

@@ -20,7 +20,7 @@ internal static class InitialControllers
             voters.Add(voters.Exists(other => other.NodeId == voter.NodeId) ? throw new FormatException($"Node id {voter.NodeId} was specified more than once.") : voter);
         }
 
-        voters.SortInPlace((one, other) => one.NodeId.CompareTo(other.NodeId));
+        voters.Sort((one, other) => one.NodeId.CompareTo(other.NodeId));
         return voters.Count > 0 ? new VoterSet(1, [.. voters]) : throw new FormatException("No voters given.");
     }
 

@@ -1,4 +1,4 @@
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Tools.Features;
 using Compat.Tools.Framework;
 using Compat.Wire;

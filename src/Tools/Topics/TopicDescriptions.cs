@@ -1,5 +1,4 @@
 using Compat.Client.Cluster;
-using Compat.Platform;
 using Compat.Tools.Configs;
 using Compat.Tools.Framework;
 using Compat.Wire;
@@ -59,7 +58,7 @@ internal static class TopicDescriptions
         int replicationFactor = partitions.Count == 0 ? 0 : ReplicationFactorOf(partitions[0]);
         string heading = $"Topic: {topic.Name}{(topic.Id == Uuid.Zero ? "" : $"\tTopicId: {topic.Id}")}\tPartitionCount: {partitions.Count}\tReplicationFactor: {replicationFactor}"
             + $"\tConfigs: {string.Join(',', overrides.Select(setting => $"{setting.Key}={setting.Value}"))}";
-        run.Print(string.Join('\n', shown.Select(LineOf).Prepend(heading).Drop(isFiltered ? 1 : 0)), new()
+        run.Print(string.Join('\n', shown.Select(LineOf).Prepend(heading).Skip(isFiltered ? 1 : 0)), new()
         {
             ["topic"] = topic.Name,
             ["topicId"] = topic.Id == Uuid.Zero ? null : topic.Id.ToString(),

@@ -1,6 +1,5 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
-using Compat.Platform;
 using Compat.Tools.Framework;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -192,7 +191,7 @@ internal static class TopicsTool
                 Count = count,
                 Assignments = assignment.Count == 0
                     ? null
-                    : [.. assignment.Drop(topic.Partitions.Count).Select(brokers => new CreatePartitionsRequest.CreatePartitionsAssignment { BrokerIds = brokers })],
+                    : [.. assignment.Skip(topic.Partitions.Count).Select(brokers => new CreatePartitionsRequest.CreatePartitionsAssignment { BrokerIds = brokers })],
             });
         }
 
@@ -241,7 +240,7 @@ internal static class TopicsTool
         Func<string, bool> isMatch = name is null ? _ => true : JavaText.TopicFilter(name);
         List<TopicMetadata> topics = await client.DescribeTopicsAsync(null);
         topics.RemoveAll(topic => (id != Uuid.Zero && topic.Id != id) || !isMatch(topic.Name) || (topic.IsInternal && arguments.Has("exclude-internal")));
-        topics.SortInPlace((one, other) => string.CompareOrdinal(one.Name, other.Name));
+        topics.Sort((one, other) => string.CompareOrdinal(one.Name, other.Name));
         return topics.Count > 0 || arguments.Count("list", "if-exists") > 0 || (id == Uuid.Zero && string.IsNullOrEmpty(name))
             ? topics
             : throw new ToolException($"{(name is null ? $"TopicId '{id}'" : $"Topic '{name}'")} does not exist as expected");

@@ -1,7 +1,7 @@
 using System.Text;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Text;
+using Compat.Text.Settings;
 
 namespace Compat.Brokers.Tests.Configuration;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Runtime.InteropServices;
 using Compat.Brokers.Transport;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Microsoft.Win32.SafeHandles;
 
 namespace Compat.Brokers.Tests.Transport;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Compat.Brokers.Transport;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 

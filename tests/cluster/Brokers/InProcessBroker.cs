@@ -1,8 +1,8 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
 using Compat.Log.Tests.Faults;
+using Compat.Platform.Processes;
 
 namespace Compat.Cluster.Tests.Brokers;
 

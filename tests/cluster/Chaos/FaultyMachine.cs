@@ -1,7 +1,7 @@
 using System.Globalization;
 using Compat.Brokers.Hosting;
-using Compat.Log.Storage;
 using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
 using Compat.Server;
 
 namespace Compat.Cluster.Tests.Chaos;

@@ -1,5 +1,5 @@
 using Compat.Images.Containers;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 
 namespace Compat.Images.Tests.Containers;
 

@@ -1,6 +1,6 @@
 using Compat.Brokers.Configuration.Sources;
-using Compat.Brokers.Platform;
 using Compat.Images.Containers;
+using Compat.Platform.Processes;
 
 namespace Compat.Images.Tests.Containers;
 

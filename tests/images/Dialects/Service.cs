@@ -1,9 +1,10 @@
 using System.Net;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Brokers.Platform;
 using Compat.Images.Commands;
-using Compat.Platform;
+using Compat.Platform.Files;
+using Compat.Platform.Network;
+using Compat.Platform.Processes;
 
 namespace Compat.Images.Tests.Dialects;
 

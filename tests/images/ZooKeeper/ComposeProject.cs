@@ -5,14 +5,14 @@ using System.Text;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Producing;
 using Compat.Client.Reading;
 using Compat.Images.ZooKeeper;
 using Compat.Images.ZooKeeper.Protocol;
-using Compat.Platform;
+using Compat.Platform.Network;
+using Compat.Platform.Processes;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

@@ -3,10 +3,10 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using Compat.Brokers.Configuration;
-using Compat.Brokers.Platform;
 using Compat.Images.ZooKeeper;
 using Compat.Images.ZooKeeper.Protocol;
 using Compat.Log;
+using Compat.Platform.Processes;
 using Compat.Server.Hosting;
 using Compat.Wire;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Compat.Images.ZooKeeper.Protocol;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Compat.Images.Tests.ZooKeeper;

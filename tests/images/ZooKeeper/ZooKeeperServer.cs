@@ -1,5 +1,5 @@
 using Compat.Images.ZooKeeper.Protocol;
-using Compat.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Images.Tests.ZooKeeper;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using Compat.Brokers.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Load.Failover;
 

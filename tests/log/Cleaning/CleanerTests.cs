@@ -1,8 +1,8 @@
 using Compat.Log.Cleaning;
 using Compat.Log.Configuration;
 using Compat.Log.Segments;
-using Compat.Log.Storage;
 using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
 using Compat.Wire;
 using Compat.Wire.Records;
 

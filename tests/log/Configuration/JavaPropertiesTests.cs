@@ -1,4 +1,4 @@
-using Compat.Platform;
+using Compat.Text;
 
 namespace Compat.Log.Tests.Configuration;
 

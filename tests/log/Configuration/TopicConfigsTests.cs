@@ -1,5 +1,5 @@
 using Compat.Log.Configuration;
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 
 namespace Compat.Log.Tests.Configuration;
 

@@ -1,9 +1,9 @@
 using System.Reflection;
 using Compat.Log.Cleaning;
 using Compat.Log.Configuration;
-using Compat.Log.Storage;
 using Compat.Log.Tests.Cleaning;
-using Compat.Platform.Settings;
+using Compat.Platform.Files;
+using Compat.Text.Settings;
 using Compat.Wire;
 using Compat.Wire.Records;
 

@@ -1,4 +1,4 @@
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 
 namespace Compat.Log.Tests.Faults;
 

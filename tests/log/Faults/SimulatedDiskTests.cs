@@ -1,4 +1,4 @@
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Compat.Log.Tests.Faults;

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Microsoft.Win32.SafeHandles;
 
 namespace Compat.Log.Tests.Faults;

@@ -1,5 +1,5 @@
 using Compat.Log.Checkpoints;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Compat.Log.Tests.Faults;

@@ -1,7 +1,7 @@
 using Compat.Log.Cleaning;
 using Compat.Log.Configuration;
-using Compat.Log.Storage;
 using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
 using Compat.Wire;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;

@@ -1,7 +1,7 @@
 using Compat.Log.Configuration;
 using Compat.Log.Moving;
-using Compat.Log.Storage;
 using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
 using Compat.Wire;
 using static Compat.Log.Tests.Moving.MoveFixture;
 

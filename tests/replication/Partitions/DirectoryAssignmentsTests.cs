@@ -1,8 +1,8 @@
 using Compat.Client.Peers;
 using Compat.Log;
 using Compat.Log.Configuration;
-using Compat.Log.Storage;
 using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;

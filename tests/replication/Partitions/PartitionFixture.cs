@@ -1,7 +1,7 @@
 using System.Text;
 using Compat.Log;
 using Compat.Log.Configuration;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Replication.Tests.Metadata;

@@ -1,5 +1,5 @@
 using Compat.Log;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Replication.Partitions;
 using Compat.Wire;
 using Compat.Wire.Messages;

@@ -1,8 +1,9 @@
 using System.Text;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Brokers.Platform;
-using Compat.Platform;
+using Compat.Platform.Files;
+using Compat.Platform.Network;
+using Compat.Platform.Processes;
 using Compat.Seeding.Declarations;
 using Compat.Seeding.Sources;
 using Compat.Wire;

@@ -1,6 +1,6 @@
 using System.Text;
-using Compat.Schemas.Yaml;
 using Compat.Seeding.Sources;
+using Compat.Text.Yaml;
 using CsCheck;
 
 namespace Compat.Seeding.Tests.Declarations;

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text;
-using Compat.Client.Lines;
+using Compat.Operations.Records;
 using Compat.Server.Hosting;
 using Compat.Testing;
 using Compat.Wire.Records;

@@ -1,6 +1,6 @@
-using Compat.Brokers.Platform;
 using Compat.Log.States;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
+using Compat.Platform.Processes;
 using Compat.Schemas.Registry.Merging;
 using Compat.Seeding.Saving;
 using Compat.Seeding.Sources;

@@ -1,6 +1,6 @@
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
 using Compat.Log;
+using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
 using Compat.Seeding.Saving;
 using Compat.Server.Hosting;

@@ -1,7 +1,7 @@
 using Compat.Brokers.Clients;
-using Compat.Brokers.Platform;
 using Compat.Log.States;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
+using Compat.Platform.Processes;
 using Compat.Seeding.Saving;
 using Compat.Testing;
 

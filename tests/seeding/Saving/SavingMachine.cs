@@ -1,11 +1,11 @@
 using System.Text;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
 using Compat.Client.Producing;
 using Compat.Log;
-using Compat.Log.Storage;
 using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
+using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
 using Compat.Seeding.Saving;
 using Compat.Seeding.Sources;

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
-using Compat.Brokers.Platform;
 using Compat.Log;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
+using Compat.Platform.Processes;
 using Compat.Seeding.Sources;
 using Compat.Server.Hosting;
 using static Compat.Seeding.Tests.Start.GatedCluster;

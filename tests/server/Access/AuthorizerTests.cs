@@ -1,11 +1,11 @@
 using System.Net;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Security;
-using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Server.Tests.Configuration;
 using Compat.Server.Tests.Hosting;
+using Compat.Text.Settings;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using Rule = Compat.Wire.Messages.CreateAclsRequest.AclCreation;

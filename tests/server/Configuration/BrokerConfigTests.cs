@@ -1,9 +1,9 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Brokers.Platform;
 using Compat.Brokers.Transport;
-using Compat.Platform.Settings;
+using Compat.Platform.Processes;
 using Compat.Replication.Quorum.Core;
+using Compat.Text.Settings;
 
 namespace Compat.Server.Tests.Configuration;
 

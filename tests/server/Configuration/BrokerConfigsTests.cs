@@ -1,7 +1,7 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Log.Configuration;
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 
 namespace Compat.Server.Tests.Configuration;
 

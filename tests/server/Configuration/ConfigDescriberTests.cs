@@ -1,7 +1,7 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Description;
 using Compat.Log.Configuration;
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 using Compat.Wire.Messages;
 
 namespace Compat.Server.Tests.Configuration;

@@ -3,13 +3,13 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Brokers.Platform;
 using Compat.Log.Configuration;
-using Compat.Platform.Settings;
+using Compat.Platform.Processes;
+using Compat.Text.Settings;
 
 namespace Compat.Server.Tests.Configuration;
 
-/// <summary>docs/CONFIGURATION.md, written from the definitions.</summary>
+/// <summary>docs/reference/CONFIGURATION.md, written from the definitions.</summary>
 internal static class ConfigurationDocument
 {
     private const string Introduction = """
@@ -91,7 +91,7 @@ internal static class ConfigurationDocument
 
     /// <summary>Where the document is.</summary>
     public static string Path([CallerFilePath] string here = "") =>
-        System.IO.Path.GetFullPath(System.IO.Path.Combine(System.IO.Path.GetDirectoryName(here)!, "..", "..", "..", "docs", "CONFIGURATION.md"));
+        System.IO.Path.GetFullPath(System.IO.Path.Combine(System.IO.Path.GetDirectoryName(here)!, "..", "..", "..", "docs", "reference", "CONFIGURATION.md"));
 
     /// <summary>The page that lists the topic settings without effect.</summary>
     public static string CompatibilityPath() => System.IO.Path.Combine(System.IO.Path.GetDirectoryName(Path())!, "COMPATIBILITY.md");

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Compat.Brokers.Configuration;
 using Compat.Log.Configuration;
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 
 namespace Compat.Server.Tests.Configuration;
 
@@ -17,7 +17,7 @@ public partial class ConfigurationDocumentTests
         }
 
         string actual = File.ReadAllText(ConfigurationDocument.Path()).ReplaceLineEndings("\n");
-        Assert.True(expected == actual, "docs/CONFIGURATION.md is not what the definitions say; run this test with UPDATE_DOCS=1 to write it.");
+        Assert.True(expected == actual, "docs/reference/CONFIGURATION.md is not what the definitions say; run this test with UPDATE_DOCS=1 to write it.");
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public partial class ConfigurationDocumentTests
             return;
         }
 
-        Assert.True(expected == page, "docs/COMPATIBILITY.md does not name the topic settings without effect; run this test with UPDATE_DOCS=1 to write them.");
+        Assert.True(expected == page, "docs/reference/COMPATIBILITY.md does not name the topic settings without effect; run this test with UPDATE_DOCS=1 to write them.");
     }
 
     /// <summary>The page says that a setting works only if the product uses its value.</summary>

@@ -1,6 +1,6 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Description;
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 using Compat.Wire.Messages;
 
 namespace Compat.Server.Tests.Configuration;

@@ -1,7 +1,7 @@
 using System.Net;
 using Compat.Brokers.Configuration.Listeners;
-using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Platform.Network;
+using Compat.Text.Settings;
 
 namespace Compat.Server.Tests.Configuration;
 

@@ -1,5 +1,5 @@
 using Compat.Brokers.Handlers;
-using Compat.Brokers.Platform;
+using Compat.Brokers.Logging;
 using Compat.Replication.Metadata;
 using Compat.Wire;
 using Compat.Wire.Messages;

@@ -1,6 +1,6 @@
 using System.Net;
 using Compat.Brokers.Configuration;
-using Compat.Brokers.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Server.Tests.Configuration;
 

@@ -1,6 +1,6 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 
 namespace Compat.Server.Tests.Configuration;
 

@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Brokers.Platform;
 using Compat.Images;
+using Compat.Platform.Processes;
 
 namespace Compat.Server.Tests.Configuration;
 

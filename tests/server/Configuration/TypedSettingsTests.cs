@@ -1,8 +1,8 @@
 using System.Text;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Brokers.Platform;
-using Compat.Platform;
+using Compat.Platform.Processes;
+using Compat.Text;
 
 namespace Compat.Server.Tests.Configuration;
 

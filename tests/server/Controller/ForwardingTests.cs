@@ -4,7 +4,7 @@ using Compat.Brokers.Hosting;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Client.Peers;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Server.Tests.Configuration;

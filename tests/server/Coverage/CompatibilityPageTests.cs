@@ -5,14 +5,14 @@ using Compat.Wire;
 
 namespace Compat.Server.Tests.Coverage;
 
-/// <summary>docs/COMPATIBILITY.md lists the requests that are served, and no others.</summary>
+/// <summary>docs/reference/COMPATIBILITY.md lists the requests that are served, and no others.</summary>
 public partial class CompatibilityPageTests
 {
     [Fact]
     public async Task The_list_of_requests_is_that_of_the_handlers()
     {
         await using MemoryBroker broker = await MemoryBroker.StartAsync();
-        string text = await File.ReadAllTextAsync(Path.Combine(Paths.Repository, "docs", "COMPATIBILITY.md"), TestContext.Current.CancellationToken);
+        string text = await File.ReadAllTextAsync(Path.Combine(Paths.Repository, "docs", "reference", "COMPATIBILITY.md"), TestContext.Current.CancellationToken);
         string[] named = [.. ApiRows().Matches(text).SelectMany(row => row.Groups[1].Value.Split(", ", StringSplitOptions.TrimEntries)).Order(StringComparer.Ordinal)];
         Assert.Equal(broker.Handlers.All.Select(handler => handler.Key.ToString()).Order(StringComparer.Ordinal), named);
     }

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using Compat.Log;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Server.Tests.Groups;
 using Compat.Server.Tests.Hosting;
 using Compat.Server.Tests.Transport;

@@ -1,13 +1,13 @@
 using Compat.Brokers.Cluster;
 using Compat.Brokers.Fetching;
 using Compat.Brokers.Handlers;
-using Compat.Brokers.Platform;
 using Compat.Brokers.Producing;
 using Compat.Brokers.Transport;
 using Compat.Log;
 using Compat.Log.Configuration;
-using Compat.Log.Storage;
 using Compat.Log.Timing;
+using Compat.Platform.Files;
+using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Server.Tests.Transport;

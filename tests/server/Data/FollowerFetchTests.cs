@@ -1,7 +1,7 @@
 using Compat.Brokers.Fetching;
 using Compat.Log;
 using Compat.Log.Configuration;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Partitions;
 using Compat.Server.Tests.Transport;
 using Compat.Wire;

@@ -1,7 +1,7 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Resources;
 using Compat.Brokers.Handlers;
-using Compat.Brokers.Platform;
+using Compat.Brokers.Logging;
 using Compat.Brokers.Requests;
 using Compat.Replication.Metadata;
 using Compat.Server.Tests.Configuration;

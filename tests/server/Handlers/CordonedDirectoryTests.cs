@@ -1,7 +1,7 @@
-using Compat.Platform.Settings;
 using Compat.Server.Tests.Configuration;
 using Compat.Server.Tests.Hosting;
 using Compat.Server.Tests.Transport;
+using Compat.Text.Settings;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using Compat.Brokers.Requests;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Server.Tests.Hosting;
 using Compat.Server.Tests.Transport;
 using Compat.Wire;

@@ -1,7 +1,7 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Hosting;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Server.Tests.Configuration;
 using Compat.Server.Tests.Transport;

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Transport;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Server.Tests.Transport;
 using Compat.Wire.Messages;
 

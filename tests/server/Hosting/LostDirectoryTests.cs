@@ -1,4 +1,4 @@
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Server.Tests.Transport;
 using Compat.Wire;
 using Compat.Wire.Messages;

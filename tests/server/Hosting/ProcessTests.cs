@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
-using Compat.Brokers.Platform;
+using Compat.Platform.Network;
 using Compat.Server.Tests.Data;
 using Compat.Server.Tests.Transport;
 using Compat.Wire;

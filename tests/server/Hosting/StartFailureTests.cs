@@ -1,6 +1,6 @@
 using Compat.Brokers.Hosting;
-using Compat.Log.Storage;
 using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
 
 namespace Compat.Server.Tests.Hosting;
 

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Compat.Brokers.Health;
 using Compat.Brokers.Hosting;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Server.Tests.Configuration;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;

@@ -6,7 +6,7 @@ using Compat.Brokers.Hosting;
 using Compat.Brokers.Views;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Server.Tests.Quorum;
 using Compat.Wire;
 using Compat.Wire.Messages;

@@ -3,7 +3,7 @@ using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text;
 using Compat.Brokers.Faults;
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Server.Tests.Configuration;
 using Compat.Server.Tests.Coverage;
 using Compat.Web;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Threading.Channels;
 using Compat.Brokers.Transport;
 using Compat.Client.Peers;
-using Compat.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Server.Tests.Peers;
 

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Compat.Brokers.Transport;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

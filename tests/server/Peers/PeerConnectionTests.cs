@@ -1,8 +1,8 @@
 using Compat.Brokers.Handlers;
-using Compat.Brokers.Platform;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Client.Peers;
+using Compat.Platform.Processes;
 using Compat.Server.Tests.Transport;
 using Compat.Wire;
 using Compat.Wire.Messages;

@@ -1,7 +1,7 @@
 using Compat.Brokers.Hosting;
 using Compat.Log;
-using Compat.Log.Storage;
 using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
 using Compat.Replication.Controller;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;

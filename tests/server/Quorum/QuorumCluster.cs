@@ -3,8 +3,8 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
+using Compat.Platform.Network;
 using Compat.Server.Tests.Hosting;
 using Compat.Server.Tests.Transport;
 

@@ -1,5 +1,5 @@
-using Compat.Log.Storage;
 using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Server.Tests.Data;
 using Compat.Server.Tests.Transport;

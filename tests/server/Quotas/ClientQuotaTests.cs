@@ -2,7 +2,7 @@ using System.Net;
 using Compat.Brokers.Quotas;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Server.Tests.Coverage;
 using Compat.Server.Tests.Data;

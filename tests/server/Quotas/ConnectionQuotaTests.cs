@@ -1,9 +1,9 @@
 using System.Net;
 using Compat.Brokers.Handlers;
-using Compat.Brokers.Platform;
 using Compat.Brokers.Quotas;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
 using Compat.Server.Tests.Transport;
 using Compat.Wire.Messages;

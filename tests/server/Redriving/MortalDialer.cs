@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Server.Tests.Hosting;
 using Compat.Wire;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Compat.Client.Redrive;
+using Compat.Operations.Redrive;
 using Compat.Server.Tests.Hosting;
 using Compat.Server.Tests.Shares;
 using Compat.Server.Tests.Transactions;

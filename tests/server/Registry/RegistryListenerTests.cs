@@ -4,11 +4,11 @@ using System.Text;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
-using Compat.Log.Storage;
-using Compat.Platform.Settings;
+using Compat.Platform.Files;
 using Compat.Server.Tests.Configuration;
 using Compat.Server.Tests.Hosting;
 using Compat.Testing.Tests.Registry;
+using Compat.Text.Settings;
 using static Compat.Testing.Tests.Registry.RegistryHttp;
 
 namespace Compat.Server.Tests.Registry;

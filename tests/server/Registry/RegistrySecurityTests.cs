@@ -1,13 +1,13 @@
 using System.Buffers.Text;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
-using Compat.Platform.Settings;
 using Compat.Security.Sasl;
 using Compat.Server.Tests.Configuration;
 using Compat.Server.Tests.Hosting;
 using Compat.Server.Tests.Security;
 using Compat.Server.Tests.Transport;
 using Compat.Testing.Tests.Registry;
+using Compat.Text.Settings;
 using Compat.Wire;
 using Compat.Wire.Messages;
 using static Compat.Testing.Tests.Registry.RegistryHttp;

@@ -6,8 +6,8 @@ using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Reading;
 using Compat.Log.Configuration;
-using Compat.Log.Storage;
-using Compat.Platform;
+using Compat.Platform.Files;
+using Compat.Platform.Network;
 using Compat.Server.Tests.Hosting;
 using Compat.Wire;
 

@@ -1,6 +1,6 @@
 using Compat.Log;
 using Compat.Log.Configuration;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Replication.Partitions;
 using Compat.Replication.Throttling;
 using Compat.Wire;

@@ -1,7 +1,7 @@
 using Compat.Brokers.Configuration;
-using Compat.Platform.Settings;
 using Compat.Security.Configuration;
 using Compat.Server.Tests.Configuration;
+using Compat.Text.Settings;
 
 namespace Compat.Server.Tests.Security;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Compat.Platform;
+using Compat.Text;
 
 namespace Compat.Server.Tests.Security;
 

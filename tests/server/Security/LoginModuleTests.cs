@@ -2,7 +2,7 @@ using System.Text;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Security;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Security.Jaas;
 using Compat.Security.Sasl;
 using Compat.Server.Tests.Configuration;

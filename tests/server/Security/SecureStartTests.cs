@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Compat.Platform;
+using Compat.Platform.Files;
 using Compat.Security.Tls;
 using Compat.Server.Tests.Hosting;
 using Microsoft.Extensions.Time.Testing;

@@ -1,6 +1,6 @@
-using Compat.Platform.Settings;
 using Compat.Server.Tests.Configuration;
 using Compat.Server.Tests.Hosting;
+using Compat.Text.Settings;
 using Compat.Wire;
 using Compat.Wire.Messages;
 
@@ -15,7 +15,7 @@ public sealed class SecuredNodesTests : IDisposable
     [Fact]
     public void The_settings_in_the_manual_are_valid()
     {
-        string[] blocks = TestConfig.BlocksOf("SECURITY.md");
+        string[] blocks = TestConfig.BlocksOf("guides/SECURITY.md");
         Assert.True(blocks.Length >= 4);
         Assert.All(blocks, block => Assert.Empty(TestConfig.LoadFile(block).Warnings));
     }

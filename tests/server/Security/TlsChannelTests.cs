@@ -1,5 +1,6 @@
 using System.Net;
-using Compat.Platform;
+using Compat.Platform.Files;
+using Compat.Platform.Network;
 using Compat.Security.Configuration;
 using Compat.Security.Tls;
 using Compat.Server.Tests.Configuration;

@@ -1,6 +1,6 @@
 using Compat.Brokers.Sharing;
-using Compat.Log.Storage;
 using Compat.Log.Tests.Faults;
+using Compat.Platform.Files;
 using Compat.Server.Tests.Hosting;
 using Compat.Server.Tests.Transport;
 using Compat.Wire;

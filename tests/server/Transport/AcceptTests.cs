@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Threading.Channels;
 using Compat.Brokers.Handlers;
-using Compat.Brokers.Platform;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
-using Compat.Platform;
+using Compat.Platform.Network;
+using Compat.Platform.Processes;
 using Compat.Wire.Messages;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,8 +1,8 @@
 using System.Net;
 using Compat.Brokers.Handlers;
-using Compat.Brokers.Platform;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
+using Compat.Platform.Processes;
 using Compat.Wire.Messages;
 using Microsoft.Extensions.Time.Testing;
 

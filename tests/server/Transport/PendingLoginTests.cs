@@ -1,6 +1,6 @@
 using System.Net;
 using Compat.Brokers.Transport;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Compat.Server.Tests.Transport;

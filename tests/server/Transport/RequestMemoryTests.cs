@@ -1,6 +1,6 @@
 using Compat.Brokers.Transport;
 using Compat.Log.Configuration;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Partitions;
 using Compat.Server.Tests.Data;
 using Compat.Wire;

@@ -1,5 +1,5 @@
 using Compat.Brokers.Requests;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

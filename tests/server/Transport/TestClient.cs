@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Server.Tests.Coverage;
 using Compat.Wire;
 

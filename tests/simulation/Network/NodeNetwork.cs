@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Compat.Brokers.Transport;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Simulation.Time;
 
 namespace Compat.Simulation.Network;

@@ -2,8 +2,8 @@ using System.Net;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
 using Compat.Log.Tests.Faults;
+using Compat.Platform.Processes;
 using Compat.Simulation.Network;
 using Compat.Simulation.Time;
 

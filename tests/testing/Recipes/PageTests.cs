@@ -10,7 +10,7 @@ public class PageTests
     public void The_recipes_of_the_page_are_those_that_run()
     {
         string[] tests = [.. Blocks(File.ReadAllLines(Path.Combine(Paths.SourceFolder(), "RecipeTests.cs")), Begin, End)];
-        string[] page = [.. Blocks(File.ReadAllLines(Path.Combine(Paths.SourceFolder(), "../../../docs/TESTING.md")).SkipWhile(line => line != "## Recipes"), "```csharp", "```")];
+        string[] page = [.. Blocks(File.ReadAllLines(Path.Combine(Paths.SourceFolder(), "../../../docs/guides/TESTING.md")).SkipWhile(line => line != "## Recipes"), "```csharp", "```")];
 
         Assert.Equal(24, tests.Length);
         Assert.Equal(tests, page);

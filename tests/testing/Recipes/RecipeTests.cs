@@ -6,7 +6,7 @@ using Confluent.Kafka;
 
 namespace Compat.Testing.Tests.Recipes;
 
-/// <summary>The recipes of docs/TESTING.md, where each stands with its lines between the comments. <see cref="PageTests"/> holds the two together.</summary>
+/// <summary>The recipes of docs/guides/TESTING.md, where each stands with its lines between the comments. <see cref="PageTests"/> holds the two together.</summary>
 public class RecipeTests
 {
     private static readonly Message<string, string> Order = new() { Key = "42", Value = "hello" };

@@ -1,12 +1,12 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
-using Compat.Brokers.Platform;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Producing;
-using Compat.Log.Storage;
-using Compat.Platform;
+using Compat.Platform.Files;
+using Compat.Platform.Network;
+using Compat.Platform.Processes;
 using Compat.Web.Console.Hosting;
 using Compat.Web.Registry.Hosting;
 using Compat.Wire;

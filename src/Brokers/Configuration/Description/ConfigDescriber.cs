@@ -1,7 +1,6 @@
 using Compat.Brokers.Configuration.Sources;
 using Compat.Log.Configuration;
-using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 
 namespace Compat.Brokers.Configuration.Description;
 
@@ -18,7 +17,7 @@ internal sealed class ConfigDescriber(BrokerConfig broker)
     {
         int set = entry.Source == ConfigSource.Topic ? 1 : 0;
         string? sameUnit = entry.Definition?.Synonyms.Select(synonym => synonym.Name).FirstOrDefault();
-        return entry with { Chain = [.. entry.Chain.Limit(set), .. entry.Chain.Drop(set).SkipWhile(value => value.Name != sameUnit)] };
+        return entry with { Chain = [.. entry.Chain.Take(set), .. entry.Chain.Skip(set).SkipWhile(value => value.Name != sameUnit)] };
     });
 
     /// <summary>A topic's settings with all their synonyms, for CreateTopics.</summary>

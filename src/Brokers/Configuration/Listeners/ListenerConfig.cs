@@ -1,5 +1,5 @@
-using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Platform.Network;
+using Compat.Text.Settings;
 
 namespace Compat.Brokers.Configuration.Listeners;
 

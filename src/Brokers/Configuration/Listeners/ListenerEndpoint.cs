@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using Compat.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Brokers.Configuration.Listeners;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Platform.Network;
+using Compat.Text.Settings;
 
 namespace Compat.Brokers.Configuration.Listeners;
 

@@ -1,6 +1,6 @@
 using Compat.Brokers.Configuration.Sources;
-using Compat.Platform.Settings;
-using static Compat.Platform.Settings.ConfigRule;
+using Compat.Text.Settings;
+using static Compat.Text.Settings.ConfigRule;
 
 namespace Compat.Brokers.Configuration.Listeners;
 

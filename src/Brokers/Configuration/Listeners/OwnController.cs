@@ -1,5 +1,5 @@
 using System.Net;
-using Compat.Brokers.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Brokers.Configuration.Listeners;
 

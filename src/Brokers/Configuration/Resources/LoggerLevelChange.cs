@@ -1,4 +1,4 @@
-using Compat.Brokers.Platform;
+using Compat.Brokers.Logging;
 using Compat.Wire.Messages;
 
 namespace Compat.Brokers.Configuration.Resources;

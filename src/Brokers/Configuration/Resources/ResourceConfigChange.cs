@@ -1,8 +1,8 @@
 using Compat.Coordination.Groups;
 using Compat.Coordination.Groups.Assignors;
-using Compat.Coordination.Patterns;
 using Compat.Log.Configuration;
-using Compat.Platform.Settings;
+using Compat.Text.Patterns;
+using Compat.Text.Settings;
 
 namespace Compat.Brokers.Configuration.Resources;
 

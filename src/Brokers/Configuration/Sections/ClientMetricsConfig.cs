@@ -1,5 +1,5 @@
-using Compat.Platform.Settings;
-using static Compat.Platform.Settings.ConfigRule;
+using Compat.Text.Settings;
+using static Compat.Text.Settings.ConfigRule;
 
 namespace Compat.Brokers.Configuration;
 

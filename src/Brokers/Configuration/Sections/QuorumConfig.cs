@@ -1,5 +1,5 @@
 using Compat.Brokers.Configuration.Listeners;
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 
 namespace Compat.Brokers.Configuration;
 

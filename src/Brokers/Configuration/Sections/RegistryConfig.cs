@@ -1,9 +1,9 @@
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Platform.Network;
 using Compat.Security.Configuration;
-using static Compat.Platform.Settings.ConfigRule;
+using Compat.Text.Settings;
+using static Compat.Text.Settings.ConfigRule;
 
 #pragma warning disable CS1591 // A setting has its description in its declaration.
 

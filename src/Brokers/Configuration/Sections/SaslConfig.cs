@@ -1,8 +1,8 @@
-using Compat.Platform.Settings;
 using Compat.Security.Configuration;
 using Compat.Security.Kerberos;
 using Compat.Security.Sasl;
-using static Compat.Platform.Settings.ConfigRule;
+using Compat.Text.Settings;
+using static Compat.Text.Settings.ConfigRule;
 
 namespace Compat.Brokers.Configuration;
 

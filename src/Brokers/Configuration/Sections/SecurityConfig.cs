@@ -1,9 +1,9 @@
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Configuration.Sources;
-using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Platform.Network;
 using Compat.Security.Configuration;
 using Compat.Security.Kerberos;
+using Compat.Text.Settings;
 
 namespace Compat.Brokers.Configuration;
 

@@ -1,4 +1,4 @@
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 
 #pragma warning disable CS1591 // A setting has its description in its declaration.
 

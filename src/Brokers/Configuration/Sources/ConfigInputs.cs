@@ -1,4 +1,4 @@
-using Compat.Brokers.Platform;
+using Compat.Platform.Processes;
 
 namespace Compat.Brokers.Configuration.Sources;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 
 namespace Compat.Brokers.Configuration.Sources;
 

@@ -1,4 +1,4 @@
-using Compat.Platform.Settings;
+using Compat.Text.Settings;
 
 namespace Compat.Brokers.Configuration.Sources;
 

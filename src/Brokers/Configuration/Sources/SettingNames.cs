@@ -1,6 +1,6 @@
 using Compat.Log.Configuration;
-using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Text;
+using Compat.Text.Settings;
 
 namespace Compat.Brokers.Configuration.Sources;
 

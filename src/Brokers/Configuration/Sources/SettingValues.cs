@@ -1,5 +1,5 @@
-using Compat.Brokers.Platform;
-using Compat.Platform.Settings;
+using Compat.Platform.Processes;
+using Compat.Text.Settings;
 
 namespace Compat.Brokers.Configuration.Sources;
 

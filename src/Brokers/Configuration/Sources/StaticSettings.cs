@@ -1,6 +1,6 @@
 using System.Globalization;
-using Compat.Platform.Settings;
 using Compat.Replication.Controller;
+using Compat.Text.Settings;
 
 namespace Compat.Brokers.Configuration.Sources;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Compat.Brokers.Configuration;
 using Compat.Client.Peers;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Wire;
 using Microsoft.Extensions.Logging;
 

@@ -1,10 +1,10 @@
 using Compat.Brokers.Cluster;
 using Compat.Brokers.Fetching;
 using Compat.Brokers.Handlers;
-using Compat.Brokers.Platform;
 using Compat.Brokers.Requests;
 using Compat.Brokers.Transport;
 using Compat.Log.Timing;
+using Compat.Platform.Processes;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 

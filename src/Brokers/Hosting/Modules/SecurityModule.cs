@@ -2,7 +2,7 @@ using System.Globalization;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Security;
 using Compat.Brokers.Transport;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Security.Configuration;
 using Compat.Security.Kerberos;

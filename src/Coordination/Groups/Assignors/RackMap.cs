@@ -1,5 +1,3 @@
-using Compat.Platform;
-
 namespace Compat.Coordination.Groups.Assignors;
 
 /// <summary>The racks of members and of partitions' replicas. Racks without a member are ignored.</summary>
@@ -14,7 +12,7 @@ internal sealed class RackMap(int[] rackOfMember, ulong[] racksOfPartition, int 
     /// <summary>The map of a table; null when racks make no difference.</summary>
     public static RackMap? Of(AssignmentTable table, ITopicDescriptions topics)
     {
-        string[] racks = [.. table.Members.Select(member => member.RackId).OfType<string>().Distinct().Order(StringComparer.Ordinal).Limit(MaxRacks)];
+        string[] racks = [.. table.Members.Select(member => member.RackId).OfType<string>().Distinct().Order(StringComparer.Ordinal).Take(MaxRacks)];
         if (racks.Length == 0)
         {
             return null;

@@ -1,6 +1,6 @@
 using Compat.Coordination.Shares.Delivery;
-using Compat.Platform.Settings;
-using static Compat.Platform.Settings.ConfigRule;
+using Compat.Text.Settings;
+using static Compat.Text.Settings.ConfigRule;
 
 #pragma warning disable CS1591 // A setting has its description in its declaration.
 

@@ -1,4 +1,3 @@
-using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Wire.Messages;
 using Subtopology = Compat.Wire.Messages.StreamsGroupTopologyValue.Subtopology;
@@ -189,7 +188,7 @@ internal sealed class TopologyConfigurator(Topology topology, TopicsImage topics
     };
 
     private static string Some(string[] topics) =>
-        string.Join(", ", topics.Limit(MaxNamedTopics)) + (topics.Length > MaxNamedTopics ? $" and {topics.Length - MaxNamedTopics} additional topics" : "");
+        string.Join(", ", topics.Take(MaxNamedTopics)) + (topics.Length > MaxNamedTopics ? $" and {topics.Length - MaxNamedTopics} additional topics" : "");
 
     private static IEnumerable<TopicInfo> InternalTopicsOf(Subtopology subtopology) => subtopology.RepartitionSourceTopics.Concat(subtopology.StateChangelogTopics);
 

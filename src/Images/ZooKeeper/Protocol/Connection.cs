@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Compat.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Images.ZooKeeper.Protocol;
 

@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using Compat.Platform;
+using Compat.Platform.Network;
 
 namespace Compat.Images.ZooKeeper.Protocol;
 

@@ -1,4 +1,3 @@
-using Compat.Platform;
 using Compat.Replication.Metadata;
 
 namespace Compat.Replication.Quorum.Core;
@@ -92,7 +91,7 @@ internal sealed partial class QuorumCore
         }
         _persisted = remembered;
         int before = _effects.FindLastIndex(effect => effect is PersistElection);
-        if (before >= 0 && _effects.Drop(before + 1).All(effect => effect is ChangeLeader))
+        if (before >= 0 && _effects.Skip(before + 1).All(effect => effect is ChangeLeader))
         {
             // No message was sent in between, so only the last write matters.
             _effects.RemoveAt(before);

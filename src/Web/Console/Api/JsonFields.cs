@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using Compat.Platform;
+using Compat.Text;
 
 namespace Compat.Web.Console.Api;
 

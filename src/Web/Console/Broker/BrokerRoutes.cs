@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Compat.Brokers.Configuration;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Settings;

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Problems;
 using Compat.Wire;

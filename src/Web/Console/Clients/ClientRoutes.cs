@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Compat.Brokers.Clients;
-using Compat.Platform;
 using Compat.Web.Console.Api;
 
 namespace Compat.Web.Console.Clients;
@@ -31,7 +30,7 @@ internal static class ClientRoutes
             && (text is null || Has(client.Identity, text) || client.Groups.Any(name => Has(name, text)) || client.Topics.Exists(topic => Has(topic.Name, text))));
         await call.ReplyAsync(json =>
         {
-            json.WriteObjects("clients", clients.Limit(limit), client => Write(json, client, MaxListedTopics));
+            json.WriteObjects("clients", clients.Take(limit), client => Write(json, client, MaxListedTopics));
             json.WriteNumber("total", clients.Count);
             all.WriteUnanswered(json);
         });
@@ -54,8 +53,8 @@ internal static class ClientRoutes
         await call.ReplyAsync(json =>
         {
             Write(json, client, MaxDetails);
-            json.WriteObjects("connections", client.Connections.Limit(MaxDetails), connection => ClientJson.Write(json, connection));
-            json.WriteObjects("requests", requests.Limit(MaxDetails), request => ClientJson.Write(json, request));
+            json.WriteObjects("connections", client.Connections.Take(MaxDetails), connection => ClientJson.Write(json, connection));
+            json.WriteObjects("requests", requests.Take(MaxDetails), request => ClientJson.Write(json, request));
             all.WriteUnanswered(json);
         });
 
@@ -75,7 +74,7 @@ internal static class ClientRoutes
         ClusterClients.Sort(requests, failuresFirst: false);
         await call.ReplyAsync(json =>
         {
-            json.WriteObjects("requests", requests.Limit(limit), request => ClientJson.Write(json, request));
+            json.WriteObjects("requests", requests.Take(limit), request => ClientJson.Write(json, request));
             json.WriteNumber("total", requests.Count);
             all.WriteUnanswered(json);
         });
@@ -84,7 +83,7 @@ internal static class ClientRoutes
     public static void Write(Utf8JsonWriter json, ClientSummary client, int topics)
     {
         ClientJson.Write(json, client);
-        json.WriteObjects("topics", client.Topics.Limit(topics), topic => ClientJson.Write(json, topic));
+        json.WriteObjects("topics", client.Topics.Take(topics), topic => ClientJson.Write(json, topic));
     }
 
     /// <summary>Adds up the plain successes of a client's connections to one broker, which are counted apart.</summary>

@@ -5,7 +5,7 @@ using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Listeners;
 using Compat.Brokers.Hosting;
 using Compat.Client.Peers;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Metadata;
 using Compat.Security.Kerberos;
 using Compat.Web.Console.Api;

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Compat.Client.Redrive;
+using Compat.Operations.Redrive;
 using Compat.Wire;
 
 namespace Compat.Web.Console.DeadLetters;

@@ -1,6 +1,6 @@
 using Compat.Client.Admin;
-using Compat.Client.Redrive;
 using Compat.Log.Configuration;
+using Compat.Operations.Redrive;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Problems;

@@ -1,5 +1,5 @@
 using Compat.Brokers.Clients;
-using Compat.Client.Redrive;
+using Compat.Operations.Redrive;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Problems;

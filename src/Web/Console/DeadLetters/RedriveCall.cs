@@ -1,8 +1,7 @@
 using System.Text.Json;
 using Compat.Brokers.Clients;
-using Compat.Client.Lines;
-using Compat.Client.Redrive;
-using Compat.Platform;
+using Compat.Operations.Redrive;
+using Compat.Text.Times;
 using Compat.Web.Console.Api;
 using Compat.Wire;
 
@@ -37,7 +36,7 @@ internal sealed class RedriveCall(ConsoleCall call)
         string plan = result.Count == 0 ? $"No dead letter of {options.Topic} can be sent back."
             : $"Send {Wording.Count(result.Count, "record")} from {options.Topic} back to {Words.List(targets.ConvertAll(target => target.Name))}. "
                 + $"Every group that reads there gets {(result.Count == 1 ? "it" : "them")} again.";
-        foreach (string reason in result.Left.Keys.Limit(3))
+        foreach (string reason in result.Left.Keys.Take(3))
         {
             int count = result.Left[reason];
             plan += $" {count} {(count == 1 ? "stays" : "stay")}: {Words.Clip(reason).TrimEnd('.')}.";
@@ -46,13 +45,13 @@ internal sealed class RedriveCall(ConsoleCall call)
         await call.ReplyPlanAsync(plan, _command, json =>
         {
             json.WriteNumber("count", result.Count);
-            json.WriteObjects("partitions", targets.Limit(MaxListed), target =>
+            json.WriteObjects("partitions", targets.Take(MaxListed), target =>
             {
                 json.WriteString("topic", target.Partition.Topic);
                 json.WriteNumber("partition", target.Partition.Partition);
                 json.WriteNumber("count", target.Count);
             });
-            json.WriteObjects("left", result.Left.Keys.Limit(MaxListed), reason =>
+            json.WriteObjects("left", result.Left.Keys.Take(MaxListed), reason =>
             {
                 json.WriteString("reason", Words.Clip(reason));
                 json.WriteNumber("count", result.Left[reason]);

@@ -2,7 +2,6 @@ using System.Text.Json;
 using Compat.Brokers.Clients;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
-using Compat.Platform;
 using Compat.Web.Console.Api;
 using Compat.Wire;
 using Compat.Wire.Messages;
@@ -68,7 +67,7 @@ internal static class GroupChanges
             json =>
             {
                 json.WriteNumber("partitionCount", rows.Count);
-                json.WriteObjects("partitions", rows.Limit(MaxShownPartitions), row => row.Write(json));
+                json.WriteObjects("partitions", rows.Take(MaxShownPartitions), row => row.Write(json));
             });
     }
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Compat.Platform;
 using Compat.Web.Console.Api;
 using Compat.Wire;
 using static Compat.Wire.Messages.ReportGroupsResponse;
@@ -104,7 +103,7 @@ internal static class GroupList
         json.WriteBoolean("growing", row.IsGrowing);
         json.WriteKnown("changed", row.Entry.ChangedMs > 0 ? row.Entry.ChangedMs : null);
         json.WriteNumber("topicCount", row.Topics.Count);
-        json.WriteObjects("topics", row.Topics.Limit(MaxTopicsPerRow), reader =>
+        json.WriteObjects("topics", row.Topics.Take(MaxTopicsPerRow), reader =>
         {
             json.WriteString("name", Words.Clip(reader.Topic));
             json.WriteKnown("lag", reader.Lag);

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Compat.Brokers.Views;
 using Compat.Coordination.Groups;
-using Compat.Platform;
 using Compat.Web.Console.Api;
 using Compat.Wire;
 using static Compat.Wire.Messages.ReportGroupsResponse;
@@ -61,10 +60,10 @@ internal static class GroupPage
             // A list that is cut keeps the members that need attention.
             List<Member> members = group.Members.Count <= MaxMembers ? group.Members
                 : [.. group.Members.FindAll(member => member.Status != "reading"), .. group.Members.FindAll(member => member.Status == "reading")];
-            json.WriteObjects("members", members.Limit(MaxMembers), member => Write(json, member));
+            json.WriteObjects("members", members.Take(MaxMembers), member => Write(json, member));
             json.WriteNumber("offset", first);
             json.WriteNumber("partitionCount", partitions.Count);
-            json.WriteObjects("partitions", partitions.Drop(first).Limit(limit), partition => Write(json, group, partition, ends, isRebalancing: rebalance is not null));
+            json.WriteObjects("partitions", partitions.Skip(first).Take(limit), partition => Write(json, group, partition, ends, isRebalancing: rebalance is not null));
             json.WriteString("after", (long)first + limit < partitions.Count ? $"{first + limit}" : null);
             json.WriteStartArray("history");
             if (isComplete)
@@ -76,7 +75,7 @@ internal static class GroupPage
         });
     }
 
-    private static void WriteNames(Utf8JsonWriter json, string name, IEnumerable<string> topics) => json.WriteTexts(name, topics.Limit(MaxTopics).Select(Words.Clip));
+    private static void WriteNames(Utf8JsonWriter json, string name, IEnumerable<string> topics) => json.WriteTexts(name, topics.Take(MaxTopics).Select(Words.Clip));
 
     private static void Write(Utf8JsonWriter json, Member member)
     {
@@ -107,7 +106,7 @@ internal static class GroupPage
         json.WriteKnown("end", ends.EndOf(partition.Id));
         json.WriteKnown("lag", GroupDetail.LagOf(partition.Stored, ends));
         json.WriteNumber("holderCount", partition.Holders.Count);
-        json.WriteTexts("holders", partition.Holders.Where(holder => !holder.IsLost).Concat(partition.Holders.Where(holder => holder.IsLost)).Limit(MaxHolders).Select(KeyOf));
+        json.WriteTexts("holders", partition.Holders.Where(holder => !holder.IsLost).Concat(partition.Holders.Where(holder => holder.IsLost)).Take(MaxHolders).Select(KeyOf));
 
         // Any live member of a share group reads the partition, and the group also assigns it to members that join.
         Member? shown = partition.Holder;

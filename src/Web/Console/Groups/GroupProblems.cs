@@ -1,6 +1,5 @@
 using Compat.Brokers.Clients;
 using Compat.Client.Admin;
-using Compat.Platform;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Problems;
 using Compat.Wire;
@@ -25,7 +24,7 @@ internal static class GroupProblems
         {
             bool IsSuspect(GroupEntry group) =>
                 group.IsGrowing || group.Report.State != "Stable" || group.Report.Members.Exists(member => member.HeardMs >= 0 && index.ReadMs - member.HeardMs > SlowRebalanceMs);
-            groups = [.. groups.Where(IsSuspect).Concat(groups.Where(group => !IsSuspect(group))).Limit(MaxExamined)];
+            groups = [.. groups.Where(IsSuspect).Concat(groups.Where(group => !IsSuspect(group))).Take(MaxExamined)];
         }
 
         MemberActivities activities = await MemberActivities.ReadAsync(call, groups.ConvertAll(group => group.Report));
@@ -38,7 +37,7 @@ internal static class GroupProblems
                     new GroupDetail(group.Report, call.Image.Topics, topic => call.Caller.MayTopic(AclOperation.Describe, topic), member => activities.Of(group.Report, member), index.ReadMs),
                     topic => call.Caller.MayTopic(AclOperation.Describe, topic),
                     topic => call.Image.Topics.ByName.ContainsKey(topic)))
-                .OfType<Problem>().Limit(Problem.Limit),
+                .OfType<Problem>().Take(Problem.Limit),
         ];
     }
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Compat.Client.Admin;
-using Compat.Client.Lines;
+using Compat.Text.Times;
 using Compat.Web.Console.Api;
 
 namespace Compat.Web.Console.Groups;

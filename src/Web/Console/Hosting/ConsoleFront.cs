@@ -1,6 +1,6 @@
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Http;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Records;
 using Compat.Wire;

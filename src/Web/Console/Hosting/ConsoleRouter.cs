@@ -1,7 +1,7 @@
 using System.Net;
 using Compat.Brokers.Configuration;
 using Compat.Client.Cluster;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Web.Console.Api;
 using Compat.Wire.Messages;
 using Microsoft.AspNetCore.Http;

@@ -1,5 +1,5 @@
 using Compat.Brokers.Hosting;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Wire;
 
 namespace Compat.Web.Console.Hosting;

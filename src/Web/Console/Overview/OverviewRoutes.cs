@@ -1,6 +1,5 @@
 using Compat.Brokers.Clients;
 using Compat.Brokers.Hosting;
-using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Clients;
@@ -55,7 +54,7 @@ internal static class OverviewRoutes
             json.WriteNumber("groups", groups.Count);
             json.WriteNumber("lag", lag);
             json.WriteNumber("problemCount", problems.Sum(area => area.Count));
-            json.WriteObjects("problems", problems.SelectMany(area => area.Limit(limit)), problem =>
+            json.WriteObjects("problems", problems.SelectMany(area => area.Take(limit)), problem =>
             {
                 json.WriteString("message", problem.Message);
                 json.WriteString("remedy", problem.Remedy);
@@ -82,7 +81,7 @@ internal static class OverviewRoutes
         List<ClientSummary> clients = (await ClusterClients.ReadAsync(call, new ClientQuery())).Clients.FindAll(client => client.Identity.ClientId != ConsoleHost.ClientId);
         await call.ReplyAsync(json =>
         {
-            json.WriteObjects("clients", clients.OrderBy(client => -ConnectedAt(client)).Limit(limit), client => ClientRoutes.Write(json, client, ClientRoutes.MaxListedTopics));
+            json.WriteObjects("clients", clients.OrderBy(client => -ConnectedAt(client)).Take(limit), client => ClientRoutes.Write(json, client, ClientRoutes.MaxListedTopics));
             json.WriteNumber("total", clients.Count);
         });
 
@@ -104,7 +103,7 @@ internal static class OverviewRoutes
             ClusterFigures all = await ClusterFigures.ReadAsync(call, topics);
             topics = topics.FindAll(topic => all[topic.Name].Rate > 0 || all[topic.Name].NewestMs >= from);
             isComplete = topics.Count <= MaxCharted;
-            topics = [.. topics.OrderBy(topic => -(long)(all[topic.Name].Rate * 1000)).ThenBy(topic => -all[topic.Name].NewestMs).Limit(MaxCharted)];
+            topics = [.. topics.OrderBy(topic => -(long)(all[topic.Name].Rate * 1000)).ThenBy(topic => -all[topic.Name].NewestMs).Take(MaxCharted)];
         }
 
         ClusterFigures figures = await ClusterFigures.ReadAsync(call, topics, FigureKind.Chart);

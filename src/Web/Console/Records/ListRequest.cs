@@ -1,7 +1,7 @@
 using System.Globalization;
-using Compat.Client.Lines;
+using Compat.Operations.Filtering;
 using Compat.Replication.Metadata;
-using Compat.Schemas.Filtering;
+using Compat.Text.Times;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Records.Scanning;
 

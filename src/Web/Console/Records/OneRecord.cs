@@ -1,6 +1,6 @@
 using System.Text.Json;
+using Compat.Operations.Filtering;
 using Compat.Replication.Metadata;
-using Compat.Schemas.Filtering;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Records.Scanning;
 using Compat.Wire;

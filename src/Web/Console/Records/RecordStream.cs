@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
-using Compat.Schemas.Filtering;
+using Compat.Operations.Filtering;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Records.Scanning;
 using Compat.Wire;

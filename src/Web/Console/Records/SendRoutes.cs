@@ -1,8 +1,9 @@
 using System.Runtime.InteropServices;
-using Compat.Client.Lines;
 using Compat.Client.Producing;
 using Compat.Log;
+using Compat.Operations.Records;
 using Compat.Replication.Metadata;
+using Compat.Text.Times;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Records.Sending;
 using Compat.Wire;

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using Compat.Platform;
 using Compat.Web.Console.Api;
 using Compat.Wire;
 
@@ -38,7 +37,7 @@ internal static class SchemaRoutes
         int first = (int)Math.Min(call.Number("offset") ?? 0, subjects.Count);
         await call.ReplyAsync(json =>
         {
-            json.WriteObjects("subjects", subjects.Drop(first).Limit(limit), subject =>
+            json.WriteObjects("subjects", subjects.Skip(first).Take(limit), subject =>
             {
                 json.WriteString("subject", subject);
                 json.WriteString("topic", TopicOf(call, subject));

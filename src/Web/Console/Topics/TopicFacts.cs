@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Groups;
@@ -28,7 +27,7 @@ internal static class TopicFacts
 
         List<TopicReader> readers = groups.ReadersOf(call, topic.Name);
         json.WriteNumber("readerCount", readers.Count);
-        json.WriteObjects("readers", readers.OrderByDescending(reader => reader.Lag ?? 0).Limit(MaxReaders), reader =>
+        json.WriteObjects("readers", readers.OrderByDescending(reader => reader.Lag ?? 0).Take(MaxReaders), reader =>
         {
             json.WriteString("group", reader.Group);
             json.WriteNumberOrNull("lag", reader.Lag);

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Compat.Brokers.Configuration;
-using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Groups;
@@ -42,7 +41,7 @@ internal static class TopicList
         int first = call.Query("after") is { } after && Row.Parse(after) is var last
             ? rows.Count(row => order.Compare(row, last) <= 0)
             : (int)Math.Min(call.Number("offset") ?? 0, rows.Count);
-        List<Row> page = [.. rows.Drop(first).Limit(limit)];
+        List<Row> page = [.. rows.Skip(first).Take(limit)];
         ClusterFigures shown = figures ?? await ClusterFigures.ReadAsync(call, page.ConvertAll(row => row.Topic!));
         await call.ReplyAsync(json =>
         {

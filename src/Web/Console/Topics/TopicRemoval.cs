@@ -2,7 +2,6 @@ using System.Globalization;
 using Compat.Brokers.Clients;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
-using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Groups;
@@ -148,7 +147,7 @@ internal static class TopicRemoval
         : (figures.Partitions < partitions ? "at least " : figures.IsEstimate ? "about " : "") + Wording.Count(figures.Records, "record");
 
     private static string Names(List<TopicReader> readers) =>
-        string.Join(", ", readers.Limit(MaxNamedGroups).Select(reader => ConsoleException.Quote(reader.Group)))
+        string.Join(", ", readers.Take(MaxNamedGroups).Select(reader => ConsoleException.Quote(reader.Group)))
         + (readers.Count > MaxNamedGroups ? $" and {Wording.Count(readers.Count - MaxNamedGroups, "more group")}" : "");
 
     private static string Warning(TopicImage topic) => !TopicList.IsInternal(topic) ? ""

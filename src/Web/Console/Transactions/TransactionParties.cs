@@ -1,6 +1,5 @@
 using Compat.Brokers.Clients;
 using Compat.Client.Admin;
-using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Clients;
@@ -44,7 +43,7 @@ internal static class TransactionParties
         }
 
         List<string> FindReaders(string topic) =>
-            [.. index.ReadersOf(call, topic).Where(reader => MayReadCommitted(reader.Entry.Report)).Limit(MaxGroups).Select(reader => reader.Group)];
+            [.. index.ReadersOf(call, topic).Where(reader => MayReadCommitted(reader.Entry.Report)).Take(MaxGroups).Select(reader => reader.Group)];
 
         bool MayReadCommitted(GroupReport group) => group.Type == GroupView.Share
             ? call.Image.Configs.Of(new ConfigResource(ConfigResourceType.Group, group.Id)).GetValueOrDefault("share.isolation.level") == "read_committed"

@@ -1,6 +1,5 @@
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
-using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Problems;
@@ -43,7 +42,7 @@ internal sealed class TransactionReader(ConsoleCall call)
         }
 
         long nowMs = call.NowMs;
-        List<OpenTransaction> oldest = [.. states.OrderBy(state => state.TransactionStartTimeMs).Limit(limit).Select(state => new OpenTransaction(state, nowMs))];
+        List<OpenTransaction> oldest = [.. states.OrderBy(state => state.TransactionStartTimeMs).Take(limit).Select(state => new OpenTransaction(state, nowMs))];
         await AddDetailsAsync(oldest);
         return oldest;
     }
@@ -80,7 +79,7 @@ internal sealed class TransactionReader(ConsoleCall call)
         {
             var list = new ListTransactionsRequest { StateFilters = [OpenTransaction.Ongoing, "PrepareCommit", "PrepareAbort"], DurationFilter = olderThanMs };
             ListTransactionsResponse listed = await client.SendOnceAsync(broker, client.Request(list), response => response.ErrorCode, deadline.Token);
-            var describe = new DescribeTransactionsRequest { TransactionalIds = [.. listed.TransactionStates.Limit(MaxDescribed).Select(each => each.TransactionalId)] };
+            var describe = new DescribeTransactionsRequest { TransactionalIds = [.. listed.TransactionStates.Take(MaxDescribed).Select(each => each.TransactionalId)] };
             List<TransactionStateData> open = describe.TransactionalIds.Count == 0 ? []
                 : (await client.SendOnceAsync(broker, client.Request(describe), _ => ErrorCode.None, deadline.Token)).TransactionStates.FindAll(IsOpen);
             lock (Missing)

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Compat.Brokers.Clients;
 using Compat.Brokers.Views;
-using Compat.Platform;
 using Compat.Replication.Metadata;
 using Compat.Replication.Partitions;
 using Compat.Web.Console.Api;
@@ -49,7 +48,7 @@ internal static class WhyRoutes
         await DescribeAsync(call, record.Transaction);
         List<string> ids = asked is not null ? [asked] : (await GroupIndex.ReadAsync(call)).ReadersOf(call, topic.Name) is var readers
             ? [.. readers.Where(reader => reader.Members > 0).Concat(readers.Where(reader => reader.Members == 0)).Select(reader => reader.Group)] : [];
-        List<GroupFacts> groups = ids.Count == 0 ? [] : await ReadGroupsAsync(call, [.. ids.Limit(MaxGroups)], partition, offset);
+        List<GroupFacts> groups = ids.Count == 0 ? [] : await ReadGroupsAsync(call, [.. ids.Take(MaxGroups)], partition, offset);
         long nowMs = call.NowMs;
         await call.ReplyAsync(json =>
         {

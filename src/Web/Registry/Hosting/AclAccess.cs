@@ -1,6 +1,6 @@
 using System.Net;
 using Compat.Brokers.Hosting;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Schemas.Registry;
 using Compat.Wire;
 

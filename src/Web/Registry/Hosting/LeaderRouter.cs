@@ -3,6 +3,7 @@ using Compat.Brokers.Hosting;
 using Compat.Brokers.Peers;
 using Compat.Client.Peers;
 using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Replication.Partitions;
 using Compat.Schemas.Registry;
 using Compat.Schemas.Storage;

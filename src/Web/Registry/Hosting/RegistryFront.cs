@@ -1,7 +1,7 @@
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Hosting;
 using Compat.Brokers.Http;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Schemas.Formats;
 using Compat.Schemas.Registry;
 using Compat.Web.Registry.Api;

@@ -1,6 +1,6 @@
 using Compat.Client.Peers;
 using Compat.Log;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;
 using Compat.Wire.Messages;

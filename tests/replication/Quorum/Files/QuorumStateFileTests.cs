@@ -1,5 +1,5 @@
 using System.Text;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 using Compat.Replication.Metadata;
 using Compat.Replication.Quorum;
 using Compat.Wire;

@@ -2,12 +2,13 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Compat.Platform;
-using Compat.Platform.Settings;
+using Compat.Platform.Files;
 using Compat.Security.Configuration;
 using Compat.Security.OAuth;
 using Compat.Security.Tls;
 using Compat.Server.Tests.Configuration;
 using Compat.Server.Tests.Hosting;
+using Compat.Text.Settings;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using Compat.Client.Peers;
-using Compat.Platform;
+using Compat.Platform.Files;
+using Compat.Platform.Network;
 using Compat.Security.Configuration;
 using Compat.Security.Jaas;
 using Compat.Security.OAuth;

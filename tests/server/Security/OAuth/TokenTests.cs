@@ -168,7 +168,7 @@ public class TokenTests
     [InlineData("sasl.oauthbearer.jwks.endpoint.url", "listener.name.sasl_plaintext.oauthbearer.sasl.server.callback.handler.class=org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler")]
     [InlineData("sasl.oauthbearer.jwt.validator.class", "sasl.oauthbearer.jwt.validator.class=com.example.Trusting")]
     public void Settings_that_would_take_any_token_are_refused(string expected, params string[] settings) =>
-        Assert.Contains(expected, Assert.Throws<Compat.Platform.Settings.ConfigException>(() => Load(settings)).Message, StringComparison.Ordinal);
+        Assert.Contains(expected, Assert.Throws<Compat.Text.Settings.ConfigException>(() => Load(settings)).Message, StringComparison.Ordinal);
 
     [Fact]
     public void A_listener_may_have_settings_of_its_own()

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json;
-using Compat.Log.Storage;
+using Compat.Platform.Files;
 
 namespace Compat.Web.Tests.Console.Broker;
 

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Compat.Client.Admin;
 using Compat.Client.Producing;
-using Compat.Client.Redrive;
+using Compat.Operations.Redrive;
 using Compat.Wire;
 using Compat.Wire.Records;
 

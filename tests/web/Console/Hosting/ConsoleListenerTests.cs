@@ -95,7 +95,7 @@ public class ConsoleListenerTests
         await alice.JsonAsync("");
         var remote = new Compat.Brokers.Transport.ConnectionInfo(1, "SASL_PLAINTEXT", IPEndPoint.Parse("192.0.2.1:9092"), IPEndPoint.Parse("192.0.2.2:5000"))
         {
-            Protocol = Platform.SecurityProtocol.SaslPlaintext,
+            Protocol = Platform.Network.SecurityProtocol.SaslPlaintext,
         };
 
         Compat.Brokers.Security.HttpLogins logins = kafka.Brokers[0].Parts.Console.LoginsOf(remote)!;

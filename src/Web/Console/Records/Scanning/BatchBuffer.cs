@@ -1,6 +1,6 @@
 using System.Buffers;
 using Compat.Log;
-using Compat.Platform;
+using Compat.Platform.Network;
 using Compat.Wire;
 using Compat.Wire.Records;
 

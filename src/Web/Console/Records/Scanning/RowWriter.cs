@@ -3,9 +3,9 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Unicode;
-using Compat.Client.Lines;
 using Compat.Log;
-using Compat.Schemas.Filtering;
+using Compat.Operations.Filtering;
+using Compat.Operations.Records;
 using Compat.Schemas.Formats;
 using Compat.Wire.Records;
 

@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Text.Json;
-using Compat.Client.Lines;
 using Compat.Log;
-using Compat.Schemas.Filtering;
+using Compat.Operations.Filtering;
+using Compat.Operations.Records;
 using Compat.Schemas.Serdes;
 using Compat.Wire;
 using Compat.Wire.Records;

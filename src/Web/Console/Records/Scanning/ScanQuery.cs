@@ -1,4 +1,5 @@
-using Compat.Client.Lines;
+using Compat.Operations.Records;
+using Compat.Text.Times;
 
 namespace Compat.Web.Console.Records.Scanning;
 

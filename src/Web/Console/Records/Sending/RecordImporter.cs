@@ -1,8 +1,8 @@
 using Compat.Brokers.Clients;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
-using Compat.Client.Lines;
 using Compat.Client.Producing;
+using Compat.Operations.Records;
 using Compat.Web.Console.Api;
 using Compat.Web.Console.Records.Scanning;
 using Compat.Wire;

@@ -1,7 +1,7 @@
 using System.Text;
 using Compat.Brokers.Clients;
-using Compat.Client.Lines;
 using Compat.Log.Configuration;
+using Compat.Operations.Records;
 using Compat.Replication.Metadata;
 using Compat.Web.Console.Api;
 using Compat.Wire;

@@ -1,0 +1,63 @@
+using System.Globalization;
+using System.Text;
+
+namespace Compat.Brokers.Logging;
+
+/// <summary>Formats log events so that no text from a client or a file can forge a line or control a terminal.</summary>
+public static class LogText
+{
+    /// <summary>The text on one line: line breaks, control characters and overrides of the writing direction become escapes such as <c>\n</c>.</summary>
+    public static string Escape(string text)
+    {
+        if (!text.Any(NeedsEscape))
+        {
+            return text;
+        }
+
+        var escaped = new StringBuilder(text.Length + 16);
+        foreach (char character in text)
+        {
+            _ = character switch
+            {
+                '\n' => escaped.Append(@"\n"),
+                '\r' => escaped.Append(@"\r"),
+                '\t' => escaped.Append(@"\t"),
+                _ when NeedsEscape(character) => escaped.Append(CultureInfo.InvariantCulture, $"\\u{(int)character:X4}"),
+                _ => escaped.Append(character),
+            };
+        }
+
+        return escaped.ToString();
+    }
+
+    /// <summary>The escaped message, followed by the exception and its causes, each with its escaped message and its stack trace.</summary>
+    public static string Format(string message, Exception? exception)
+    {
+        var text = new StringBuilder(Escape(message));
+        AppendException(text, exception, prefix: "");
+        return text.ToString();
+    }
+
+    private static void AppendException(StringBuilder text, Exception? exception, string prefix)
+    {
+        if (exception is null)
+        {
+            return;
+        }
+
+        text.AppendLine().Append(prefix).Append(exception.GetType()).Append(": ").Append(Escape(exception.Message));
+        if (exception.StackTrace is { } trace)
+        {
+            text.AppendLine().Append(trace);
+        }
+
+        IEnumerable<Exception?> causes = exception is AggregateException aggregate ? aggregate.InnerExceptions : new[] { exception.InnerException };
+        foreach (Exception? cause in causes)
+        {
+            AppendException(text, cause, " ---> ");
+        }
+    }
+
+    private static bool NeedsEscape(char character) =>
+        char.IsControl(character) || character is (>= '\u2028' and <= '\u202E') or (>= '\u2066' and <= '\u2069');
+}

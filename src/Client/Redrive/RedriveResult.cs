@@ -1,6 +1,0 @@
-namespace Compat.Client.Redrive;
-
-/// <summary>The result of a run, or the predicted result of a dry run.</summary>
-/// <param name="Count">The records that were sent back.</param>
-/// <param name="Left">The number of selected dead letters that were not sent, by reason.</param>
-public sealed record RedriveResult(long Count, IReadOnlyDictionary<string, int> Left);

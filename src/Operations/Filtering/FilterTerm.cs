@@ -1,0 +1,96 @@
+using System.Buffers.Text;
+using System.Text;
+using Compat.Wire.Records;
+
+namespace Compat.Operations.Filtering;
+
+/// <summary>One condition of a <see cref="RecordFilter"/>.</summary>
+internal sealed class FilterTerm : IFieldVisitor
+{
+    private readonly FieldPath? _path;
+    private readonly string _sign;
+    private readonly byte[] _operand;
+    private readonly TextSearch _search;
+    private readonly TextSearch? _asWord;
+    private readonly bool _isNumber;
+    private readonly bool _isQuoted;
+    private readonly bool _isOffset;
+    private bool _hasField;
+
+    /// <param name="name">What it compares; null for a word, which may be anywhere.</param>
+    /// <param name="sign">The operator.</param>
+    /// <param name="operand">The word, or what the field is compared with.</param>
+    /// <param name="isQuoted">Whether the operand had quotes, so that <c>*</c> and <c>null</c> are only text.</param>
+    public FilterTerm(string? name, string sign, string operand, bool isQuoted)
+    {
+        (IsPartition, _isOffset) = (name == "partition", name == "offset");
+        (_sign, _operand, _search, _isQuoted) = (sign == ":" && (IsPartition || _isOffset) ? "=" : sign, Encoding.UTF8.GetBytes(operand), new TextSearch(operand), isQuoted);
+        _isNumber = JsonText.CompareNumbers(_operand, _operand) is not null;
+        _path = name is null ? null : new FieldPath(name);
+        _asWord = _path is { IsField: true } ? new TextSearch(name + sign + operand) : null;
+        if ((IsPartition || _isOffset) && !_isNumber)
+        {
+            throw new FormatException($"The {name} must be a number, as in {name}{sign}0. A field of that name is value.{name}.");
+        }
+    }
+
+    public bool IsNegated { get; init; }
+
+    public bool IsPartition { get; }
+
+    public bool Matches(in Record record, RecordText text) => _isOffset ? Matches(record.Offset) : IsNegated != Holds(record, text);
+
+    public bool Matches(long number)
+    {
+        Span<byte> digits = stackalloc byte[20];
+        Utf8Formatter.TryFormat(number, digits, out int length);
+        return IsNegated != Visit(digits[..length], FieldKind.Json);
+    }
+
+    public bool Visit(ReadOnlySpan<byte> text, FieldKind kind)
+    {
+        _hasField = true;
+        if (_sign == ":")
+        {
+            return kind != FieldKind.Null && (_operand is [(byte)'*'] && !_isQuoted || _search.IsIn(text));
+        }
+
+        if (_sign is "=" or "!=")
+        {
+            bool isEqual = kind == FieldKind.Null ? !_isQuoted && _operand.AsSpan().SequenceEqual("null"u8)
+                : text.SequenceEqual(_operand) || (_isNumber && kind == FieldKind.Json && JsonText.CompareNumbers(text, _operand) == 0);
+
+            // An array differs only through its items.
+            return _sign == "=" ? isEqual : !isEqual && !(kind == FieldKind.Json && text is [(byte)'[' or (byte)'{', ..]);
+        }
+
+        // Strings may hold numbers, as Protobuf's 64-bit fields do.
+        int? order = _isNumber ? JsonText.CompareNumbers(text, _operand) : kind == FieldKind.Text ? text.SequenceCompareTo(_operand) : null;
+        return order == 0 ? _sign.Length == 2 : _sign[0] == '<' ? order < 0 : order > 0;
+    }
+
+    private static bool IsAnywhere(TextSearch word, in Record record, RecordText text)
+    {
+        if (word.IsIn(text.Value.Of(record)) || word.IsIn(text.Key.Of(record)))
+        {
+            return true;
+        }
+
+        foreach (RecordHeaderView header in record.Headers)
+        {
+            if (word.IsIn(header.Value) || word.IsIn(header.Key))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private bool Holds(in Record record, RecordText text)
+    {
+        // Without such a field, the term may be plain text, as in a URL or in a log line with level=error.
+        _hasField = false;
+        return _path is null ? IsAnywhere(_search, record, text) : _path.Visit(record, text, this) || (!_hasField && _asWord is not null && IsAnywhere(_asWord, record, text));
+    }
+}

@@ -1,0 +1,96 @@
+using System.Text;
+using Compat.Wire.Records;
+
+namespace Compat.Operations.Filtering;
+
+/// <summary>
+/// Selects records by terms that must all hold: <c>word</c>, <c>"two words"</c>, <c>key:42</c> (contains), <c>status=failed</c>, <c>total&gt;10</c>,
+/// <c>header.trace:*</c> (exists), <c>partition:0</c>, and <c>-term</c> for the opposite. One thread at a time may use it.
+/// </summary>
+public sealed class RecordFilter
+{
+    /// <summary>The characters of a filter.</summary>
+    public const int MaxLength = 1000;
+
+    /// <summary>The terms of a filter.</summary>
+    public const int MaxTerms = 32;
+
+    private readonly List<FilterTerm> _ofRecords = [];
+    private readonly List<FilterTerm> _ofPartitions = [];
+
+    /// <summary>Reads a filter. An empty one selects every record.</summary>
+    /// <exception cref="FormatException">It is malformed.</exception>
+    public RecordFilter(string text)
+    {
+        if (text.Length > MaxLength)
+        {
+            throw new FormatException($"A filter may have at most {MaxLength} characters.");
+        }
+
+        for (ReadOnlySpan<char> rest = text.AsSpan().TrimStart(); !rest.IsEmpty; rest = rest.TrimStart())
+        {
+            FilterTerm term = ReadTerm(ref rest);
+            (term.IsPartition ? _ofPartitions : _ofRecords).Add(term);
+        }
+
+        if (_ofRecords.Count + _ofPartitions.Count > MaxTerms)
+        {
+            throw new FormatException($"A filter may have at most {MaxTerms} terms.");
+        }
+    }
+
+    /// <summary>Whether it selects every record of the partitions that it selects.</summary>
+    public bool IsEmpty => _ofRecords.Count == 0;
+
+    /// <summary>Whether it selects a partition.</summary>
+    public bool Matches(int partition) => _ofPartitions.TrueForAll(term => term.Matches(partition));
+
+    /// <summary>Whether it selects a record of a selected partition. The caller resets <paramref name="text"/> for each record.</summary>
+    public bool Matches(in Record record, RecordText text)
+    {
+        foreach (FilterTerm term in _ofRecords)
+        {
+            if (!term.Matches(record, text))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static FilterTerm ReadTerm(ref ReadOnlySpan<char> rest)
+    {
+        bool isNegated = rest is ['-', not ' ', ..];
+        rest = rest[(isNegated ? 1 : 0)..];
+
+        // What cannot begin a name is a word, such as 12:30 or {"id":1}.
+        bool isQuoted = rest[0] == '"', mayBeName = isQuoted || char.IsLetter(rest[0]) || rest[0] is '_' or '$' or '@';
+        string first = ReadText(ref rest, mayBeName ? ":=<>!" : "");
+        string sign = rest is ['!' or '<' or '>', '=', ..] ? rest[..2].ToString() : rest is [':' or '=' or '<' or '>', ..] ? rest[..1].ToString() : "";
+        rest = rest[(rest is ['=', '=', not ' ', ..] ? 2 : sign.Length)..];
+        bool isOperandQuoted = rest is ['"', ..];
+        string second = ReadText(ref rest, "");
+
+        // Without an operand it is a word too, such as "error:" or base 64 with its padding.
+        return sign.Length == 0 || (!isOperandQuoted && second is "" or "=")
+            ? new FilterTerm(null, ":", first + sign + second, isQuoted: true) { IsNegated = isNegated }
+            : new FilterTerm(first, sign, second, isOperandQuoted) { IsNegated = isNegated };
+    }
+
+    /// <summary>Reads text in quotes, or up to white space or one of the <paramref name="ends"/>.</summary>
+    private static string ReadText(ref ReadOnlySpan<char> rest, string ends)
+    {
+        var text = new StringBuilder();
+        bool isQuoted = rest is ['"', ..];
+        int at = isQuoted ? 1 : 0;
+        for (; at < rest.Length && (isQuoted ? rest[at] != '"' : !char.IsWhiteSpace(rest[at]) && !ends.Contains(rest[at])); at++)
+        {
+            at += isQuoted && rest[at..] is ['\\', '"' or '\\', ..] ? 1 : 0;
+            text.Append(rest[at]);
+        }
+
+        rest = !isQuoted ? rest[at..] : at < rest.Length ? rest[(at + 1)..] : throw new FormatException("A quote in the filter is not closed. Inside quotes, write a quote as \\\".");
+        return text.ToString();
+    }
+}

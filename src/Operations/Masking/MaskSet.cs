@@ -1,0 +1,243 @@
+using System.Globalization;
+using System.Text;
+
+namespace Compat.Operations.Masking;
+
+/// <summary>
+/// The rules for the keys, the values or the headers of one topic, and the path of the current field. A selection has one bit for each rule.
+/// A rule that selects a field also selects everything in it, and the rules of a selection apply in their order.
+/// </summary>
+public sealed class MaskSet(Pseudonyms pseudonyms)
+{
+    /// <summary>The rules of one set.</summary>
+    public const int MaxRules = 64;
+
+    private readonly List<MaskRule> _rules = [];
+    private readonly List<string> _names = [];
+    private readonly List<string> _aliases = [];
+    private ulong _removing, _selectingAll, _maskingWhole;
+    private bool _hasMaskedField;
+    private bool _hasMaskedWhole;
+
+    /// <summary>The number of rules.</summary>
+    public int Count => _rules.Count;
+
+    /// <summary>What the rules have masked.</summary>
+    public MaskTally Tally { get; } = new();
+
+    /// <summary>The sets of one topic share it.</summary>
+    internal RepeatFinder Repeats { get; init; } = new();
+
+    /// <summary>The rules that have applied to the current payload.</summary>
+    internal ulong Applied { get; private set; }
+
+    /// <summary>Adds a rule. With <paramref name="masksWhole"/>, it is preferred for a payload whose fields cannot be read.</summary>
+    public void Add(MaskRule rule, bool masksWhole)
+    {
+        ArgumentOutOfRangeException.ThrowIfEqual(Count, MaxRules);
+        ulong bit = 1UL << Count;
+        _removing |= rule.Type == MaskType.Remove ? bit : 0;
+        _selectingAll |= rule.SelectsAll ? bit : 0;
+        _maskingWhole |= masksWhole ? bit : 0;
+        _rules.Add(rule);
+    }
+
+    /// <summary>Begins a payload, and returns the rules that select all of it.</summary>
+    internal ulong Start()
+    {
+        _names.Clear();
+        _aliases.Clear();
+        _hasMaskedField = false;
+        _hasMaskedWhole = _selectingAll != 0;
+        Applied = _selectingAll;
+        for (int i = 0; i < Count; i++)
+        {
+            _rules[i].HasMatched |= Has(_selectingAll, i);
+        }
+
+        return _selectingAll;
+    }
+
+    /// <summary>Begins a payload without fields. Its rules are those that name no field, the first preferred one, or the first.</summary>
+    internal ulong Whole()
+    {
+        if (Start() == 0)
+        {
+            Applied = _maskingWhole == 0 ? 1 : 1UL << (int)ulong.TrailingZeroCount(_maskingWhole);
+        }
+
+        _hasMaskedWhole = true;
+        return Applied;
+    }
+
+    /// <summary>Ends a payload and counts it.</summary>
+    internal void Finish()
+    {
+        if (_hasMaskedWhole)
+        {
+            Tally.Whole++;
+            Tally.Unreadable += _selectingAll == 0 ? 1 : 0;
+        }
+        else if (_hasMaskedField)
+        {
+            Tally.ByField++;
+        }
+    }
+
+    /// <summary>The rules for a name in the current field's text, where its path is unknown.</summary>
+    internal ulong SelectByName(string name)
+    {
+        ulong selection = 0;
+        for (int i = 0; i < Count; i++)
+        {
+            if (_rules[i].MaySelect(name))
+            {
+                selection |= Select(i, _names.LastOrDefault() ?? name);
+            }
+        }
+
+        return selection;
+    }
+
+    /// <summary>Enters a field, and adds the rules that select it. The alias is Protobuf's JSON name.</summary>
+    internal ulong Enter(ulong selection, string name, string? alias = null)
+    {
+        // Names are never masked, and the keys of a map may be addresses or ids.
+        if (name.AsSpan().ContainsAny("@ 0123456789"))
+        {
+            Repeats.AddKept(Encoding.UTF8.GetBytes(name));
+        }
+
+        _names.Add(name);
+        _aliases.Add(alias ?? name);
+        for (int i = 0; i < Count; i++)
+        {
+            MaskRule rule = _rules[i];
+            bool isSelected = rule.MatchesName is { } matches && (matches(name) || (alias is not null && matches(alias)));
+            foreach (string field in rule.Fields)
+            {
+                if (EndsWith(_names, field) || EndsWith(_aliases, field))
+                {
+                    rule.FoundFields.Add(field);
+                    isSelected = true;
+                }
+            }
+
+            if (isSelected)
+            {
+                selection |= Select(i, name);
+            }
+        }
+
+        return selection;
+    }
+
+    internal void Leave()
+    {
+        _names.RemoveAt(_names.Count - 1);
+        _aliases.RemoveAt(_aliases.Count - 1);
+    }
+
+    internal bool Removes(ulong selection) => (selection & _removing) != 0;
+
+    internal bool OnlyHashes(ulong selection)
+    {
+        for (int i = 0; i < Count; i++)
+        {
+            if (Has(selection, i) && _rules[i].Type != MaskType.Hash)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Notes a value for the search for repeats.</summary>
+    internal void Note(ulong selection, ReadOnlySpan<byte> text)
+    {
+        if (selection == 0)
+        {
+            Repeats.AddKept(text);
+        }
+        else if ((selection & ~_selectingAll) != 0 && _names.Count > 0)
+        {
+            Repeats.AddMasked(_names[^1], text);
+        }
+    }
+
+    /// <summary>Masks a field's text or bytes. What is removed is empty.</summary>
+    internal ReadOnlySpan<byte> Apply(ulong selection, ReadOnlySpan<byte> text)
+    {
+        if (selection == 0)
+        {
+            return FreeText.Mask(this, text) ?? text;
+        }
+
+        Note(selection, text);
+        return Transform(selection, text);
+    }
+
+    /// <summary>Applies the selected rules in their order.</summary>
+    internal ReadOnlySpan<byte> Transform(ulong selection, ReadOnlySpan<byte> text)
+    {
+        for (int i = 0; i < Count; i++)
+        {
+            MaskRule rule = _rules[i];
+            text = !Has(selection, i) ? text : rule.Type switch
+            {
+                MaskType.Hash => pseudonyms.Of(text),
+                MaskType.Mask => Encoding.UTF8.GetBytes(rule.MaskCharacters(Encoding.UTF8.GetString(text))),
+                _ => Encoding.UTF8.GetBytes(rule.Replacement),
+            };
+        }
+
+        return Removes(selection) ? default : text;
+    }
+
+    /// <summary>Masks a number that must remain one. Only a hash has a result other than 0.</summary>
+    internal long Apply(ulong selection, long number)
+    {
+        Span<byte> digits = stackalloc byte[20];
+        number.TryFormat(digits, out int length, default, CultureInfo.InvariantCulture);
+        Note(selection, digits[..length]);
+        for (ulong left = selection; left != 0; left &= left - 1)
+        {
+            number = OnlyHashes(selection) ? pseudonyms.Of(number) : 0;
+        }
+
+        return number;
+    }
+
+    private ulong Select(int rule, string field)
+    {
+        _rules[rule].HasMatched = true;
+        _hasMaskedField = true;
+        Applied |= 1UL << rule;
+        if (Tally.Fields.Count < MaskTally.MaxFields)
+        {
+            Tally.Fields.Add(field);
+        }
+
+        return 1UL << rule;
+    }
+
+    private static bool Has(ulong selection, int rule) => ((selection >> rule) & 1) != 0;
+
+    /// <summary>Whether the last names, joined by dots, are the field. A name may itself contain dots.</summary>
+    private static bool EndsWith(List<string> path, ReadOnlySpan<char> field)
+    {
+        for (int i = path.Count - 1; i >= 0 && field.EndsWith(path[i], StringComparison.OrdinalIgnoreCase); i--)
+        {
+            field = field[..^path[i].Length];
+            if (field is not [.., '.'])
+            {
+                return field.IsEmpty;
+            }
+
+            field = field[..^1];
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,69 @@
+using System.Buffers;
+using Compat.Text.Times;
+using Compat.Wire.Records;
+
+namespace Compat.Operations.Records;
+
+/// <summary>
+/// Writes records as CSV (RFC 4180). A cell that a spreadsheet would treat as a formula begins with an apostrophe, which
+/// <see cref="CsvLineReader"/> removes. The encoding columns tell text, base 64 and null apart.
+/// </summary>
+/// <param name="times">Writes the timestamps as dates.</param>
+public sealed class CsvLineWriter(TimeText times) : RecordLineWriter
+{
+    private readonly ArrayBufferWriter<byte> _headers = new();
+
+    /// <inheritdoc/>
+    public override ReadOnlySpan<byte> Preamble => "partition,offset,timestamp,key,value,headers,key_encoding,value_encoding,state\r\n"u8;
+
+    /// <inheritdoc/>
+    public override void Write(IBufferWriter<byte> output, in Record record, int partition, string? state, ReadOnlySpan<byte> keyJson = default, ReadOnlySpan<byte> valueJson = default)
+    {
+        WriteNumber(output, default, partition);
+        WriteNumber(output, ","u8, record.Offset);
+        WriteText(output, $",{times.Format(record.Timestamp) ?? (record.Timestamp < 0 ? "'-1" : $"{record.Timestamp}")}");
+        string key = WriteBytes(output, record.Key, record.IsKeyNull);
+        string value = WriteBytes(output, record.Value, record.IsValueNull);
+        _headers.ResetWrittenCount();
+        WriteHeaders(_headers, record.Headers);
+        WriteBytes(output, _headers.WrittenSpan, isNull: record.Headers.Count == 0, isText: true);
+        WriteText(output, $",{key},{value},{state}\r\n");
+    }
+
+    /// <summary>The length of the apostrophe that was put before a cell: 0 or 1.</summary>
+    internal static int GuardOf(ReadOnlySpan<byte> cell) => cell is [(byte)'\'', ..] && LooksLikeFormula(cell) ? 1 : 0;
+
+    /// <summary>Apostrophes are skipped, so that text which already has one before a formula gets a second one and keeps its own.</summary>
+    private static bool LooksLikeFormula(ReadOnlySpan<byte> cell) => cell.TrimStart("' "u8)
+        is [(byte)'=' or (byte)'+' or (byte)'-' or (byte)'@' or (byte)'\t' or (byte)'\r' or (byte)'\n', ..]
+        or [0xEF, 0xBC, 0x9D or 0x8B or 0x8D or 0xA0, ..]; // The same four signs in full width.
+
+    /// <summary>Writes a comma and a cell, and returns its encoding.</summary>
+    private static string WriteBytes(IBufferWriter<byte> output, ReadOnlySpan<byte> bytes, bool isNull, bool isText = false)
+    {
+        if (isNull)
+        {
+            output.Write(","u8);
+            return "null";
+        }
+
+        if (!isText && !IsText(bytes))
+        {
+            // Base 64 begins with a plus sign if the first six bits are 62.
+            output.Write(bytes[0] >> 2 == 62 ? ",'"u8 : ","u8);
+            WriteBase64(output, bytes);
+            return "base64";
+        }
+
+        output.Write(LooksLikeFormula(bytes) ? ",\"'"u8 : ",\""u8);
+        for (int quote; (quote = bytes.IndexOf((byte)'"')) >= 0; bytes = bytes[(quote + 1)..])
+        {
+            output.Write(bytes[..(quote + 1)]);
+            output.Write("\""u8);
+        }
+
+        output.Write(bytes);
+        output.Write("\""u8);
+        return "text";
+    }
+}

@@ -1,0 +1,237 @@
+using System.Text;
+using System.Text.Json;
+using Compat.Client.Producing;
+using Compat.Text.Times;
+using Compat.Wire.Records;
+
+namespace Compat.Operations.Records;
+
+/// <summary>Turns one record's JSON into a <see cref="RecordLine"/>. Malformed JSON throws <see cref="JsonException"/>.</summary>
+internal ref struct JsonLineParser(RecordLineReader source, ReadOnlySpan<byte> text)
+{
+    private const string HeaderForms = """The headers must be a list of pairs such as [["trace","1"]], or an object such as {"trace":"1"}.""";
+
+    private readonly ReadOnlySpan<byte> _text = text;
+    private Utf8JsonReader _json = new(text, Options);
+
+    public static JsonReaderOptions Options => new() { MaxDepth = 10_000 };
+
+    private static ReadOnlySpan<byte> WhiteSpace => " \t\r\n"u8;
+
+    /// <summary>The length of the text that has been read.</summary>
+    public readonly int Consumed => (int)_json.BytesConsumed;
+
+    public RecordLine ReadRecord()
+    {
+        var record = new RecordLine { Line = source.Line };
+        long? time = null;
+        _json.Read();
+        while (NextMember() is { } name)
+        {
+            LinePart part = name.StartsWith("key", StringComparison.Ordinal) ? record.Key : record.Value;
+            switch (name)
+            {
+                case "key" or "value" or "payload":
+                    Give(part, ReadBytes(), name);
+                    break;
+                case "key_base64" or "keyBase64" or "value_base64" or "valueBase64":
+                    Give(part, ReadBase64(), name);
+                    break;
+                case "headers":
+                    record.Headers = ReadHeaders();
+                    break;
+                case "topic":
+                    record.Topic = ReadScalar(name);
+                    break;
+                case "partition":
+                    record.Partition = _json.TokenType == JsonTokenType.Number && _json.TryGetInt32(out int index) && index >= 0 ? index
+                        : ReadScalar(name) is { } partition ? source.ParsePartition(partition) : null;
+                    break;
+                case "timestamp" or "ts":
+                    record.Timestamp = ReadTimestamp(name);
+                    break;
+                case "time":
+                    time = record.Timestamp is null ? ReadTimestamp(name) : null;
+                    _json.Skip();
+                    break;
+                case "state":
+                    record.IsVoid = ReadScalar(name) is "aborted" or "marker";
+                    break;
+                case "keySubject" or "valueSubject":
+                    part.Subject = ReadScalar(name);
+                    break;
+                case "keySchemaId" or "key_schema_id" or "valueSchemaId" or "value_schema_id":
+                    part.SchemaId = ReadScalar(name);
+                    break;
+                case "keyMessage" or "valueMessage":
+                    part.Message = ReadScalar(name);
+                    break;
+                case "offset" or "broker" or "tstype" or "keyDecoded" or "valueDecoded":
+                    _json.Skip();
+                    break;
+                default:
+                    // Ignoring a misspelled "value" would send a tombstone.
+                    throw source.Error($"The member {RecordLineReader.Quote(name)} is unknown. A record has key, value, headers, partition and timestamp; the payload belongs in value.");
+            }
+        }
+
+        record.Timestamp ??= time;
+        return record;
+    }
+
+    /// <summary>Reads a text that holds only headers.</summary>
+    public RecordHeader[] ReadOnlyHeaders()
+    {
+        _json.Read();
+        RecordHeader[] headers = ReadHeaders();
+        return _json.Read() ? throw source.Error(HeaderForms) : headers;
+    }
+
+    private RecordHeader[] ReadHeaders()
+    {
+        List<RecordHeader> headers = [];
+        if (_json.TokenType == JsonTokenType.StartObject)
+        {
+            while (NextMember() is { } name)
+            {
+                headers.Add(new RecordHeader(name, ReadBytes()));
+            }
+        }
+        else if (_json.TokenType == JsonTokenType.StartArray)
+        {
+            while (_json.Read() && _json.TokenType != JsonTokenType.EndArray)
+            {
+                headers.Add(_json.TokenType == JsonTokenType.StartObject ? ReadHeaderObject() : ReadHeaderPair());
+            }
+        }
+        else if (_json.TokenType != JsonTokenType.Null)
+        {
+            throw source.Error(HeaderForms);
+        }
+
+        return [.. headers];
+    }
+
+    /// <summary>Reads a name and a value, which kcat does not put in brackets.</summary>
+    private RecordHeader ReadHeaderPair()
+    {
+        bool hasBrackets = _json.TokenType == JsonTokenType.StartArray && _json.Read();
+        string? name = _json.TokenType == JsonTokenType.String ? Encoding.UTF8.GetString(ReadString().Span) : null;
+        var header = name is not null && _json.Read() && _json.TokenType != JsonTokenType.EndArray ? new RecordHeader(name, ReadBytes()) : throw source.Error(HeaderForms);
+        return hasBrackets && _json.Read() && _json.TokenType != JsonTokenType.EndArray ? throw source.Error(HeaderForms) : header;
+    }
+
+    private RecordHeader ReadHeaderObject()
+    {
+        string? name = null;
+        ReadOnlyMemory<byte>? value = null;
+        while (NextMember() is { } member)
+        {
+            if (member is "key" or "name")
+            {
+                name = ReadScalar(member);
+            }
+            else
+            {
+                value = member switch { "value" => ReadBytes(), "valueBase64" or "value_base64" => ReadBase64(), _ => throw source.Error(HeaderForms) };
+            }
+        }
+
+        return new RecordHeader(name ?? throw source.Error(HeaderForms), value);
+    }
+
+    private readonly void Give(LinePart part, ReadOnlyMemory<byte>? bytes, string name)
+    {
+        part.Bytes = part.Bytes is null ? bytes : bytes is null ? part.Bytes : throw source.Error($"The member {name} repeats what the record already has.");
+        part.IsGiven = true;
+    }
+
+    /// <summary>Moves to the next member's value, and returns its name; null at the end of the object.</summary>
+    private string? NextMember()
+    {
+        if (!_json.Read() || _json.TokenType == JsonTokenType.EndObject)
+        {
+            return null;
+        }
+
+        string name = NameOf(_json.ValueIsEscaped ? ReadString().Span : _json.ValueSpan);
+        _json.Read();
+        return name;
+    }
+
+    /// <summary>The names that most records have need no new string.</summary>
+    private static string NameOf(ReadOnlySpan<byte> name)
+    {
+        string likely = name.IsEmpty ? "" : (char)name[0] switch
+        {
+            'k' => "key",
+            'v' => "value",
+            'h' => "headers",
+            'o' => "offset",
+            'b' => "broker",
+            'p' => name.Length == 7 ? "payload" : "partition",
+            _ => name.Length switch { 2 => "ts", 5 => "topic", 6 => "tstype", _ => "timestamp" },
+        };
+        return Ascii.Equals(name, likely) ? likely : Encoding.UTF8.GetString(name);
+    }
+
+    /// <summary>Reads the two usual forms without a string, and the others through <see cref="TimeText"/>.</summary>
+    private long? ReadTimestamp(string name) =>
+        _json.TokenType == JsonTokenType.Number && _json.TryGetInt64(out long ms) && ms >= 0 ? ms
+        : _json.TokenType == JsonTokenType.String && _json.ValueSpan is [(byte)'2', .., (byte)'Z'] && !_json.ValueIsEscaped && _json.TryGetDateTimeOffset(out DateTimeOffset time) ? time.ToUnixTimeMilliseconds()
+        : ReadScalar(name) is { } timestamp ? source.ParseTimestamp(timestamp) : null;
+
+    private readonly string? ReadScalar(string name) => _json.TokenType switch
+    {
+        JsonTokenType.Null => null,
+        JsonTokenType.Number => Encoding.UTF8.GetString(_json.ValueSpan),
+        JsonTokenType.String => Encoding.UTF8.GetString(_json.ValueIsEscaped ? ReadString().Span : _json.ValueSpan),
+        _ => throw source.Error($"The member {name} must be a string or a number."),
+    };
+
+    /// <summary>A string is its bytes, an object with the only member base64 is the decoded bytes, and any other value is its text as written.</summary>
+    private ReadOnlyMemory<byte>? ReadBytes()
+    {
+        if (_json.TokenType is JsonTokenType.Null or JsonTokenType.String)
+        {
+            return _json.TokenType == JsonTokenType.Null ? ProducerRecord.BytesOf(null) : ReadString();
+        }
+
+        int start = (int)_json.TokenStartIndex;
+        _json.Skip();
+        ReadOnlySpan<byte> written = _text[start..Consumed];
+        return written[0] == '{' && written[1..].TrimStart(WhiteSpace) is [(byte)'"', (byte)'b' or (byte)'\\', ..] && new JsonLineParser(source, written).ReadOnlyBase64() is { } decoded
+            ? decoded
+            : written.ToArray();
+    }
+
+    /// <summary>Reads a text that holds one object; null unless its only member is the string base64.</summary>
+    private ReadOnlyMemory<byte>? ReadOnlyBase64() =>
+        _json.Read() && NextMember() == "base64" && _json.TokenType == JsonTokenType.String && _text[Consumed..^1].Trim(WhiteSpace).IsEmpty ? ReadBase64() : null;
+
+    private readonly ReadOnlyMemory<byte>? ReadBase64() => _json.TokenType switch
+    {
+        JsonTokenType.Null => ProducerRecord.BytesOf(null),
+        JsonTokenType.String => source.FromBase64(_json.ValueIsEscaped ? ReadString().Span : _json.ValueSpan),
+        _ => throw source.Error("Base 64 must be a string."),
+    };
+
+    private readonly ReadOnlyMemory<byte> ReadString()
+    {
+        try
+        {
+            // The callers have checked that the text is UTF-8.
+            if (!_json.ValueIsEscaped)
+            {
+                return _json.ValueSpan.ToArray();
+            }
+
+            byte[] bytes = new byte[_json.ValueSpan.Length];
+            return bytes.AsMemory(0, _json.CopyString(bytes));
+        }
+        catch (InvalidOperationException)
+        {
+            throw source.Error("A string has half of a surrogate pair, which UTF-8 cannot hold. Give such bytes as base 64.");
+        }
+    }
+}

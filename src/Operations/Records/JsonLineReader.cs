@@ -1,0 +1,114 @@
+using System.Text.Json;
+using System.Text.Unicode;
+using Compat.Text.Times;
+
+namespace Compat.Operations.Records;
+
+/// <summary>
+/// Reads records as JSON objects, one after the other or in an array. An object may take several lines. It reads the output of <see cref="JsonLineWriter"/>,
+/// <c>compat read --output json</c>, <c>kcat -J</c> and <c>rpk topic consume</c>.
+/// </summary>
+/// <inheritdoc cref="RecordLineReader"/>
+public sealed class JsonLineReader(Stream input, TimeText times) : RecordLineReader(input, times)
+{
+    private const string Example = """{"key":"42","value":"hello"}""";
+
+    private const int ShortLineBytes = 16 << 10;
+
+    private bool _isInArray;
+    private bool _hasOtherLayout;
+
+    /// <inheritdoc/>
+    public override RecordLine? Read()
+    {
+        try
+        {
+            while (SkipToRecord())
+            {
+                if (ReadShortLine() is { } usual)
+                {
+                    return usual;
+                }
+
+                var reader = new Utf8JsonReader(Rest, IsAtEnd, new JsonReaderState(JsonLineParser.Options));
+                if (reader.Read() && reader.TrySkip())
+                {
+                    ReadOnlySpan<byte> text = Rest[..(int)reader.BytesConsumed];
+                    DemandUtf8(text, "Give such bytes as value_base64 or key_base64.");
+                    RecordLine record = new JsonLineParser(this, text).ReadRecord();
+                    Consume(text.Length);
+                    return record;
+                }
+
+                Fill();
+            }
+        }
+        catch (JsonException e)
+        {
+            throw Error($"The record is not valid JSON{(e.LineNumber > 0 ? $", which shows on line {Line + e.LineNumber}" : "")} at column {e.BytePositionInLine + 1}. A record looks like {Example}.");
+        }
+
+        return _isInArray ? throw Error("The array of records has no closing bracket.") : null;
+    }
+
+    /// <summary>Parses a record on a line of its own once, without a search for its end. Null leaves everything else, also each error, to the general path.</summary>
+    private RecordLine? ReadShortLine()
+    {
+        ReadOnlySpan<byte> line = Rest;
+        line = line[..Math.Min(line.Length, _hasOtherLayout ? 0 : ShortLineBytes)];
+        line = line[..Math.Max(line.IndexOf((byte)'\n'), 0)];
+        if (line is not ([.., (byte)'}'] or [.., (byte)'}', (byte)'\r']) || !Utf8.IsValid(line))
+        {
+            return null;
+        }
+
+        try
+        {
+            var parser = new JsonLineParser(this, line);
+            RecordLine record = parser.ReadRecord();
+            Consume(parser.Consumed);
+            return record;
+        }
+        catch (Exception e) when (e is JsonException or LineException)
+        {
+            // An exception for each record would be slow.
+            _hasOtherLayout = true;
+            return null;
+        }
+    }
+
+    private bool SkipToRecord()
+    {
+        while (!Rest.IsEmpty || !IsAtEnd)
+        {
+            // Files that were joined have byte order marks between their records.
+            if (Rest.Length < 3 && !IsAtEnd)
+            {
+                Fill();
+                continue;
+            }
+
+            switch (Rest)
+            {
+                case [(byte)'{', ..]:
+                    return true;
+                case [0xEF, 0xBB, 0xBF, ..]:
+                    Consume(2);
+                    break;
+                case [(byte)'[', ..] when !_isInArray:
+                case [(byte)']', ..] when _isInArray:
+                    _isInArray = !_isInArray;
+                    break;
+                case [(byte)',', ..] when _isInArray:
+                case [(byte)' ' or (byte)'\t' or (byte)'\r' or (byte)'\n', ..]:
+                    break;
+                default:
+                    throw Error($"A record must be a JSON object such as {Example}.");
+            }
+
+            Consume(1);
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,81 @@
+using System.Text;
+using Compat.Client.Producing;
+using Compat.Wire.Records;
+
+namespace Compat.Operations.Records;
+
+/// <summary>A record as a file or a request describes it.</summary>
+public sealed class RecordLine
+{
+    /// <summary>The line on which it begins, from 1.</summary>
+    public long Line { get; init; }
+
+    /// <summary>The topic, if it names one.</summary>
+    public string? Topic { get; set; }
+
+    /// <summary>The partition, if it names one.</summary>
+    public int? Partition { get; set; }
+
+    /// <summary>Milliseconds since 1970, or -1; null for the time of sending.</summary>
+    public long? Timestamp { get; set; }
+
+    /// <summary>The key.</summary>
+    public LinePart Key { get; } = new();
+
+    /// <summary>The value.</summary>
+    public LinePart Value { get; } = new();
+
+    /// <summary>The headers; null if it does not mention any.</summary>
+    public RecordHeader[]? Headers { get; set; }
+
+    /// <summary>Whether an export marked it as aborted or as a transaction marker. Sending it would expose a record that consumers never saw.</summary>
+    public bool IsVoid { get; set; }
+
+    /// <summary>The size of a batch with only this record. A record adds less than that to any batch.</summary>
+    public long BatchSize()
+    {
+        // The attributes and two deltas take a byte each.
+        long size = 3 + Field(Key.Bytes?.Length) + Field(Value.Bytes?.Length) + Varint(Headers?.Length ?? 0);
+        foreach (RecordHeader header in Headers ?? [])
+        {
+            size += Field(Encoding.UTF8.GetByteCount(header.Key)) + Field(header.Value?.Length);
+        }
+
+        return RecordBatch.HeaderSize + Varint(size) + size;
+
+        static long Field(int? length) => length is { } bytes ? Varint(bytes) + bytes : 1;
+        static int Varint(long value) => (int)(long.Log2((2 * value) | 1) / 7) + 1;
+    }
+
+    /// <summary>The record for a producer.</summary>
+    public ProducerRecord ToRecord(string topic) => new(topic, Key.Bytes, Value.Bytes) { Partition = Partition, Timestamp = Timestamp, Headers = Headers };
+}
+
+/// <summary>The key or the value of a <see cref="RecordLine"/>.</summary>
+public sealed class LinePart
+{
+    /// <summary>Whether the record mentions it, also as null.</summary>
+    public bool IsGiven { get; set; }
+
+    /// <summary>The bytes, or null.</summary>
+    public ReadOnlyMemory<byte>? Bytes { get; set; }
+
+    /// <summary>The subject whose latest schema is to serialize the bytes, which are then JSON.</summary>
+    public string? Subject { get; set; }
+
+    /// <summary>The number or GUID of the schema that is to serialize the bytes.</summary>
+    public string? SchemaId { get; set; }
+
+    /// <summary>The full name of the Protobuf message.</summary>
+    public string? Message { get; set; }
+}
+
+/// <summary>A record in the input is malformed. The message names its line.</summary>
+public sealed class LineException(long line, string reason) : FormatException($"Line {line}: {reason}")
+{
+    /// <summary>The line on which the record begins, from 1.</summary>
+    public long Line => line;
+
+    /// <summary>The message without the line.</summary>
+    public string Reason => reason;
+}

@@ -1,0 +1,149 @@
+using System.Buffers;
+using System.Buffers.Text;
+using System.Text;
+using System.Text.Unicode;
+using Compat.Platform.Network;
+using Compat.Text.Times;
+
+namespace Compat.Operations.Records;
+
+/// <summary>
+/// Reads records from text, one at a time, so its memory depends only on the largest record. The text is UTF-8 or UTF-16, with or without a byte order mark.
+/// </summary>
+/// <param name="input">The text. It stays open.</param>
+/// <param name="times">Reads timestamps.</param>
+public abstract class RecordLineReader(Stream input, TimeText times) : IDisposable
+{
+    /// <summary>The text of one record.</summary>
+    public const int MaxRecordBytes = 256 << 20;
+
+    private const int ChunkBytes = 64 << 10;
+
+    private readonly NativeBuffer _buffer = new();
+    private byte[]? _chunk;
+    private char[]? _characters;
+    private Decoder? _decoder;
+    private Encoder? _encoder;
+    private int _start;
+
+    /// <summary>The number of the line on which <see cref="Rest"/> begins.</summary>
+    internal long Line { get; private set; } = 1;
+
+    /// <summary>Whether <see cref="Rest"/> reaches the end of the input.</summary>
+    private protected bool IsAtEnd { get; private set; }
+
+    /// <summary>The text that is read and not yet consumed, as UTF-8.</summary>
+    private protected ReadOnlySpan<byte> Rest => _buffer.GetSpan()[_start.._buffer.Count];
+
+    /// <summary>The next record; null at the end.</summary>
+    /// <exception cref="LineException">It is malformed.</exception>
+    public abstract RecordLine? Read();
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _buffer.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    /// <summary>A user's text for a message: short, in quotes, and without control characters.</summary>
+    internal static string Quote(string text)
+    {
+        var quoted = new StringBuilder("\"");
+        foreach (char next in text.AsSpan(0, Math.Min(text.Length, 40)))
+        {
+            quoted.Append(char.IsControl(next) || char.IsSurrogate(next) ? '?' : next);
+        }
+
+        return quoted.Append(text.Length > 40 ? "...\"" : "\"").ToString();
+    }
+
+    /// <summary>The error for the record that begins at <see cref="Rest"/>.</summary>
+    internal LineException Error(string reason) => new(Line, reason);
+
+    /// <summary>Drops the start of <see cref="Rest"/>.</summary>
+    private protected void Consume(int count)
+    {
+        Line += Rest[..count].Count((byte)'\n');
+        _start += count;
+    }
+
+    /// <summary>At least doubles <see cref="Rest"/>, so that repeatedly parsing a long record takes linear time.</summary>
+    private protected void Fill()
+    {
+        int kept = Rest.Length;
+        if (kept >= MaxRecordBytes)
+        {
+            throw Error($"The record has more than {MaxRecordBytes} bytes, or a quote or bracket in it is not closed.");
+        }
+
+        Rest.CopyTo(_buffer.GetSpan());
+        (_start, _buffer.Count) = (0, kept);
+        while (!IsAtEnd && _buffer.Count <= Math.Min(2L * kept, MaxRecordBytes))
+        {
+            ReadChunk();
+        }
+    }
+
+    /// <summary>Refuses a record whose text is not UTF-8.</summary>
+    private protected void DemandUtf8(ReadOnlySpan<byte> text, string advice)
+    {
+        if (!Utf8.IsValid(text))
+        {
+            throw Error($"The record has bytes that are not UTF-8. {advice}");
+        }
+    }
+
+    /// <summary>Decodes base 64.</summary>
+    internal ReadOnlyMemory<byte> FromBase64(ReadOnlySpan<byte> text)
+    {
+        byte[] bytes = new byte[Base64.GetMaxDecodedFromUtf8Length(text.Length)];
+        return Base64.DecodeFromUtf8(text, bytes, out _, out int length) == OperationStatus.Done
+            ? bytes.AsMemory(0, length)
+            : throw Error("The base 64 text is malformed. It needs the standard alphabet and its padding.");
+    }
+
+    /// <summary>Reads a timestamp; -1 means none.</summary>
+    internal long ParseTimestamp(string text) =>
+        times.Parse(text) is >= -1 and var ms ? ms : throw Error($"The timestamp {Quote(text)} is not a time since 1970. Use {TimeText.Forms}.");
+
+    /// <summary>Reads a partition; null for -1, which clients use for any partition.</summary>
+    internal int? ParsePartition(string text) =>
+        text == "-1" ? null : int.TryParse(text, out int partition) && partition >= 0 ? partition : throw Error($"The partition {Quote(text)} must be a whole number from 0.");
+
+    private void ReadChunk()
+    {
+        bool isFirst = _chunk is null;
+        _chunk ??= new byte[ChunkBytes];
+        ReadOnlySpan<byte> bytes = _chunk.AsSpan(0, input.ReadAtLeast(_chunk, isFirst ? 3 : 1, throwOnEndOfStream: false));
+        IsAtEnd = bytes.IsEmpty;
+        if (isFirst)
+        {
+            // Without a mark, UTF-16 shows in the first character, which is ASCII.
+            bool isBigEndian = bytes is [0xFE, 0xFF, ..] or [0, not 0, ..];
+            if (isBigEndian || bytes is [0xFF, 0xFE, ..] or [not 0, 0, ..])
+            {
+                _decoder = new UnicodeEncoding(isBigEndian, byteOrderMark: false, throwOnInvalidBytes: true).GetDecoder();
+                (_encoder, _characters) = (Encoding.UTF8.GetEncoder(), new char[ChunkBytes]);
+            }
+
+            bytes = bytes[(bytes is [0xEF, 0xBB, 0xBF, ..] ? 3 : bytes is [0xFE, 0xFF, ..] or [0xFF, 0xFE, ..] ? 2 : 0)..];
+        }
+
+        if (_decoder is null)
+        {
+            _buffer.Write(bytes);
+            return;
+        }
+
+        try
+        {
+            int count = _decoder.GetChars(bytes, _characters, IsAtEnd);
+            _buffer.Advance(_encoder!.GetBytes(_characters.AsSpan(0, count), _buffer.GetSpan((3 * count) + 4), IsAtEnd));
+        }
+        catch (DecoderFallbackException)
+        {
+            throw Error("The text from here on is not valid UTF-16. Save the file as UTF-8.");
+        }
+    }
+}

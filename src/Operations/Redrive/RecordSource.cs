@@ -1,0 +1,95 @@
+using Compat.Client.Admin;
+using Compat.Client.Cluster;
+using Compat.Client.Reading;
+using Compat.Wire;
+using Compat.Wire.Messages;
+using Compat.Wire.Records;
+
+namespace Compat.Operations.Redrive;
+
+/// <summary>Reads ranges and single records. It uses single fetches, because prefetching beyond a range would only wait.</summary>
+public sealed class RecordSource(KafkaClient client, CancellationToken cancellation)
+{
+    private static readonly ReaderOptions Committed = new() { ReadCommitted = true };
+    private static readonly ReaderOptions OneBatch = new() { MaxWaitMs = 0, MaxBytes = 1, MaxPartitionBytes = 1 };
+
+    // Dead letters come in runs from one batch, which would otherwise be fetched once for each.
+    private (TopicPartition Partition, List<StoredRecord> Records) _lastFound = (default, []);
+
+    /// <summary>Reads the committed records between two offsets, and waits for open transactions among them. It skips what retention deletes meanwhile.</summary>
+    public async IAsyncEnumerable<StoredRecord> ReadAsync(TopicPartition partition, long from, long to)
+    {
+        long progress = client.Time.GetTimestamp();
+        while (from < to)
+        {
+            (ErrorCode error, List<StoredRecord> records, long next) = await FetchAsync(Committed, partition, from);
+            if (error == ErrorCode.OffsetOutOfRange && await client.ListOffsetAsync(partition, OffsetRequests.Earliest, cancellation: cancellation) is { } earliest && earliest > from)
+            {
+                (error, next) = (ErrorCode.None, earliest);
+            }
+
+            KafkaException.ThrowIfError(error, partition.ToString());
+            foreach (StoredRecord record in records.Where(record => record.Offset < to))
+            {
+                yield return record;
+            }
+
+            if (next > from)
+            {
+                (from, progress) = (next, client.Time.GetTimestamp());
+            }
+            else if (client.Time.GetElapsedTime(progress) >= client.Options.Timeout)
+            {
+                throw new RedriveException($"{partition}: a transaction at offset {from} does not end");
+            }
+        }
+    }
+
+    /// <summary>The record at an offset, or the next one; null if the partition has none there.</summary>
+    /// <param name="partition">The partition.</param>
+    /// <param name="offset">The offset.</param>
+    /// <param name="isOptional">Whether a topic that the user may not read counts as empty.</param>
+    public async Task<StoredRecord?> FindAsync(TopicPartition partition, long offset, bool isOptional)
+    {
+        if (_lastFound.Partition == partition && _lastFound.Records.Find(record => record.Offset == offset) is { } known)
+        {
+            return known;
+        }
+
+        (ErrorCode error, List<StoredRecord> records, _) = await FetchAsync(OneBatch, partition, offset);
+        if (error == ErrorCode.OffsetOutOfRange || (isOptional && error == ErrorCode.TopicAuthorizationFailed))
+        {
+            return null;
+        }
+
+        KafkaException.ThrowIfError(error, partition.ToString());
+        _lastFound = (partition, records);
+        return records.FirstOrDefault();
+    }
+
+    private async Task<(ErrorCode Error, List<StoredRecord> Records, long Next)> FetchAsync(ReaderOptions options, TopicPartition partition, long offset)
+    {
+        FetchResponse response = await client.SendAsync(new Destination.Leader(partition), options.RequestFor(client, partition, offset), ErrorOf, cancellation);
+        if (ErrorOf(response) is not ErrorCode.None and var error)
+        {
+            return (error, [], offset);
+        }
+
+        var fetched = new FetchedRecords(partition, offset, response.Responses[0].Partitions[0]);
+        List<StoredRecord> records = [];
+        foreach (RecordBatch batch in fetched.Batches)
+        {
+            foreach (Record record in batch.Records())
+            {
+                if (record.Offset >= offset)
+                {
+                    records.Add(StoredRecord.Of(record, batch.CompressionType));
+                }
+            }
+        }
+
+        return (ErrorCode.None, records, fetched.NextOffset);
+    }
+
+    private static ErrorCode ErrorOf(FetchResponse response) => response.ErrorCode != ErrorCode.None ? response.ErrorCode : response.Responses[0].Partitions[0].ErrorCode;
+}

@@ -1,0 +1,62 @@
+namespace Compat.Operations.Redrive;
+
+/// <summary>Selects the dead letters that a <see cref="RedriveRun"/> sends back. A filter that is not set matches all.</summary>
+public sealed record RedriveOptions
+{
+    /// <summary>The dead-letter topic.</summary>
+    public required string Topic { get; init; }
+
+    /// <summary>The bootstrap servers.</summary>
+    public IReadOnlyList<(string Host, int Port)> BootstrapServers { get; init; } = [("localhost", 9092)];
+
+    /// <summary>Kafka's client settings for TLS and SASL, if the cluster requires them.</summary>
+    public IReadOnlyDictionary<string, string> ClientSettings { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>The topic of the original records.</summary>
+    public string? SourceTopic { get; init; }
+
+    /// <summary>The partition of the original records.</summary>
+    public int? SourcePartition { get; init; }
+
+    /// <summary>The lowest original offset.</summary>
+    public long FirstOffset { get; init; }
+
+    /// <summary>The highest original offset.</summary>
+    public long LastOffset { get; init; } = long.MaxValue;
+
+    /// <summary>The share group that dead-lettered them.</summary>
+    public string? Group { get; init; }
+
+    /// <summary>Text that the dead letter's reason must contain.</summary>
+    public string? Reason { get; init; }
+
+    /// <summary>The earliest timestamp of a dead letter, ms since 1970.</summary>
+    public long SinceMs { get; init; } = long.MinValue;
+
+    /// <summary>The exclusive upper bound of its timestamp.</summary>
+    public long BeforeMs { get; init; } = long.MaxValue;
+
+    /// <summary>The maximum number of records to send.</summary>
+    public long Limit { get; init; } = long.MaxValue;
+
+    /// <summary>True to list them and send nothing.</summary>
+    public bool IsDryRun { get; init; }
+
+    /// <summary>Receives each chosen dead letter of a dry run, with the reason if it cannot be sent.</summary>
+    public Action<DeadLetter, string?>? OnListed { get; init; }
+
+    /// <summary>Receives each dead letter whose record is committed.</summary>
+    public Action<DeadLetter>? OnSent { get; init; }
+
+    /// <summary>Whether the user may write to a topic, if that is known. Otherwise a dry run cannot foresee a refusal.</summary>
+    public Func<string, bool>? MayWrite { get; init; }
+
+    /// <summary>The transactional id of all runs for this topic, so that they fence each other.</summary>
+    public string TransactionalId => $"compat-redrive-{Topic}";
+
+    /// <summary>The maximum number of records in a transaction.</summary>
+    public int TransactionRecords { get; init; } = 500;
+
+    /// <summary>How long a temporary failure is retried. A transaction that another process has left open may last as long.</summary>
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(90);
+}

@@ -1,0 +1,336 @@
+using Compat.Client.Admin;
+using Compat.Client.Cluster;
+using Compat.Client.Producing;
+using Compat.Wire;
+using Compat.Wire.Records;
+
+namespace Compat.Operations.Redrive;
+
+/// <summary>
+/// Sends dead letters back to their original partitions. Each transaction holds some records and their progress, so that both commit
+/// atomically. A run first aborts any transaction that an earlier run left open.
+/// </summary>
+public sealed class RedriveRun
+{
+    /// <summary>Well below the default of max.message.bytes.</summary>
+    private const int MaxBytes = 512 * 1024;
+
+    /// <summary>The number of dead letters remembered to detect duplicates. A new leader may rewrite the last one or two.</summary>
+    private const int MaxRemembered = 10_000;
+
+    private readonly KafkaClient _client;
+    private readonly Producer _producer;
+    private readonly RedriveOptions _options;
+    private readonly RecordSource _reader;
+    private readonly HashSet<string> _lookedUp = [];
+    private readonly SortedDictionary<string, int> _left = new(StringComparer.Ordinal);
+    private readonly List<Chosen> _waiting = [];
+    private readonly HashSet<Identity> _remembered = [];
+    private readonly Queue<Identity> _toForget = [];
+    private RedriveProgress _progress = null!;
+    private int _waitingBytes;
+    private long _chosen;
+    private long _sent;
+
+    private RedriveRun(KafkaClient client, Producer producer, RedriveOptions options, CancellationToken cancellation)
+    {
+        _client = client;
+        _producer = producer;
+        _options = options;
+        _reader = new RecordSource(client, cancellation);
+    }
+
+    /// <summary>Sends or lists the selected dead letters. Cancellation takes effect between transactions.</summary>
+    /// <exception cref="RedriveException">The topic does not exist, or another run has fenced this one. Committed records stay.</exception>
+    /// <exception cref="KafkaException">The cluster is unreachable or rejects a request.</exception>
+    public static async Task<RedriveResult> RunAsync(KafkaClient client, RedriveOptions options, CancellationToken cancellation = default)
+    {
+        // The run limits the size of a transaction itself, and its commit sends the batches.
+        await using var producer = new Producer(client, new ProducerOptions
+        {
+            TransactionalId = options.TransactionalId,
+            TransactionTimeout = TimeSpan.FromSeconds(30),
+            DeliveryTimeout = options.Timeout,
+            Linger = options.Timeout,
+            BufferBytes = int.MaxValue,
+            CreatesTopics = false,
+        });
+        try
+        {
+            return await new RedriveRun(client, producer, options, cancellation).RunAsync();
+        }
+        catch (KafkaException e) when (IsFenced(e.Error))
+        {
+            throw new RedriveException("another process is sending the same dead letters back, or a transaction timed out; committed records stay, and the rest is left for the next run");
+        }
+    }
+
+    /// <summary>Whether an error means that the transaction no longer belongs to this process.</summary>
+    private static bool IsFenced(ErrorCode error) =>
+        error is ErrorCode.ProducerFenced or ErrorCode.InvalidProducerEpoch or ErrorCode.InvalidProducerIdMapping or ErrorCode.InvalidTxnState or ErrorCode.UnknownProducerId
+            or ErrorCode.OutOfOrderSequenceNumber;
+
+    private async Task<RedriveResult> RunAsync()
+    {
+        TopicMetadata topic = await FindTopicAsync(_options.Topic) ?? throw new RedriveException($"there is no topic {_options.Topic}");
+        if (!_options.IsDryRun)
+        {
+            await _producer.InitializeAsync();
+            await CreateProgressTopicAsync((short)topic.Partitions[0].ReplicaNodes.Count);
+        }
+
+        Dictionary<int, long> starts = [], ends = [];
+        for (int partition = 0; partition < topic.Partitions.Count; partition++)
+        {
+            // Records that are dead-lettered again land after this end offset, and are left for the next run.
+            TopicPartition place = new(_options.Topic, partition);
+            starts[partition] = await _client.ListOffsetAsync(place, OffsetRequests.Earliest);
+            ends[partition] = await _client.ListOffsetAsync(place, OffsetRequests.Latest, readCommitted: true);
+        }
+
+        await LoadProgressAsync(topic.Id, starts);
+        for (int partition = 0; partition < topic.Partitions.Count; partition++)
+        {
+            await RedriveAsync(partition, starts[partition], ends[partition]);
+        }
+
+        await SendWaitingAsync();
+        return new RedriveResult(_options.IsDryRun ? _chosen : _sent, _left);
+    }
+
+    /// <summary>Asks the cluster the first time, because a long-lived client may remember a former topic of this name.</summary>
+    private Task<TopicMetadata?> FindTopicAsync(string name)
+    {
+        if (_lookedUp.Add(name))
+        {
+            _client.Metadata.Invalidate(name);
+        }
+
+        return _client.FindTopicAsync(name);
+    }
+
+    private async Task RedriveAsync(int partition, long start, long end)
+    {
+        await foreach (StoredRecord record in _reader.ReadAsync(new TopicPartition(_options.Topic, partition), start, end))
+        {
+            if (_chosen >= _options.Limit)
+            {
+                return;
+            }
+
+            if (!_progress.Contains(partition, record.Offset) && DeadLetter.TryRead(partition, record) is { } letter && letter.IsChosenBy(_options))
+            {
+                await TakeAsync(letter);
+            }
+        }
+    }
+
+    private async Task TakeAsync(DeadLetter letter)
+    {
+        (StoredRecord? original, string? problem) = await RestoreAsync(letter);
+        if (original is not null && IsRepeated(new Identity(letter.Group, letter.Source, letter.SourceOffset, original.Timestamp, original.HashContent())))
+        {
+            // It counts as sent with the first one.
+            await AddAsync(letter, null);
+            return;
+        }
+
+        if (_options.IsDryRun)
+        {
+            _options.OnListed?.Invoke(letter, problem);
+        }
+
+        if (original is null)
+        {
+            Leave(problem!);
+            return;
+        }
+
+        _chosen++;
+        await AddAsync(letter, original);
+    }
+
+    private bool IsRepeated(Identity record)
+    {
+        if (!_remembered.Add(record))
+        {
+            return true;
+        }
+
+        _toForget.Enqueue(record);
+        if (_toForget.Count > MaxRemembered)
+        {
+            _remembered.Remove(_toForget.Dequeue());
+        }
+
+        return false;
+    }
+
+    private async Task AddAsync(DeadLetter letter, StoredRecord? record)
+    {
+        if (_options.IsDryRun)
+        {
+            return;
+        }
+
+        int size = record?.Size ?? 0;
+        if (_waiting.Count == _options.TransactionRecords || _waitingBytes + size > MaxBytes)
+        {
+            await SendWaitingAsync();
+        }
+
+        _waiting.Add(new Chosen(letter, record));
+        _waitingBytes += size;
+    }
+
+    /// <summary>The original record, or why there is none to send.</summary>
+    private async Task<(StoredRecord? Record, string? Problem)> RestoreAsync(DeadLetter letter)
+    {
+        if (_options.MayWrite?.Invoke(letter.Source.Topic) == false)
+        {
+            return (null, $"you may not write to topic {letter.Source.Topic}");
+        }
+
+        if (await FindTopicAsync(letter.Source.Topic) is not { } source)
+        {
+            return (null, $"there is no topic {letter.Source.Topic}");
+        }
+
+        if (!source.Has(letter.Source.Partition))
+        {
+            return (null, $"there is no partition {letter.Source}");
+        }
+
+        // Kafka's copy setting keeps neither headers nor timestamp, so only a dead letter with headers is certainly complete.
+        StoredRecord? original = letter.Record.Headers.Count > 0 ? null : await FindOriginalAsync(letter);
+        return original is not null ? (original, null)
+            : letter.HasRecord ? (letter.Record, null)
+            : (null, "the dead letter has no copy of the record, and its topic no longer has it");
+    }
+
+    /// <summary>The record of a dead letter in its topic; null if it is gone, or if the topic was recreated and has another record at that offset.</summary>
+    private async Task<StoredRecord?> FindOriginalAsync(DeadLetter letter)
+    {
+        StoredRecord? found = await _reader.FindAsync(letter.Source, letter.SourceOffset, isOptional: letter.HasRecord);
+        if (found?.Offset != letter.SourceOffset || (letter.HasRecord && !found.HasKeyAndValueOf(letter.Record)))
+        {
+            return null;
+        }
+
+        long deadLetteredMs = letter.Record.Timestamp;
+        if (found.Timestamp <= deadLetteredMs)
+        {
+            return found;
+        }
+
+        // Either its producer's clock is ahead or the topic is newer than the dead letter. An older record in the partition rules out the second.
+        return found.Timestamp <= deadLetteredMs + DeadLetterTimes.ClockSkewMs
+            && await _reader.FindAsync(letter.Source, await _client.ListOffsetAsync(letter.Source, OffsetRequests.Earliest), isOptional: false) is { } first
+            && first.Timestamp <= deadLetteredMs ? found : null;
+    }
+
+    private async Task SendWaitingAsync()
+    {
+        await SendAsync([.. _waiting]);
+        _waiting.Clear();
+        _waitingBytes = 0;
+    }
+
+    /// <summary>Sends records in one transaction. If a partition rejects some of them, it bisects down to the rejected record.</summary>
+    private async Task SendAsync(Chosen[] letters)
+    {
+        if (letters.Length == 0)
+        {
+            return;
+        }
+
+        string? refusal = await TrySendAsync(letters);
+        if (refusal is null)
+        {
+            foreach ((DeadLetter letter, _) in letters.Where(each => each.Record is not null))
+            {
+                _sent++;
+                _options.OnSent?.Invoke(letter);
+            }
+
+            return;
+        }
+
+        await _producer.AbortAsync();
+        if (letters.Length == 1)
+        {
+            Leave(refusal);
+            return;
+        }
+
+        await SendAsync(letters[..(letters.Length / 2)]);
+        await SendAsync(letters[(letters.Length / 2)..]);
+    }
+
+    private async Task<string?> TrySendAsync(Chosen[] letters)
+    {
+        List<StoredRecord> progress = _progress.With(letters.Select(each => each.Letter));
+        try
+        {
+            foreach ((DeadLetter letter, StoredRecord? record) in letters.Where(each => each.Record is not null))
+            {
+                await _producer.SendAsync(record!.For(letter.Source));
+            }
+
+            foreach (StoredRecord record in progress)
+            {
+                await _producer.SendAsync(record.For(RedriveProgress.Partition));
+            }
+
+            await _producer.CommitAsync();
+        }
+        catch (KafkaException e) when (e.Partition is { } partition && !e.Error.IsRetriable() && !IsFenced(e.Error))
+        {
+            return partition == RedriveProgress.Partition ? throw new RedriveException($"the progress cannot be written to {partition}: {e.Error.Message()}") : $"{partition}: {e.Error.Message()}";
+        }
+
+        progress.ForEach(_progress.Apply);
+        return null;
+    }
+
+    private void Leave(string reason) => _left[reason] = _left.GetValueOrDefault(reason) + 1;
+
+    private async Task CreateProgressTopicAsync(short replicationFactor)
+    {
+        if (await FindTopicAsync(RedriveProgress.TopicName) is not null)
+        {
+            return;
+        }
+
+        try
+        {
+            // This machine's clock may be ahead of what the broker accepts.
+            var settings = new Dictionary<string, string> { ["cleanup.policy"] = "compact", ["message.timestamp.type"] = "LogAppendTime" };
+            await _client.CreateTopicAsync(RedriveProgress.TopicName, partitions: 1, replicationFactor, settings);
+        }
+        catch (KafkaException e) when (e.Error == ErrorCode.TopicAlreadyExists)
+        {
+            // Another run has created it.
+        }
+
+        await _client.WaitForTopicAsync(RedriveProgress.TopicName, create: false);
+    }
+
+    private async Task LoadProgressAsync(Uuid topicId, Dictionary<int, long> starts)
+    {
+        _progress = new RedriveProgress(_options.Topic, topicId, starts);
+        if (_options.IsDryRun && await FindTopicAsync(RedriveProgress.TopicName) is null)
+        {
+            return;
+        }
+
+        // Read up to the high watermark, not the last stable offset: our records may follow another dead-letter topic's open transaction.
+        await _progress.LoadAsync(_reader, await _client.ListOffsetAsync(RedriveProgress.Partition, OffsetRequests.Latest));
+    }
+
+    /// <summary>Identifies duplicate dead letters of one record. The location alone is not enough, because a recreated topic reuses offsets.</summary>
+    private sealed record Identity(string Group, TopicPartition Source, long Offset, long Timestamp, int ContentHash);
+
+    /// <summary>A dead letter to mark as sent. Its record is null if another dead letter has sent the same one.</summary>
+    private sealed record Chosen(DeadLetter Letter, StoredRecord? Record);
+}

@@ -1,0 +1,67 @@
+// The one place of the product that talks to the file system.
+#pragma warning disable RS0030
+
+using Microsoft.Win32.SafeHandles;
+
+namespace Compat.Platform.Files;
+
+/// <summary>A file of the operating system, by <c>pread</c> and <c>pwrite</c>.</summary>
+internal sealed class FileSystemFile(SafeFileHandle handle, string path) : IStorageFile
+{
+    private const long NothingWritten = long.MaxValue;
+
+    // The lowest position that this handle has written since its last flush. It only paces the flush, so a lost update is harmless.
+    private long _writtenFrom = NothingWritten;
+
+    public long Length => RandomAccess.GetLength(handle);
+
+    public SafeFileHandle Handle => handle;
+
+    public bool IsDeleted => FileStatus.IsDeleted(handle, path);
+
+    public int Read(Span<byte> destination, long position)
+    {
+        int total = 0;
+        while (total < destination.Length)
+        {
+            int read = RandomAccess.Read(handle, destination[total..], position + total);
+            if (read == 0)
+            {
+                break;
+            }
+
+            total += read;
+        }
+
+        return total;
+    }
+
+    public void Write(ReadOnlySpan<byte> source, long position)
+    {
+        try
+        {
+            RandomAccess.Write(handle, source, position);
+            _writtenFrom = Math.Min(_writtenFrom, position);
+        }
+        catch (IOException exception) when (FileSystemStorage.IsFull(exception))
+        {
+            throw FileSystemStorage.Full(path, exception);
+        }
+    }
+
+    public void Truncate(long length) => RandomAccess.SetLength(handle, length);
+
+    public void Flush()
+    {
+        if (Interlocked.Exchange(ref _writtenFrom, NothingWritten) is not NothingWritten and long from)
+        {
+            SlicedFlush.Run(handle, path, from, Length);
+        }
+
+        FileSystemStorage.Flush(handle, path);
+    }
+
+    public void StartFlush(long position, long length) => FileSystemStorage.StartFlush(handle, position, length);
+
+    public void Dispose() => handle.Dispose();
+}

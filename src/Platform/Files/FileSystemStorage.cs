@@ -1,0 +1,353 @@
+// The one place of the product that talks to the file system.
+#pragma warning disable RS0030
+
+using System.IO.Enumeration;
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace Compat.Platform.Files;
+
+/// <summary>The operating system's file system.</summary>
+public sealed partial class FileSystemStorage : IStorage
+{
+    // The lengths are wanted for the segments and cost one stat a name.
+    private static readonly EnumerationOptions AllEntries = new()
+    {
+        AttributesToSkip = 0,
+        IgnoreInaccessible = false,
+        RecurseSubdirectories = false,
+    };
+
+    // F_FULLFSYNC. On macOS fsync leaves what it writes in the cache of the device; not all file systems have the other, and the runtime does the same for files.
+    private const int MacFullFlush = 51;
+
+    private long _journalFlushes;
+
+    /// <summary>
+    /// Files with handles from this one on are closed again, as if there were none left: the operating system gives the lowest that is free, and
+    /// a runtime that finds no handle for itself ends the process.
+    /// </summary>
+    public int HandleLimit { get; init; } = int.MaxValue;
+
+    /// <inheritdoc/>
+    public IStorageFile Open(string path, StorageOpenMode mode, long preallocationBytes = 0)
+    {
+        // Space can be reserved only for a new file.
+        long reserve = preallocationBytes > 0 && !File.Exists(path) ? preallocationBytes : 0;
+        SafeFileHandle? handle = null;
+        try
+        {
+            handle = OpenHandle(path, reserve > 0 ? FileMode.CreateNew : mode == StorageOpenMode.Existing ? FileMode.Open : FileMode.OpenOrCreate, reserve);
+            if (handle.DangerousGetHandle() >= HandleLimit)
+            {
+                throw new TooManyOpenFilesException(path);
+            }
+
+            // ext4 starts a disk write when a truncated file is closed, even if the file was empty.
+            if (mode == StorageOpenMode.Truncate && RandomAccess.GetLength(handle) > 0)
+            {
+                RandomAccess.SetLength(handle, 0);
+            }
+
+            var file = new FileSystemFile(handle, path);
+            handle = null;
+            return file;
+        }
+        catch (IOException exception) when (reserve > 0 && exception is not TooManyOpenFilesException)
+        {
+            // There may still be room for less. The runtime deletes the file, and does not say which error it was.
+            return Open(path, mode);
+        }
+        catch (IOException exception) when (IsFull(exception))
+        {
+            throw Full(path, exception);
+        }
+        finally
+        {
+            handle?.Dispose();
+        }
+    }
+
+    /// <inheritdoc/>
+    public bool FileExists(string path) => File.Exists(path);
+
+    /// <inheritdoc/>
+    public bool DirectoryExists(string path) => Directory.Exists(path);
+
+    /// <inheritdoc/>
+    public void CreateDirectory(string path)
+    {
+        try
+        {
+            Directory.CreateDirectory(path);
+        }
+        catch (IOException exception) when (IsFull(exception))
+        {
+            throw Full(path, exception);
+        }
+    }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<StorageEntry> List(string directory) => List(directory, "");
+
+    /// <inheritdoc/>
+    public IReadOnlyList<StorageEntry> List(string directory, string prefix)
+    {
+        try
+        {
+            return [.. new FileSystemEnumerable<StorageEntry>(
+                directory,
+                static (ref FileSystemEntry entry) =>
+                    new StorageEntry(entry.FileName.ToString(), entry.IsDirectory, entry.IsDirectory ? 0 : entry.Length),
+                AllEntries)
+            {
+                ShouldIncludePredicate = (ref FileSystemEntry entry) => entry.FileName.StartsWith(prefix, StringComparison.Ordinal),
+            }];
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return [];
+        }
+        catch (IOException exception) when (IsFull(exception))
+        {
+            throw Full(directory, exception);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Rename(string from, string to)
+    {
+        if (Directory.Exists(from))
+        {
+            Directory.Move(from, to);
+        }
+        else
+        {
+            File.Move(from, to, overwrite: true);
+        }
+    }
+
+    /// <inheritdoc/>
+    public bool DeleteFile(string path)
+    {
+        if (!File.Exists(path))
+        {
+            return false;
+        }
+
+        File.Delete(path);
+        return true;
+    }
+
+    /// <inheritdoc/>
+    public void DeleteDirectory(string path)
+    {
+        try
+        {
+            Directory.Delete(path, recursive: true);
+        }
+        catch (DirectoryNotFoundException)
+        {
+            // Gone already is what was asked for.
+        }
+        catch (IOException exception) when (IsFull(exception))
+        {
+            throw Full(path, exception);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void FlushDirectory(string path)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            FlushJournal(path);
+        }
+        else
+        {
+            Synchronize(path, static descriptor => OperatingSystem.IsMacOS() && Control(descriptor, MacFullFlush) == 0 ? 0 : SynchronizeFile(descriptor));
+        }
+    }
+
+    /// <inheritdoc/>
+    public bool CanFlushVolume => OperatingSystem.IsLinux();
+
+    /// <inheritdoc/>
+    public void FlushVolume(string directory)
+    {
+        if (!Synchronize(directory, SynchronizeVolume))
+        {
+            SynchronizeAllVolumes();
+        }
+    }
+
+    /// <inheritdoc/>
+    public long LastModifiedMs(string path)
+    {
+        FileInfo info = new(path);
+        return info.Exists ? new DateTimeOffset(info.LastWriteTimeUtc).ToUnixTimeMilliseconds() : 0;
+    }
+
+    /// <inheritdoc/>
+    public StorageVolume Volume(string directory)
+    {
+        try
+        {
+            DriveInfo drive = new(Path.GetFullPath(directory));
+            return new StorageVolume(drive.TotalSize, drive.AvailableFreeSpace);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return new StorageVolume(-1, -1);
+        }
+    }
+
+    /// <inheritdoc/>
+    public string? IdentityOf(string path) => FileStatus.IdentityOf(path) ?? (File.Exists(path) ? "" : null);
+
+    /// <inheritdoc/>
+    public IDisposable? TryLock(string path) => LockFile.TryTake(path);
+
+    // The runtime adds three system calls for an advisory lock that no reader or writer of a log needs. It repeats a failed call to get its exception.
+    private static SafeFileHandle OpenHandle(string path, FileMode mode, long reserve)
+    {
+        const int ReadWrite = 0x2, Create = 0x40, CloseOnExec = 0x80000;
+        const int ReadWriteForAll = 0b110_110_110;
+        if (OperatingSystem.IsLinux() && reserve == 0
+            && OpenDescriptor(path, ReadWrite | CloseOnExec | (mode == FileMode.Open ? 0 : Create), ReadWriteForAll) is >= 0 and int descriptor)
+        {
+            return new SafeFileHandle(descriptor, ownsHandle: true);
+        }
+
+        // This sharing lets the file be renamed and deleted while it is open.
+        return File.OpenHandle(path, mode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, FileOptions.None, reserve);
+    }
+
+    internal static bool IsFull(IOException exception)
+    {
+        const int WindowsDiskFull = unchecked((int)0x80070070);
+        const int WindowsHandleDiskFull = unchecked((int)0x80070027);
+        const int NoSpace = 28;
+        const int LinuxQuotaExceeded = 122;
+        const int MacQuotaExceeded = 69;
+        return exception.HResult is WindowsDiskFull or WindowsHandleDiskFull
+            || (!OperatingSystem.IsWindows() && exception.HResult == NoSpace)
+            || (OperatingSystem.IsMacOS() ? exception.HResult == MacQuotaExceeded : OperatingSystem.IsLinux() && exception.HResult == LinuxQuotaExceeded)
+            || AreTooManyOpen(exception);
+    }
+
+    private static bool AreTooManyOpen(IOException exception)
+    {
+        const int WindowsTooManyOpenFiles = unchecked((int)0x80070004);
+        const int TooManyFilesInSystem = 23;
+        const int TooManyFilesInProcess = 24;
+        return OperatingSystem.IsWindows() ? exception.HResult == WindowsTooManyOpenFiles : exception.HResult is TooManyFilesInSystem or TooManyFilesInProcess;
+    }
+
+    internal static StorageFullException Full(string path, IOException exception) => AreTooManyOpen(exception)
+        ? new TooManyOpenFilesException(path, exception)
+        : new StorageFullException($"No room left for {path}: {exception.Message}", exception);
+
+    /// <summary>Makes a file durable.</summary>
+    /// <exception cref="IOException">It may not be: what was written since the last flush can be lost.</exception>
+    internal static void Flush(SafeFileHandle handle, string path)
+    {
+        if (!OperatingSystem.IsLinux())
+        {
+            RandomAccess.FlushToDisk(handle);
+            return;
+        }
+
+        // The runtime's own call passes over EROFS, which is how a file system says that it has given up.
+        RunFlush(path, () => Errno.Of(SynchronizeFile(handle)));
+    }
+
+    /// <summary>Makes a flush call, which returns its error number, and repeats it after an interruption.</summary>
+    /// <returns>False if the file system lacks the call. Many shared folders cannot flush a directory.</returns>
+    /// <exception cref="IOException">The flush failed.</exception>
+    internal static bool RunFlush(string path, Func<int> call)
+    {
+        int error = call();
+        while (error == Errno.Interrupted)
+        {
+            error = call();
+        }
+
+        if (error != 0 && !Errno.IsUnsupported(error))
+        {
+            throw FlushFailure(path, error);
+        }
+
+        return error == 0;
+    }
+
+    /// <summary>
+    /// A flush without space is a failure too, not a <see cref="StorageFullException"/>. The kernel may have dropped the pages, and
+    /// a retry would succeed without them.
+    /// </summary>
+    internal static IOException FlushFailure(string path, int error) => new($"Cannot flush {path}: {Errno.Describe(error)}.");
+
+    /// <summary>Has the device begin with a part of a file. An error is not looked at: the next flush has it too.</summary>
+    internal static void StartFlush(SafeFileHandle handle, long position, long length)
+    {
+        const uint Write = 2;
+        if (OperatingSystem.IsLinux())
+        {
+            _ = SynchronizeRange(handle, position, length, Write);
+        }
+    }
+
+    // Windows has no call for a directory. But NTFS writes what happens to names into one journal, in order, and a flushed file has it on the
+    // device up to its own creation.
+    private void FlushJournal(string directory)
+    {
+        string path = Path.Combine(directory, $".{Interlocked.Increment(ref _journalFlushes)}.tmp");
+        using SafeFileHandle file = File.OpenHandle(path, FileMode.Create, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, FileOptions.DeleteOnClose);
+        RandomAccess.Write(file, [1], 0);
+        RandomAccess.FlushToDisk(file);
+    }
+
+    private static bool Synchronize(string path, Func<int, int> call)
+    {
+        int descriptor = OpenDescriptor(path, 0, 0);
+        if (descriptor < 0)
+        {
+            int error = Marshal.GetLastPInvokeError();
+            IOException exception = new($"Cannot open the directory {path} to flush it: {Errno.Describe(error)}.", error);
+            throw IsFull(exception) ? Full(path, exception) : exception;
+        }
+
+        try
+        {
+            return RunFlush(path, () => Errno.Of(call(descriptor)));
+        }
+        finally
+        {
+            _ = CloseDescriptor(descriptor);
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int OpenDescriptor(string path, int flags, int permissions);
+
+    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
+    private static partial int SynchronizeFile(int descriptor);
+
+    [LibraryImport("libc", EntryPoint = "fcntl")]
+    private static partial int Control(int descriptor, int command);
+
+    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
+    private static partial int SynchronizeFile(SafeFileHandle file);
+
+    [LibraryImport("libc", EntryPoint = "sync_file_range")]
+    private static partial int SynchronizeRange(SafeFileHandle file, long offset, long length, uint flags);
+
+    [LibraryImport("libc", EntryPoint = "syncfs", SetLastError = true)]
+    private static partial int SynchronizeVolume(int descriptor);
+
+    [LibraryImport("libc", EntryPoint = "sync")]
+    private static partial void SynchronizeAllVolumes();
+
+    [LibraryImport("libc", EntryPoint = "close", SetLastError = true)]
+    private static partial int CloseDescriptor(int descriptor);
+}

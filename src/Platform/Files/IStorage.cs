@@ -1,0 +1,73 @@
+namespace Compat.Platform.Files;
+
+/// <summary>
+/// The file system operations that the log needs, so that a real, an in-memory and a faulty file system are interchangeable.
+/// Paths use the platform's format, and relative ones start at the working directory. Members throw <see cref="IOException"/>
+/// when the device fails and <see cref="StorageFullException"/> when it is full.
+/// </summary>
+public interface IStorage
+{
+    /// <summary>Opens a file for positional reading and writing.</summary>
+    /// <param name="path">The file.</param>
+    /// <param name="mode">What to do when it exists or does not.</param>
+    /// <param name="preallocationBytes">Bytes to reserve on the device for a file that is created; its length stays 0.</param>
+    /// <exception cref="FileNotFoundException">The file is missing and <paramref name="mode"/> is <see cref="StorageOpenMode.Existing"/>.</exception>
+    IStorageFile Open(string path, StorageOpenMode mode, long preallocationBytes = 0);
+
+    /// <summary>True when a file (not a directory) is at the path.</summary>
+    bool FileExists(string path);
+
+    /// <summary>True when a directory is at the path.</summary>
+    bool DirectoryExists(string path);
+
+    /// <summary>Creates a directory and its parents; one that exists is left as it is.</summary>
+    void CreateDirectory(string path);
+
+    /// <summary>The entries of a directory in no particular order; none when it does not exist.</summary>
+    IReadOnlyList<StorageEntry> List(string directory);
+
+    /// <summary>The entries whose names start with a prefix. A real file system does not look up the lengths of the others.</summary>
+    IReadOnlyList<StorageEntry> List(string directory, string prefix) => [.. List(directory).Where(entry => entry.Name.StartsWith(prefix, StringComparison.Ordinal))];
+
+    /// <summary>Moves a file or directory within one file system, atomically; a file at the target is replaced.</summary>
+    void Rename(string from, string to);
+
+    /// <summary>
+    /// Moves a directory aside although its files may be open. If the platform cannot rename such a directory, the files are
+    /// moved one by one, and a crash may leave some in each place.
+    /// </summary>
+    /// <param name="from">The directory.</param>
+    /// <param name="to">The target, which must not exist.</param>
+    /// <param name="lastFile">The file that is moved last, because it identifies the others.</param>
+    void MoveAside(string from, string to, string lastFile) => Rename(from, to);
+
+    /// <summary>Deletes a file; false when there was none. Open handles keep reading it where the platform allows that.</summary>
+    bool DeleteFile(string path);
+
+    /// <summary>Deletes a directory and its content, if it exists. If an open file prevents that, the directory stays until a later call.</summary>
+    void DeleteDirectory(string path);
+
+    /// <summary>Makes created, renamed and deleted names of a directory durable.</summary>
+    void FlushDirectory(string path);
+
+    /// <summary>Whether <see cref="FlushVolume"/> can be used.</summary>
+    bool CanFlushVolume { get; }
+
+    /// <summary>Makes everything durable that was written to the volume of a directory; cheaper than flushing very many files.</summary>
+    void FlushVolume(string directory);
+
+    /// <summary>When the file was last written, in ms since the epoch; 0 when it does not exist.</summary>
+    long LastModifiedMs(string path);
+
+    /// <summary>
+    /// An identity that distinguishes the open file at a path from any replacement; null if there is no file. A storage without
+    /// file identities returns the same value for all files.
+    /// </summary>
+    string? IdentityOf(string path) => FileExists(path) ? "" : null;
+
+    /// <summary>Takes an exclusive lock on a file; null if another broker, in this process or another, holds it.</summary>
+    IDisposable? TryLock(string path);
+
+    /// <summary>The total and usable bytes of a directory's volume; -1 for an unknown value.</summary>
+    StorageVolume Volume(string directory);
+}

@@ -1,0 +1,47 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Compat.Platform.Network;
+
+/// <summary>
+/// Free ports for listeners whose address must be known before they are bound. They are below the ephemeral range, because an
+/// outgoing connection could take an ephemeral port before the listener does, or while its broker is down.
+/// </summary>
+public static class FreePorts
+{
+    private const int Lowest = 12_000;
+    private const int Highest = 32_000;
+
+    private const int Attempts = 1000;
+
+    /// <summary>Finds distinct free ports.</summary>
+    /// <exception cref="SocketException">No port can be bound on this machine.</exception>
+    public static int[] Take(int count, Random random)
+    {
+        var ports = new HashSet<int>();
+        for (int attempt = 1; ports.Count < count; attempt++)
+        {
+            int port = random.Next(Lowest, Highest);
+            try
+            {
+                Listen(IPAddress.Loopback, port);
+                Listen(IPAddress.Any, port);
+                ports.Add(port);
+            }
+            catch (SocketException) when (attempt < Attempts)
+            {
+                // The port is in use or reserved by the system.
+            }
+        }
+
+        return [.. ports];
+    }
+
+    private static void Listen(IPAddress address, int port)
+    {
+        using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        socket.Bind(new IPEndPoint(address, port));
+        // Linux allows two sockets to bind the same port until one of them listens.
+        socket.Listen();
+    }
+}

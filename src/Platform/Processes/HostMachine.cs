@@ -1,0 +1,121 @@
+using System.Collections;
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using Compat.Platform.Files;
+using Compat.Platform.Network;
+
+namespace Compat.Platform.Processes;
+
+/// <summary>The machine as a broker process sees it. This is the only place that names the real clock, randomness, environment and file system.</summary>
+public static class HostMachine
+{
+#pragma warning disable RS0030 // This is what the banned names are replaced by.
+    /// <summary>The real clock.</summary>
+    public static TimeProvider Time => TimeProvider.System;
+
+    /// <summary>This machine's file system, with the process's current limit of open files.</summary>
+    public static IStorage CreateStorage() => OperatingSystem.IsWindows()
+        ? new WindowsStorage(new FileSystemStorage(), Time)
+        : new FileSystemStorage { HandleLimit = OpenFiles.FirstOfRuntime };
+
+    /// <summary>A new random number generator, seeded by the machine.</summary>
+    public static Random CreateRandom() => new();
+
+    private const int MaxConfigBytes = 1024 * 1024;
+
+    /// <summary>The content of the file that <c>--config</c> names, which may be a pipe.</summary>
+    /// <exception cref="IOException">It cannot be read; the message is one line for the user.</exception>
+    public static ReadOnlySpan<byte> ReadConfigFile(string path) => ReadFile("--config", path);
+
+    /// <summary>The content of a small file or pipe that an option names.</summary>
+    /// <exception cref="IOException">It cannot be read; the message is one line for the user.</exception>
+    public static byte[] ReadFile(string option, string path) =>
+        SettingFiles.Read($"{option} {path}", path, () => File.OpenRead(Paths.Exists(path) ? path : Paths.Expand(path)), MaxConfigBytes);
+
+    /// <summary>Standard input up to its end, for an option that names <c>-</c> as its file.</summary>
+    /// <exception cref="IOException">It cannot be read; the message is one line for the user.</exception>
+    public static byte[] ReadStandardInput(string option) => SettingFiles.Read($"{option} -", "-", Console.OpenStandardInput, MaxConfigBytes);
+
+    /// <summary>The home directory and the files of this machine, for paths that users type.</summary>
+    public static UserPaths Paths => new(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify), Path.Exists);
+
+    /// <summary>The value of a system property that Java defines by itself on this machine; null for another name.</summary>
+    public static string? FindJavaProperty(string name) => name switch
+    {
+        "/" or "file.separator" => $"{Path.DirectorySeparatorChar}",
+        "user.home" => Paths.Home,
+        "user.name" => Environment.UserName,
+        "user.dir" => Environment.CurrentDirectory,
+        _ => null,
+    };
+
+    /// <summary>The facts about this machine that defaults depend on.</summary>
+    public static HostProfile DetectProfile(IReadOnlyDictionary<string, string> environment) => HostProfile.Detect(
+        environment,
+        File.Exists,
+        Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify));
+
+    /// <summary>The name prefix of temporary directories.</summary>
+    public const string TemporaryPrefix = "compat-";
+
+    /// <summary>A unique path for a temporary directory.</summary>
+    public static string NewTemporaryDirectory() => Path.Combine(Path.GetTempPath(), $"{TemporaryPrefix}{Environment.ProcessId}-{Path.GetRandomFileName()}");
+
+    /// <summary>Whether only its owner may read a file. Windows has a temporary directory for each user, so there every file passes.</summary>
+    /// <exception cref="IOException">There is no such file.</exception>
+    public static bool IsPrivate(string path) => OperatingSystem.IsWindows() || (File.GetUnixFileMode(path) & (UnixFileMode.GroupRead | UnixFileMode.OtherRead)) == 0;
+
+    /// <summary>How long this process has existed.</summary>
+    public static TimeSpan ProcessAge => TimeProvider.System.GetUtcNow() - Process.GetCurrentProcess().StartTime;
+#pragma warning restore RS0030
+
+    /// <summary>The memory available to the managed heap: three quarters of the container's limit, if there is one.</summary>
+    public static long MemoryBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    /// <summary>This machine's host name, fully qualified if the domain is known. Null if the name does not resolve or is localhost.</summary>
+    public static string? FindName()
+    {
+        string name = Dns.GetHostName();
+        if (LimitedLookup.Run(() => Dns.GetHostEntry(name), LimitedLookup.Long) is not { } entry)
+        {
+            return null;
+        }
+
+        // /etc/hosts may list the name as an alias of localhost, which is then the canonical name.
+        if (!IsLocalhost(entry.HostName))
+        {
+            return entry.HostName;
+        }
+
+        return IsLocalhost(name) ? null : name;
+
+        static bool IsLocalhost(string name) => name.Split('.')[0].Equals("localhost", StringComparison.OrdinalIgnoreCase);
+    }
+
+    /// <summary>The names and addresses of this machine, for local clients, remote clients and containers on it.</summary>
+    public static IReadOnlyCollection<string> FindAllNames()
+    {
+        string name = Dns.GetHostName();
+        HashSet<string> names = new(StringComparer.OrdinalIgnoreCase) { "localhost", "host.docker.internal", "127.0.0.1", "::1", name };
+        if (LimitedLookup.Run(() => Dns.GetHostEntry(name), LimitedLookup.Short) is { } entry)
+        {
+            names.Add(entry.HostName);
+            names.UnionWith(entry.AddressList.Where(address => address.AddressFamily == AddressFamily.InterNetwork || address.ScopeId == 0).Select(address => address.ToString()));
+        }
+
+        return names;
+    }
+
+    /// <summary>The environment variables.</summary>
+    public static IReadOnlyDictionary<string, string> ReadEnvironment()
+    {
+        var variables = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (DictionaryEntry each in Environment.GetEnvironmentVariables())
+        {
+            variables[(string)each.Key] = (string?)each.Value ?? "";
+        }
+
+        return variables;
+    }
+}

@@ -1,0 +1,27 @@
+using Compat.Platform.Network;
+
+namespace Compat.Platform.Processes;
+
+/// <summary>The facts about the process's environment that defaults depend on.</summary>
+/// <param name="IsContainer">Whether it runs in a container, where clients cannot reach a loopback address.</param>
+/// <param name="DataDirectory">The default data directory.</param>
+public sealed record HostProfile(bool IsContainer, string DataDirectory)
+{
+    private const string DockerMarkerFile = "/.dockerenv";
+
+    /// <summary>Resolves the hosts that the settings name.</summary>
+    public IHostNames Names { get; init; } = new MachineHostNames();
+
+    /// <summary>Detects the profile from the environment.</summary>
+    /// <param name="variables">The environment variables.</param>
+    /// <param name="fileExists">Whether a file exists.</param>
+    /// <param name="localData">The user's application data directory; empty if there is none.</param>
+    public static HostProfile Detect(IReadOnlyDictionary<string, string> variables, Func<string, bool> fileExists, string localData)
+    {
+        bool isContainer = variables.ContainsKey("KUBERNETES_SERVICE_HOST")
+            || (variables.TryGetValue("DOTNET_RUNNING_IN_CONTAINER", out string? flag) && flag.Equals("true", StringComparison.OrdinalIgnoreCase))
+            || fileExists(DockerMarkerFile);
+        string root = localData.Length > 0 ? localData : Path.GetFullPath(".");
+        return new HostProfile(isContainer, Path.Combine(root, "compat", "data"));
+    }
+}

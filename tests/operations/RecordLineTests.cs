@@ -1,0 +1,134 @@
+using System.Buffers;
+using System.Text;
+using Compat.Operations.Records;
+using Compat.Text.Times;
+using Compat.Wire.Records;
+using CsCheck;
+using Record = Compat.Wire.Records.Record;
+
+namespace Compat.Operations.Tests;
+
+public class RecordLineTests
+{
+    private static readonly TimeText Times = new(10_000_000, TimeText.FindZone("+05:45"));
+
+    private static readonly Gen<string> Texts = Gen.OneOf("=", "+", "-", "@", "'", " ", "\"", ",", ";", "\t", "\r", "\n", "\\", "a", "＝", "😀", "null", """{"base64":"QQ=="}""").Array[0, 4].Select(string.Concat);
+
+    private static readonly Gen<byte[]?> Payloads = Gen.OneOf<byte[]?>(Gen.Const(default(byte[])), Gen.Byte.Array[0, 5], Texts.Select(text => Encoding.UTF8.GetBytes(text)));
+
+    [Theory]
+    [InlineData("""{"key":"k","value":{"total":12.50, "a":[]},"headers":{"a":"1","a":null},"timestamp":"1970-01-01T00:00:01Z"}""", """k|{"total":12.50, "a":[]}|a=1,a=-||1000""")]
+    [InlineData("""{"topic":"t","partition":2,"offset":7,"tstype":"create","ts":5,"broker":1,"headers":["a","1","b",null],"key":null,"payload":"a\nb"}""", "-|a\nb|a=1,b=-|2|5")]
+    [InlineData("{\n  \"topic\": \"t\",\n  \"value\": \"\",\n  \"headers\": [\n{\"key\": \"a\", \"value\": \"1\"}],\n  \"timestamp\": 5,\n  \"partition\": 0\n}", "-||a=1|0|5")]
+    [InlineData("""[{"keyBase64":"QQ==","value":{"base64":"Qg=="},"headers":[{"key":"a","valueBase64":"Qw=="}],"timestamp":"-2h"}]""", "A|B|a=C||2800000")]
+    [InlineData("""{"key_base64":"QQ==","value":{"base64":"Qg==","b":1},"timestamp":"1970-01-01 06:00"}""", """A|{"base64":"Qg==","b":1}|||900000""")]
+    [InlineData("value;Key\r\n\r\n\"a;\"\"\nb\";\r\n", "-|a;\"\nb|||")]
+    [InlineData("key\tvalue\n\"\"\t'=1", "|=1|||")]
+    [InlineData("value\na,b\n", "-|a,b|||")]
+    public void Each_dialect_is_read_in_each_encoding(string text, string expected)
+    {
+        foreach (Encoding encoding in (Encoding[])[Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode])
+        {
+            foreach (byte[] mark in (byte[][])[[], encoding.GetPreamble()])
+            {
+                RecordLine line = Assert.Single(ReadAll([.. mark, .. encoding.GetBytes($"\r\n{text}")], isCsv: text[0] is not ('{' or '[')));
+                string headers = string.Join(',', line.Headers?.Select(header => $"{header.Key}={Show(header.Value)}") ?? []);
+                Assert.Equal(expected, $"{Show(line.Key.Bytes)}|{Show(line.Value.Bytes)}|{headers}|{line.Partition}|{line.Timestamp}");
+            }
+        }
+
+        static string Show(ReadOnlyMemory<byte>? bytes) => bytes is { } some ? Encoding.UTF8.GetString(some.Span) : "-";
+    }
+
+    [Theory]
+    [InlineData("{}\n\n{\"value\":\"ÿ\"}", "value_base64")]
+    [InlineData("{\n}\n{\"value\":1\n{}", "shows on line 4")]
+    [InlineData("{}\n{}\n{\"value\":\"\\ud800\"}", "surrogate")]
+    [InlineData("{}\n{}\n{\"value_base64\":\"Q\"}", "base 64")]
+    [InlineData("{}\n{}\n{\"headers\":[[\"a\"]]}", "pairs")]
+    [InlineData("{}\n{}\nhello", "JSON object")]
+    [InlineData("[{},\n{},\n", "closing bracket")]
+    [InlineData("key,value\na,b\na,\"b\nc", "not closed")]
+    [InlineData("key,value\na,b\na,b,c", "3 cells")]
+    public void An_error_names_the_line_on_which_its_record_begins(string text, string reason)
+    {
+        LineException error = Assert.Throws<LineException>(() => ReadAll(Encoding.Latin1.GetBytes(text), isCsv: text[0] == 'k'));
+
+        Assert.Equal(3, error.Line);
+        Assert.Contains(reason, error.Reason);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Written_records_are_read_back_exactly_and_damaged_text_is_only_refused(bool isCsv) =>
+        Gen.Select(Payloads, Payloads, Texts, Payloads, Gen.OneOf(Gen.Long[-1, 2], Gen.Long[0, long.MaxValue], Gen.Long[0, 1L << 42]), Gen.Int[0, 1000], Gen.Byte).Sample(
+            (key, value, name, header, timestamp, position, damage) =>
+            {
+                byte[] batch = BatchOf(timestamp, key, value, new RecordHeader(name, Client.Producing.ProducerRecord.BytesOf(header)));
+                byte[] text = Write(batch, isCsv);
+
+                RecordLine line = Assert.Single(ReadAll(text, isCsv));
+                Assert.Equal(batch, BatchOf(line.Timestamp!.Value, line.Key.Bytes?.ToArray(), line.Value.Bytes?.ToArray(), line.Headers));
+                if (isCsv)
+                {
+                    string cells = System.Text.RegularExpressions.Regex.Replace(Encoding.UTF8.GetString(text), "\"((?:[^\"]|\"\")*)\"", cell => cell.Groups[1].Value.Replace(',', '_'));
+                    Assert.DoesNotMatch(", *[-=+@＝\t]", cells);
+                }
+
+                text[position % text.Length] = damage;
+                Assert.True(Xunit.Record.Exception(() => ReadAll(text, isCsv)) is null or LineException);
+            },
+            iter: 2000,
+            threads: 1);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_record_may_be_larger_than_the_buffers(bool isCsv)
+    {
+        byte[] key = new byte[100_001], value = Encoding.UTF8.GetBytes(string.Concat(Enumerable.Repeat("é\"\n", 100_000)));
+        RecordLine line = Assert.Single(ReadAll(Write(BatchOf(0, key, value), isCsv), isCsv));
+
+        Assert.Equal(key, line.Key.Bytes!.Value.ToArray());
+        Assert.Equal(value, line.Value.Bytes!.Value.ToArray());
+    }
+
+    private static byte[] BatchOf(long timestamp, byte[]? key, byte[]? value, params ReadOnlySpan<RecordHeader> headers)
+    {
+        using var builder = new RecordBatchBuilder();
+        builder.Append(timestamp, key, value, headers);
+        return builder.Build();
+    }
+
+    private static byte[] Write(byte[] batch, bool isCsv)
+    {
+        RecordLineWriter writer = isCsv ? new CsvLineWriter(Times) : new JsonLineWriter("t", Times);
+        var output = new ArrayBufferWriter<byte>();
+        output.Write(writer.Preamble);
+        foreach (Record record in new RecordBatch(batch).Records())
+        {
+            writer.Write(output, record, 0, null);
+        }
+
+        return output.WrittenSpan.ToArray();
+    }
+
+    private static List<RecordLine> ReadAll(byte[] text, bool isCsv)
+    {
+        using RecordLineReader reader = isCsv ? new CsvLineReader(new Trickle(text), Times) : new JsonLineReader(new Trickle(text), Times);
+        List<RecordLine> lines = [];
+        while (reader.Read() is { } line)
+        {
+            lines.Add(line);
+        }
+
+        return lines;
+    }
+
+    /// <summary>Returns few bytes at a time, as a pipe may.</summary>
+    private sealed class Trickle(byte[] bytes) : MemoryStream(bytes)
+    {
+        public override int Read(Span<byte> buffer) => base.Read(buffer[..Math.Min(buffer.Length, 1 + (int)(Position % 7))]);
+    }
+}
