@@ -47,6 +47,33 @@ public partial class PageTests
             select $"{page.Path}:{line.Number}: {name}{(ByName[name].Any() ? " is several: " + string.Join(", ", ByName[name]) : "")}",
             "The file has another name now, or shares it with another one: write its name, or its path, on the page.");
 
+    [Fact]
+    public void No_page_names_a_commit_hash() =>
+        Rule.Holds(
+            from page in Pages.Values
+            from line in page.Lines
+            from Match match in CommitHash().Matches(line.Text)
+            select $"{page.Path}:{line.Number}: {match.Value}",
+            "Name the release by its version number.");
+
+    [Theory]
+    [InlineData("the binary of 1a2b3c4.", true)]
+    [InlineData("`0123456789abcdef0123456789abcdef01234567`", true)]
+    [InlineData("retention.ms=86400000", false)]
+    [InlineData("a defaced ed25519 key", false)]
+    [InlineData("123e4567-e89b-12d3-a456-42661417400a", false)]
+    public void The_hash_rule_matches_hashes_but_no_numbers_words_or_UUIDs(string text, bool isHash) =>
+        Assert.Equal(isHash, CommitHash().IsMatch(text));
+
+    [Fact]
+    public void The_index_links_to_every_page_of_the_manual()
+    {
+        const string IndexPath = "docs/README.md";
+        IEnumerable<string> listed = Pages[IndexPath].Links.Select(link => link.Path).Append(IndexPath);
+
+        Rule.Holds(Repository.FilesUnder("docs", ".md").Except(listed), $"Add the page to {IndexPath}.");
+    }
+
     private static bool IsThere(string path, string heading) =>
         Paths.Contains(path) && (heading.Length == 0 || (Pages.TryGetValue(path, out Page? page) && page.Anchors.Contains(heading)));
 
@@ -57,6 +84,10 @@ public partial class PageTests
             yield return path[..end];
         }
     }
+
+    /// <summary>A hexadecimal word with both a letter and a digit.</summary>
+    [GeneratedRegex(@"(?<![\w#-])(?!ed25519\b)(?=[0-9]*[a-f])(?=[a-f]*[0-9])[0-9a-f]{7,40}(?![\w-])")]
+    private static partial Regex CommitHash();
 
     /// <summary>A path from the root of the repository; what follows a slash, a dot or a brace is part of something else.</summary>
     [GeneratedRegex(@"(?<![\w./{}$-])\.?[\w-]+(?:/[\w.-]*\w)+/?(?![{*<])")]

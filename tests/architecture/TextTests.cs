@@ -8,15 +8,17 @@ public partial class TextTests
     private static readonly string[] TextExtensions =
         [".cs", ".csproj", ".props", ".targets", ".sln", ".json", ".md", ".kapi", ".py", ".js", ".mjs", ".go", ".sh", ".yml", ".yaml", ".txt", ".editorconfig", ".properties", ".npmrc"];
 
-    // Written in pieces so that this file does not break its own rule.
-    private static readonly string[] PlacesOfOneMachine =
-        ["/wo" + "rk/", "/fa" + "rm/", "/ro" + "ot/", "api." + "nuget.org", "registry." + "npmjs", "deb." + "debian.org", "proxy." + "golang.org", "pypi" + ".org"];
+    [Fact]
+    public void No_file_names_the_host_of_a_package_registry() =>
+        Rule.Holds(Search(TextFiles(), RegistryHost().IsMatch), "Leave the choice of a registry or mirror to the user's package manager.");
 
     [Fact]
-    public void No_file_names_a_place_of_one_machine_or_a_package_registry() =>
-        Rule.Holds(
-            Search(TextFiles(), line => PlacesOfOneMachine.Any(place => line.Contains(place, StringComparison.OrdinalIgnoreCase))),
-            "The repository must work anywhere: no absolute path of one machine, no host of a registry.");
+    public void No_file_names_the_absolute_path_of_the_checkout()
+    {
+        Regex absolute = new($@"(?<![\w./)}}-]){Regex.Escape(Path.TrimEndingDirectorySeparator(Repository.Root))}/(src|tests|docs)/");
+
+        Rule.Holds(Search(TextFiles(), absolute.IsMatch), "Write the path relative to the repository.");
+    }
 
     [Fact]
     public void Nothing_calls_itself_unfinished()
@@ -84,6 +86,9 @@ public partial class TextTests
 
     private static List<string> Search(IEnumerable<string> paths, Func<string, bool> isOffence) =>
         [.. paths.SelectMany(path => Repository.LinesOf(path).Where(line => isOffence(line.Text)).Select(line => $"{path}:{line.Line}: {line.Text.Trim()}"))];
+
+    [GeneratedRegex(@"(api\.nuget|deb\.debian|proxy\.golang|pypi)\.org|registry\.npmjs", RegexOptions.IgnoreCase)]
+    private static partial Regex RegistryHost();
 
     [GeneratedRegex(@"Thread\.Sleep|Task\.Delay\((?!(?:[^)]|\([^()]*\))*([tT]imeProvider|[tT]ime\b|[cC]lock))")]
     private static partial Regex DelayWithoutTimeProvider();
