@@ -14,7 +14,7 @@ public sealed class SecurityTests(SecurityTests.SecuredBroker secured) : IClassF
     private const string WithoutHttp = "the librdkafka of the distribution cannot ask a provider";
     private const int Records = 50;
 
-    private static readonly string Stores = Path.Combine(Paths.Repository, "tests", "server", "Security", "Stores");
+    private static readonly string Stores = Path.Combine(Paths.Repository, "tests", "security", "Stores");
 
     private static readonly string[] Ways = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", Token, TokenOfProvider, UnsignedToken, Certificate];
 

@@ -6,7 +6,7 @@ namespace Compat.Clients.Tests.Seeding;
 /// <summary>What real clients find in a broker that was started from the file of compat pull.</summary>
 public sealed class PullTests(SecurityTests.SecuredBroker source) : IClassFixture<SecurityTests.SecuredBroker>, IDisposable
 {
-    private static readonly string Authority = Path.Combine(Paths.Repository, "tests", "server", "Security", "Stores", "ca.pem");
+    private static readonly string Authority = Path.Combine(Paths.Repository, "tests", "security", "Stores", "ca.pem");
 
     private readonly TemporaryDirectory _folder = new();
     private readonly string _topic = Names.Unique("pulled");

@@ -3,7 +3,7 @@ namespace Compat.Images.Tests.Containers;
 /// <summary>The image's keytool script, on stores that Java's keytool has written.</summary>
 public class KeytoolTests
 {
-    private static readonly string Stores = Path.Combine(Paths.Repository, "tests", "server", "Security", "Stores");
+    private static readonly string Stores = Path.Combine(Paths.Repository, "tests", "security", "Stores");
 
     [Theory]
     [InlineData("server.jks", "-storepass store-pw", 0, "server, PrivateKeyEntry,\nCertificate fingerprint (SHA-256): EB:E7:96:9A")]

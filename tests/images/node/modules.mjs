@@ -11,7 +11,7 @@ import { Wait } from 'testcontainers';
 /** @import { InspectResult, StartedTestContainer } from 'testcontainers' */
 
 const limitMs = 120_000;
-const stores = join(import.meta.dirname, '../../server/Security/Stores');
+const stores = join(import.meta.dirname, '../../security/Stores');
 
 /**
  * @param {string} address

@@ -1,5 +1,5 @@
 using System.Net;
-using Compat.Server.Tests.Security;
+using Compat.Security.Tests;
 
 namespace Compat.Server.Tests.Hosting;
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Compat.Brokers.Tests.Hosting;
 
 namespace Compat.Server.Tests.Hosting;
 

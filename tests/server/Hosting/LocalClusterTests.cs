@@ -3,9 +3,9 @@ using System.Net.Sockets;
 using Compat.Brokers.Configuration;
 using Compat.Brokers.Configuration.Sources;
 using Compat.Brokers.Hosting;
+using Compat.Brokers.Tests.Transport;
 using Compat.Platform.Files;
 using Compat.Platform.Processes;
-using Compat.Server.Tests.Transport;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
+using Compat.Brokers.Tests.Data;
+using Compat.Brokers.Tests.Transport;
 using Compat.Platform.Network;
-using Compat.Server.Tests.Data;
-using Compat.Server.Tests.Transport;
 using Compat.Wire;
 using Compat.Wire.Messages;
 

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
+using Compat.Brokers.Tests.Hosting;
 using Compat.Platform.Network;
-using Compat.Server.Tests.Hosting;
 using Compat.Wire;
 
 namespace Compat.Server.Tests.Redriving;

@@ -1,4 +1,4 @@
-using Compat.Server.Tests.Hosting;
+using Compat.Brokers.Tests.Hosting;
 
 namespace Compat.Server.Tests.Redriving;
 

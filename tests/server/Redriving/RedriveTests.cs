@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text;
+using Compat.Brokers.Tests.Hosting;
+using Compat.Brokers.Tests.Sharing;
+using Compat.Brokers.Tests.Transactions;
+using Compat.Brokers.Tests.Transport;
 using Compat.Operations.Redrive;
-using Compat.Server.Tests.Hosting;
-using Compat.Server.Tests.Shares;
-using Compat.Server.Tests.Transactions;
-using Compat.Server.Tests.Transport;
 using Compat.Tools.Redrive;
 using Compat.Wire;
 using Compat.Wire.Messages;

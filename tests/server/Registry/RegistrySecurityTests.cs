@@ -1,11 +1,12 @@
 using System.Buffers.Text;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using Compat.Brokers.Tests.Configuration;
+using Compat.Brokers.Tests.Hosting;
+using Compat.Brokers.Tests.Security;
+using Compat.Brokers.Tests.Transport;
 using Compat.Security.Sasl;
-using Compat.Server.Tests.Configuration;
-using Compat.Server.Tests.Hosting;
-using Compat.Server.Tests.Security;
-using Compat.Server.Tests.Transport;
+using Compat.Security.Tests;
 using Compat.Testing.Tests.Registry;
 using Compat.Text.Settings;
 using Compat.Wire;

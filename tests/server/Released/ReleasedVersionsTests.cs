@@ -2,13 +2,13 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
 using Compat.Brokers.Configuration;
+using Compat.Brokers.Tests.Hosting;
 using Compat.Client.Admin;
 using Compat.Client.Cluster;
 using Compat.Client.Reading;
 using Compat.Log.Configuration;
 using Compat.Platform.Files;
 using Compat.Platform.Network;
-using Compat.Server.Tests.Hosting;
 using Compat.Wire;
 
 namespace Compat.Server.Tests.Released;

@@ -1,0 +1,108 @@
+using System.Reflection;
+using Compat.Brokers.Tests.Transport;
+using Compat.Wire;
+
+namespace Compat.Brokers.Tests.Access;
+
+/// <summary>Asks every API with and without each right, and holds the answers against those of Apache Kafka.</summary>
+public class AccessTableTests
+{
+    // Answered otherwise, and why.
+    private static readonly ApiKey[] OwnWays =
+    [
+        // Kafka does not answer those that lack the right, and their connection is dead.
+        ApiKey.DescribeUserScramCredentials,
+    ];
+
+    private static readonly MethodInfo Ask = typeof(TestClient).GetMethod(nameof(TestClient.AskAsync))!;
+
+    [Fact]
+    public async Task Without_any_right_every_version_is_refused_as_by_Kafka()
+    {
+        await using EchoBroker broker = await EchoBroker.StartAsync();
+        List<string> wrong = [];
+        foreach (string[] row in Read(broker, "authorization-by-version.tsv"))
+        {
+            ApiKey key = AccessTable.Parse<ApiKey>(row[0]);
+            short[] versions = [.. row[2].Split('-').Select(short.Parse)];
+            for (short version = versions[0]; version <= versions[^1] && row[3] != AccessTable.NoDifference; version++)
+            {
+                object response = await AskAsync(broker, key, version, row[1]);
+                if (!AccessTable.Says(response, row[3], row[4]))
+                {
+                    wrong.Add($"{row[1]} v{version}: {row[3]} is not {row[4]} {response as string}");
+                }
+            }
+        }
+
+        Assert.True(wrong.Count == 0, string.Join('\n', wrong));
+    }
+
+    [Fact]
+    public async Task Each_right_opens_what_it_opens_in_Kafka()
+    {
+        await using EchoBroker broker = await EchoBroker.StartAsync();
+        List<string> wrong = [];
+        IEnumerable<string[]> rows = Read(broker, "authorization.tsv").Where(row => row[5] != AccessTable.NoDifference);
+
+        // The handler of ShareFetch refuses topics itself, and this broker has no handlers. ShareAnswerTests covers that refusal.
+        rows = rows.Where(row => (row[0], row[5]) != ("SHARE_FETCH", "topic"));
+        foreach (IGrouping<(string Type, string Operation), string[]> right in rows.GroupBy(row => (row[5], row[6])))
+        {
+            AclResourceType type = AccessTable.Parse<AclResourceType>(right.Key.Type);
+            AclOperation operation = AccessTable.Parse<AclOperation>(right.Key.Operation);
+            await broker.SetRulesAsync((type, operation, true));
+            await CheckAsync(right, column: 7, "only with");
+            await broker.SetRulesAsync([.. Enum.GetValues<AclResourceType>().Where(each => (int)each > 1).Select(each => (each, (AclOperation)2, true)), (type, operation, false)]);
+            await CheckAsync(right, column: 8, "without");
+        }
+
+        Assert.True(wrong.Count == 0, string.Join('\n', wrong));
+
+        async Task CheckAsync(IGrouping<(string Type, string Operation), string[]> right, int column, string how)
+        {
+            foreach (string[] row in right.Where(row => row[column] != AccessTable.NoDifference))
+            {
+                object response = await AskAsync(broker, AccessTable.Parse<ApiKey>(row[0]), short.Parse(row[1]), row[2]);
+                if (!AccessTable.Says(response, row[3], row[column]))
+                {
+                    wrong.Add($"{row[2]} v{row[1]} {how} {right.Key.Operation} on {right.Key.Type}: {row[3]} is not {row[column]} {response as string}");
+                }
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Every_API_that_needs_rights_is_behind_a_check(bool isController)
+    {
+        await using EchoBroker broker = await EchoBroker.StartAsync(isController);
+        Assert.All(broker.Handlers.All, handler => Assert.True(
+            handler is Brokers.Requests.IFrontHandler || ApiCatalog.Get(handler.Key).Permissions.IsEmpty || OwnWays.Contains(handler.Key), $"{handler.Key} is open to everybody"));
+    }
+
+    private static IEnumerable<string[]> Read(EchoBroker broker, string table) => AccessTable.Read(table)
+        .Where(row => AccessTable.Parse<ApiKey>(row[0]) is var key && !OwnWays.Contains(key) && broker.Handlers.Find((short)key) is not null);
+
+    /// <summary>The answer, or a text that says why there is none.</summary>
+    private static async Task<object> AskAsync(EchoBroker broker, ApiKey key, short version, string name)
+    {
+        Type request = typeof(IRequest).Assembly.GetType($"Compat.Wire.Messages.{key}Request", throwOnError: true)!;
+        Type response = typeof(IRequest).Assembly.GetType($"Compat.Wire.Messages.{key}Response", throwOnError: true)!;
+        object sample = broker.Samples.Make(request, version);
+        AccessTable.Adapt((IWireMessage)sample, version, name);
+        using TestClient client = await broker.ConnectAsync();
+        var asking = (Task)Ask.MakeGenericMethod(request, response).Invoke(client, [sample, version])!;
+        try
+        {
+            await asking;
+        }
+        catch (InvalidOperationException e)
+        {
+            return $"{e.Message}\n{broker.Log}";
+        }
+
+        return asking.GetType().GetProperty("Result")!.GetValue(asking)!;
+    }
+}

@@ -1,0 +1,179 @@
+using Compat.Brokers.Access;
+using Compat.Brokers.Requests;
+using Compat.Brokers.Tests.Groups;
+using Compat.Brokers.Tests.Hosting;
+using Compat.Brokers.Tests.Transport;
+using Compat.Replication.Metadata;
+using Compat.Wire;
+using Compat.Wire.Messages;
+using Microsoft.Extensions.Logging;
+
+namespace Compat.Brokers.Tests.Access;
+
+/// <summary>What a client without a right is told.</summary>
+public class DenialTests
+{
+    private const string Authorizer = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+
+    [Fact]
+    public async Task A_group_description_hides_a_topic_that_is_only_in_a_target_assignment()
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer);
+        await AllowAsync(broker, AclResourceType.Group, "g", AclOperation.Read);
+        MetadataImage Image() => broker.Parts.Image;
+        var control = new AccessControl(broker.Parts.Authorizer!, Image, createsTopics: false, broker.Clock, broker.Loggers.CreateLogger<AccessControl>());
+        await using var server = new TestServer(broker.Clock, null, [new AccessChecks(control, isController: false).Guard(new GroupWithTarget())]);
+        using TestClient client = await server.ConnectAsync();
+
+        Assert.Equal((ErrorCode.TopicAuthorizationFailed, 0), await DescribeAsync());
+        await AllowAsync(broker, AclResourceType.Topic, "hidden", AclOperation.Describe);
+        Assert.Equal((ErrorCode.None, 1), await DescribeAsync());
+
+        async Task<(ErrorCode, int)> DescribeAsync()
+        {
+            ConsumerGroupDescribeResponse response = await client.AskAsync<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(new() { GroupIds = ["g"] }, 1);
+            return (response.Groups[0].ErrorCode, response.Groups[0].Members.Count);
+        }
+    }
+
+    [Fact]
+    public async Task Group_descriptions_need_no_right_on_a_topic_that_is_only_subscribed()
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer);
+        await AllowAsync(broker, AclResourceType.Group, "g", AclOperation.Describe);
+        ILogger<AccessControl> logger = broker.Loggers.CreateLogger<AccessControl>();
+        var control = new AccessControl(broker.Parts.Authorizer!, () => broker.Parts.Image, createsTopics: false, broker.Clock, logger);
+        var checks = new AccessChecks(control, isController: false);
+        await using var server = new TestServer(broker.Clock, null, [checks.Guard(new Subscriber()), checks.Guard(new ShareSubscriber())]);
+        using TestClient client = await server.ConnectAsync();
+
+        var consumer = await client.AskAsync<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(new() { GroupIds = ["g"] }, 1);
+        var share = await client.AskAsync<ShareGroupDescribeRequest, ShareGroupDescribeResponse>(new() { GroupIds = ["g"] }, 1);
+
+        Assert.Single(consumer.Groups[0].Members);
+        Assert.Single(share.Groups[0].Members);
+    }
+
+    [Fact]
+    public async Task DescribeCluster_lists_no_clients_even_with_Describe_on_the_cluster()
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer);
+        using TestClient client = await broker.ConnectAsync();
+
+        Assert.Equal((ErrorCode.None, 0), await DescribeAsync(includeClients: false));
+        Assert.Equal((ErrorCode.ClusterAuthorizationFailed, 0), await DescribeAsync(includeClients: true));
+        await AllowAsync(broker, AclResourceType.Cluster, Permission.ClusterName, AclOperation.Describe);
+        Assert.Equal((ErrorCode.ClusterAuthorizationFailed, 0), await DescribeAsync(includeClients: true));
+
+        async Task<(ErrorCode, int)> DescribeAsync(bool includeClients)
+        {
+            DescribeClusterResponse response = await client.AskAsync<DescribeClusterRequest, DescribeClusterResponse>(new() { IncludeClients = includeClients }, 2);
+            return (response.ErrorCode, response.Clients.Count);
+        }
+    }
+
+    [Fact]
+    public async Task A_Streams_application_waits_for_topics_that_it_may_not_create()
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer);
+        await AllowAsync(broker, AclResourceType.Group, "g", AclOperation.Read);
+        await AllowAsync(broker, AclResourceType.Topic, "*", AclOperation.Read);
+        using TestClient client = await broker.ConnectAsync();
+        await client.FindAsync("g");
+
+        StreamsGroupHeartbeatResponse joined = await BeatAsync(new()
+        {
+            GroupId = "g",
+            MemberId = "m",
+            RebalanceTimeoutMs = 10_000,
+            ActiveTasks = [],
+            StandbyTasks = [],
+            WarmupTasks = [],
+            ProcessId = "p",
+            Topology = new() { Subtopologies = [new() { SubtopologyId = "0", SourceTopics = [MemoryBroker.Topic], StateChangelogTopics = [new() { Name = "log" }] }] },
+        });
+        StreamsGroupHeartbeatRequest next = new() { GroupId = "g", MemberId = "m", MemberEpoch = joined.MemberEpoch };
+
+        Assert.Equal(ErrorCode.None, joined.ErrorCode);
+        Assert.EndsWith("; Unauthorized to CREATE on topics log.", Assert.Single(joined.Status!).StatusDetail, StringComparison.Ordinal);
+        Assert.Equal(ErrorCode.None, (await BeatAsync(next)).ErrorCode);
+        Assert.False(broker.Parts.Image.Topics.TryGet("log", out _));
+
+        await AllowAsync(broker, AclResourceType.Topic, "log", AclOperation.Create);
+        await BeatAsync(next);
+        Assert.True(broker.Parts.Image.Topics.TryGet("log", out _));
+
+        Task<StreamsGroupHeartbeatResponse> BeatAsync(StreamsGroupHeartbeatRequest request) => client.AskAsync<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>(request, 0);
+    }
+
+    [Theory]
+    [InlineData(12, ErrorCode.TopicAuthorizationFailed)]
+    [InlineData(13, ErrorCode.UnknownTopicId)]
+    public async Task The_topic_id_of_all_zeros_is_unknown(short version, ErrorCode expected)
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer);
+        using TestClient client = await broker.ConnectAsync();
+
+        FetchResponse fetched = await client.AskAsync<FetchRequest, FetchResponse>(new() { Topics = [new() { Partitions = [new()] }] }, version);
+        ProduceResponse produced = await client.AskAsync<ProduceRequest, ProduceResponse>(new() { Acks = 1, TopicData = [new() { PartitionData = [new()] }] }, version);
+
+        Assert.Equal((expected, expected), (fetched.Responses[0].Partitions[0].ErrorCode, produced.Responses[0].PartitionResponses[0].ErrorCode));
+    }
+
+    [Fact]
+    public async Task Super_users_are_not_described()
+    {
+        await using MemoryBroker broker = await MemoryBroker.StartAsync(Authorizer, "super.users=User:ANONYMOUS");
+        using TestClient client = await broker.ConnectAsync();
+
+        DescribeConfigsResponse answer = await client.AskAsync<DescribeConfigsRequest, DescribeConfigsResponse>(
+            new() { Resources = [new() { ResourceType = 4, ResourceName = "1", ConfigurationKeys = ["super.users"] }] }, 4);
+
+        Assert.Equal((true, null), (answer.Results[0].Configs[0].IsSensitive, answer.Results[0].Configs[0].Value));
+    }
+
+    private static async Task AllowAsync(MemoryBroker broker, AclResourceType type, string name, AclOperation operation)
+    {
+        CreateAclsRequest.AclCreation rule = new()
+        {
+            ResourceType = (sbyte)type,
+            ResourceName = name,
+            ResourcePatternType = 3,
+            Principal = "User:ANONYMOUS",
+            Host = "*",
+            Operation = (sbyte)operation,
+            PermissionType = 3,
+        };
+        await broker.Parts.Controller.HandleAsync(new CreateAclsRequest { Creations = [rule] });
+    }
+
+    private sealed class Subscriber()
+        : ApiHandler<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(ConsumerGroupDescribeRequest.UpToV1)
+    {
+        public override ValueTask<ConsumerGroupDescribeResponse?> HandleAsync(ConsumerGroupDescribeRequest request, RequestContext context)
+        {
+            var response = new ConsumerGroupDescribeResponse();
+            response.Groups.Add(new() { GroupId = "g", Members = [new() { SubscribedTopicNames = ["hidden"] }] });
+            return new(response);
+        }
+    }
+
+    private sealed class ShareSubscriber()
+        : ApiHandler<ShareGroupDescribeRequest, ShareGroupDescribeResponse>(ShareGroupDescribeRequest.UpToV1)
+    {
+        public override ValueTask<ShareGroupDescribeResponse?> HandleAsync(ShareGroupDescribeRequest request, RequestContext context)
+        {
+            var response = new ShareGroupDescribeResponse();
+            response.Groups.Add(new() { GroupId = "g", Members = [new() { SubscribedTopicNames = ["hidden"] }] });
+            return new(response);
+        }
+    }
+
+    private sealed class GroupWithTarget() : ApiHandler<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(ConsumerGroupDescribeRequest.UpToV1)
+    {
+        public override ValueTask<ConsumerGroupDescribeResponse?> HandleAsync(ConsumerGroupDescribeRequest request, RequestContext context) => new(new ConsumerGroupDescribeResponse
+        {
+            Groups = [new() { GroupId = "g", Members = [new() { TargetAssignment = new() { TopicPartitions = [new() { TopicName = "hidden" }] } }] }],
+        });
+    }
+}
