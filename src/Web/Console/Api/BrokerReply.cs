@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Compat.Web.Console.Api;
 
@@ -27,8 +28,48 @@ internal sealed class BrokerReply(int brokerId, int status, ReadOnlyMemory<byte>
 
     private JsonElement Parsed => (_document ??= JsonDocument.Parse(body, new JsonDocumentOptions { MaxDepth = 1000 })).RootElement;
 
+    /// <summary>Reads a successful response. Otherwise it throws the broker's error, or status 503.</summary>
+    public T Read<T>(JsonTypeInfo<T> type)
+        where T : class
+    {
+        if (!IsSuccess)
+        {
+            throw ToException();
+        }
+
+        return TryParse(type) ?? throw Malformed();
+    }
+
     /// <summary>The error of a response that is no success.</summary>
-    public ConsoleException ToException() => problem is not null
-        ? ConsoleException.Unavailable(problem)
-        : new ConsoleException(status >= 500 ? 503 : status, Parsed.Text("error") ?? "SCHEMA_REGISTRY_ERROR", Parsed.Text("message") ?? "") { Setting = Parsed.Text("setting") };
+    public ConsoleException ToException()
+    {
+        if (problem is not null)
+        {
+            return ConsoleException.Unavailable(problem);
+        }
+
+        if (TryParse(ApiJson.Default.ErrorReply) is not { } reply)
+        {
+            return Malformed();
+        }
+
+        int ownStatus = status >= 500 ? 503 : status;
+        return new ConsoleException(ownStatus, reply.Error ?? "SCHEMA_REGISTRY_ERROR", reply.Message ?? "") { Setting = reply.Setting };
+    }
+
+    private T? TryParse<T>(JsonTypeInfo<T> type)
+        where T : class
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(body.Span, type);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private ConsoleException Malformed() =>
+        ConsoleException.Unavailable($"The response of broker {brokerId} cannot be read. Check that all brokers run the same release.");
 }

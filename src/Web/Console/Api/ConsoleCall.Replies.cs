@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
 
 namespace Compat.Web.Console.Api;
@@ -15,7 +16,7 @@ internal sealed partial class ConsoleCall
     /// <summary>The open stream of rows, which gets the error if the handler throws.</summary>
     public RowStream? Rows { get; private set; }
 
-    private CallLimits Limits => State(static () => new CallLimits());
+    private CallLimits Limits => routes.Limits;
 
     /// <summary>Sends a JSON object. <paramref name="members"/> writes what is between its braces, before this method returns.</summary>
     public Task ReplyAsync(Action<Utf8JsonWriter> members, int status = 200) => JsonReply.SendAsync(http.Response, status, members);
@@ -38,6 +39,22 @@ internal sealed partial class ConsoleCall
             details?.Invoke(json);
         },
         DryRun ? 200 : status);
+
+    public Task ReplyAsync<T>(T reply, JsonTypeInfo<T> type, int status = 200) => JsonReply.SendAsync(http.Response, status, reply, type);
+
+    /// <summary>Answers a change with further members.</summary>
+    public Task ReplyPlanAsync<T>(string plan, IEnumerable<string>? command, T details, JsonTypeInfo<T> type, int status = 200)
+        where T : PlanReply => ReplyShellPlanAsync(plan, command is null ? null : ShellWords.Join(command), details, type, status);
+
+    /// <summary>Answers a change with a whole line of a shell and further members.</summary>
+    public Task ReplyShellPlanAsync<T>(string plan, string? line, T details, JsonTypeInfo<T> type, int status = 200)
+        where T : PlanReply
+    {
+        details.DryRun = DryRun;
+        details.Plan = plan;
+        details.Command = ShellWords.CanRun(line) ? line : null;
+        return ReplyAsync(details, type, DryRun ? 200 : status);
+    }
 
     /// <summary>The address for <c>--bootstrap-server</c>: the host that the browser dialled, or the advertised one behind a proxy.</summary>
     public string Bootstrap => Host.BootstrapOf(Connection, http.Request.Headers.Host);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Compat.Brokers.Hosting;
 using Compat.Client.Cluster;
 using Compat.Replication.Metadata;
@@ -54,6 +55,10 @@ internal sealed partial class ConsoleCall(HttpContext http, RequestTarget target
     /// <inheritdoc cref="RouteTable.State"/>
     public T State<T>(Func<T> create)
         where T : class => routes.State(create);
+
+    /// <summary>Reads the body into its record. An empty body is an empty object.</summary>
+    public T Read<T>(JsonTypeInfo<T> type, UnknownMembers unknown = UnknownMembers.Refuse)
+        where T : class => JsonRequest.Read(Json, type, unknown);
 
     /// <summary>The decoded segment that the route's pattern calls <c>{name}</c>.</summary>
     public string Path(string name) => target.ApiPath![Array.IndexOf(route.Segments, $"{{{name}}}")];

@@ -18,6 +18,8 @@ internal sealed class ConsoleException(int status, string error, string message)
 
     public static ConsoleException BadRequest(string message) => new(400, "INVALID_REQUEST", message);
 
+    public static ConsoleException Missing(string member) => BadRequest($"The member {member} is missing.");
+
     public static ConsoleException NotFound(string message) => new(404, "NOT_FOUND", message);
 
     public static ConsoleException Conflict(string message) => new(409, "CONFLICT", message);
@@ -30,6 +32,8 @@ internal sealed class ConsoleException(int status, string error, string message)
 
     /// <summary>User text for a message: in quotes, and cut if it is long.</summary>
     public static string Quote(string text) => $"\"{Words.Clip(text)}\"";
+
+    public ErrorReply ToReply() => new(error, Message, Setting);
 
     /// <summary>Writes the members of the response.</summary>
     public void Write(Utf8JsonWriter json)

@@ -1,6 +1,4 @@
-using System.Text;
 using System.Text.Json;
-using Compat.Text;
 
 namespace Compat.Web.Console.Api;
 
@@ -9,20 +7,7 @@ internal static class JsonFields
 {
     /// <param name="text">The JSON text, which the result refers to.</param>
     /// <param name="subject">The subject of an error message, such as "Line 3".</param>
-    public static JsonElement ParseObject(ReadOnlyMemory<byte> text, string subject)
-    {
-        try
-        {
-            text = text.Span.StartsWith(Encoding.UTF8.Preamble) ? text[3..] : text;
-            JsonElement root = JsonDocument.Parse(text).RootElement;
-            JsonStrings.ThrowIfNotUnicode(text.Span);
-            return root.ValueKind == JsonValueKind.Object ? root : throw ConsoleException.BadRequest($"{subject} must be a JSON object.");
-        }
-        catch (Exception e) when (e is JsonException or InvalidOperationException)
-        {
-            throw ConsoleException.BadRequest($"{subject} is not valid JSON: {e.Message}");
-        }
-    }
+    public static JsonElement ParseObject(ReadOnlyMemory<byte> text, string subject) => JsonRequest.ParseObject(text, subject);
 
     /// <summary>A member of any type. Its kind is Undefined if it is missing or <c>null</c>.</summary>
     public static JsonElement Member(this JsonElement json, string name) =>

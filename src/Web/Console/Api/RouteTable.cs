@@ -41,6 +41,8 @@ internal sealed class RouteTable(ConsoleHost host)
 
     public ConsoleHost Host => host;
 
+    public CallLimits Limits { get; } = new();
+
     /// <summary>The routes. The first that matches a request answers it.</summary>
     public List<ConsoleRoute> All { get; } = [];
 
@@ -71,6 +73,14 @@ internal sealed class RouteTable(ConsoleHost host)
             _states.Add(created);
             return created;
         }
+    }
+
+    /// <summary>Returns its argument, and disposes it when the console is idle. Call it while the routes are added.</summary>
+    public T Own<T>(T resource)
+        where T : IDisposable
+    {
+        _states.Add(resource);
+        return resource;
     }
 
     /// <summary>Disposes the states that are <see cref="IDisposable"/>.</summary>

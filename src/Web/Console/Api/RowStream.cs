@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Compat.Web.Console.Api;
 
@@ -17,7 +18,8 @@ internal sealed class RowStream
 
     internal RowStream(ConsoleCall call, Action demand)
     {
-        (_call, _demand) = (call, demand);
+        _call = call;
+        _demand = demand;
         IsEvents = call.Accepts("text/event-stream");
         call.Http.Response.ContentType = IsEvents ? "text/event-stream" : "application/x-ndjson";
         call.Http.Response.Headers["X-Accel-Buffering"] = "no";
@@ -27,15 +29,19 @@ internal sealed class RowStream
     public bool IsEvents { get; }
 
     /// <summary>Buffers an object. The id and the name appear only in events, and must not contain line breaks.</summary>
+    public void Write<T>(T row, JsonTypeInfo<T> type, string? id = null, string? name = null)
+    {
+        StartRow(id, name);
+        JsonReply.Write(_buffer, row, type);
+        EndRow();
+    }
+
+    /// <summary>Buffers a Kafka record, which is written by hand.</summary>
     public void Write(Action<Utf8JsonWriter> members, string? id = null, string? name = null)
     {
-        if (IsEvents)
-        {
-            Encoding.UTF8.GetBytes($"{(name is null ? "" : $"event: {name}\n")}{(id is null ? "" : $"id: {id}\n")}data: ", _buffer);
-        }
-
+        StartRow(id, name);
         JsonReply.Write(_buffer, members);
-        _buffer.Write(IsEvents ? "\n\n"u8 : "\n"u8);
+        EndRow();
     }
 
     /// <summary>Sends the buffered rows. It waits while the client is slow, and throws when the client has gone. The rest is sent when the handler returns.</summary>
@@ -67,7 +73,29 @@ internal sealed class RowStream
     internal Task FailAsync(ConsoleException error)
     {
         _buffer.ResetWrittenCount();
-        Write(error.Write, name: "error");
+        Write(error.ToReply(), ApiJson.Default.ErrorReply, name: "error");
         return _call.Http.Response.Body.WriteAsync(_buffer.WrittenMemory).AsTask();
     }
+
+    private void StartRow(string? id, string? name)
+    {
+        if (!IsEvents)
+        {
+            return;
+        }
+
+        if (name is not null)
+        {
+            Encoding.UTF8.GetBytes($"event: {name}\n", _buffer);
+        }
+
+        if (id is not null)
+        {
+            Encoding.UTF8.GetBytes($"id: {id}\n", _buffer);
+        }
+
+        _buffer.Write("data: "u8);
+    }
+
+    private void EndRow() => _buffer.Write(IsEvents ? "\n\n"u8 : "\n"u8);
 }

@@ -91,7 +91,7 @@ internal sealed partial class ConsoleRouter(RouteTable routes)
             response.Headers.RetryAfter = "1";
         }
 
-        return JsonReply.SendAsync(response, error.Status, error.Write);
+        return JsonReply.SendAsync(response, error.Status, error.ToReply(), ApiJson.Default.ErrorReply);
     }
 
     private ConsoleException ToError(Exception failure)
