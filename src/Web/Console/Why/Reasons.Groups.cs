@@ -141,16 +141,39 @@ internal static partial class Reasons
             };
         }
 
-        return holder is { IsLost: true } ? new("holder-lost", $"{holder.Name} holds partition {record.Partition} and blocks it for {Words.Duration(holder.BlockedUntilMs - nowMs)} more. {holder.Note}")
+        if (holder is { IsLost: true })
         {
-            UntilMs = holder.BlockedUntilMs,
-            Setting = "session.timeout.ms",
-            Member = holder,
+            string left = Words.Duration(holder.BlockedUntilMs - nowMs);
+            return new("holder-lost", $"{holder.Name} holds partition {record.Partition} and blocks it for {left} more. {holder.Note}")
+            {
+                UntilMs = holder.BlockedUntilMs,
+                Setting = "session.timeout.ms",
+                Member = holder,
+            };
         }
-            : holder is not { Status: not "rebalancing" } && group.Rebalance is { } rebalance ? new("rebalancing", rebalance) { UntilMs = group.RebalanceEndsMs }
-            : holder is not null ? null
-            : group.Members.Count > 0 ? new("no-holder", $"No member holds partition {record.Partition}.") { Remedy = "Consumers find new partitions when they refresh their metadata." }
-            : new("no-holder", $"Nobody holds partition {record.Partition}, because the group has no members.") { Remedy = "Start a consumer. One that assigns its own partitions is not a member." };
+
+        if (holder is null or { Status: "rebalancing" } && group.Rebalance is { } rebalance)
+        {
+            return new("rebalancing", rebalance) { UntilMs = group.RebalanceEndsMs };
+        }
+
+        if (holder is not null)
+        {
+            return null;
+        }
+
+        if (group.Members.Count > 0)
+        {
+            return new("no-holder", $"No member holds partition {record.Partition}.")
+            {
+                Remedy = "Consumers find new partitions when they refresh their metadata.",
+            };
+        }
+
+        return new("no-holder", $"Nobody holds partition {record.Partition}, because the group has no members.")
+        {
+            Remedy = "Start a consumer. One that assigns its own partitions is not a member.",
+        };
     }
 
     private static Reason NotReached(RecordFacts record, Member holder, long position) => new(

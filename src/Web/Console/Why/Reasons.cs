@@ -27,60 +27,140 @@ internal static partial class Reasons
             states &= RecordStates.Marker | RecordStates.Aborted;
         }
 
-        return FindAbsence(record) ?? FindObstacle(record, states, nowMs) ?? (group is null
-            ? new Reason("visible", "Every consumer can read it.")
-            : FindInGroup(record, group, partition, holder, nowMs));
+        if ((FindAbsence(record) ?? FindObstacle(record, states, nowMs)) is { } inLog)
+        {
+            return inLog;
+        }
+
+        return group is null ? new Reason("visible", "Every consumer can read it.") : FindInGroup(record, group, partition, holder, nowMs);
     }
 
     private static Reason? FindAbsence(RecordFacts record) => record.Presence switch
     {
-        Presence.Deleted => new("deleted", $"It was deleted by retention or by DeleteRecords. The partition now starts at offset {record.StartOffset}.")
+        Presence.Deleted => Deleted(record),
+        Presence.Compacted => new(
+            "compacted",
+            "Compaction removed it. That happens to a record with a later one of the same key, "
+            + "to an old tombstone and to aborted records.")
         {
-            Remedy = record.Config is { CleanupDelete: true, RetentionMs: >= 0 } ? $"The topic keeps records for {Words.Duration(record.Config.RetentionMs)}." : null,
-            Setting = !record.Config.CleanupDelete ? null : record.Config.RetentionBytes >= 0 ? "retention.bytes" : "retention.ms",
+            Setting = "cleanup.policy",
         },
-        Presence.Compacted => new("compacted", "Compaction removed it. That happens to a record with a later one of the same key, to an old tombstone and to aborted records.") { Setting = "cleanup.policy" },
-        Presence.Damaged => new("damaged", "The log cannot be read at this offset. Consumers get an error here.") { Remedy = "The broker's log names the file. Move the group's offset beyond the damage." },
-        Presence.NotWritten => new("not-written", $"No record has this offset yet. The next record of the partition gets offset {record.EndOffset}.")
+        Presence.Damaged => new("damaged", "The log cannot be read at this offset. Consumers get an error here.")
+        {
+            Remedy = "The broker's log names the file. Move the group's offset beyond the damage.",
+        },
+        Presence.NotWritten => new(
+            "not-written", $"No record has this offset yet. The next record of the partition gets offset {record.EndOffset}.")
         {
             Remedy = "Check whether the producer has flushed, and which partition it wrote to.",
         },
         _ => null,
     };
 
-    private static Reason? FindObstacle(RecordFacts record, RecordStates states, long nowMs)
+    private static Reason Deleted(RecordFacts record)
     {
-        bool Has(RecordStates state) => (states & state) != 0;
-        string code = LogVisibility.NameOf(states) ?? "";
-        return Has(RecordStates.Marker) ? new(code, "It is the marker that ends a transaction. It has an offset, but clients never pass it to their application.")
-            : Has(RecordStates.Aborted) ? new(code, "Its transaction was aborted, so read_committed consumers skip it. Consumers with read_uncommitted get it.") { Setting = "isolation.level" }
-            : Has(RecordStates.NotReplicated) ? NotReplicated(code, record)
-            : Has(RecordStates.InOpenTransaction | RecordStates.BehindOpenTransaction) ? InTransaction(code, record, Has(RecordStates.InOpenTransaction), nowMs)
-            : Has(RecordStates.NotDue) ? new(code, $"It is due in {Words.Duration(record.DueMs - nowMs)}, because the topic delays each record by {Words.Duration(record.Config.DeliveryDelayMs)}."
-                + (record.DelayedDueMs > record.DueMs ? $" Offset {record.DelayedOffset} in front of it is due later, in {Words.Duration(record.DelayedDueMs - nowMs)}." : ""))
-            {
-                UntilMs = Math.Max(record.DueMs, record.DelayedDueMs),
-                BehindOffset = record.DelayedDueMs > record.DueMs ? record.DelayedOffset : -1,
-                Setting = "delivery.delay.ms",
-            }
-            : Has(RecordStates.BehindNotDue) ? new(code, $"It is due, but offset {record.DelayedOffset} in front of it is due only in {Words.Duration(record.DelayedDueMs - nowMs)}. Records keep their order.")
-            {
-                UntilMs = record.DelayedDueMs,
-                BehindOffset = record.DelayedOffset,
-                Setting = "delivery.delay.ms",
-            }
-            : null;
+        string message = $"It was deleted by retention or by DeleteRecords. The partition now starts at offset {record.StartOffset}.";
+        if (!record.Config.CleanupDelete)
+        {
+            return new("deleted", message);
+        }
+
+        return new("deleted", message)
+        {
+            Remedy = record.Config.RetentionMs >= 0 ? $"The topic keeps records for {Words.Duration(record.Config.RetentionMs)}." : null,
+            Setting = record.Config.RetentionBytes >= 0 ? "retention.bytes" : "retention.ms",
+        };
     }
 
-    private static Reason NotReplicated(string code, RecordFacts record) => !record.HasEnoughInSync
-        ? new(code, $"It is not committed, because {Wording.Count(record.InSync, "replica")} of the required {record.Config.MinInsyncReplicas} {(record.InSync == 1 ? "is" : "are")} in sync.")
+    private static Reason? FindObstacle(RecordFacts record, RecordStates states, long nowMs)
+    {
+        string code = LogVisibility.NameOf(states) ?? "";
+        if (states.HasFlag(RecordStates.Marker))
         {
-            Remedy = "Start the missing brokers, or lower min.insync.replicas.",
-            Setting = "min.insync.replicas",
-            Link = "broker",
+            return new(code, "It is the marker that ends a transaction. It has an offset, but clients never pass it to their application.");
         }
-        : record.InSync > 1 ? new(code, $"It is not yet on all {record.InSync} replicas in sync. The leader drops a replica that stays behind.") { Setting = "replica.lag.time.max.ms", Link = "broker" }
-        : new(code, "It is not committed before it is flushed to disk.") { Setting = "flush.messages" };
+
+        if (states.HasFlag(RecordStates.Aborted))
+        {
+            return new(code, "Its transaction was aborted, so read_committed consumers skip it. Consumers with read_uncommitted get it.")
+            {
+                Setting = "isolation.level",
+            };
+        }
+
+        if (states.HasFlag(RecordStates.NotReplicated))
+        {
+            return NotReplicated(code, record);
+        }
+
+        bool isInTransaction = states.HasFlag(RecordStates.InOpenTransaction);
+        if (isInTransaction || states.HasFlag(RecordStates.BehindOpenTransaction))
+        {
+            return InTransaction(code, record, isInTransaction, nowMs);
+        }
+
+        if (states.HasFlag(RecordStates.NotDue))
+        {
+            return NotDue(code, record, nowMs);
+        }
+
+        return states.HasFlag(RecordStates.BehindNotDue) ? BehindNotDue(code, record, nowMs) : null;
+    }
+
+    private static Reason NotDue(string code, RecordFacts record, long nowMs)
+    {
+        string delay = Words.Duration(record.Config.DeliveryDelayMs);
+        string message = $"It is due in {Words.Duration(record.DueMs - nowMs)}, because the topic delays each record by {delay}.";
+        bool isBehindLater = record.DelayedDueMs > record.DueMs;
+        if (isBehindLater)
+        {
+            message += $" Offset {record.DelayedOffset} in front of it is due later, in {Words.Duration(record.DelayedDueMs - nowMs)}.";
+        }
+
+        return new(code, message)
+        {
+            UntilMs = Math.Max(record.DueMs, record.DelayedDueMs),
+            BehindOffset = isBehindLater ? record.DelayedOffset : -1,
+            Setting = "delivery.delay.ms",
+        };
+    }
+
+    private static Reason BehindNotDue(string code, RecordFacts record, long nowMs)
+    {
+        string left = Words.Duration(record.DelayedDueMs - nowMs);
+        return new(code, $"It is due, but offset {record.DelayedOffset} in front of it is due only in {left}. Records keep their order.")
+        {
+            UntilMs = record.DelayedDueMs,
+            BehindOffset = record.DelayedOffset,
+            Setting = "delivery.delay.ms",
+        };
+    }
+
+    private static Reason NotReplicated(string code, RecordFacts record)
+    {
+        if (!record.HasEnoughInSync)
+        {
+            string replicas = $"{Wording.Count(record.InSync, "replica")} of the required {record.Config.MinInsyncReplicas}";
+            string verb = record.InSync == 1 ? "is" : "are";
+            return new(code, $"It is not committed, because {replicas} {verb} in sync.")
+            {
+                Remedy = "Start the missing brokers, or lower min.insync.replicas.",
+                Setting = "min.insync.replicas",
+                Link = "broker",
+            };
+        }
+
+        if (record.InSync > 1)
+        {
+            return new(code, $"It is not yet on all {record.InSync} replicas in sync. The leader drops a replica that stays behind.")
+            {
+                Setting = "replica.lag.time.max.ms",
+                Link = "broker",
+            };
+        }
+
+        return new(code, "It is not committed before it is flushed to disk.") { Setting = "flush.messages" };
+    }
 
     private static Reason InTransaction(string code, RecordFacts record, bool isOwn, long nowMs)
     {
@@ -90,21 +170,39 @@ internal static partial class Reasons
             return new(code, $"{Start}: a transaction has ended, and its marker is not yet on all replicas in sync.");
         }
 
-        string name = (transaction.Id is null ? $"the transaction of producer {transaction.ProducerId}" : $"transaction {Words.Clip(transaction.Id)}")
-            + (transaction.Client is null ? "" : $" of {transaction.Client}");
-        bool isOngoing = transaction.State is null or "Ongoing";
-        string state = !isOngoing ? "is ending, and its marker is not written yet"
-            : transaction.StartedMs < 0 ? "is open"
-            : $"has been open for {Words.Duration(nowMs - transaction.StartedMs)}. The broker aborts it in {Words.Duration(transaction.EndsMs - nowMs)}";
-        return new(code, isOwn ? $"{Start}: {name} {state}." : $"{Start}: it is behind offset {transaction.FirstOffset}, where {name} {state}.")
+        string place = isOwn ? "" : $"it is behind offset {transaction.FirstOffset}, where ";
+        string remedy = transaction.IsClientGone
+            ? "Its producer has disconnected. Abort the transaction, or start a producer with the same transactional id."
+            : "Commit or abort the transaction in its producer.";
+        return new(code, $"{Start}: {place}{NameOf(transaction)} {DescribeState(transaction, nowMs)}.")
         {
-            Remedy = !isOngoing ? null
-                : transaction.IsClientGone ? "Its producer has disconnected. Abort the transaction, or start a producer with the same transactional id."
-                : "Commit or abort the transaction in its producer.",
-            UntilMs = isOngoing ? transaction.EndsMs : -1,
+            Remedy = transaction.IsOngoing ? remedy : null,
+            UntilMs = transaction.IsOngoing ? transaction.EndsMs : -1,
             BehindOffset = isOwn ? -1 : transaction.FirstOffset,
             Setting = "transaction.timeout.ms",
             Link = "transactions",
         };
+    }
+
+    private static string NameOf(TransactionFacts transaction)
+    {
+        string name = transaction.Id is { } id ? $"transaction {Words.Clip(id)}" : $"the transaction of producer {transaction.ProducerId}";
+        return transaction.Client is null ? name : $"{name} of {transaction.Client}";
+    }
+
+    private static string DescribeState(TransactionFacts transaction, long nowMs)
+    {
+        if (!transaction.IsOngoing)
+        {
+            return "is ending, and its marker is not written yet";
+        }
+
+        if (transaction.StartedMs < 0)
+        {
+            return "is open";
+        }
+
+        string age = Words.Duration(nowMs - transaction.StartedMs);
+        return $"has been open for {age}. The broker aborts it in {Words.Duration(transaction.EndsMs - nowMs)}";
     }
 }

@@ -63,6 +63,9 @@ internal sealed class TransactionFacts
     /// <summary>The coordinator's name for its state.</summary>
     public string? State { get; set; }
 
+    /// <summary>Whether it is undecided. An unknown state counts as that.</summary>
+    public bool IsOngoing => State is null or "Ongoing";
+
     public long StartedMs { get; set; } = -1;
 
     /// <summary>When the coordinator aborts it.</summary>
