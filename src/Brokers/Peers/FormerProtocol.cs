@@ -6,7 +6,7 @@ using static Compat.Wire.Messages.DescribeClusterRequest;
 namespace Compat.Brokers.Peers;
 
 /// <summary>
-/// For rolling upgrades: calls a broker of the release that has tagged fields of DescribeCluster in place of the private APIs.
+/// For rolling upgrades: calls a broker of the release that has tags of DescribeCluster and ListGroups in place of the private APIs.
 /// <see cref="FormerRequests"/> is the other direction.
 /// </summary>
 internal sealed class FormerProtocol(BrokerChannels channels, int brokerId, TimeSpan timeout, CancellationToken cancellation)
@@ -71,13 +71,25 @@ internal sealed class FormerProtocol(BrokerChannels channels, int brokerId, Time
             }),
         });
 
+    /// <summary>It needs only ClusterAction. Kafka's requests would need Describe on every group and topic.</summary>
+    public Task<PeerResult<ReportGroupsResponse>> ReportGroupsAsync(List<string> ids) =>
+        ExchangeAsync(new ListGroupsRequest { WantsReports = true, ReportIds = ids }, response => new ReportGroupsResponse
+        {
+            ErrorCode = response.ErrorCode,
+            Reports = response.Reports.ConvertAll(FormerReports.ToCurrent),
+        });
+
     private static ErrorCode FailureOf(DescribeClusterResponse response) =>
         response.ErrorCode == ErrorCode.None ? ErrorCode.BrokerNotAvailable : response.ErrorCode;
 
-    private async Task<PeerResult<T>> SendAsync<T>(DescribeClusterRequest request, Func<DescribeClusterResponse, T> convert)
+    private Task<PeerResult<T>> SendAsync<T>(DescribeClusterRequest request, Func<DescribeClusterResponse, T> convert)
+        where T : class, IWireMessage<T> => ExchangeAsync(request, convert);
+
+    private async Task<PeerResult<T>> ExchangeAsync<TFormer, T>(IRequest<TFormer> request, Func<TFormer, T> convert)
+        where TFormer : class, IWireMessage<TFormer>
         where T : class, IWireMessage<T>
     {
-        PeerResult<DescribeClusterResponse> answer = await channels.SendAsync(brokerId, PeerRequest.Of(request, timeout), cancellation);
+        PeerResult<TFormer> answer = await channels.SendAsync(brokerId, PeerRequest.Of(request, timeout), cancellation);
         return answer.IsAnswered
             ? PeerResult<T>.Of(convert(answer.Response), version: 0, frame: answer)
             : PeerResult<T>.Failed(answer.Failure, answer.Reason!);

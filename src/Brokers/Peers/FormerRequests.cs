@@ -52,7 +52,7 @@ internal sealed class FormerRequests(PeerDirectory peers, PeerServices services,
         }
 
         ReportGroupsResponse response = await services.ReportGroups(request.ReportIds);
-        return new ListGroupsResponse { ErrorCode = response.ErrorCode, Reports = response.Reports.ConvertAll(Convert) };
+        return new ListGroupsResponse { ErrorCode = response.ErrorCode, Reports = response.Reports.ConvertAll(FormerReports.ToFormer) };
     }
 
     private async Task<DescribeClusterResponse> RunKafkaAsync(RegistryRequest field, RequestContext context)
@@ -92,50 +92,5 @@ internal sealed class FormerRequests(PeerDirectory peers, PeerServices services,
         Host = client.Host,
         Port = client.Port,
         Principal = client.Principal,
-    };
-
-    private static ListGroupsResponse.GroupReport Convert(ReportGroupsResponse.GroupReport group) => new()
-    {
-        Id = group.Id,
-        Type = group.Type,
-        State = group.State,
-        Protocol = group.Protocol,
-        Assignor = group.Assignor,
-        Epoch = group.Epoch,
-        Topics = group.Topics,
-        JoinEndsMs = group.JoinEndsMs,
-        IsInitialDelay = group.IsInitialDelay,
-        PendingMembers = group.PendingMembers,
-        Members = group.Members.ConvertAll(Convert),
-        Offsets = group.Offsets.ConvertAll(Convert),
-    };
-
-    private static ListGroupsResponse.MemberReport Convert(ReportGroupsResponse.MemberReport member) => new()
-    {
-        Id = member.Id,
-        InstanceId = member.InstanceId,
-        ClientId = member.ClientId,
-        Host = member.Host,
-        Step = member.Step,
-        StepEndsMs = member.StepEndsMs,
-        HeardMs = member.HeardMs,
-        SessionEndsMs = member.SessionEndsMs,
-        Holds = member.Holds.ConvertAll(Convert),
-        Target = member.Target.ConvertAll(Convert),
-    };
-
-    private static ListGroupsResponse.OffsetReport Convert(ReportGroupsResponse.OffsetReport offset) => new()
-    {
-        Topic = offset.Topic,
-        Partition = offset.Partition,
-        Offset = offset.Offset,
-        CommitMs = offset.CommitMs,
-        Finished = offset.Finished,
-    };
-
-    private static ListGroupsResponse.ReportedPartitions Convert(ReportGroupsResponse.ReportedPartitions partitions) => new()
-    {
-        Topic = partitions.Topic,
-        Indexes = partitions.Indexes,
     };
 }

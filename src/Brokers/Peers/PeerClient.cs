@@ -31,7 +31,7 @@ internal sealed class PeerClient(PeerDirectory directory) : IAsyncDisposable
 
     public Task<PeerResult<ReportGroupsResponse>> ReportGroupsAsync(
         int brokerId, List<string> ids, TimeSpan timeout, CancellationToken cancellation) =>
-        SendAsync(brokerId, new ReportGroupsRequest { Ids = ids }, sendToFormer: null, timeout, cancellation);
+        SendAsync(brokerId, new ReportGroupsRequest { Ids = ids }, former => former.ReportGroupsAsync(ids), timeout, cancellation);
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => Channels.DisposeAsync();
@@ -39,7 +39,7 @@ internal sealed class PeerClient(PeerDirectory directory) : IAsyncDisposable
     private async Task<PeerResult<TResponse>> SendAsync<TResponse>(
         int brokerId,
         IRequest<TResponse> request,
-        Func<FormerProtocol, Task<PeerResult<TResponse>>>? sendToFormer,
+        Func<FormerProtocol, Task<PeerResult<TResponse>>> sendToFormer,
         TimeSpan timeout,
         CancellationToken cancellation)
         where TResponse : class, IWireMessage<TResponse>
@@ -50,7 +50,7 @@ internal sealed class PeerClient(PeerDirectory directory) : IAsyncDisposable
             case PeerKind.Current:
                 directory.Sign((IPeerRequest)request, brokerId);
                 return await Channels.SendAsync(brokerId, PeerRequest.Of(request, timeout), cancellation);
-            case PeerKind.Former when sendToFormer is not null:
+            case PeerKind.Former:
                 return await sendToFormer(new FormerProtocol(Channels, brokerId, timeout, cancellation));
             case PeerKind.Unknown:
                 return PeerResult<TResponse>.Failed(PeerFailure.Unreachable, peer.Reason!);

@@ -63,7 +63,7 @@ internal sealed class BrokerReader(int brokerId, LocalSources local, PeerClient 
     {
         List<ReportGroupsResponse.GroupReport> reports;
         PeerSupport peer = await brokers.Directory.FindSupportAsync(brokerId, timeout);
-        if (peer.Kind is PeerKind.Foreign or PeerKind.Former)
+        if (peer.Kind == PeerKind.Foreign)
         {
             reports = await StandardReports.CreateAsync(await ReadWholeGroupsAsync(ids), findEnds);
         }

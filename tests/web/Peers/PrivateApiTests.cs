@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Compat.Brokers.Peers;
 using Compat.Client.Cluster;
 using Compat.Client.Peers;
@@ -109,6 +110,23 @@ public sealed class PrivateApiTests
         await cluster.Brokers[1].DisposeAsync();
         await Eventually.True(() => cluster.Brokers[0].Parts.Image.Cluster.Brokers[2].Fenced);
         await AssertTagsRefusedAsync(second);
+    }
+
+    [Fact]
+    public async Task Console_shows_a_group_of_a_former_coordinator_that_denies_DescribeGroups()
+    {
+        var former = new OtherSoftware(PeerKind.Former);
+        await using ConsoleFixture cluster = await ConsoleFixture.StartAsync(2, [GroupAnswers.NoDelay], former.ApplyTo);
+        await cluster.PlaceAsync("t", [2]);
+        string group = await cluster.CreateGroupAsync(coordinator: 2);
+        former.Denied = ApiKey.DescribeGroups;
+
+        JsonElement shown = await cluster.Http.JsonAsync("GET", $"groups/{group}");
+
+        JsonElement member = Assert.Single(shown.GetProperty("members").EnumerateArray());
+        Assert.Equal(1, member.GetProperty("partitions").GetInt32());
+        Assert.Equal(JsonValueKind.Number, member.GetProperty("sessionEnds").ValueKind);
+        Assert.False(former.HasGotPrivateApi);
     }
 
     private static async Task AssertTagsRefusedAsync(KafkaClient client)
